@@ -1,7 +1,7 @@
 /**
- * Checks one simulated run. Each event goes to the invariants, to the message checker, to the record of the cluster, and
- * then to the protocol's own properties and any observers. A broken invariant ends the run. A finding of the message
- * checker does not, because only the rest of the run shows how many messages it affects.
+ * Checks one simulated run. Each event goes to the invariants, to the message checker, to the cluster state, and then
+ * to the protocol's custom property checks and any observers. A broken invariant ends the run. A violation that the
+ * message checker finds does not, because only the rest of the run shows how many messages it affects.
  */
 
 import { defined } from '../base/assert.ts';
@@ -31,11 +31,13 @@ import { RunFaults } from './run-faults.ts';
 import { RunHistory, type RunHistoryOptions } from './run-history.ts';
 
 export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isOutsideModel' | 'lastTrafficUs'> {
-  /** The protocol's own. */
+  /** The custom property checks that the protocol defines. */
   readonly properties: readonly PropertyFactory[];
-  /** Whether the run goes on after an uncaught error. The other programs still work, and may show another bug. */
+  /**
+   * Whether the run continues after a program throws an uncaught error. The other programs may still show another bug.
+   */
   readonly outlastsCrashes?: boolean;
-  /** By node, the name of its program. The nodes of a protocol have none. */
+  /** The program name of each node, indexed by node id. Undefined for the nodes of a protocol. */
   readonly programs?: readonly (string | undefined)[];
 }
 
@@ -44,9 +46,11 @@ type Events = Observations & EnvironmentEvents;
 export class Checker implements Events {
   /** Whether a violation was found that ends the run. */
   isDecided = false;
-  /** Whether damage outside the model explains that something is late or missing. That is then no violation. */
+  /** Whether faults beyond the system's fault model explain a late or missing message, which is then no violation. */
   isOutsideModel: (finding: Pick<ViolationDetails, 'nodes' | 'room'>) => boolean = () => false;
-  /** Checks that are not possible because the protocol reports too little: "persisted: …". */
+  /**
+   * The checks that cannot run because the protocol does not report the events they need, each as "property: reason".
+   */
   readonly skippedChecks: string[] = [];
   /** Undefined if no node is a replica, and so no invariant applies. */
   readonly cluster: Cluster | undefined;
@@ -57,13 +61,16 @@ export class Checker implements Events {
   readonly #outlastsCrashes: boolean;
   readonly #programs: readonly (string | undefined)[];
   readonly #violations = new ViolationLog();
-  /** The first violation of each node that no check of messages has found. */
+  /** For each node, its first violation of an invariant, a custom property or the API contract. */
   readonly #failures = new Map<NodeId | undefined, Violation>();
   readonly #listeners: Property[] = [];
-  /** One for each forwarded event. Most listeners ignore most events, so each event keeps its own list. */
+  /**
+   * One function per event type, which subscribes a listener to it. Most listeners ignore most event types, so each
+   * type keeps its own list of handlers.
+   */
   readonly #subscriptions: ((listener: Property) => void)[] = [];
   #deliveryListeners: readonly Property[] = [];
-  /** Names the deadline for recovery, once it has expired. Findings about what is still missing end with this text. */
+  /** Describes the recovery deadline, once it has expired. It is added as a note to findings about missing messages. */
   #expiredDeadline: string | undefined;
 
   constructor(options: CheckerOptions) {
@@ -93,24 +100,26 @@ export class Checker implements Events {
     return [...this.#failures.values()].find((failure) => !this.#isOfBystander(failure));
   }
 
-  /** Missing messages do not count here. */
+  /** Missing messages are not included, because they may still arrive. */
   get hasViolation(): boolean {
     return this.#failures.size > 0 || this.messages.hasViolation;
   }
 
-  /** The violations of invariants, of the contract and of the protocol's properties: the first few of each check. */
+  /**
+   * The violations of invariants, the API contract and custom properties. Only the first few of each check are kept.
+   */
   get violations(): readonly Violation[] {
     return this.#violations.all;
   }
 
-  /** An observer gets the same events as the properties, after them. */
+  /** An observer gets the same events as the property checks, and is called after them. */
   addObserver(observer: Property): void {
     this.#listeners.push(observer);
     for (const subscribe of this.#subscriptions) subscribe(observer);
     this.#deliveryListeners = this.#listeners.filter((listener) => listener.delivered !== undefined);
   }
 
-  /** Describes the first delivery or answer that is still pending after the heal. */
+  /** Describes the first delivery or response that is still pending after the faults have ended. */
   pending(): string | undefined {
     for (const listener of this.#listeners) {
       const due = listener.pending?.();
@@ -119,15 +128,15 @@ export class Checker implements Events {
     return undefined;
   }
 
-  /** Turns everything still pending into a violation. `limit` names the deadline. */
+  /** Reports each delivery or response that is still pending as a violation. `limit` describes the expired deadline. */
   onDeadline(limit?: string): void {
     this.#expiredDeadline = limit;
     for (const listener of this.#listeners) listener.onDeadline?.();
   }
 
   /**
-   * The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. Each
-   * message has its own violations, so that the caller can merge them by test.
+   * Returns the findings of a run that has ended. `isFinished` means that the run waited long enough for all pending
+   * messages. The violations of different messages are not merged here, so that the caller can group them by test.
    */
   findings(isFinished: boolean): RunFindings {
     const {
@@ -151,13 +160,13 @@ export class Checker implements Events {
     return { ...others, violations, counts: { ...counts, violated }, persistence: isTested ? 'tested' : persistence };
   }
 
-  /** The key of a violation that is the failure of one node, such as an exit. */
+  /** Builds the deduplication key for the failure of a single node, such as a program exit. */
   keyOfFailure(check: string, node: NodeId, origin?: ErrorOrigin): FindingKey {
     const program = this.#programs[node];
     return { check, ...(program !== undefined && { program }), ...origin };
   }
 
-  /** Whether no client has needed this program, such as a job that reports metrics. */
+  /** Whether no client depends on this program. An example is a job that only reports metrics. */
   isBystander(node: NodeId): boolean {
     if (this.messages.deliveryCount === 0) return false;
     const clients = this.#facts.nodes.flatMap((each) => (each?.role === 'client' ? each.id : []));
@@ -167,13 +176,14 @@ export class Checker implements Events {
   }
 
   /**
-   * Whether this exit is no violation: a program may exit when a server that it depends on has failed, as after a
-   * fault. A failure that a supervisor repairs counts only if it `isRecent`.
+   * Whether the earlier `failure` justifies this program exit, so that the exit is no violation. A program may exit
+   * when a server that it depends on has failed. If a supervisor has restarted that server, its failure only justifies
+   * the exit if it `isRecent`.
    */
   allowsExitAfter(failure: Violation, exit: Violation, isRecent: boolean): boolean {
     const node = itemAt(exit.nodes, 0);
     const [failed = node] = failure.nodes;
-    // A client without a listener ends first, and only then shows its misuse.
+    // A client that has registered no listener exits first, and its API misuse is only detected afterwards.
     if (failure.check === 'misused' && this.#programs[failed] === this.#programs[node]) return true;
     if (failure === exit || failure.event > exit.event) return false;
     const isForGood = this.violations.some(({ event }) => event === failure.event);
@@ -183,7 +193,7 @@ export class Checker implements Events {
     return isNeeded && (isForGood || isRecent);
   }
 
-  /** Called after a sync or power loss, once the node's disk reader has got the changes. */
+  /** Called after an fsync or a power loss, once the parser of the node's on-disk log has seen the changes. */
   synced(node: NodeId): void {
     this.cluster?.durability.synced(node);
   }
@@ -271,7 +281,7 @@ export class Checker implements Events {
     };
   }
 
-  /** Replaces the number of an event in the history by its number in the simulator. */
+  /** Converts the violation's sequence number in the checker's history to the simulator's event number and time. */
   #withTimestamp(violation: Violation): Violation {
     if (violation.event !== never) return { ...violation, ...this.history.eventTimes.of(violation.event) };
     return { ...violation, ...this.#now(), ...this.#deadlineNote(violation) };
@@ -286,7 +296,10 @@ export class Checker implements Events {
     return isProbe(messageId) && isProbe(related);
   }
 
-  /** Disks show that messages are durable. So does a restart: a replica that has lost messages reuses positions. */
+  /**
+   * Whether the invariants have tested durability. They have if they can read the replicas' disks. They also have if a
+   * replica has crashed, because a replica that lost messages would reuse log positions.
+   */
   get #invariantsTestPersistence(): boolean {
     const { cluster } = this;
     if (cluster === undefined) return false;

@@ -1,11 +1,11 @@
-/** Millions of numbers by index, outside V8's heap. */
+/** Growable arrays for millions of numbers. They use typed arrays, which are stored outside V8's heap. */
 
 /** The value at an index that was never set. */
 export const none = -1;
 
 const chunkLength = 1024;
 
-/** Chunks let it grow without copies. */
+/** The values are stored in fixed-size chunks, so that the array can grow without being copied. */
 class Column {
   readonly #type: Int32ArrayConstructor | Float64ArrayConstructor;
   readonly #chunks: (Int32Array | Float64Array | undefined)[] = [];

@@ -1,10 +1,10 @@
-/** Numbers the events of a run's history, and remembers the simulator's event and time of each. */
+/** Assigns sequence numbers to the checker's events, and maps each back to the simulator's event number and time. */
 import { doubles, integers } from './column.ts';
 
 export class EventTimes {
   /** The number of the next history event. */
   nextSeq = 0;
-  /** One row for all history events with the same event and time of the simulator. */
+  /** Consecutive history events with the same simulator event and time share one row of the columns below. */
   #rowCount = 0;
   readonly #firstSeqs = integers();
   readonly #events = integers();

@@ -1,4 +1,4 @@
-/** Links the violations of a run to their causes, and merges those with one key. No key is dropped. */
+/** Links the violations of a run to their root causes, and merges violations that have the same deduplication key. */
 
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
@@ -12,9 +12,11 @@ export interface RunFindings extends Omit<MessageFindings, 'violations'> {
 }
 
 /**
- * `safety`: an invariant about logs and disks. One wrong entry shifts all later positions, so only the first of these is
- * a root cause. `symptom`: something that most other violations also cause, such as an unanswered request. `own`: any
- * other, such as a contract violation or two leaders.
+ * Classifies a violation for root-cause analysis.
+ * - `safety`: breaks an invariant about logs and disks. One wrong entry shifts all later positions, so only the first
+ *   such violation is a root cause.
+ * - `symptom`: usually a side effect of another violation, such as an unanswered request.
+ * - `own`: any other violation, such as an API contract violation or two leaders.
  */
 export type Origin = 'safety' | 'symptom' | 'own';
 
@@ -26,10 +28,12 @@ interface Entry {
   readonly origin: Origin;
 }
 
-/** The violations that the message checker does not report, in order. A run that goes on may have very many. */
+/**
+ * The violations that do not come from the message checker, in order. Capped, because a long run may have very many.
+ */
 export class ViolationLog {
   readonly #entries: Entry[] = [];
-  /** By check: the keys of the violations that are kept, and the messages of all. */
+  /** For each check: the identities of the stored violations, and the message ids of all violations, stored or not. */
   readonly #seen = new Map<string, { readonly keys: Set<string>; readonly messages: Set<MessageId> }>();
 
   get all(): readonly Violation[] {
@@ -47,7 +51,10 @@ export class ViolationLog {
     this.#entries.push({ violation, origin });
   }
 
-  /** These violations and `ofMessages`. Each consequence names its cause. A fatal error halts the system. */
+  /**
+   * Returns the logged violations together with `ofMessages`, and sets `causedBy` on each one that is a consequence of
+   * another. `isFatal` says whether a violation halts the system, and so explains later stalls.
+   */
   linkedWith(ofMessages: readonly Violation[], isFatal: (own: Violation) => boolean): readonly Violation[] {
     const own = this.#of('own');
     const fatal = own.filter(isFatal);
@@ -102,8 +109,9 @@ export function asConsequence<Found extends Violation>(
 }
 
 /**
- * Keeps the first violation of each key, cause and test, with the messages of all. The result is in order of
- * events, and consequences come last.
+ * Merges the violations that have the same deduplication key, cause and test. The first of each group is kept, and
+ * lists the messages of the whole group. The result has the root causes first and then the consequences, each in event
+ * order.
  */
 export function mergeViolations<Found extends Violation & { readonly test?: string | null }>(
   violations: readonly Found[],
@@ -127,12 +135,12 @@ export function consequencesLast(one: Violation, other: Violation): number {
   return Number(one.causedBy !== undefined) - Number(other.causedBy !== undefined);
 }
 
-/** A broken invariant is the likely cause of all that follows it, and of earlier signs of the same mistake. */
+/** A broken invariant is the likely cause of all later violations, and of earlier violations of the same kind. */
 function explains(root: Violation, violation: Violation): boolean {
   return byTimestamp(root, violation) <= 0 || root.kind === violation.kind;
 }
 
-/** Also compares times: a deadline expires between events, so its violation shares the number of an event. */
+/** Breaks ties by time, because a deadline expires between events, and its violation reuses the last event number. */
 function byTimestamp(a: Violation, b: Violation): number {
   return a.event - b.event || a.atUs - b.atUs;
 }

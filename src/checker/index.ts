@@ -1,6 +1,6 @@
 /**
- * The checker. `MessageChecker` judges what clients see, in a simulated run or in a recorded log. In a run, the
- * invariants also watch a protocol's replicas and disks.
+ * The checker. `MessageChecker` checks what clients see, in a simulated run or in a recorded log. In a simulated run,
+ * invariants also check a protocol's replicas and disks.
  */
 export { Checker, type CheckerOptions } from './checker.ts';
 export { ClusterStatus, type StallReason } from './cluster/status.ts';

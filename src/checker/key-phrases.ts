@@ -1,4 +1,6 @@
-/** Puts keys into words. A phrase is for people: no code compares or parses it. */
+/**
+ * Describes the deduplication key of a finding in plain words. The phrases are only for display: no code parses them.
+ */
 import type { ErrorOrigin, FindingKey } from '../contract/finding-key.ts';
 import type { ContractViolation, Guarantees, PropertyFactory } from '../contract/index.ts';
 import { invariants } from './invariants/index.ts';
@@ -63,14 +65,14 @@ const subjects: Readonly<Record<NonNullable<FindingKey['at']>, string>> = {
   'one-instance': 'a reader of one instance',
 };
 
-/** All values of `check` in the keys of a system with these properties of its own. */
+/** Returns all values that `check` can have in a finding's key, given the protocol's custom properties. */
 export function checksOfKeys(properties: readonly PropertyFactory[]): readonly string[] {
   const own = properties.flatMap(({ name, checks }) => Object.keys(checks).map((check) => `${name}/${check}`));
   const tables = [phrasesOfMessages, verbsOfFailures, ...invariants.map(({ checks }) => checks)];
   return [...tables.flatMap((table) => Object.keys(table)), ...own];
 }
 
-/** A key as a phrase for people: `a client that reconnects misses a message`, `api crashes in parse of log.js`. */
+/** Describes a finding's key: `a client that reconnects misses a message`, `api crashes in parse of log.js`. */
 export function describeKey(key: FindingKey): string {
   const { check, at, acknowledged, program = 'a node' } = key;
   if (acknowledged !== undefined)
@@ -83,7 +85,9 @@ export function describeKey(key: FindingKey): string {
   return `a node violates ${property === undefined ? check : `${property}/${check}`}`;
 }
 
-/** Like `describeKey`, but under `to: one` in the words of a work queue, which expects a job at no particular worker. */
+/**
+ * Like `describeKey`, but for a work queue (`to: one`) it says "worker" and "job" instead of "client" and "message".
+ */
 export function describeKeyUnder(to: Guarantees['to'], key: FindingKey): string {
   const phrase = describeKey(key);
   const isOfDelivery = Object.hasOwn(phrasesOfMessages, key.check) && key.check !== 'stuck';

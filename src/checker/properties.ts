@@ -12,7 +12,7 @@ const summaries = new Map([
   ['all-or-nothing', 'a message is applied and delivered everywhere it is expected, or nowhere'],
   ['persisted', 'acknowledged, applied and delivered messages survive every crash'],
   ['no-stale-reads', 'a read returns the messages of the room, up to the newest that was known when it began'],
-  ['liveness', 'every request is answered in time, and after the heal every room works'],
+  ['liveness', 'every request is answered in time, and every room works after the faults have ended'],
   ['bounded-latency', 'clients get connected in time, and connected clients get each message in time'],
   ['one-leader', 'at most one node leads a shard in an epoch'],
 ]);
@@ -21,14 +21,14 @@ const contractChecks: Record<ContractViolation['check'], string> = {
   asserted: 'what a program asserts is true',
   threw: 'protocol code does not throw',
   'limit-exceeded': 'protocol code returns in time',
-  flood: 'packets and timers do not lead to more and more of them',
+  flood: 'packets and timers do not multiply without bound',
   'not-quiescent': 'while nothing is requested or broken, disks stop growing and only heartbeats are sent',
   asynchronous: 'protocol code returns no thenable and creates no promise',
   banned: 'protocol code calls nothing that makes a run depend on more than its seed',
   misused: 'protocol code uses its Host only within its own handlers, and as the contract says',
   impure: 'packets are plain data; packets do not change after they were sent, nor messages after they were reported',
   misread:
-    'a disk reader gives the same answers after each sync one by one as after the whole disk at once; a codec reads back what it wrote, and rejects corrupted packets',
+    'a disk reader gives the same answers whether it reads the disk sync by sync or all at once; a codec reads back what it wrote, and rejects corrupted packets',
 };
 
 const checks = [messageChecks, ...invariants.map((each) => each.checks)].flatMap((table) =>

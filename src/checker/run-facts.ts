@@ -6,9 +6,9 @@ export interface RunFacts
   readonly guarantees: Guarantees;
   /** Default: fair-loss links and crash-recovery. */
   readonly model?: Pick<Model, 'links' | 'failures'>;
-  /** By client, the further users that its process runs. They have its traffic, and the faults of its machine. */
+  /** Maps a client node to the additional virtual users in its process. They share its traffic and machine faults. */
   readonly otherUsers?: ReadonlyMap<NodeId, readonly NodeId[]>;
-  /** The system need not answer a message with a larger body. */
+  /** The largest message body that the system must handle. It need not respond to a larger message. */
   readonly maxGuaranteedBytes?: number | undefined;
   readonly hasConsecutivePositions: boolean;
   /** The number of the simulator's current event, from 1. */

@@ -1,30 +1,35 @@
-/** Translates the faults and the traffic of a simulated run to events of the message checker, each with its place. */
+/** Translates the faults and network traffic of a simulated run to events of the message checker. */
 import type { LinkOutage, NodeId, Operation, Property } from '../contract/index.ts';
 import type { FaultPlace, HistoryFact } from './messages/events.ts';
 import type { RunFacts } from './run-facts.ts';
 
 /**
- * The effect of a random fault of one packet. `drop`: a datagram is gone, or comes again much later. `retransmission`:
- * TCP sends the bytes again. `broken-connection`: TCP has not repaired the loss in time.
+ * The effect of a random fault on one packet.
+ * - `drop`: a datagram is lost, or is duplicated much later.
+ * - `retransmission`: TCP retransmits the bytes.
+ * - `broken-connection`: TCP has not repaired the loss in time.
  */
 export type PacketFault = 'drop' | 'retransmission' | 'broken-connection';
 
-/** After a fault without a duration, equal ones are not recorded for this long. */
+/** After an instantaneous fault, identical faults are not recorded for this long. */
 const instantFaultUs = 100_000;
 
 export class RunFaults implements Property {
-  /** By server, the time of its latest packet in either direction. */
+  /** For each server, the time of the latest packet that it sent or that was sent to it. */
   readonly #lastTrafficUs: Float64Array;
   readonly #lastServer: NodeId;
   readonly #facts: RunFacts;
   readonly #add: (fact: HistoryFact) => void;
   readonly #paused = new Map<NodeId, FaultPlace>();
   readonly #disconnected = new Map<NodeId, FaultPlace>();
-  /** The programs that are down for good. */
+  /** The server programs that are down permanently. */
   readonly #lostServers = new Set<NodeId>();
   readonly #instantFaultsUs = new Map<string, number>();
   readonly #contacts = new Set<number>();
-  /** By the higher id of a pair, the lower one. Saves the lookup in `#contacts` for nearly each packet of a client. */
+  /**
+   * Caches the latest pair of nodes that exchanged a packet, as the lower id indexed by the higher id. This saves the
+   * lookup in `#contacts` for nearly every packet of a client.
+   */
   readonly #latestPeers: Int32Array;
 
   constructor(facts: RunFacts, add: (fact: HistoryFact) => void) {
@@ -35,7 +40,7 @@ export class RunFaults implements Property {
     this.#latestPeers = new Int32Array(facts.nodes.length);
   }
 
-  /** A packet that the network loses counts too. */
+  /** Records that two nodes have communicated, even if the network then loses the packet. */
   packetSent(from: NodeId, to: NodeId): void {
     const high = Math.max(from, to);
     const low = Math.min(from, to);
@@ -66,7 +71,7 @@ export class RunFaults implements Property {
     }
   }
 
-  /** A fault without a duration, such as a signal. */
+  /** Records an instantaneous fault, such as a signal. */
   injected(name: string, node: NodeId): void {
     this.#addInstant(name, this.#placeOf(node));
   }
@@ -85,7 +90,7 @@ export class RunFaults implements Property {
     this.#add({ type: 'recovered', name: 'command', ...this.#placeOf(node) });
   }
 
-  /** A user disconnects alone. Only a machine can lose its network silently. */
+  /** A normal disconnect affects only one virtual user. A silent loss of the network affects the whole machine. */
   requested(node: NodeId, operation: Operation): void {
     if (operation.kind === 'connect') this.#end(this.#disconnected, node);
     if (operation.kind !== 'disconnect') return;
@@ -108,7 +113,10 @@ export class RunFaults implements Property {
     if (this.#facts.nodes[node]?.role === 'server') this.#lostServers.add(node);
   }
 
-  /** The other servers must take over within the recovery limit. A crash without an end would exempt everything. */
+  /**
+   * When fault injection ends, ends the faults of permanently lost servers too, because the other servers must take
+   * over within the recovery limit. A fault that never ends would excuse every later loss.
+   */
   healed(): void {
     for (const node of this.#lostServers) this.#add({ type: 'recovered', scope: 'crash', node });
   }
@@ -149,7 +157,9 @@ export class RunFaults implements Property {
     return [...links([...from], toServers), ...links(clientsIn(to), fromServers)];
   }
 
-  /** A link belongs to each client at its ends, or else to the servers. */
+  /**
+   * Returns the ends of the link to record an event for: each end that is a client, or the sender if both are servers.
+   */
   #endsOf(from: NodeId, to: NodeId) {
     const sender = { scope: this.#scopeOf(from), node: from, peer: to };
     const receiver = { scope: this.#scopeOf(to), node: to, peer: from };
@@ -178,7 +188,7 @@ export class RunFaults implements Property {
     if (place !== undefined) this.#add({ type: 'recovered', ...place });
   }
 
-  /** The place of a fault that hits the node's machine. */
+  /** Returns the location of a fault that hits the node's whole machine. */
   #placeOf(node: NodeId): FaultPlace {
     return { scope: this.#scopeOf(node), node, ...(this.#facts.otherUsers?.has(node) && { hitsAllUsers: true }) };
   }

@@ -1,6 +1,6 @@
 /**
- * Translates the observations of a simulated run to the events of the message checker. It checks nothing.
- * Where a protocol reports positions, the room's log turns them into messages.
+ * Translates the events that processes report in a simulated run to events of the message checker. It checks nothing
+ * itself. If a protocol reports log positions, they are looked up in the room's log to get message ids.
  */
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
@@ -35,7 +35,7 @@ export interface RunHistoryOptions
   readonly cluster: Cluster | undefined;
   /** Whether the scenario states a latency limit. If not, latency is checked only if clients report connections. */
   readonly hasLatencyLimit: boolean;
-  /** Gets each event of the message checker, which keeps none. */
+  /** Called with each event that goes to the message checker, which does not store its events. */
   readonly onEvent?: ((event: HistoryEvent) => void) | undefined;
 }
 
@@ -50,22 +50,27 @@ interface MembershipRequest {
 export class RunHistory implements Property {
   readonly checker: MessageChecker;
   readonly eventTimes = new EventTimes();
-  /** The latest complete final read of each reader and room, with all its pages. The caller adds those that count. */
+  /**
+   * The latest complete final read of each reader and room, with its pages joined. These reads are not checked until
+   * the caller passes them to `add`.
+   */
   readonly finalReads = new Map<string, Read>();
   /** Whether clients report their connections. Each message then has a deadline while its client is connected. */
   readonly reportsConnections: boolean;
   readonly #facts: RunFacts;
   readonly #cluster: Cluster | undefined;
   readonly #onEvent: RunHistoryOptions['onEvent'];
-  /** Whether replicas report messages, joins and leaves in one log, which makes memberships exact. */
+  /**
+   * Whether replicas report messages, joins and leaves in one log, so that the exact members of each message are known.
+   */
   readonly #hasMembershipLog: boolean;
   readonly #bytes = new SentBytes();
   #pending: { readonly nextSeq: number; readonly messages: Pending } | undefined;
-  /** By message, the latest position at which it was applied. */
+  /** For each message, the latest log position at which it was applied. */
   readonly #positions = new Map<MessageId, number>();
   readonly #membershipRequests = new Map<MessageId, MembershipRequest>();
   readonly #durableClients = new Set<NodeId>();
-  /** A client has stopped once it is both down and retired, in either order. */
+  /** A client counts as permanently crashed once it is in both of these sets, in either order. */
   readonly #downClients = new Set<NodeId>();
   readonly #retiredClients = new Set<NodeId>();
   /** `seq` is that of the first event after the power loss. */
@@ -74,7 +79,7 @@ export class RunHistory implements Property {
     number,
     { node: NodeId; room: RoomId; limit: number; isFinal: boolean; startedSeq: number }
   >();
-  /** Of each reader and room, the final read in progress: its pages so far, and the number of the page that is due. */
+  /** For each reader and room, the final read in progress: the pages so far, and the id of the pending page request. */
   readonly #finalPages = new Map<string, Read>();
   readonly #duePages = new Map<string, number>();
   #isSettled = false;
@@ -118,7 +123,7 @@ export class RunHistory implements Property {
     }
   }
 
-  /** Takes over the object. */
+  /** Records an event. The object is modified in place, so the caller must not reuse it. */
   add(fact: HistoryFact): void {
     this.#record(Object.assign(fact, { seq: this.#nextSeq(), atUs: this.#facts.nowUs() }));
   }
@@ -129,12 +134,12 @@ export class RunHistory implements Property {
     return this.#pending.messages;
   }
 
-  /** A finding about a delivery or an outcome that is still expected, if the run ended now. */
+  /** Returns the violation for a still missing delivery or send outcome that would be reported if the run ended now. */
   pendingFinding(): ViolationDetails | undefined {
     return this.pendingMessages().first;
   }
 
-  /** Stops waiting for these pending messages. Each must be skipped or overdue. */
+  /** Stops waiting for these pending messages. A receiver must have skipped each, or it must be past its deadline. */
   declareLost(ids: readonly MessageId[]): void {
     this.checker.declareLost(new Set(ids), this.#nextSeq());
   }
@@ -207,7 +212,7 @@ export class RunHistory implements Property {
     this.add({ type: 'outcome', message, outcome });
   }
 
-  /** Other replicas repeat the first one's report, which tells nothing new unless it has other content. */
+  /** Every replica reports each message. Repeated reports are ignored unless their content or position differs. */
   applied(node: NodeId, room: RoomId, position: number, applied: Message): void {
     const { message, content } = this.#bytes.identify(applied);
     const record = this.checker.messages.get(message);
@@ -221,7 +226,7 @@ export class RunHistory implements Property {
   delivered(node: NodeId, room: RoomId, position: number, delivered: Message): void {
     const { message, content } = this.#bytes.identify(delivered);
     const seq = this.#nextSeq();
-    // Not through `add`: adding fields to an object would double the cost of a delivery.
+    // Bypass `add`, because adding fields to an existing object would double the cost of a delivery.
     this.#record({
       type: 'delivered',
       node,
@@ -241,7 +246,10 @@ export class RunHistory implements Property {
     this.add({ type: 'listed', node, room, keptAbove, entries, keptBelow, isFromStart, state });
   }
 
-  /** A client may crash between storing a message and reporting it. Its claim counts for the messages on its disk. */
+  /**
+   * A client may crash after storing a message but before reporting its delivery. So undelivered messages up to the
+   * cursor at which it resumes are no longer expected, provided that its disk has them.
+   */
   resumed(node: NodeId, room: RoomId, cursor: number): void {
     this.#durableClients.add(node);
     this.add({ type: 'resumed', node, room });
@@ -254,7 +262,7 @@ export class RunHistory implements Property {
     }
   }
 
-  /** Counts only if retention may have removed the positions. */
+  /** The client reports that these positions are gone. That excuses them only if retention may have removed them. */
   truncated(node: NodeId, room: RoomId, from: number, to: number): void {
     const log = this.#logOf(room);
     if (log === undefined || to >= defined(this.#cluster, 'the cluster').oldestRetained(log)) return;
@@ -306,22 +314,22 @@ export class RunHistory implements Property {
       return;
     }
     const isLast = items.length === 0 || from + items.length > head;
-    // The final read ends with its last item, whatever its head says.
+    // A final read ends at its last item, even if the response claims that the log is longer.
     const endsFinalRead = request.isFinal && isLast;
     const end = endsFinalRead ? Math.min(head, from + items.length - 1) : head;
     const beyondHead = log && this.#beyondHead(log, end, items);
     if (!request.isFinal) {
       const reachesEnd = isLast && items.length < limit;
-      // With a log, `beyondHead` already says which newer messages the read denies.
+      // If the room's log is known, `beyondHead` already lists the newer messages that the response has left out.
       const claimsNewest = reachesEnd && log === undefined;
       this.add({ ...page, beyondHead, extent: claimsNewest ? 'newest' : 'page' });
       return;
     }
     const key = readerKey(node, room);
-    // The reader has begun again since this request.
+    // Ignore a stale response: the reader has sent a newer request since.
     if (this.#duePages.get(key) !== read) return;
     const earlier = this.#finalPages.get(key);
-    // Pages overlap if positions have holes, or the oldest messages are gone.
+    // Pages can overlap if positions have gaps, or if the oldest messages are gone.
     const known = new Set(earlier?.items.map(({ message }) => message));
     const all = [...(earlier?.items ?? []), ...items.filter(({ message }) => !known.has(message))];
     const whole = {
@@ -377,7 +385,10 @@ export class RunHistory implements Property {
     for (const user of this.#facts.otherUsers?.get(node) ?? []) this.retired(user);
   }
 
-  /** A probe is expected at any size. The bytes of a message are its id, a space, and its body. */
+  /**
+   * Marks a message whose body is above the guaranteed size, unless it is a probe message. The bytes of a message are
+   * its id, a space, and its body.
+   */
   #oversizeOf({ message, isProbe }: Extract<Operation, { kind: 'broadcast' }>) {
     const { maxGuaranteedBytes = Number.POSITIVE_INFINITY } = this.#facts;
     const bodyBytes = message.bytes.length - message.id.length - 1;
@@ -396,7 +407,7 @@ export class RunHistory implements Property {
     else if (!this.#hasMembershipLog) this.add({ type: 'joining', node, room });
   }
 
-  /** Each replica reports a request, and only the first report counts. */
+  /** Every replica reports each join or leave. Only the first report returns the request. */
   #takeRequest(id: MessageId, node: NodeId, room: RoomId): MembershipRequest | undefined {
     const request = this.#membershipRequests.get(id);
     if (request?.node !== node || request.room !== room) return undefined;
@@ -404,7 +415,10 @@ export class RunHistory implements Property {
     return request;
   }
 
-  /** If all messages up to the head are known, any other lies beyond it, even one that has no position yet. */
+  /**
+   * Returns the messages that come after log position `head`. If all messages up to `head` are known, that is every
+   * other acknowledged or delivered message, even one that has no position yet.
+   */
   #beyondHead(log: RoomLog, head: number, items: readonly MessageCopy[]): readonly MessageId[] {
     const upToHead = new Set([...log.messagesBetween(1, head), ...items.map(({ message }) => message)]);
     if (upToHead.size < head) return log.messagesBetween(head + 1, log.length);

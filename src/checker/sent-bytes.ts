@@ -3,7 +3,7 @@ import { digest, messageIdOf } from '../contract/bytes/index.ts';
 import type { Message, MessageId } from '../contract/index.ts';
 import type { MessageCopy } from './messages/events.ts';
 
-/** How many copies of a message's bytes are remembered: about one per server. */
+/** How many byte arrays are cached for each message: about one per server. */
 const maxEqualArrays = 8;
 
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -25,7 +25,7 @@ export class SentBytes {
     return copy;
   }
 
-  /** The id in the bytes counts, not the one that the protocol claims. */
+  /** Identifies the message by the id inside its bytes, and not by the id that the protocol claims. */
   identify({ id, bytes }: Message): MessageCopy {
     const sent = this.#sent.get(id);
     if (sent === undefined) return copyOf(bytes);
@@ -37,7 +37,9 @@ export class SentBytes {
     return copy;
   }
 
-  /** Protocol code shares the arrays, and byte arrays cannot be frozen. */
+  /**
+   * Returns the messages whose bytes were modified in place. Protocol code shares the arrays, which cannot be frozen.
+   */
   mutated(): readonly MessageId[] {
     const isMutated = (sent: Sent) => sent.equalArrays.some((bytes) => digest(bytes) !== sent.digest);
     return [...this.#sent.values()].filter(isMutated).map(({ copy }) => copy.message);

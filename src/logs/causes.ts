@@ -1,6 +1,6 @@
 /**
- * Finds the causes of each message in a history of several files. Causal order needs no common clock: the file of a
- * sender shows which messages it had got before each broadcast.
+ * Finds the causal predecessors of each message in a log that consists of several files. Causal order needs no common
+ * clock, because a sender's own file shows which messages it had received before each broadcast.
  */
 import { getOrCreate } from '../base/maps.ts';
 import type { Causes } from '../checker/index.ts';
@@ -19,7 +19,7 @@ interface Past {
   readonly got: number[];
 }
 
-/** Causes come before their effects: a depth-first search yields each broadcast when it returns from it. */
+/** Yields the predecessors of each broadcast in causal order, using a post-order depth-first search. */
 export function* causesOf(recording: Recording): Iterable<Causes> {
   const unvisited = broadcastsOf(recording);
   const idOf = (message: number) => recording.messages.textOf(message);
@@ -42,11 +42,11 @@ export function* causesOf(recording: Recording): Iterable<Causes> {
   }
 }
 
-/** By message. */
+/** Returns the broadcasts, keyed by message number. */
 function broadcastsOf(recording: Recording): Map<number, Broadcast> {
   const broadcasts = new Map<number, Broadcast>();
   const fileStarts = new Set(recording.files.map(({ start }) => start));
-  /** By node and room. */
+  /** Keyed by node, and then by room. */
   const pasts = new Map<number, Map<number, Past>>();
   /** The messages that were delivered or acknowledged in this file. */
   const arrived = new Set<number>();
@@ -66,7 +66,7 @@ function broadcastsOf(recording: Recording): Map<number, Broadcast> {
     if (kind === 'delivered') past.got.push(message);
     else if (kind === 'listed') for (const entry of settledEntriesOf(recording, seq)) past.got.push(entry);
     else {
-      // If the line comes after the message has arrived, it does not show when the message was sent.
+      // A `broadcast` line that is logged after the message's delivery or acknowledgement does not show the send time.
       const got = arrived.has(message) ? [] : past.got.splice(0);
       broadcasts.set(message, { message, seq, earlier: got.concat(past.sent ?? []) });
       past.sent = message;

@@ -1,4 +1,4 @@
-/** Checks a recorded history of any system: the findings, the lines that show them, and the limits of the log. */
+/** Checks a recorded log of any system. Returns the findings, the log lines that show them, and the skipped checks. */
 
 import { MessageChecker, type MessageCounts, mergeViolations } from '../checker/index.ts';
 import {
@@ -34,11 +34,11 @@ export interface CheckOptions {
 export interface LogEvidence {
   /** The names of the finding's `nodes`. */
   readonly nodeNames: readonly string[];
-  /** The change to make if the log is the reason, and not the system; null if that is unlikely. */
+  /** How to fix the logging, if an incomplete log may have caused the finding. Null if that is unlikely. */
   readonly remedy: string | null;
   /** The line that shows the violation; null for the end of the history. */
   readonly at: EvidenceLine | null;
-  /** In the order of the files. Includes `at`. */
+  /** All relevant lines, including `at`, in file order. */
   readonly lines: readonly EvidenceLine[];
 }
 
@@ -48,19 +48,25 @@ export interface CheckResult extends Judgement {
   readonly messages: number;
   readonly deliveries: number;
   readonly counts: MessageCounts;
-  /** One for each key and cause. `event` counts the events of the log from 0, and is their number for its end. */
+  /**
+   * One finding per deduplication key and cause. `event` is the index of a log event, from 0. For a finding at the end
+   * of the log, it is the number of events.
+   */
   readonly findings: readonly (Finding & LogEvidence)[];
-  /** Guarantees that the history cannot show, each with the reason. */
+  /** The guarantees that this log cannot verify, each with the reason. */
   readonly skippedChecks: readonly string[];
 }
 
 /** The latency limit if none is stated; scenarios have the same default. */
 const defaultLatencyMs = 5_000;
 
-/** Programs have the same default for `heal.within`. */
+/** The same default that `heal.within` has in scenarios that run programs. */
 const defaultHealWithinMs = 180_000;
 
-/** Under a latency limit, a line without a time could hide a late message. Several files get no check of latency. */
+/**
+ * Returns an error if a latency limit is set and a line has no time, because that could hide a late message. A log of
+ * several files needs no times, because its latency is not checked.
+ */
 export function findMissingTime(recording: Recording, options: CheckOptions): ScenarioError | undefined {
   const { files, firstUntimedSeq } = recording;
   const latencyMs = options.latencyMs ?? recording.options?.latencyMs;
@@ -121,7 +127,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
   };
 }
 
-/** Each option replaces one key. A logged key that contradicts the options takes its default. */
+/** Command-line options override the log's guarantees key by key. A logged value that contradicts them is dropped. */
 function mergeGuarantees(logged: StatedGuarantees = {}, options: StatedGuarantees = {}): StatedGuarantees {
   let merged = options;
   for (const key of ['delivery', 'to', 'order', 'uniform', 'persisted', 'history'] as const) {

@@ -11,9 +11,9 @@ import type { Recording } from './recording.ts';
 export const beforeLog = -1;
 
 export interface LogCompleteness {
-  /** The log has every broadcast, join and fault, so none is implied. */
+  /** The log has every broadcast, join and fault, so the checker does not infer missing ones. */
   readonly isComplete: boolean;
-  /** The log reaches back to the first broadcast: a client without a line `joined` was a member since then. */
+  /** The log reaches back to the first broadcast, so a client without a `joined` line was a member from the start. */
   readonly coversStart: boolean;
 }
 
@@ -38,7 +38,7 @@ export function* eventsOf(
 ): Iterable<HistoryEvent | Causes> {
   const isOneFile = recording.files.length === 1;
   yield* earlierMessages(recording, isComplete);
-  // Restarts are passed twice: here they end a sender's FIFO order, and below they let a receiver get messages again.
+  // Restarts are yielded twice: here they end a sender's FIFO order, and below they let a receiver get messages again.
   if (!isOneFile) yield* linesOf(recording, (kind) => requestKinds.includes(kind) || kind === 'restarted');
   if (!isOneFile) yield* causesOf(recording);
   // An outcome may be in an earlier file than its broadcast.
@@ -48,7 +48,10 @@ export function* eventsOf(
   if (!isOneFile) yield* linesOf(recording, (kind) => kind === 'read');
 }
 
-/** The log may begin after a message was sent, lack its sender, or have its broadcast after a delivery. */
+/**
+ * Yields a `sent` event for each message with an unknown send time. The log may begin after the send, lack the sender's
+ * lines, or have the `broadcast` line after a delivery.
+ */
 function* earlierMessages(recording: Recording, isComplete: boolean): Iterable<HistoryEvent> {
   for (const [number, message] of recording.messages.texts.entries()) {
     const isSentInLog = recording.sentSeq(number) !== undefined;
@@ -126,7 +129,7 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
       return { type: 'outcome', message: message(), outcome: type, seq, atUs };
     case 'restarted': // `durable`: the client still knows which messages it has delivered.
       return { type, node, isDurable: recording.detailsOf<typeof type>(seq).durable, seq, atUs };
-    case 'fault': // `scope` is the part that the fault hits, such as a client or the network.
+    case 'fault': // `scope` is what the fault hits, such as a client or the network.
     case 'recovered':
       return { type, node: node < 0 ? undefined : node, ...faultOf(recording, seq), seq, atUs };
     case 'contact': {

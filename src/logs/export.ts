@@ -14,7 +14,7 @@ export interface ExportedRun {
   nameOf(node: NodeId): string;
 }
 
-/** Line 1 has the options. */
+/** Line 1 is the `options` line. */
 const firstEventLine = 2;
 
 /** Yields the lines, each with its newline. */
@@ -121,7 +121,7 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
   }
 }
 
-/** A client may deliver bytes that have no id. */
+/** A client may deliver bytes without a message id, but the log format requires a non-empty id. */
 function idAndBodyOf({ message, content }: MessageCopy) {
   return { message: message || '(empty)', body: content };
 }

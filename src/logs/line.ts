@@ -10,7 +10,7 @@ import { historySchema } from '../values/history.ts';
 import { orderSchema } from '../values/order.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
 
-/** For lines that name no room. */
+/** The room for lines that do not name one. */
 export const defaultRoom = 'general';
 
 /** Numbers are read as text: 7 and "7" are the same message. */
@@ -24,12 +24,14 @@ const room = name.optional().describe(`default: the room in which the message wa
 const body = z.string().optional().describe('the text of the message, or a hash of it: shows whether it was altered');
 
 const time = z.unknown().optional().describe('milliseconds, or an ISO 8601 date and time');
-// Logs often have a `position` that is no number. Such a value is ignored.
+// Logs often have an unrelated `position` field that is not a number. Such a value is ignored.
 const position = z.unknown().optional().describe("the system's own number for the message; numbers may have holes");
 const fault = {
   scope: z
     .enum(['crash', 'server', 'client', 'network'])
-    .describe('a server loses its memory; any other fault of servers; a fault of the client `node`; lost packets'),
+    .describe(
+      'crash: a server loses its memory; server: any other server fault; client: a fault of the client `node`; network: lost packets',
+    ),
   node: name.optional(),
   peers: z.array(name).optional().describe('the fault hits only the links from `node` to these nodes'),
   name: z
@@ -50,7 +52,10 @@ const lineSchema = z.discriminatedUnion('event', [
     message,
     room,
     body,
-    probe: z.boolean().optional().describe('it only tests that the system works: it is not counted'),
+    probe: z
+      .boolean()
+      .optional()
+      .describe('the message only tests that the system works, and is not counted as workload'),
   }),
   line('applied', "a server puts the message into the room's log; exactly the members at this line must get it", {
     node: name,
@@ -59,17 +64,29 @@ const lineSchema = z.discriminatedUnion('event', [
     body,
   }),
   line('delivered', 'the node gets a message', { node, message, room, body, position }),
-  line('listed', 'the list that the node shows changes; it then decides about duplicates, order and gaps', {
-    node,
-    room,
-    messages: z
-      .array(z.union([message, z.object({ message, body, pending: z.boolean().optional() })]))
-      .describe('oldest first; a pending entry, such as a local echo, is no delivery'),
-    keptAbove: z.int().min(0).default(0).describe('so many entries from the top of the old list precede them'),
-    keptBelow: z.int().min(0).default(0).describe('so many entries from its bottom follow them'),
-    fromStart: z.boolean().default(false).describe('no older page is left to load'),
-    state: z.unknown().optional().describe('any JSON that the node shows beside the list; see `compared`'),
-  }),
+  line(
+    'listed',
+    'the message list that the node displays changes; duplicates, order and gaps are then checked in that list',
+    {
+      node,
+      room,
+      messages: z
+        .array(z.union([message, z.object({ message, body, pending: z.boolean().optional() })]))
+        .describe('oldest first; a pending entry, such as a local echo, is no delivery'),
+      keptAbove: z
+        .int()
+        .min(0)
+        .default(0)
+        .describe('how many entries from the top of the old list stay above `messages`'),
+      keptBelow: z
+        .int()
+        .min(0)
+        .default(0)
+        .describe('how many entries from the bottom of the old list stay below `messages`'),
+      fromStart: z.boolean().default(false).describe('no older page is left to load'),
+      state: z.unknown().optional().describe('any JSON that the node shows beside the list; see `compared`'),
+    },
+  ),
   line('edit', 'the sender changes its message, once its earlier changes have an outcome', {
     node,
     message,
@@ -106,11 +123,15 @@ const lineSchema = z.discriminatedUnion('event', [
   line('peer', 'the node is itself a part of the system: its own deliveries are no local echoes', { node }),
   line('fault', 'a fault begins', fault),
   line('recovered', 'the fault with this scope, node and peers ends', fault),
-  line('contact', 'two nodes talk; with such lines, only a fault that the traffic has reached exempts anything', {
-    scope: z.enum(['client', 'server']).describe('`node` is a client; both are servers'),
-    node: name,
-    peer: name,
-  }),
+  line(
+    'contact',
+    'two nodes exchange packets; with these lines, a fault only excuses a loss if the traffic reached its node',
+    {
+      scope: z.enum(['client', 'server']).describe('client: `node` is a client; server: both nodes are servers'),
+      node: name,
+      peer: name,
+    },
+  ),
   line('exempt', 'the message is not expected at the node, for example because it has expired', { node, message }),
   line('stored', 'the disk of a server has the message at the end', { node: name, message }),
   line('read', "the node has read the room's history", {
@@ -120,9 +141,12 @@ const lineSchema = z.discriminatedUnion('event', [
     extent: z
       .enum(['final', 'newest', 'page'])
       .default('final')
-      .describe('everything after the test, the newest part, or any part'),
+      .describe('final: the whole history, read after the test; newest: its newest part; page: any part'),
     startLine: z.int().optional().describe('the first line that was written after the read began; default: this line'),
-    beyondHead: z.array(message).optional().describe('messages behind the one that the answer calls the newest'),
+    beyondHead: z
+      .array(message)
+      .optional()
+      .describe('messages that come after the one that the response reports as the newest'),
   }),
   line('options', 'defaults for the options of tutti check', {
     delivery: z.enum(guaranteeValues.delivery).optional(),
@@ -137,14 +161,14 @@ const lineSchema = z.discriminatedUnion('event', [
     crashStop: z.boolean().optional(),
     // The log has every broadcast, join and fault.
     complete: z.boolean().optional(),
-    // Messages are under way when the recording begins or ends.
+    // Messages are in flight when the recording begins or ends.
     unfinished: z.boolean().optional(),
   }),
 ]);
 
 export type HistoryLine = z.infer<typeof lineSchema>;
 
-/** A line before it is parsed. */
+/** A line as it is written to a log, before parsing fills in the defaults. */
 export type WrittenLine = z.input<typeof lineSchema>;
 
 export type EventKind = HistoryLine['event'];
@@ -155,12 +179,15 @@ export type LineOf<Kind extends EventKind> = Extract<HistoryLine, { event: Kind 
 export function timeUsOf({ time }: HistoryLine): number | undefined {
   const ms = typeof time === 'string' && /^\d{4}-\d\d-\d\dT/.test(time) ? Date.parse(time) : time;
   if (typeof ms !== 'number' || ms < 0) return undefined;
-  // Microseconds or nanoseconds since 1970 are out of this range.
+  // This rejects timestamps in microseconds or nanoseconds since 1970, which overflow a safe integer here.
   const us = Math.round(ms * 1_000);
   return Number.isSafeInteger(us) ? us : undefined;
 }
 
-/** The years 2020 to 2096. Read as milliseconds, such times would make each wait a thousand times too short. */
+/**
+ * Whether the time looks like Unix seconds in the years 2020 to 2096. Read as milliseconds, such times would make each
+ * wait a thousand times too short.
+ */
 export function looksLikeEpochSeconds({ time }: HistoryLine): boolean {
   return typeof time === 'number' && time >= 1.6e9 && time < 4e9;
 }
@@ -175,7 +202,7 @@ export function positionOf({ position }: LineOf<'delivered'>): number | bigint |
   return Number.isSafeInteger(Number(position)) ? Number(position) : BigInt(position);
 }
 
-/** The index of a kind in this list stands for it in memory. */
+/** In memory, an event's kind is stored as its index in this list. */
 export const eventKinds = lineSchema.options.map(({ shape }) => shape.event.value);
 
 export function historyJsonSchema(): object {

@@ -1,4 +1,4 @@
-/** The guarantees that a log cannot show, each with the reason. */
+/** Lists the guarantees that a log cannot verify, each with the reason. */
 
 import { getOrCreate } from '../base/maps.ts';
 import { nameOfMessage } from '../checker/index.ts';
@@ -20,7 +20,7 @@ export function findNotChecked(
   const hasSeveralFiles = recording.files.length > 1;
   const noOrder = 'several files have no common order';
   const lacksFaults = !isComplete || hasSeveralFiles;
-  // The guarantees allow a loss during a fault, and the log does not show when there was none.
+  // The guarantees allow losses during faults, and the log may omit faults, so any loss could be legitimate.
   const exemptsEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
   const isPubSub = (recipients === 'connected' || recipients === 'subscribed') && !exemptsEveryLoss;
   const lacksSubscriptions = lacksFaults && recording.countOf('subscribed') === 0;
@@ -38,7 +38,7 @@ export function findNotChecked(
     [
       order.includes('total') && persisted && !isComplete && withoutPredecessor.length > 0,
       `anything is missing before ${listNames(withoutPredecessor)}`,
-      'no node was there before and after',
+      'no node has deliveries on both sides',
     ],
     [
       exemptsEveryLoss,

@@ -24,13 +24,13 @@ import {
   timeUsOf,
 } from './line.ts';
 
-/** Reading ends after this many mistakes. */
+/** Parsing stops after this many errors. */
 const maxErrors = 5;
 
-/** Common formats that are no JSON lines. The first line of a file shows them. */
+/** Common file formats other than JSON Lines, which are recognized by their first line. */
 const otherFormats: readonly { has(line: string): boolean; message: string; remedy: string }[] = [
   {
-    // Bytes that are no UTF-8 are read as U+FFFD.
+    // The gzip magic number. Its second byte is not valid UTF-8, so it is read as U+FFFD.
     has: (line) => line.startsWith('\u001f\ufffd'),
     message: 'the file is compressed',
     remedy: 'unpack it first, for example with gunzip',
@@ -62,7 +62,7 @@ class Names {
   }
 }
 
-/** These lines have fields that no column holds. */
+/** Lines of these kinds are stored in full, because they have fields for which there is no column. */
 const detailedKinds = [
   'read',
   'listed',
@@ -78,9 +78,9 @@ const detailedKinds = [
 
 export interface RecordedFile {
   readonly name: string;
-  /** The number of its first event. */
+  /** The index of the file's first event. */
   readonly start: number;
-  /** The last line, if it is cut off. It is left out of the history. */
+  /** The number of the last line, if that line is truncated. It is left out of the history. */
   cutOffLine?: number;
 }
 
@@ -109,23 +109,25 @@ export class Recording {
   readonly #probes = new Set<number>();
   readonly #timesUs = doubles();
   readonly #positions = doubles();
-  /** By event, the positions that a double would round. */
+  /** The positions that are too large for a double to hold exactly, keyed by event index. */
   readonly #largePositions = new Map<number, bigint>();
   readonly #details = new Map<number, HistoryLine>();
-  /** By message, its `broadcast` event: a client sends it. */
+  /** For each message, the index of its `broadcast` event. */
   readonly #broadcasts = integers();
-  /** Lines of outcomes name changes like messages, so their ids are in `messages`. */
+  /**
+   * The entries of `messages` that are really ids of edits, deletions or removals. Outcome lines refer to both alike.
+   */
   readonly #changes = new Set<number>();
-  /** Each message with each body that an edit has given it. */
+  /** A "message body" string for each edit, to detect an edit that repeats an earlier body. */
   readonly #edits = new Set<string>();
-  /** By message, the first event that delivers it, or acknowledges it to its sender (`acknowledged`). */
+  /** For each message, the index of its first `delivered` or `acknowledged` event. */
   readonly #arrivals = integers();
-  /** By message, the room in which it was broadcast, or else first delivered. */
+  /** For each message, the room in which it was broadcast or, without a broadcast line, first delivered. */
   readonly #messageRooms = integers();
-  /** By message, the body that was broadcast, or else the first one that was delivered. */
+  /** For each message, the index in `#bodyTexts` of the body that was broadcast or, failing that, first delivered. */
   readonly #originalBodies = integers();
 
-  /** A node that occurs in several files continues in the next one. */
+  /** Parses one file and appends its events. The same node name in several files refers to the same node. */
   read(file: string, lines: Iterable<string>): void {
     const recorded: RecordedFile = { name: file, start: this.length };
     this.files.push(recorded);
@@ -200,7 +202,7 @@ export class Recording {
     return this.#bodyTexts[this.#originalBodies.get(message)];
   }
 
-  /** Whether this number of `messages` is that of a change. */
+  /** Whether this entry of `messages` is really the id of an edit, a deletion or a removal. */
   isChange(message: number): boolean {
     return this.#changes.has(message);
   }
@@ -220,7 +222,7 @@ export class Recording {
     return room === none ? this.rooms.numberOf(defaultRoom) : room;
   }
 
-  /** Whether the message has another body here than where it was broadcast, or first delivered. */
+  /** Whether this event's body differs from the body that was broadcast or, failing that, first delivered. */
   isAltered(seq: number): boolean {
     const body = this.bodyOf(seq);
     return body !== undefined && body !== this.originalBodyOf(this.messageOf(seq));
@@ -232,8 +234,8 @@ export class Recording {
   }
 
   /**
-   * The event that broadcasts the message, if the log shows when that was. It does not if the line comes after a
-   * delivery, or if the message was sent before the log begins.
+   * Returns the message's `broadcast` event, if it shows when the message was sent. Returns undefined if that line
+   * comes after a delivery, or if the message was sent before the log begins.
    */
   sentSeq(message: number): number | undefined {
     const seq = this.broadcastOf(message);
@@ -318,13 +320,13 @@ export class Recording {
     if (this.#edits.has(edit) || parsed.body === this.originalBodyOf(message))
       return {
         message: `message ${quoteValue(parsed.message)} has had this body before`,
-        remedy: 'only its body shows which version a list has; add the number of the version to each',
+        remedy: 'versions are identified by their bodies, so add a version number to each body',
       };
     this.#edits.add(edit);
     return undefined;
   }
 
-  /** Copies of the message's original body are not stored. */
+  /** Returns the body's index in `#bodyTexts`. A body that equals the message's original is not stored again. */
   #addBody(message: number, text: string): number {
     return text === this.originalBodyOf(message) ? this.#originalBodies.get(message) : this.#bodyTexts.push(text) - 1;
   }
@@ -354,7 +356,9 @@ export class Recording {
     };
   }
 
-  /** A delivery may come in one file before another file says in which room the message was broadcast. */
+  /**
+   * Returns `none` if the line's room must be looked up later, because the message's broadcast may be in a later file.
+   */
   #roomOfLine(parsed: HistoryLine): number {
     if ('room' in parsed && parsed.room !== undefined) return this.rooms.numberOf(parsed.room);
     return 'message' in parsed && parsed.event !== 'broadcast' ? none : this.rooms.numberOf(defaultRoom);

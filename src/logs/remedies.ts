@@ -1,9 +1,9 @@
-/** A correct system looks wrong if its log lacks something. A remedy says how to change the log. */
+/** An incomplete log can make a correct system look wrong. This file suggests how to fix the logging in such cases. */
 import type { Violation } from '../contract/index.ts';
 import type { EventKind } from './line.ts';
 import type { Recording } from './recording.ts';
 
-/** Undefined if the log is unlikely to be the reason. */
+/** Returns advice on what to log, or undefined if the logging is unlikely to have caused the finding. */
 export function findRemedy(recording: Recording, finding: Violation): string | undefined {
   const { kind, check, messageId = '', related, event, nodes, room } = finding;
   const [node = -1] = nodes;
@@ -33,7 +33,7 @@ export function findRemedy(recording: Recording, finding: Violation): string | u
     return `if ${name} shows its own messages at once, log \`delivered\` when the server acknowledges them`;
   }
   if (kind !== 'lost' && kind !== 'not-delivered') return undefined;
-  if (related === undefined) return 'if the log ends while messages are under way, use --unfinished';
+  if (related === undefined) return 'if the log ends while messages are in flight, use --unfinished';
   if (hasEarlier('joined') || hasEarlier('subscribed') || hasEarlier('delivered')) return undefined;
-  return `if ${name} came after the first message, log \`joined\` when it came`;
+  return `if ${name} joined after the first message, log \`joined\` at that time`;
 }

@@ -1,6 +1,6 @@
 /**
- * Everything that is known about a protocol's replicas: their logs, disks, voters and health. Nothing is checked here.
- * The invariants get each event first, so they see the state before it.
+ * Tracks the state of a protocol's replicas: their logs, disks, voters and health. Nothing is checked here. The
+ * invariants get each event before this class does, so they see the state from before the event.
  */
 
 import { getOrCreate } from '../../base/maps.ts';
@@ -13,7 +13,7 @@ import { ClusterHealth } from './health.ts';
 import { RoomLog } from './room-log.ts';
 
 export class Cluster implements History, Property {
-  /** The latest call of `PropertyContext.progressed`, for any room. */
+  /** The time of the latest call of `PropertyContext.progressed`, for any room. */
   progressedUs = 0;
   hasReplicaCrashed = false;
   readonly facts: RunFacts;
@@ -22,7 +22,7 @@ export class Cluster implements History, Property {
   readonly voters: Voters;
   readonly quorums: Quorums;
   readonly #logs = new Map<RoomId, RoomLog>();
-  /** Most reports are about the same room as the one before. */
+  /** A one-entry cache, because most events are about the same room as the previous event. */
   #latestLog = new RoomLog('');
   readonly #incarnations: Int32Array;
   readonly #isUp: Uint8Array;
@@ -45,14 +45,14 @@ export class Cluster implements History, Property {
     };
   }
 
-  /** If replicas do not report `applied`, deliveries show the log. */
+  /** If replicas do not report `applied` events, the log is reconstructed from the clients' deliveries. */
   readonly delivered?: NonNullable<Property['delivered']>;
 
   get logs(): Iterable<RoomLog> {
     return this.#logs.values();
   }
 
-  /** Whether the guarantees allow that replicas have lost some of their state by now. */
+  /** Whether replicas may legitimately have lost state: one has crashed, and the system does not claim persistence. */
   get mayHaveForgotten(): boolean {
     return this.hasReplicaCrashed && !this.facts.guarantees.persisted;
   }
@@ -63,12 +63,15 @@ export class Cluster implements History, Property {
     return this.#latestLog;
   }
 
-  /** The oldest position that retention must keep. */
+  /** Returns the oldest log position that the retention policy must still keep. */
   oldestRetained({ length }: RoomLog): number {
     return Math.max(1, length - this.facts.retention + 1);
   }
 
-  /** Since when the client is connected to a server that reaches a quorum of the room; `Infinity` if it is not. */
+  /**
+   * Since when the client has been connected to a server that can reach a quorum of the room's replicas. `Infinity` if
+   * it is not connected to such a server now.
+   */
   reachableSinceUs(client: NodeId, room: RoomId): number {
     const { connectivity, sessions } = this.health;
     const log = this.log(room);
@@ -81,7 +84,7 @@ export class Cluster implements History, Property {
       connectivity.runningSinceUs(gateway),
       connectivity.linkUpSinceUs(client, gateway),
     );
-    // The search for a quorum is slow, and needless if the client has only just connected.
+    // Skip the slow quorum search if the client has not been connected for long enough for any delivery to be late.
     if (this.facts.nowUs() - sinceUs <= this.facts.deadlines.deliveryUs) return sinceUs;
     // Without gateways, clients talk to the replicas.
     const sender = this.facts.nodes[gateway]?.role === 'gateway' ? gateway : client;

@@ -20,11 +20,11 @@ export class Connectivity {
   readonly #servers: readonly NodeId[];
   readonly #runningSinceUs: Float64Array;
   readonly #failingSinceUs: Float64Array;
-  /** Nodes whose process runs and is not paused, and how many reasons degrade each of them. */
+  /** For each node, whether its process is up and not paused, and how many faults currently degrade it. */
   readonly #isRunning: Uint8Array;
   readonly #degradations: Uint16Array;
   readonly #forgetAfterUs: number;
-  /** Servers that do not run or are degraded, and outages between servers. */
+  /** The number of servers that are down, paused or degraded, plus the number of link outages between servers. */
   #failureCount: number;
   #serversHealthySinceUs = Number.POSITIVE_INFINITY;
   #outages: OutageRecord[] = [];
@@ -41,19 +41,19 @@ export class Connectivity {
     this.#failureCount = this.#servers.length;
   }
 
-  /** The node boots, or is resumed. */
+  /** Called when the node boots or resumes after a pause. */
   nodeUp(node: NodeId, nowUs: number): void {
     this.#isRunning[node] = 1;
     this.#update(node, nowUs);
   }
 
-  /** The node crashes, or is paused. */
+  /** Called when the node crashes or is paused. */
   nodeDown(node: NodeId, nowUs: number): void {
     this.#isRunning[node] = 0;
     this.#update(node, nowUs);
   }
 
-  /** A node that is degraded for any reason counts as if it did not run. */
+  /** A degraded node (slow, or with a faulty disk or clock) is treated as not running. */
   degrade(node: NodeId, nowUs: number): void {
     this.#degradations[node] = itemAt(this.#degradations, node) + 1;
     this.#update(node, nowUs);
@@ -66,7 +66,7 @@ export class Connectivity {
   }
 
   addOutage(outage: LinkOutage, nowUs: number): void {
-    // If a wider outage covered these links, they have been down since that one began.
+    // If a wider outage already covers these links, they have been down since the wider outage began.
     const wider = this.#activeOutages.filter(
       (each) => isSubset(outage.from, each.outage.from) && isSubset(outage.to, each.outage.to),
     );
@@ -83,7 +83,7 @@ export class Connectivity {
     if (this.#isBetweenServers(outage)) this.#removeFailure(nowUs);
   }
 
-  /** Since when the node runs, is not paused and not degraded. */
+  /** Since when the node has been up without being paused or degraded. */
   runningSinceUs(node: NodeId): number {
     return this.#runningSinceUs[node] ?? Number.POSITIVE_INFINITY;
   }
@@ -93,13 +93,13 @@ export class Connectivity {
     return this.#failingSinceUs[node] ?? 0;
   }
 
-  /** Since when packets do not pass in at least one direction; undefined if they do. */
+  /** Since when the link has been blocked in at least one direction. Undefined if it works in both directions. */
   disconnectedSinceUs(a: NodeId, b: NodeId): number | undefined {
     const outages = this.#activeOutages.filter(({ outage }) => separates(outage, a, b));
     return outages.length === 0 ? undefined : Math.min(...outages.map(({ sinceUs }) => sinceUs));
   }
 
-  /** Since when packets pass in both directions. */
+  /** Since when the link has worked in both directions. */
   linkUpSinceUs(a: NodeId, b: NodeId): number {
     let sinceUs = 0;
     for (const { outage, endedUs } of this.#outages) {
@@ -108,7 +108,7 @@ export class Connectivity {
     return sinceUs;
   }
 
-  /** Since when everything works that this client depends on: itself, all servers, and all links between them. */
+  /** Since when the client, all servers, and all links between them have been free of faults. */
   healthySinceUs(client: NodeId): number {
     let sinceUs = Math.max(this.#serversHealthySinceUs, this.runningSinceUs(client));
     for (const { outage, endedUs } of this.#outages) {
@@ -159,7 +159,7 @@ function involves({ from, to }: LinkOutage, node: NodeId): boolean {
   return from.has(node) || to.has(node);
 }
 
-/** In at least one direction. */
+/** Whether the outage blocks the link between the two nodes in at least one direction. */
 function separates(outage: LinkOutage, a: NodeId, b: NodeId): boolean {
   return blocks(outage, a, b) || blocks(outage, b, a);
 }
@@ -168,13 +168,13 @@ function blocks({ from, to }: LinkOutage, a: NodeId, b: NodeId): boolean {
   return from.has(a) && to.has(b);
 }
 
-/** With more voters than this, the node must reach all of them: there are too many quorums to try. */
+/** With more voters than this, there are too many quorums to enumerate, so a node must reach all voters instead. */
 const maxVoters = 9;
 
 /**
- * Finds since when a node can reach a quorum of a room's voters, whose members also reach each other, including a fixed
- * leader. Only computed for deliveries that seem late, so it may take a few microseconds. If the voters are unknown,
- * the node must reach all possible voters.
+ * Computes since when a node has been able to reach a working quorum of a room's voters. The members of that quorum
+ * must also reach each other, and must include the fixed leader if there is one. If the voters are unknown, the node
+ * must reach all possible voters. This only runs for deliveries that seem late, so it may take a few microseconds.
  */
 export class Quorums {
   readonly #replicas: readonly NodeInfo[];
@@ -187,7 +187,7 @@ export class Quorums {
     this.#voters = voters;
   }
 
-  /** A virtual time; `Infinity` if there is no such quorum now. */
+  /** Returns a virtual time, or `Infinity` if the node cannot reach a working quorum now. */
   reachableSinceUs(room: RoomLog, from: NodeId): number {
     // One set of voters, or two during joint consensus. If they are unknown, each replica is a set of its own.
     const sets = this.#voters.setsOf(room);

@@ -1,10 +1,11 @@
 /**
- * Decides from disks whether a message is durable. It is once its slot, or a later slot of the same log, is on the disks
- * of a quorum. The voters are those of the configuration at that later slot.
+ * Decides from the replicas' disks whether a message is durable. A slot identifies a log entry by log, epoch and index.
+ * A message is durable once its slot, or a later slot of the same log, is on the disks of a quorum. The voters are
+ * those of the configuration at that later slot.
  *
- * Each sync updates the highest slot that a quorum agrees on. Only the ends of the logs are compared. Slots in between
- * only matter while ends diverge, and are checked only when `isDurable` is asked about a message not yet known to be
- * durable. A message stays durable, whatever happens to the disks later.
+ * Each fsync updates the highest slot that a quorum agrees on, by comparing only the ends of the logs. Earlier slots
+ * only matter while the ends diverge, and are examined only when `isDurable` is called for a message that is not yet
+ * known to be durable. A durable message stays durable, whatever happens to the disks later.
  */
 import type { DiskReader, LogSlot, MessageId, NodeId, NodeInfo, RoomId } from '../../contract/index.ts';
 import type { RoomLog } from './room-log.ts';
@@ -13,13 +14,13 @@ import type { RoomLog } from './room-log.ts';
 interface DiskLog {
   readonly shard: number;
   readonly reader: DiskReader;
-  /** The last slot that is synced. */
+  /** The last log entry that has been synced to disk. */
   head: LogSlot | undefined;
   /** Up to this slot, all messages of this log are durable. */
   durableUpTo: LogSlot | undefined;
 }
 
-/** A slot that a quorum holds, or once did. */
+/** A log entry that is, or once was, on the disks of a quorum. */
 interface QuorumSlot {
   readonly slot: LogSlot;
   readonly voterSets: readonly (readonly NodeId[])[];
@@ -29,7 +30,7 @@ export class QuorumDurability {
   readonly #durable = new Set<MessageId>();
   readonly #logs = new Map<NodeId, DiskLog>();
   readonly #quorumSlots = new Map<number, QuorumSlot>();
-  /** By room, the name of its log. */
+  /** Maps each room to the name of the replicated log that stores it. */
   readonly #logOfRoom = new Map<RoomId, string>();
 
   /** Only disks of replicas count. A client's disk only stores its own state. */
@@ -40,12 +41,12 @@ export class QuorumDurability {
     }
   }
 
-  /** Without readable disks nothing can be decided. */
+  /** Durability can only be checked if the protocol provides a parser for the disk of at least one replica. */
   get hasReadableDisks(): boolean {
     return this.#logs.size > 0;
   }
 
-  /** Call this after a sync or power loss, once the node's disk reader has all the changes. */
+  /** Call this after an fsync or a power loss, once the node's `DiskReader` has seen all the changes. */
   synced(node: NodeId): void {
     const log = this.#logs.get(node);
     if (log === undefined) return;
@@ -59,15 +60,16 @@ export class QuorumDurability {
   }
 
   /**
-   * The first replica that applies a message shows in which log the room lives. A message that is only durable proves
-   * nothing: its entry may have been appended after the room moved to another log.
+   * Records which replicated log stores the room: the log of the first replica that applies its newest message. A
+   * message that is durable but not applied does not show this, because it may have been appended after the room moved
+   * to another log.
    */
   onFirstApplied(node: NodeId, room: RoomId): void {
     const head = this.#logs.get(node)?.head;
     if (head !== undefined) this.#logOfRoom.set(room, head.log);
   }
 
-  /** Also true if no disk is readable. */
+  /** Also returns true if no disk can be parsed, because durability cannot be checked then. */
   isDurable(message: MessageId): boolean {
     if (this.#durable.has(message) || !this.hasReadableDisks) return true;
     for (const { reader, durableUpTo } of this.#logs.values()) {
@@ -79,8 +81,8 @@ export class QuorumDurability {
   }
 
   /**
-   * The voters of the room's log: two sets during a joint configuration. Undefined until one of its
-   * messages is applied or durable.
+   * Returns the voters of the room's log: one set, or two during joint consensus. Returns undefined until a message of
+   * the room is applied or durable.
    */
   voterSetsOf(room: RoomLog): readonly (readonly NodeId[])[] | undefined {
     const log = this.#logOfRoom.get(room.name);
@@ -92,12 +94,12 @@ export class QuorumDurability {
     return newest?.reader.votersAt(newest.head);
   }
 
-  /** The newest quorum slot of the shard. Later disk damage does not change it. */
+  /** Returns the newest log entry of the shard that a quorum has stored. Later disk damage does not change it. */
   quorumSlotOf(shard: number): QuorumSlot | undefined {
     return this.#quorumSlots.get(shard);
   }
 
-  /** The highest new slot that a quorum holds, among the ends of all logs. */
+  /** Among the last entries of all replicas' logs, finds the highest that a quorum has newly stored. */
   #highestAgreed({ reader, durableUpTo }: DiskLog, head: LogSlot): LogSlot | undefined {
     if (this.#quorumHolds(reader, head)) return head;
     let highest = durableUpTo;
@@ -110,7 +112,9 @@ export class QuorumDurability {
     return highest === durableUpTo ? undefined : highest;
   }
 
-  /** Marks all messages up to `agreed`, in every log that holds it. Looks at each message once per log. */
+  /**
+   * Marks all messages up to `agreed` as durable, in every log that has that entry. Visits each message once per log.
+   */
   #markDurable(agreed: LogSlot): void {
     for (const log of this.#logs.values()) {
       const { reader, durableUpTo } = log;
@@ -129,7 +133,7 @@ export class QuorumDurability {
     }
   }
 
-  /** Whether a majority of each set of voters at this slot holds it. */
+  /** Whether a majority of each voter set has this log entry on disk, using the configuration at that entry. */
   #quorumHolds(reader: DiskReader, slot: LogSlot): boolean {
     const sets = reader.votersAt(slot);
     return (
@@ -154,9 +158,9 @@ export function isAfter(a: LogSlot, b: LogSlot): boolean {
 }
 
 /**
- * The voters of a room, read from disks if possible. Otherwise all replicas of the room's shard vote: the shard of the
- * replica that has applied most of the room. Until a message is applied, all replicas count, because any of them might
- * hold the room.
+ * Finds the voters of a room, from the replicas' disks if possible. If no disk shows them, the voters are all replicas
+ * of the room's shard, which is the shard of the replica that has applied the most messages of the room. Until a
+ * message is applied, all replicas count as voters, because any of them might store the room.
  */
 export class Voters {
   readonly #replicas: readonly NodeInfo[];
@@ -167,12 +171,12 @@ export class Voters {
     this.#durability = durability;
   }
 
-  /** All voters; during a joint configuration those of both sets. */
+  /** Returns all voters of the room. During joint consensus, that is the union of both voter sets. */
   of(room: RoomLog): readonly NodeId[] {
     return [...new Set(this.setsOf(room).flat())];
   }
 
-  /** A decision needs a majority of each set. If the voters are unknown, each replica is a set of its own. */
+  /** A quorum needs a majority of each returned set. If the voters are unknown, each replica forms its own set. */
   setsOf(room: RoomLog): readonly (readonly NodeId[])[] {
     const known = this.#durability.voterSetsOf(room);
     if (known !== undefined) return known;

@@ -11,7 +11,7 @@ interface Leadership {
   endedUs: number | undefined;
 }
 
-/** The reported leader of each shard, and since when a shard has none. */
+/** Tracks the reported leader of each shard, and since when a shard has been without a leader. */
 class Leaders {
   readonly #byShard = new Map<number, Leadership>();
 
@@ -25,12 +25,12 @@ class Leaders {
     for (const leadership of this.#byShard.values()) if (leadership.node === node) leadership.endedUs ??= nowUs;
   }
 
-  /** The node that last reported to lead the shard in its highest epoch, even if it is gone. */
+  /** Returns the node that last reported itself leader in the shard's highest epoch, even if it has crashed since. */
   of(shard: number): NodeId | undefined {
     return this.#byShard.get(shard)?.node;
   }
 
-  /** A virtual time; undefined while there is a leader, or before the first. */
+  /** The virtual time at which the last leader crashed. Undefined while it runs, and before the first election. */
   leaderlessSinceUs(shard: number): number | undefined {
     return this.#byShard.get(shard)?.endedUs;
   }
@@ -130,13 +130,13 @@ class Sessions {
     if (!this.isConnected(client)) this.#startWaiting(client, nowUs);
   }
 
-  /** The user disconnects the client, or its process ends. */
+  /** Called when the user disconnects the client, or when the client's process ends. */
   stopWanting(client: NodeId): void {
     this.#wantsConnectionSinceUs[client] = Number.POSITIVE_INFINITY;
     this.#waiting.delete(client);
   }
 
-  /** A new session with the same gateway continues the old one. */
+  /** If the client is already connected to this gateway, its current session continues. */
   open(client: NodeId, gateway: NodeId, nowUs: number): void {
     const continuesSession = this.isConnected(client) && this.#gateways[client] === gateway;
     if (!this.#isClient[client] || continuesSession) return;
@@ -160,7 +160,7 @@ class Sessions {
     return this.#wantsConnectionSinceUs[client] ?? Number.POSITIVE_INFINITY;
   }
 
-  /** For a client in `waiting`. */
+  /** Since when the client has been waiting for a connection. Only meaningful for a client in `waiting`. */
   waitingSinceUs(client: NodeId): number {
     return this.#waitingSinceUs[client] ?? Number.POSITIVE_INFINITY;
   }
@@ -174,12 +174,14 @@ class Sessions {
     return this.#gateways[client] ?? 0;
   }
 
-  /** Clients that want to be connected and are not, in order of waiting. */
+  /** The clients that want to be connected but are not, longest wait first. */
   get waiting(): ReadonlySet<NodeId> {
     return this.#waiting;
   }
 
-  /** A client may report `disconnected` after each failed attempt to connect. Its wait continues. */
+  /**
+   * A client may report `disconnected` after each failed connection attempt. That does not restart its waiting time.
+   */
   #startWaiting(client: NodeId, nowUs: number): void {
     if (this.#waiting.has(client)) return;
     this.#waitingSinceUs[client] = nowUs;

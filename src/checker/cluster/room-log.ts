@@ -2,25 +2,28 @@
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 
 interface ReplicaProgress {
-  /** The next position to apply in this incarnation. */
+  /** The next position that the replica must apply. A crash resets it to 1. */
   next: number;
-  /** The highest position that it ever applied or restored. */
+  /** The highest position that the replica has ever applied or restored. */
   highestPosition: number;
 }
 
 export class RoomLog {
   readonly name: RoomId;
-  /** True for the rooms of the topology. Others exist from their first message or member. */
+  /** True from the start for rooms that the scenario declares. Other rooms exist from their first message or member. */
   exists = false;
   isClosed = false;
-  /** Only the protocol knows what its commands mean, so such a room may have moved to any shard. */
+  /**
+   * Whether an operator command has named this room. The checker cannot interpret commands, so it assumes that the room
+   * may have moved to any shard.
+   */
   isNamedByCommand = false;
-  /** Whether replicas that all had crashed have replaced a part of the log. Only without `persisted`. */
+  /** Whether log entries were overwritten after all replicas that had them crashed. Only without `persisted`. */
   hasForgotten = false;
-  /** The latest call of `PropertyContext.progressed`. */
+  /** The time of the latest call of `PropertyContext.progressed` for this room. */
   progressedUs = 0;
   readonly replicas = new Map<NodeId, ReplicaProgress>();
-  /** From index 1. */
+  /** The message ids, indexed by log position. Positions start at 1. */
   readonly #entries: (MessageId | undefined)[] = [undefined];
   readonly #positions = new Map<MessageId, number>();
 
@@ -37,7 +40,7 @@ export class RoomLog {
     return this.#entries[position];
   }
 
-  /** The latest position that the message got. */
+  /** Returns the log position that was most recently assigned to the message. */
   positionOf(message: MessageId): number | undefined {
     return this.#positions.get(message);
   }
@@ -56,7 +59,7 @@ export class RoomLog {
     return [...this.replicas.values()].some(({ next }) => next > position);
   }
 
-  /** Only the first message at a position counts. */
+  /** Does nothing if the position already has a message. */
   assign(position: number, message: MessageId): void {
     if (this.#entries[position] !== undefined) return;
     this.#entries[position] = message;
@@ -84,7 +87,7 @@ export class RoomLog {
   }
 }
 
-/** `general#41` */
+/** Formats a log position, such as `general#41`. */
 export function formatPosition({ name }: RoomLog, position: number): string {
   return `${name}#${position}`;
 }

@@ -1,14 +1,15 @@
 /**
- * The current state of the cluster: the gateway of each client, the leaders, which replicas are healthy, whether some
- * replicas are a quorum, and why a room makes no progress. Derived from events of the simulator and from disks. Nothing
- * here is checked. Each log records the changes of voters, so logs may disagree on them.
+ * Answers queries about the current state of the cluster: the gateway of each client, the leaders, which replicas are
+ * healthy, whether some replicas form a quorum, and why a room makes no progress. The answers come from simulator
+ * events and from disks. Nothing is checked here. Each replica's log records the membership changes, so replicas may
+ * disagree about the voters.
  */
 import type { DiskReader, LogSlot, NodeId, NodeInfo, RoomId } from '../../contract/index.ts';
 import type { Cluster } from './cluster.ts';
 import { serversOf } from './connectivity.ts';
 import { isAfter } from './durability.ts';
 
-/** Something that keeps a room from making progress, since a virtual time. */
+/** A reason why a room makes no progress, with the virtual time since which it applies. */
 export type StallReason = { readonly sinceUs: number } & (
   | {
       /**
@@ -31,7 +32,7 @@ export class ClusterStatus {
     this.#cluster = cluster;
   }
 
-  /** The gateway that the client reported last, while it is connected. */
+  /** Returns the gateway that the client last reported, or undefined if the client is disconnected. */
   gatewayOf(client: NodeId): NodeId | undefined {
     const { sessions } = this.#cluster.health;
     return sessions.isConnected(client) ? sessions.gatewayOf(client) : undefined;
@@ -42,7 +43,7 @@ export class ClusterStatus {
     return this.#cluster.health.leaders.of(shard);
   }
 
-  /** Whether a replica runs, is not degraded, and reaches a majority of its shard both ways. */
+  /** Whether a replica is running, is not degraded, and has working two-way links to a majority of its shard. */
   isHealthy(replica: NodeId): boolean {
     const { connectivity } = this.#cluster.health;
     // Infinity: the replica is down, paused or degraded.
@@ -50,7 +51,9 @@ export class ClusterStatus {
     return this.#cutOffSinceUs(replica, this.#votersOfShard(this.#shardOf(replica))) === undefined;
   }
 
-  /** Whether a replica reaches a majority of some set of voters, and so may lead, but does not reach every node. */
+  /**
+   * Whether a replica is cut off from some node, but still reaches a majority of a voter set and so could be leader.
+   */
   isPartlyCutOff(replica: NodeId): boolean {
     const { facts, health } = this.#cluster;
     const isCut = (other: NodeInfo | undefined) =>
@@ -62,14 +65,15 @@ export class ClusterStatus {
   }
 
   /**
-   * Whether these replicas are a quorum of the shard: they have a majority of each set of voters at the end of each
-   * log, and include any fixed leader. If no disk shows the voters, all replicas vote.
+   * Whether these replicas form a quorum of the shard. They must be a majority of every voter set in the latest
+   * configuration of every replica's log, and include the fixed leader if there is one. If no disk shows the voters,
+   * all replicas count as voters.
    */
   isQuorum(replicas: readonly NodeId[], shard: number): boolean {
     return this.#cluster.quorums.isQuorum(replicas, this.#voterSetsOfLogs(shard));
   }
 
-  /** The sets of voters at the end of the shard's newest log. All replicas if no disk shows the voters. */
+  /** Returns the voter sets at the end of the shard's most up-to-date log, or all replicas if no disk shows them. */
   voterSetsOf(shard: number): readonly (readonly NodeId[])[] {
     const [first, ...others] = this.#logsOf(shard);
     if (first === undefined) return this.#initialVoterSets(shard);
@@ -78,8 +82,8 @@ export class ClusterStatus {
   }
 
   /**
-   * The sets of voters that the shard may need: those at the newest slot that a quorum has stored, and those of newer
-   * logs.
+   * Returns the voter sets whose majorities the shard may need to make progress: those at the newest log entry that a
+   * quorum has stored, and those at the end of any log that goes beyond that entry.
    */
   requiredVoterSets(shard: number): readonly (readonly NodeId[])[] {
     const agreed = this.#cluster.durability.quorumSlotOf(shard);
@@ -89,7 +93,8 @@ export class ClusterStatus {
   }
 
   /**
-   * The shards that a room may depend on. All of them without a room, or if an operator's command may have moved it.
+   * Returns the shards that a room may depend on. Returns all shards if `room` is undefined, or if an operator command
+   * may have moved the room.
    */
   shardsOf(room: RoomId | undefined): readonly number[] {
     const replicas =
@@ -99,17 +104,19 @@ export class ClusterStatus {
     return [...new Set(replicas.map((id) => this.#shardOf(id)))];
   }
 
-  /** The last index of the node's log; 0 without one. */
+  /** Returns the last index of the node's on-disk log, or 0 if it has no log. */
   logLengthOf(node: NodeId): number {
     return this.#cluster.facts.nodes[node]?.disk?.head()?.index ?? 0;
   }
 
-  /** Whether something was requested in a room that does not exist. The request may wait for the room. */
+  /**
+   * Whether a client has sent a request for a room that does not exist. That request may wait until the room exists.
+   */
   get isAbsentRoomRequested(): boolean {
     return [...this.#cluster.logs].some(({ exists }) => !exists);
   }
 
-  /** By shard, the end of its newest log. */
+  /** Maps each shard to the last entry of its most up-to-date log. */
   newestSlots(): ReadonlyMap<number, LogSlot> {
     const slots = new Map<number, LogSlot>();
     for (const { id, role, shard = 1, disk } of this.#servers) {
@@ -120,7 +127,7 @@ export class ClusterStatus {
     return slots;
   }
 
-  /** The replicas whose logs end before the slot that `slots` gives for their shard. */
+  /** Returns the replicas whose logs have not reached the entry that `slots` gives for their shard. */
   logsBehind(
     slots: ReadonlyMap<number, LogSlot>,
   ): readonly { readonly id: NodeId; readonly head: LogSlot | undefined }[] {
@@ -164,7 +171,7 @@ export class ClusterStatus {
     return this.#cluster.voters.of(this.#cluster.log(room));
   }
 
-  /** Since when the node reaches no majority of the voters both ways; undefined if it does. */
+  /** Since when the node has lacked two-way links to a majority of the voters. Undefined if it has such links. */
   #cutOffSinceUs(node: NodeId, voters: readonly NodeId[]): number | undefined {
     const { connectivity } = this.#cluster.health;
     const others = voters.filter((other) => other !== node);
@@ -182,7 +189,7 @@ export class ClusterStatus {
     return sets.length > 0 ? sets : this.#initialVoterSets(shard);
   }
 
-  /** The voters while all logs are still empty, which may be only some replicas. All replicas if no disk shows them. */
+  /** Returns the initial voters, which may be a subset of the replicas. If no disk shows them, all replicas vote. */
   #initialVoterSets(shard: number): readonly (readonly NodeId[])[] {
     const replicas = this.#replicasOf(shard);
     const disk = this.#servers.find(({ id, disk }) => replicas.includes(id) && disk !== undefined)?.disk;
@@ -191,7 +198,7 @@ export class ClusterStatus {
     return sets.length > 0 ? sets : [replicas];
   }
 
-  /** The non-empty disks of replicas that may still run. */
+  /** Returns the shard's non-empty on-disk logs, except those of permanently removed replicas. */
   #logsOf(shard: number): readonly { readonly disk: DiskReader; readonly head: LogSlot }[] {
     const replicas = this.#replicasOf(shard);
     return this.#servers.flatMap(({ id, disk }) => {

@@ -1,6 +1,7 @@
 /**
- * A healthy cluster serves its clients: it connects them and answers their requests in time, and after the heal it
- * answers everything. A request may wait in a queue, so its deadline restarts with each answer to an earlier one.
+ * The availability invariant. While no fault is active, the cluster connects clients and answers their requests in
+ * time. After all faults have ended, it answers every request. A request may wait in a queue, so its deadline restarts
+ * whenever an earlier request is answered.
  */
 import {
   allowsMissedMessages,
@@ -24,14 +25,18 @@ const checks = {
   unanswered: {
     property: 'liveness',
     kind: 'stuck',
-    rule: 'after the heal, every broadcast, join and leave of a running client is answered',
+    rule: 'after the faults have ended, every broadcast, join and leave of a running client is answered',
   },
   'connected-late': {
     property: 'bounded-latency',
     kind: 'late',
     rule: 'while nothing fails, a client that wants to be connected gets connected in time',
   },
-  unconnected: { property: 'bounded-latency', kind: 'stuck', rule: 'after the heal, every client is connected' },
+  unconnected: {
+    property: 'bounded-latency',
+    kind: 'stuck',
+    rule: 'after the faults have ended, every client is connected',
+  },
 } as const;
 
 interface Request {
@@ -46,7 +51,7 @@ class Available implements Property {
   readonly #reportsConnections: boolean;
   /** The requests without an answer, oldest first. */
   readonly #open = new Map<MessageId, Request>();
-  /** Answers that open requests may have waited for. Sorted by `requestedUs`, and also by `atUs`. */
+  /** Answers to earlier requests, which open requests may have been queued behind. Sorted by both of their times. */
   readonly #answers: { readonly requestedUs: number; readonly atUs: number }[] = [];
 
   constructor(context: InvariantContext<keyof typeof checks>) {
@@ -90,7 +95,7 @@ class Available implements Property {
     this.#checkConnecting(client);
   }
 
-  /** The requests of a client end with its process. */
+  /** A crashed client no longer expects answers to its open requests. */
   crashed(node: NodeId): void {
     this.#beforeFaultOf(node);
     for (const [id, { client }] of this.#open) if (client === node) this.#open.delete(id);
@@ -119,7 +124,8 @@ class Available implements Property {
 
   *#obligations(): Iterable<readonly [keyof typeof checks, ViolationDetails]> {
     const { cluster, nameOf } = this.#context;
-    // No invariant requires that an operator's command creates a room. A closed room must still reject messages.
+    // Joins and leaves need no answer if the room is closed or was never created, because no invariant requires an
+    // operator command to create a room. Broadcasts always need an answer: a closed room must reject them.
     const isOpen = (room: RoomId) => cluster.log(room).exists && !cluster.log(room).isClosed;
     const isServed = (room: RoomId) => isOpen(room) && !cluster.mayHaveForgotten;
     for (const [messageId, { kind, client, room }] of this.#open) {
@@ -146,7 +152,9 @@ class Available implements Property {
     return observes.has('memberLeft') && this.#willBeMember(client, room);
   }
 
-  /** A protocol need not report the leave of a client that is no member once its earlier requests have taken effect. */
+  /**
+   * Whether the client will be a member once its open requests take effect. If not, a leave request needs no answer.
+   */
   #willBeMember(client: NodeId, room: RoomId): boolean {
     const latest = [...this.#open.values()].findLast((each) => each.kind !== 'broadcast' && isFrom(each, client, room));
     if (latest !== undefined) return latest.kind === 'join';
@@ -154,12 +162,13 @@ class Available implements Property {
     return receiver !== undefined && receiver.state !== 'left';
   }
 
-  /** Returns the request, if the answer fits an open one. */
+  /** Records an answer. Returns the open request that it matches, or undefined if there is none. */
   #answer(id: MessageId, { kind, client, room }: Omit<Request, 'atUs'>): Request | undefined {
     const { nowUs, deadlines } = this.#context;
     const request = this.#open.get(id);
     if (request?.kind !== kind || !isFrom(request, client, room)) return undefined;
-    // The answer restarts the deadlines of later requests. They can be overdue only if this one is old enough.
+    // This answer restarts the deadlines of later requests, so check them first. They can only be overdue if this
+    // request is older than the response deadline.
     if (nowUs() - request.atUs > deadlines.responseUs) this.#checkOpen();
     this.#open.delete(id);
     const answers = this.#answers;
@@ -169,7 +178,7 @@ class Available implements Property {
     return request;
   }
 
-  /** A fault restarts the deadlines, so those that have passed are reported first. */
+  /** A fault restarts the deadlines, so deadlines that have already expired must be reported before it takes effect. */
   #beforeFaultOf(node: NodeId): void {
     this.#checkOpen();
     this.#checkConnecting(node);
@@ -179,7 +188,7 @@ class Available implements Property {
     const { cluster, deadlines, nowUs, nameOf, report } = this.#context;
     for (const [messageId, { kind, client, room, atUs }] of this.#open) {
       const answeredUs = this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0;
-      // This time never decreases from one request to the next.
+      // `queuedUs` never decreases from one request to the next, so the loop can stop at the first one that is in time.
       const queuedUs = Math.max(atUs, answeredUs);
       if (nowUs() - queuedUs <= deadlines.responseUs) return;
       const waitedUs = nowUs() - Math.max(queuedUs, cluster.log(room).progressedUs, this.#healthySinceUs(client));
@@ -199,7 +208,7 @@ class Available implements Property {
     report('connected-late', { description, nodes: [client] });
   }
 
-  /** Since when nothing fails that this client depends on, while its user wants it to be connected. */
+  /** Since when the client has wanted to be connected, with no fault on any node or link that it depends on. */
   #healthySinceUs(client: NodeId): number {
     const { connectivity, sessions } = this.#context.cluster.health;
     return Math.max(connectivity.healthySinceUs(client), sessions.wantsConnectionSinceUs(client));

@@ -1,7 +1,7 @@
 /**
- * Clients move through a room's log without holes and never backwards, also across restarts and from one read to the
- * next. The message checker cannot see this: it knows no cursors or heads, and expects each message at a client only once.
- * Needs consecutive positions.
+ * Checks that clients read a room's log without gaps and never go backwards, even across restarts and from one read to
+ * the next. The message checker cannot check this, because it does not track log positions, and expects each message at
+ * a client only once. Requires a protocol with consecutive log positions.
  */
 import type { Message, MessageId, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
 import { formatPosition } from '../cluster/room-log.ts';
@@ -12,7 +12,7 @@ const checks = {
   'replay-gap': {
     property: 'ordered',
     kind: 'not-delivered',
-    rule: 'after a restart, a client without a disk delivers all messages again that retention keeps',
+    rule: 'after a restart, a client without a disk replays all retained messages, without gaps',
     isSymptom: true,
   },
   'before-cursor': {
@@ -24,16 +24,16 @@ const checks = {
   'head-decreased': {
     property: 'no-stale-reads',
     kind: 'not-delivered',
-    rule: 'the head of a read is not below that of a read that returned before it began',
+    rule: 'a read never reports a shorter log than a read that returned before it began',
     isSymptom: true,
   },
 } as const;
 
 class Cursors implements Property {
   readonly #context: InvariantContext<keyof typeof checks>;
-  /** For each restarted client, by room, the position at which it has resumed since. */
+  /** For each restarted client and room, the log position from which the client has resumed since its restart. */
   readonly #cursors = new Map<NodeId, Map<RoomId, number>>();
-  /** By room, the highest head that a read has returned. */
+  /** For each room, the highest end-of-log position that any read has returned. */
   readonly #heads = new Map<RoomId, number>();
   readonly #reads = new Map<number, { readonly room: RoomId; readonly minHead: number }>();
 
@@ -86,7 +86,10 @@ class Cursors implements Property {
     report('head-decreased', { description, nodes: [node], room, position: minHead });
   }
 
-  /** The message before this position, if the client got it only before its restart, and in the same membership. */
+  /**
+   * Returns the message just before this position if the client's replay has skipped it: the client got it before its
+   * restart, in the same membership, but not since.
+   */
   #skippedInReplay(node: NodeId, room: RoomId, position: number): MessageId | undefined {
     const { cluster, messages } = this.#context;
     const log = cluster.log(room);

@@ -1,4 +1,7 @@
-/** Nobody learns of a message before a quorum of disks has it, and the disks keep it unchanged. Only if `persisted`. */
+/**
+ * Checks that no message is applied, delivered or acknowledged before a quorum of disks has it, if the system claims
+ * `persisted`. Also checks that the disks store each message unchanged.
+ */
 import { digest, messageIdOf } from '../../contract/bytes/index.ts';
 import type { Message, MessageId, NodeId, Property, RoomId } from '../../contract/index.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
@@ -47,7 +50,7 @@ function durableFirst({ cluster, observes, nameOf, report }: Context): Property 
     };
   return {
     applied: check('applied-before-durable', 'applied'),
-    // A delivery of a message that no replica has applied is `misplaced`.
+    // If replicas report `applied`, the `misplaced` check already catches the delivery of an unapplied message.
     ...(!observes.has('applied') && { delivered: check('delivered-before-durable', 'got') }),
     outcome(node: NodeId, room: RoomId, messageId: MessageId, outcome) {
       if (outcome !== 'acknowledged' || cluster.durability.isDurable(messageId)) return;

@@ -1,6 +1,7 @@
 /**
  * An invariant is a rule for a protocol's replicas and disks. Clients may never notice that one is broken, so the
- * message checker cannot find it. Invariants run under any guarantees, except where a guarantee names the rule.
+ * message checker cannot find the violation. Invariants apply whatever guarantees the system claims, unless a weaker
+ * guarantee explicitly relaxes the rule.
  */
 import type { NodeId, ObservationName, Property, ViolationDetails } from '../../contract/index.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -10,15 +11,15 @@ import type { RunFacts } from '../run-facts.ts';
 
 export interface InvariantCheck extends Check {
   /**
-   * Most violations of such a check follow from a message that is lost, repeated or out of order. It ends no run, and
-   * is a finding only if the run has no other.
+   * Set for a check that usually fails as a side effect of a lost, duplicated or reordered message. Its violation does
+   * not end the run, and counts as a root cause only if the run has no other violation.
    */
   readonly isSymptom?: true;
 }
 
 export interface Invariant<Name extends string = string> {
   readonly checks: Readonly<Record<Name, InvariantCheck>>;
-  /** The parts that a run leaves unchecked if its protocol lacks an observation or a disk reader. */
+  /** The checks that are skipped if the protocol does not report a certain event, or has no parser for its disks. */
   readonly needs: readonly (readonly [check: NoInfer<Name>, question: string, ObservationName | 'disk reader'])[];
   create(context: InvariantContext<NoInfer<Name>>): Property;
 }

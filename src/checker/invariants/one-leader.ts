@@ -6,7 +6,7 @@ import type { Invariant } from './invariant.ts';
 
 export const oneLeader: Invariant<'two-leaders'> = {
   checks: { 'two-leaders': { property: 'one-leader', rule: 'at most one leader per shard and epoch' } },
-  needs: [['two-leaders', 'who leads', 'becameLeader']],
+  needs: [['two-leaders', 'whether each epoch has only one leader', 'becameLeader']],
   create({ nameOf, report }) {
     const leaders = new Map<string, NodeId>();
     return {

@@ -1,6 +1,6 @@
 /**
- * All replicas apply one log, without gaps (Raft, figure 3: State Machine Safety), and clients see the positions of
- * that log. Needs consecutive positions.
+ * Checks that all replicas apply the same log without gaps (Raft, figure 3: State Machine Safety), and that clients see
+ * the positions of that log. Requires a protocol with consecutive log positions.
  */
 import { defined } from '../../base/assert.ts';
 import { messageIdOf } from '../../contract/bytes/index.ts';
@@ -34,7 +34,7 @@ const checks = {
   unapplied: {
     property: 'all-or-nothing',
     kind: 'stuck',
-    rule: 'an acknowledged message is applied, and every voter applies or restores the messages that clients have got',
+    rule: 'an acknowledged message is applied, and every voter applies or restores the messages that clients have received',
   },
 } as const;
 
@@ -98,7 +98,7 @@ class OneLog implements Property {
     if (room === undefined) return;
     const log = cluster.log(room);
     for (const [index, item] of items.entries()) this.delivered(node, room, from + index, item);
-    // Until the run has settled, the head may count messages that are committed and not applied yet.
+    // Until the final reads begin, the end of the log may include messages that are committed but not yet applied.
     if (!this.#isSettled) return;
     if (head <= log.length || !this.#knowsEndOf(log)) return;
     const description = `a read of ${nameOf(node)} ends at ${formatPosition(log, head)}, but only ${log.length} were applied`;
@@ -132,7 +132,8 @@ class OneLog implements Property {
     const messageId = messageIdOf(bytes);
     const known = log.messageAt(position);
     if (known === messageId || cluster.mayHaveForgotten) return;
-    // Without `applied`, the first delivery decides a position. Only a uniform total order makes it bind others.
+    // Without `applied` events, the first delivery defines a message's position. Other clients must agree with that
+    // position only if the system claims a uniform total order.
     const hasOtherPosition = log.positionOf(messageId) !== undefined && guarantees.delivery !== 'at-least-once';
     const isDecided = known !== undefined || hasOtherPosition;
     const isBinding = isDecided && guarantees.order.includes('total') && guarantees.uniform;
@@ -146,7 +147,7 @@ class OneLog implements Property {
     const { cluster, messages, nameOf } = this.#context;
     if (!this.#reportsApplied || cluster.mayHaveForgotten) return;
     for (const log of cluster.logs) {
-      // The message checker misses the loss of a message that is expected at no member.
+      // The message checker would not notice the loss of a message that no member has to receive, so check it here.
       for (const { id, outcome, sender } of messages.rooms.get(log.name)?.messages ?? []) {
         if (outcome !== 'acknowledged' || log.positionOf(id) !== undefined) continue;
         const node = defined(sender, 'the sender of an acknowledged message');

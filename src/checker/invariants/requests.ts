@@ -1,4 +1,4 @@
-/** Replicas carry out each join and leave once, in the order of the log, and clients report only what was requested. */
+/** Checks that replicas apply each join and leave once, in log order, and that clients report only requested reads. */
 import type { MessageId, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
 import { formatPosition } from '../cluster/room-log.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
@@ -21,7 +21,7 @@ const checks = {
   },
   'resumed-late': {
     property: 'exactly-once',
-    rule: 'after a restart, a client with a disk reports how far it was before it delivers anything',
+    rule: 'after a restart, a client with a disk reports its resume position before it delivers anything',
   },
   'read-unasked': { property: 'no-stale-reads', rule: 'only requested reads begin and return' },
 } as const;
@@ -30,7 +30,7 @@ interface Request {
   readonly client: NodeId;
   readonly kind: Operation['kind'];
   readonly room: RoomId;
-  /** Where a join or leave took effect. */
+  /** The log position at which a join or leave took effect. */
   position?: number;
 }
 

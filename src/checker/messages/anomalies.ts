@@ -10,17 +10,20 @@ import type { AnomalyCounts, ExemptedCount, Pending } from './findings.ts';
 import type { MessageKeys, Sighting } from './keys.ts';
 import { type MessageName, never } from './records.ts';
 
-/** A violation without its text and its key. A large room has too many anomalies to describe each. */
+/** A violation whose description and deduplication key are computed on demand, because a large room has very many. */
 export interface Anomaly extends Omit<Sighting, 'nodes'> {
   readonly room: RoomId;
-  /** For a message that a restart has taken from the history: that restart. The loss explains nothing before it. */
+  /**
+   * If a server restart erased the message from the stored history: the event number of that restart. The loss cannot
+   * be the cause of any anomaly before that event.
+   */
   readonly takenSeq?: number | undefined;
   describe(): Pick<ViolationDetails, 'description' | 'notes' | 'difference'> & {
     readonly nodes: readonly (NodeId | undefined)[];
   };
 }
 
-/** An anomaly is a consequence if its message also has an anomaly of these kinds. */
+/** Maps each kind of anomaly to the kinds that count as its root cause, if the same message has one of them too. */
 export const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
   'not-delivered': ['lost', 'unexpected'],
   lost: ['unexpected'],
@@ -31,7 +34,10 @@ export const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly Findin
   diverged: ['lost', 'duplicated', 'altered', 'lost-update', 'reverted'],
 };
 
-/** Another bug may cause these at another receiver, or later. A large room has one for each member. */
+/**
+ * For these kinds, several anomalies are kept per message, because a different bug may cause the same kind at another
+ * receiver or later. Their number is capped, because a large room can have one for each member.
+ */
 const repeatedKinds: ReadonlySet<FindingKind> = new Set([
   'not-delivered',
   'duplicated',
@@ -42,11 +48,11 @@ const repeatedKinds: ReadonlySet<FindingKind> = new Set([
 const maxPerMessage = 8;
 
 export class Anomalies {
-  /** Whether counting has stopped before the end. */
+  /** Whether counting stopped early, so that the counts are only lower bounds. */
   isLowerBound = false;
-  /** Every check that an anomaly violates, also if no finding names it. */
+  /** Every check that has failed, including those whose anomalies were merged into another finding or dropped. */
   readonly failedChecks = new Set<Anomaly['check']>();
-  /** The anomalies of a message are in order of events. */
+  /** The anomalies by kind and message, in event order. */
   readonly #violated = new Map<FindingKind, Map<MessageId, readonly Anomaly[]>>();
   readonly #exempted = new Map<FindingKind, Map<ExemptionReason, Set<MessageId>>>();
 
@@ -62,7 +68,7 @@ export class Anomalies {
     return this.#violated.size > 0;
   }
 
-  /** Keeps the earliest anomalies of each claim and message. */
+  /** Adds an anomaly. Only the earliest ones are kept for each message and violated guarantee. */
   add(anomaly: Anomaly): void {
     this.failedChecks.add(anomaly.check);
     const { kind } = messageChecks[anomaly.check];
@@ -70,7 +76,8 @@ export class Anomalies {
     const known = byMessage.get(anomaly.message.id) ?? [];
     const maxCount = repeatedKinds.has(kind) ? maxPerMessage : 1;
     const ofClaim = known.filter((each) => claimOf(each) === claimOf(anomaly));
-    // Many members must not displace the final read, which decides the key.
+    // Anomalies of final reads have their own quota, so that those of many members cannot push them out. The finding's
+    // deduplication key depends on them.
     const rivals = repeatedKinds.has(kind) ? ofClaim.filter(({ read }) => read === anomaly.read) : ofClaim;
     const lastKept = rivals[maxCount - 1];
     if (lastKept !== undefined && byEvent(lastKept, anomaly) <= 0) return;
@@ -83,7 +90,7 @@ export class Anomalies {
     for (const check of this.failedChecks) if (messageChecks[check].kind === kind) this.failedChecks.delete(check);
   }
 
-  /** Counts an anomaly that is no finding. */
+  /** Counts an anomaly that is not reported as a violation, with the reason why. */
   exempt(kind: FindingKind, { id }: MessageName, reason: ExemptionReason): void {
     const byReason = getOrCreate(this.#exempted, kind, () => new Map<ExemptionReason, Set<MessageId>>());
     getOrCreate(byReason, reason, () => new Set()).add(id);
@@ -115,7 +122,10 @@ export class Anomalies {
     return Object.fromEntries(counts.filter(([, count]) => count > 0));
   }
 
-  /** One for each anomaly, in order of events. Those of probes come last. `timeOf` also gets the end of the history. */
+  /**
+   * Returns one violation per anomaly, in event order, with those of probe messages last. `timeOf` is called with
+   * undefined for the end of the history.
+   */
   violations(keys: MessageKeys, timeOf: (seq: number | undefined) => number): readonly Violation[] {
     const violations = new Map<Anomaly, Violation>();
     for (const ofMessage of [...this.#violated.values()].flatMap((byMessage) => [...byMessage.values()])) {
@@ -131,13 +141,13 @@ export class Anomalies {
       const cause = this.#causeOf(anomaly);
       if (cause === undefined) return violation;
       const { key, kind, nodes } = defined(violations.get(cause), 'the cause');
-      // A loss concerns all clients. Any other violation implies nothing about another client.
+      // A lost message affects all clients. Any other violation is only certain to be the cause at the same client.
       const isCertain = kind === 'lost' || kind === 'lost-update' || nodes[0] === violation.nodes[0];
       return { ...violation, causedBy: { key, isCertain } };
     });
   }
 
-  /** For a collection of missing deliveries and outcomes. */
+  /** Summarizes these anomalies as pending work. They must all be missing deliveries or missing send outcomes. */
   asPending(): Pending {
     const { causes } = this;
     const [first] = causes.toSorted((one, other) => byEvent(one, other) || probesLast(one, other));
@@ -168,7 +178,10 @@ export class Anomalies {
   }
 }
 
-/** The checks of one kind share the anomalies that are kept, except for those that a system can claim separately. */
+/**
+ * Returns the group within which stored anomalies are capped. Checks of the same kind share a group, except those for
+ * guarantees that a system can claim separately, such as each ordering guarantee.
+ */
 function claimOf({ check }: Anomaly): string {
   const { kind } = messageChecks[check];
   return kind === 'out-of-order' || check === 'uniformity' ? check : kind;

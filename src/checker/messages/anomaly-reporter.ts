@@ -6,7 +6,7 @@ import { describeDifference, firstDifference } from './difference.ts';
 import type { EventOf, Receipt } from './events.ts';
 import { type MessageCheckerOptions, type MessageName, type MessageRecord, nameOfMessage, never } from './records.ts';
 
-/** The client that shows an anomaly, and the instance of a server to which its read was confined. */
+/** The client that observed an anomaly, and the server instance that it read from if its read was pinned to one. */
 interface AnomalyObserver {
   readonly node: NodeId | undefined;
   readonly instance?: NodeId;
@@ -22,7 +22,7 @@ export class AnomalyReporter {
     this.#anomalies = anomalies;
   }
 
-  /** `firstNode` got the message before. */
+  /** `firstNode` is the client that received the message the first time. */
   reportDuplicate(message: MessageRecord, receipt: Receipt, firstNode: NodeId): void {
     if (this.#options.guarantees.delivery === 'at-least-once') {
       message.hasDuplicates ||= receipt.type === 'read';
@@ -43,7 +43,7 @@ export class AnomalyReporter {
     this.report('delivered-to-non-member', message, receipt, text);
   }
 
-  /** `message` has this id, and was sent in another room. */
+  /** `message` is set if a message with this id was sent, but in another room. */
   reportUnsent(id: MessageId, message: MessageRecord | undefined, receipt: Receipt): void {
     const origin = message === undefined ? 'nobody sent it' : `it was sent in ${message.room.name}`;
     const text = (name: string, who: string) => `${who} ${verbOf(receipt)} ${name} in ${receipt.room}, but ${origin}`;
@@ -56,7 +56,7 @@ export class AnomalyReporter {
       const differences = [message, ...message.changes].flatMap((version) =>
         version.content === undefined ? [] : firstDifference(version.content, content),
       );
-      // The version that the text follows for longest is the one that was altered.
+      // Assume that the altered text comes from the version with which it shares the longest prefix.
       const difference = differences.reduce((best, each) => (each.offset > best.offset ? each : best));
       const action = `${this.#options.nameOfNode(node)} ${verbOf(receipt)} ${nameOfMessage(message.id)}`;
       return { description: `${action} as ${describeDifference(difference)}`, nodes: [node], difference };

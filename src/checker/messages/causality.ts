@@ -1,11 +1,11 @@
 /**
- * The causal precedence of the messages of a room (Lamport 1978; Hadzilacos and Toueg 1994, section 3.3), as a graph.
- * Vector clocks would cost each delivery a step for each sender. Here one comparison of Lamport clocks clears nearly
- * all deliveries, and only the others need a search.
+ * The causal order of a room's messages (Lamport 1978; Hadzilacos and Toueg 1994, section 3.3), stored as a graph.
+ * Vector clocks would cost O(senders) per delivery. Here, one comparison of Lamport clocks rules out a violation for
+ * nearly all deliveries, and only the rest need a graph search.
  */
 import type { MessageRecord, Receiver } from './records.ts';
 
-/** The messages that the client got since its previous message, or else since the event `bootSeq`. */
+/** Returns the messages that the client has received since it last sent one, or since `bootSeq` if it has sent none. */
 export function takeCauses(sender: Receiver, bootSeq: number): readonly MessageRecord[] {
   const { gotSinceSending } = sender;
   sender.gotSinceSending = [];
@@ -19,7 +19,10 @@ export function takeCauses(sender: Receiver, bootSeq: number): readonly MessageR
   return got;
 }
 
-/** Call this for causes before their effects. The sender's own messages are left out, because they may be local echoes. */
+/**
+ * Records the direct causal predecessors of a message. It must be called in causal order. The sender's own messages are
+ * left out, because their deliveries may be local echoes.
+ */
 export function setCauses(message: MessageRecord, got: readonly MessageRecord[]): void {
   const causes = got.filter(({ sender, room }) => sender !== message.sender && room === message.room);
   const previousTime = message.previousOfSender?.logicalTime ?? 0;
@@ -34,17 +37,17 @@ export function setCauses(message: MessageRecord, got: readonly MessageRecord[])
   }
 }
 
-/** False if `findEffect` finds nothing among the messages up to this logical time. */
+/** A cheap test that returns false only if no message up to this Lamport time causally depends on the given message. */
 export function mayHaveEffectBy({ firstEffectTime }: MessageRecord, logicalTime: number): boolean {
   return firstEffectTime !== undefined && firstEffectTime <= logicalTime;
 }
 
 /**
- * A candidate that the message precedes through at least one delivery:
+ * Returns a candidate that causally depends on the message through at least one delivery. For example:
  *
  * 1. c1 sends m1 and m2.
  * 2. c2 gets m2, and sends m3.
- * 3. c3 gets m3, and sends m4. Both m3 and m4 are effects of m1, unless c1 has given m1 up.
+ * 3. c3 gets m3, and sends m4. Both m3 and m4 depend on m1, unless c1 has reported the outcome of m1 as unknown.
  */
 export function findEffect(message: MessageRecord, candidates: Iterable<MessageRecord>): MessageRecord | undefined {
   const isLaterOfSender = ({ firstOfSender, sentSeq }: MessageRecord) =>

@@ -1,4 +1,4 @@
-/** The checks of what clients see. Each is a part of one guarantee, and gives one kind of finding. */
+/** The checks of what clients see. Each check belongs to one guarantee, and produces one kind of finding. */
 import type { FindingKind } from '../../contract/index.ts';
 
 export interface Check {
@@ -22,17 +22,17 @@ export const messageChecks = {
   'causal-order': {
     property: 'ordered',
     kind: 'out-of-order',
-    rule: 'a message follows all that its sender had got since its start, and their causes',
+    rule: 'a message follows all messages that its sender had received since its start, and their causes',
   },
   'real-time': {
     property: 'ordered',
     kind: 'out-of-order',
-    rule: 'a message follows all that were acknowledged or delivered before it was sent',
+    rule: 'a message follows all messages that were acknowledged or delivered before it was sent',
   },
   'delivered-twice': {
     property: 'exactly-once',
     kind: 'duplicated',
-    rule: 'a client gets a message once, over all reconnects; a client with a disk also over its restarts',
+    rule: 'a client gets each message once, even across reconnects and, if it has a disk, across restarts',
   },
   'never-broadcast': {
     property: 'exactly-once',
@@ -47,7 +47,7 @@ export const messageChecks = {
   validity: {
     property: 'all-or-nothing',
     kind: 'lost',
-    rule: 'a message that is acknowledged, or that no fault can have hit, is delivered',
+    rule: 'a message that is acknowledged, or that no fault can have affected, is delivered',
   },
   undelivered: {
     property: 'all-or-nothing',
@@ -82,7 +82,7 @@ export const messageChecks = {
   },
   late: { property: 'bounded-latency', kind: 'late', rule: 'a message arrives in time, unless a fault delays it' },
   overdue: { property: 'liveness', kind: 'stuck', rule: 'after each fault, messages flow again within heal.within' },
-  unresolved: { property: 'liveness', kind: 'stuck', rule: 'a sender learns what has become of its message' },
+  unresolved: { property: 'liveness', kind: 'stuck', rule: 'a sender learns the outcome of each message' },
   'edit-missed': {
     property: 'all-or-nothing',
     kind: 'diverged',

@@ -1,6 +1,6 @@
 /**
- * Which clients are peers, and which have crashed. A client is correct unless it crashes and never returns (Cachin,
- * Guerraoui and Rodrigues, section 2.2). Nothing is checked here.
+ * Tracks which clients are peer-to-peer nodes, and which have crashed. A client is correct unless it crashes and never
+ * restarts (Cachin, Guerraoui and Rodrigues, section 2.2). Nothing is checked here.
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
@@ -9,9 +9,9 @@ import { type MessageRecord, never, type Receiver } from './records.ts';
 export class Clients {
   readonly peers = new Set<NodeId>();
   readonly stopped = new Set<NodeId>();
-  /** By client, the event of its latest crash. */
+  /** For each client, the event number of its latest crash. */
   readonly crashSeqs = new Map<NodeId, number>();
-  /** By client, the events at which it has restarted, has reported a disconnect, or has joined a room with messages. */
+  /** For each client, the events at which it restarted, reported a disconnect, or joined a room that had messages. */
   readonly interruptionSeqs = new Map<NodeId, number[]>();
 
   interrupted({ node, seq }: { readonly node: NodeId; readonly seq: number }): void {
@@ -30,12 +30,12 @@ export class Clients {
     return this.stopped.has(node) || (this.crashSeqs.get(node) ?? -1) > seq;
   }
 
-  /** Whether a peer has sent the message, and has crashed since. */
+  /** Whether the sender is a peer-to-peer node that has crashed since it sent the message. */
   isOfCrashedPeer({ sender, sentSeq }: MessageRecord): boolean {
     return sender !== undefined && this.isPeer(sender) && this.hasCrashedSince(sender, sentSeq);
   }
 
-  /** The correct clients that got the message, other than as a local echo. */
+  /** Yields the clients that received the message and have not crashed permanently. A local echo does not count. */
   *correctReceiversOf(message: MessageRecord): Iterable<Receiver> {
     for (const receiver of message.room.receivers) {
       const { node, mayEcho, deliveries } = receiver;
@@ -44,7 +44,10 @@ export class Clients {
     }
   }
 
-  /** Whether only a disk can still have the message: each correct client that got it is a peer, and has restarted since. */
+  /**
+   * Whether the message can only have survived on disk: its sender and all correct clients that received it are
+   * peer-to-peer nodes, and have crashed since.
+   */
   dependsOnDisks(message: MessageRecord): boolean {
     if (!this.isOfCrashedPeer(message) || message.committedSeq === never) return false;
     const receivers = [...this.correctReceiversOf(message)];

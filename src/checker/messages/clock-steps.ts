@@ -1,25 +1,26 @@
 /**
- * How much older a message may look to servers whose wall clocks were stepped. A history that is kept by age may then
- * drop it early. One server stamps the message before it is acknowledged, and the same or another one reads the stamp:
+ * Computes how much older a message may look to servers whose wall clocks have jumped. With age-based retention, they
+ * may then delete it early. One server timestamps the message before it is acknowledged, and the same or another server
+ * checks the timestamp:
  *
  * 1. m1 is acknowledged, under `history: 1d`.
- * 2. The clock of the only server steps forward by two days.
- * 3. m2 is acknowledged. m1 looks two days old, and m2 is new.
- * 4. If an unstepped server on the path has stamped m2, m2 looks two days old too.
+ * 2. The clock of one server steps forward by two days.
+ * 3. m2 is acknowledged. To that server, m1 looks two days old, and m2 looks new.
+ * 4. But if another server with a correct clock has timestamped m2, then m2 looks two days old too.
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Contacts } from './contacts.ts';
 import type { Interval, MessageRecord } from './records.ts';
 
-/** A server's clock is ahead by `offsetUs` from this step on. */
+/** After this clock step, the server's wall clock is ahead by a total of `offsetUs`. */
 interface Reading<Step> {
   readonly step: Step;
   readonly offsetUs: number;
 }
 
 interface Aging<Step> {
-  /** The step that the extra age comes from. */
+  /** The clock step that makes the message look older by `extraUs`. */
   readonly step: Step;
   readonly extraUs: number;
 }
@@ -42,7 +43,9 @@ export class ClockSteps<Step extends Interval> {
     readings.push({ step, offsetUs: (readings.at(-1)?.offsetUs ?? 0) + byUs });
   }
 
-  /** The largest extra age before the event `untilSeq`, on the servers that these clients reach. */
+  /**
+   * Returns the most by which the message can look too old before `untilSeq`, on the servers that these clients use.
+   */
   agingOf(message: MessageRecord, clients: readonly NodeId[], untilSeq: number): Aging<Step> | undefined {
     if (this.isEmpty) return undefined;
     const servers = this.#contacts.serversOf(clients) ?? [...this.#byServer.keys()];
@@ -60,7 +63,7 @@ export class ClockSteps<Step extends Interval> {
     return largest;
   }
 
-  /** Each state of the server's clock between two events. Undefined stands for a clock before its first step. */
+  /** Returns each offset that the server's clock had between two events. Undefined stands for the unstepped clock. */
   #readingsOf(server: NodeId, fromSeq: number, untilSeq: number): readonly (Reading<Step> | undefined)[] {
     const readings = (this.#byServer.get(server) ?? []).filter(({ step }) => step.startSeq < untilSeq);
     const first = readings.findLast(({ step }) => step.startSeq < fromSeq);

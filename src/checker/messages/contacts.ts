@@ -1,18 +1,19 @@
 /**
- * Which nodes have sent packets or shared files to each other. A client's traffic has reached its peers, and all servers that these
- * reach through other servers. It does not pass through other clients.
+ * Tracks which nodes have exchanged packets or shared files. A client's traffic counts as having reached the nodes that
+ * it talks to directly, and all servers that those reach through other servers. Traffic does not pass through other
+ * clients.
  */
 import type { NodeId } from '../../contract/index.ts';
 import type { EventOf } from './events.ts';
 
 export class Contacts {
-  /** By node. A server lists only servers, because it may have 100,000 clients. */
+  /** The direct contacts of each node. A server lists only other servers, because it may have 100,000 clients. */
   readonly #peers: (readonly NodeId[] | undefined)[] = [];
-  /** By server, all servers that it reaches, and itself. The servers of a group share one set. */
+  /** Maps each server to its connected component of servers. The servers of a component share one set. */
   readonly #groups = new Map<NodeId, ReadonlySet<NodeId>>();
   readonly #machineOf: (node: NodeId) => NodeId;
 
-  /** Contacts are those of machines. `machineOf` finds the one of a user. */
+  /** Contacts are tracked per machine. `machineOf` maps a virtual user to the machine that runs it. */
   constructor(machineOf: (node: NodeId) => NodeId) {
     this.#machineOf = machineOf;
   }
@@ -24,7 +25,7 @@ export class Contacts {
     for (const server of group) this.#groups.set(server, group);
   }
 
-  /** In a history without contacts, every node may have reached every other. */
+  /** If the history has no `contact` events, every node is assumed to have reached every other. */
   hasReached(node: NodeId, server: NodeId): boolean {
     if (this.#peers.length === 0) return true;
     const leadsThere = (peer: NodeId) => peer === server || this.#groups.get(peer)?.has(server) === true;
@@ -32,7 +33,9 @@ export class Contacts {
     return leadsThere(node) || peers.some(leadsThere);
   }
 
-  /** All servers that the traffic of these clients has reached. Undefined in a history without contacts. */
+  /**
+   * Returns all servers that these clients' traffic has reached, or undefined if the history has no `contact` events.
+   */
   serversOf(clients: readonly NodeId[]): readonly NodeId[] | undefined {
     if (this.#peers.length === 0) return undefined;
     const peers = clients.flatMap((client) => this.#peers[this.#machineOf(client)] ?? []);

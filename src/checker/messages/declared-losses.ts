@@ -1,12 +1,12 @@
 /**
- * The missing messages that a run no longer waits for, because its next test begins. Nothing later may exempt or
- * disguise such a loss:
+ * Tracks the missing messages that a run stops waiting for when its next test begins. No later event may excuse or hide
+ * such a loss:
  *
  * 1. c2 misses m1, and gets m2. The run declares m1 lost.
  * 2. In the next test c2 restarts, loads the history, and gets m1.
- * 3. m1 is still `not-delivered`, as in a run of the first test alone. It is not also out of order.
+ * 3. m1 is still reported as `not-delivered`, as if the first test had run alone. It is not also out of order.
  *
- * A skipped message that comes before any further fault was only slow, and is out of order.
+ * If a skipped message arrives before any further fault, it was only slow, and is reported as out of order instead.
  */
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import { messageChecks } from './checks.ts';
@@ -14,39 +14,42 @@ import type { FaultLog } from './fault-log.ts';
 import { type MessageRecord, never } from './records.ts';
 
 interface DeclaredLoss {
-  /** As it was at that moment. */
+  /** The anomaly as it was when the message was declared lost. */
   readonly anomaly: Anomaly;
-  /** An event has proved the miss. Otherwise the message was overdue. */
+  /** True if the receiver got a later message instead. False if the message only missed its deadline. */
   readonly wasSkipped: boolean;
   readonly faultCount: number;
 }
 
 export class DeclaredLosses {
   readonly #faults: FaultLog;
-  /** Those that stay findings if the message arrives. */
+  /** The declared losses that are still reported even if the message arrives later. */
   readonly #standing = new Map<MessageRecord, DeclaredLoss>();
 
   constructor(faults: FaultLog) {
     this.#faults = faults;
   }
 
-  /** The message is skipped or overdue. */
+  /** Declares a message lost. A receiver must have skipped it, or it must have missed its deadline. */
   add(message: MessageRecord, anomaly: Anomaly, seq: number): void {
     message.declaredLostSeq = seq;
     message.room.hasDeclaredLosses = true;
     const wasSkipped = anomaly.seq !== undefined;
     const isCommitted = message.committedSeq !== never;
-    // The system may still reject such a message, or take it late.
+    // The message was neither acknowledged nor delivered, so the system may still reject it or accept it late.
     if (wasSkipped && !isCommitted) return;
     const evidence = anomaly.describe();
     const describe = () => ({ ...evidence, description: `${evidence.description}, as of the end of its test` });
-    // An acknowledged message that arrives later has existed all the time.
+    // If an acknowledged message arrives later, the system had it all along, so it was undelivered and not lost.
     const check = isCommitted && messageChecks[anomaly.check].kind === 'lost' ? 'undelivered' : anomaly.check;
     const standing = { ...anomaly, check, seq: anomaly.seq ?? seq, describe };
     this.#standing.set(message, { anomaly: standing, wasSkipped, faultCount: this.#faults.count });
   }
 
-  /** Called for a first delivery. Returns whether the message stays a finding, so that its order says nothing new. */
+  /**
+   * Called when a client first gets the message. Returns true if the message is still reported as missing, in which
+   * case its late arrival must not also be reported as out of order.
+   */
   arrived(message: MessageRecord): boolean {
     const declaredLoss = message.declaredLostSeq === never ? undefined : this.#standing.get(message);
     if (declaredLoss === undefined) return false;
@@ -55,7 +58,7 @@ export class DeclaredLosses {
     return !wasOnlySlow;
   }
 
-  /** The first that stays a finding, whenever its message arrives. */
+  /** The first declared loss that will be reported no matter when its message arrives. */
   get firstCertain(): Anomaly | undefined {
     return [...this.#standing.values()].find((declaredLoss) => !this.#mayBeOnlySlow(declaredLoss))?.anomaly;
   }
@@ -64,7 +67,7 @@ export class DeclaredLosses {
     return wasSkipped && faultCount === this.#faults.count;
   }
 
-  /** Adds those that the end of the history no longer shows. */
+  /** Adds the declared losses that the final check has not found, for example because the message arrived later. */
   addRepaired(anomalies: Anomalies): void {
     for (const [{ id, firstReceiver }, { anomaly }] of this.#standing) {
       const isStillLost = firstReceiver === undefined && anomalies.has('lost', id);

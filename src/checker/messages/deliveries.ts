@@ -1,23 +1,30 @@
 /**
- * The messages that one client got, each with the event of its delivery. A room may have 100,000 members that get every
- * message, mostly in one order. So deliveries ahead of a cursor in that order are stored as runs, and only the others
- * one by one. Nothing is lost by this: the answers are those of a `Map`.
+ * The messages that one client has received, each with the event number of its delivery. A room may have 100,000
+ * members that get every message, mostly in the same order. So deliveries that advance in the room's common order are
+ * run-length encoded, and only the rest are stored individually. The encoding is lossless: queries give the same
+ * answers as a `Map` would.
  */
 
 import { defined } from '../../base/assert.ts';
 import { itemAt, lastOf } from '../../base/lists.ts';
 
 export interface Ordered {
-  /** Its index in the common order; -1 if it has none yet. */
+  /** The message's index in the room's common delivery order, or -1 if it has none yet. */
   readonly orderIndex: number;
 }
 
-/** A run is consecutive messages in consecutive events: the index of its first message, its length, its first event. */
+/**
+ * A run encodes consecutive messages that were delivered in consecutive events. It has three fields: the index of its
+ * first message, its length, and its first event number.
+ */
 const runFields = 3;
 
 const maxSlabFields = 1 << 16;
 
-/** The common order, and memory for runs. Arrays in V8's heap would add 150 MB to the peak of a room of 100,000. */
+/**
+ * Holds a room's common delivery order, and a slab allocator for the run-length encoded deliveries. Ordinary arrays in
+ * V8's heap would add 150 MB to the peak memory of a room with 100,000 members.
+ */
 export class RunStore<Message> {
   readonly order: readonly Message[];
   slab = new Int32Array(0);
@@ -27,7 +34,7 @@ export class RunStore<Message> {
     this.order = order;
   }
 
-  /** Returns an offset in `slab`, which may be a new one. */
+  /** Returns an offset into `slab`. Read `slab` after the call, because the call may replace it. */
   allocate(fields: number): number {
     if (this.#usedFields + fields > this.slab.length) {
       this.slab = new Int32Array(Math.max(4 * fields, Math.min(2 * this.slab.length, maxSlabFields)));
@@ -45,12 +52,12 @@ export class Deliveries<Message extends Ordered> {
   /** The highest `orderIndex` of a delivered message; -1 without one. */
   cursor = -1;
   readonly #store: RunStore<Message> | undefined;
-  /** The runs lie in `#slab` from `#start` to `#end`. Invariant: ascending by index and by event. */
+  /** The encoded runs are in `#slab`, from `#start` to `#end`. Invariant: message indices and event numbers ascend. */
   #slab = noRuns;
   #start = 0;
   #end = 0;
   #capacity = 0;
-  /** The event that would continue the last run. */
+  /** The event number that the next delivery must have to extend the last encoded run. */
   #runEndSeq: number | undefined;
   #others: Map<Message, number> | undefined;
 
@@ -59,7 +66,10 @@ export class Deliveries<Message extends Ordered> {
     this.#store = store;
   }
 
-  /** Equal for clients that got the same part of the common order, in that order and without a hole. Else undefined. */
+  /**
+   * A cache key that is equal for clients that received the same contiguous range of the room's common order, in that
+   * order. Undefined if this client's deliveries are not such a range.
+   */
   get range(): string | undefined {
     if (this.#store === undefined || this.#others !== undefined) return undefined;
     const first = this.#slab[this.#start] ?? 0;
@@ -79,7 +89,7 @@ export class Deliveries<Message extends Ordered> {
     return this.#others?.get(message) ?? this.#findInRuns(message.orderIndex);
   }
 
-  /** The message must be new, and `seq` an integer that is not below that of an earlier call. */
+  /** The message must not have been added before. `seq` must be an integer, and must never decrease between calls. */
   add(message: Message, seq: number): void {
     const { orderIndex } = message;
     this.size++;

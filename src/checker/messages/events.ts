@@ -16,28 +16,29 @@ export interface MessageCopy {
 }
 
 export type HistoryFact =
-  /** Without `node` the message exists, but its sender and the time of sending are unknown. These events come first. */
+  /** A client sends a message. If `node` is undefined, the sender and send time are unknown; such events come first. */
   | ({
       readonly type: 'sent';
       readonly node: NodeId | undefined;
       readonly room: RoomId;
       readonly isProbe?: boolean | undefined;
-      /** The size of its body, if the system need not answer a message of that size. */
+      /** The body size, if it is above the size that the system guarantees to handle. */
       readonly oversizedBytes?: number | undefined;
     } & MessageCopy)
   /**
-   * The sender of the message asks for a change, which begins once its earlier changes have an outcome. `content` is the
-   * whole new text, and differs from all other versions. The `outcome` of a change names `change` as its message.
+   * The sender requests an edit or a deletion of its message. The request starts once its earlier changes have an
+   * outcome. `content` is the complete new text, and differs from all other versions. The `outcome` event of the
+   * request has the id `change` in its `message` field.
    */
   | ({ readonly type: 'edit' | 'delete'; readonly node: NodeId; readonly change: MessageId } & MessageCopy)
-  /** Another member asks to remove the client. The `outcome` of `change` acknowledges that. */
+  /** Another member asks to remove `node` from the room. An `outcome` event for the id `change` acknowledges that. */
   | { readonly type: 'removing'; readonly node: NodeId; readonly room: RoomId; readonly change: MessageId }
   /** `peer` is another device of the client's user. Both have had time to catch up, so their states must be equal now. */
   | { readonly type: 'compared'; readonly node: NodeId; readonly room: RoomId; readonly peer: NodeId }
   | { readonly type: 'outcome'; readonly message: MessageId; readonly outcome: Outcome }
-  /** A replica puts the message into the room's log. It is expected at exactly those who have `joined` and not `left`. */
+  /** A replica appends the message to the room's log. Exactly the clients that are members now must receive it. */
   | ({ readonly type: 'applied'; readonly node: NodeId; readonly room: RoomId } & MessageCopy)
-  /** `position` is the system's own number for the message. Numbers ascend, and may have holes. */
+  /** `position` is the system's own sequence number for the message. These numbers ascend, and may have gaps. */
   | ({
       readonly type: 'delivered';
       readonly node: NodeId;
@@ -45,8 +46,8 @@ export type HistoryFact =
       readonly position?: number | bigint | undefined;
     } & MessageCopy)
   /**
-   * The list that the client shows changes. A message is delivered when it first has a settled entry. A list of a client
-   * that has never joined the room belongs to a final read.
+   * The message list that the client displays has changed. A message counts as delivered when it first appears in the
+   * list without being marked as pending. If the client has never joined the room, its list is part of a final read.
    */
   | ({
       readonly type: 'listed';
@@ -55,44 +56,52 @@ export type HistoryFact =
       readonly entries: readonly (MessageCopy & { readonly isPending: boolean })[];
     } & Omit<ListChange, 'entries'>)
   /**
-   * `joined`: a new membership begins now; earlier deliveries no longer count. `joining`: the same, but only requested;
-   * it is in effect from `subscribed`, or once deliveries prove it. `leaving`: nothing more is expected. `left`: no later
-   * message may be delivered either. `stuck`: the client no longer works, so its missing messages are undecided.
-   * `subscribed`, `unsubscribed`: a subscription within a membership begins or ends. `resumed`: the client has loaded
-   * its deliveries from disk, so its restart allows no duplicates.
+   * A change of the client's membership or subscription.
+   * - `joined`: a new membership begins now. Earlier deliveries no longer count.
+   * - `joining`: the client asks to join. The join takes effect at `subscribed`, or once a delivery proves it.
+   * - `leaving`: the client need not receive any more messages.
+   * - `left`: in addition, the client must not receive any later message.
+   * - `stuck`: the client no longer works, so the checker cannot decide about its missing messages.
+   * - `subscribed`, `unsubscribed`: a subscription begins or ends within a membership.
+   * - `resumed`: the client has loaded its earlier deliveries from disk, so its restart does not justify duplicates.
    */
   | {
       readonly type: 'joined' | 'joining' | 'leaving' | 'left' | 'stuck' | 'subscribed' | 'unsubscribed' | 'resumed';
       readonly node: NodeId;
       readonly room: RoomId;
     }
-  /** Unless the client stores its progress (`isDurable`), its new incarnation may deliver old messages again. */
+  /** The client restarts. Unless it stores its progress on disk (`isDurable`), it may deliver old messages again. */
   | { readonly type: 'restarted'; readonly node: NodeId; readonly isDurable?: boolean | undefined }
-  /** The client has crashed, and never returns. All other clients are correct, also those that restart. */
+  /** The client has crashed permanently. All other clients count as correct, including those that restart. */
   | { readonly type: 'stopped'; readonly node: NodeId }
-  /** The client is itself a part of the system: it talks to other clients. These events precede its others. */
+  /** The client is a peer-to-peer node, and so part of the system. This event must precede its other events. */
   | { readonly type: 'peer'; readonly node: NodeId }
-  /** The client's connection ends. A message that is overdue now is late, even if the next connection brings it. */
+  /**
+   * The client's connection ends. A message that is past its deadline now stays late, even if a reconnect brings it.
+   */
   | { readonly type: 'disconnected'; readonly node: NodeId }
   /**
-   * A fault begins or ends. Faults may overlap. The name `exit` means that a program has ended by itself, and `command`,
-   * in both events, that an operator acts. With `stepUs`, the node's wall clock steps forward, or back if it is negative.
+   * A fault begins or ends. Faults may overlap. The name `exit` means that a program has exited by itself. The name
+   * `command` marks an operator command, and must be set in both events. With `stepUs`, the node's wall clock steps
+   * forward, or back if it is negative.
    */
   | ({
       readonly type: 'fault' | 'recovered';
       readonly name?: string | undefined;
       readonly stepUs?: number | undefined;
     } & FaultPlace)
-  /** The first packet between a client and its peer, or between two servers. */
+  /** The first packet between a client and another node, or between two servers. */
   | { readonly type: 'contact'; readonly scope: 'client' | 'server'; readonly node: NodeId; readonly peer: NodeId }
-  /** The message is not expected at the client, for a reason that only the system knows, such as retention. */
+  /** The client need not receive the message, for a reason that only the system knows, such as retention. */
   | { readonly type: 'exempt'; readonly node: NodeId; readonly message: MessageId }
   /** A server's disk has the message at the end. */
   | { readonly type: 'stored'; readonly node: NodeId; readonly message: MessageId }
   /**
-   * A read of a room's history, oldest first. It must return messages that were acknowledged or delivered before
-   * `startedSeq`. `page`: those between its first and last item. `newest`: also all later ones. `final`: all
-   * that `guarantees.history` covers.
+   * A read of a room's history, oldest message first. It must return the messages that were acknowledged or delivered
+   * before `startedSeq`, within a range that depends on `extent`:
+   * - `page`: from its first item to its last.
+   * - `newest`: from its first item on.
+   * - `final`: everything that `guarantees.history` covers.
    */
   | {
       readonly type: 'read';
@@ -101,9 +110,13 @@ export type HistoryFact =
       readonly extent: 'page' | 'newest' | 'final';
       readonly startedSeq: number;
       readonly items: readonly MessageCopy[];
-      /** The messages that the log has behind the position that the answer calls the newest. */
+      /**
+       * The messages in the room's log that come after the position that the response reports as the end of the log.
+       */
       readonly beyondHead?: readonly MessageId[] | undefined;
-      /** Set if the reader reached only one instance of the servers. `holders` names an instance that has returned a message. */
+      /**
+       * Set if the read was pinned to one server instance. `holders` maps each message to an instance that returned it.
+       */
       readonly source?: { readonly instance: NodeId; readonly holders: ReadonlyMap<MessageId, NodeId> } | undefined;
     };
 
@@ -115,11 +128,11 @@ export type FaultScope = 'crash' | 'server' | 'client' | 'network';
 
 export interface FaultPlace {
   readonly scope: FaultScope;
-  /** Undefined: the fault may be on any path. */
+  /** The node that the fault hits. If undefined, the fault may affect any message. */
   readonly node?: NodeId | undefined;
   /** Set if the fault hits only the node's links to these nodes. */
   readonly peers?: readonly NodeId[] | undefined;
-  /** The fault hits all users of the client's machine. */
+  /** The fault hits all virtual users that run on the client's machine. */
   readonly hitsAllUsers?: boolean | undefined;
   /** The fault cannot lose a message, like the loss of a segment that TCP retransmits. */
   readonly onlyDelays?: boolean | undefined;
@@ -128,8 +141,8 @@ export interface FaultPlace {
 export type HistoryEvent = HistoryFact & HistoryPosition;
 
 /**
- * The messages that a sender got between its previous message and this one. Only a history without a common clock
- * states them: after all `sent` events and before any delivery, with causes before their effects.
+ * The messages that a sender received between sending its previous message and this one. Only a history without a
+ * common clock has these events. They come after all `sent` events and before any delivery, in causal order.
  */
 export interface Causes extends HistoryPosition {
   readonly type: 'caused';
@@ -139,5 +152,5 @@ export interface Causes extends HistoryPosition {
 
 export type EventOf<Type extends HistoryEvent['type']> = HistoryEvent & { readonly type: Type };
 
-/** An event that shows a message at a node. */
+/** An event that shows that a node has a message. */
 export type Receipt = EventOf<'applied' | 'delivered' | 'listed' | 'read'>;

@@ -1,7 +1,7 @@
 /**
- * The table of exemptions: every reason why an anomaly is no finding, each with an example history. A missing delivery
- * gets the first row whose `applies` accepts it, and is a finding if none does. `FaultLog.find` bounds each fault in
- * place and time.
+ * The table of exemptions: every reason why an anomaly is not reported as a violation, each with an example history. A
+ * missing delivery is exempted by the first row whose `applies` matches it, and is a violation if no row matches.
+ * `FaultLog.find` limits which faults can count, by where and when they happened.
  */
 import { assert } from '../../base/assert.ts';
 import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
@@ -10,8 +10,10 @@ import type { Fault, FaultLog, Path } from './fault-log.ts';
 import { type Interval, type MessageCheckerOptions, type MessageRecord, never, type Receiver } from './records.ts';
 
 /**
- * `finished`: all messages have had time to arrive. `unfinished`: a gap is a violation only if the order guarantee
- * forbids the message to come now. `pending`: as `finished`, but any one violation is enough.
+ * How strictly missing messages are checked.
+ * - `finished`: all messages have had time to arrive.
+ * - `unfinished`: a missing message is a violation only if the ordering guarantee forbids it to arrive now.
+ * - `pending`: like `finished`, but the check may stop once it has found a violation.
  */
 export type Stage = 'finished' | 'unfinished' | 'pending';
 
@@ -19,10 +21,14 @@ export type Stage = 'finished' | 'unfinished' | 'pending';
 export interface Miss extends Path {
   /** A later message that the receiver got. */
   readonly laterMessage: MessageRecord | undefined;
-  /** The delivery of `laterMessage`, if the order guarantee forbids the message to come after it; else `never`. */
+  /**
+   * The event that delivered `laterMessage`, if the ordering guarantee forbids the message to follow it. Else `never`.
+   */
   readonly skippedSeq: number;
   readonly isExempt: boolean;
-  /** The receiver reports lists, and the message may be older than its oldest entry. */
+  /**
+   * The receiver reports the message list that it displays, and the message may be older than the list's oldest entry.
+   */
   readonly isBeforeList?: boolean;
   readonly stage: Stage;
 }
@@ -37,9 +43,11 @@ export interface Facts extends MessageCheckerOptions {
 interface Row {
   readonly state: 'not expected' | 'tolerated' | 'undecided';
   readonly text: string;
-  /** What would decide an undecided anomaly, unless it only needs more time. */
+  /** For an `undecided` row: how the user can get a definite result. Unset if the run only needs more time. */
   readonly remedy?: string;
-  /** A row that tolerates a miss returns the fault behind it. */
+  /**
+   * Tests whether the row applies to a missing delivery. A `tolerated` row returns the fault that explains the loss.
+   */
   readonly applies?: (miss: Miss, facts: Facts) => Fault | boolean | undefined;
 }
 
@@ -56,14 +64,15 @@ const rows = {
     text: 'not checked: it is older than the oldest entry of the list',
     applies: ({ isBeforeList }) => isBeforeList,
   },
-  // 1. One file says that c2 subscribes. 2. Another says that c1 sends m1. 3. c2 got no earlier message of c1.
+  // 1. One log file says that c2 subscribes. 2. Another file says that c1 sends m1. 3. c2 got no earlier message of c1.
   'no-common-clock': {
     state: 'undecided',
-    text: 'it may precede the join or the subscription',
+    text: 'it may have been sent before the client joined or subscribed',
     remedy: 'write all lines to one file',
     applies: (miss, facts) => facts.happensBefore !== undefined && isUnsubscribed(miss, facts),
   },
-  // 1. A log says that c2 joins. 2. c1 sends m1. 3. c2 never subscribes, sends or gets anything. In a run, it is stuck.
+  // 1. A log says that c2 joins. 2. c1 sends m1. 3. c2 never subscribes, sends or gets anything.
+  // In a simulated run, c2 would be reported as stuck instead.
   'never-subscribed': {
     state: 'undecided',
     text: 'the client has joined, but its subscription was never acknowledged',
@@ -84,13 +93,14 @@ const rows = {
     applies: (miss, facts) =>
       miss.receivers.some(({ isReplaced, leftSeq }) => isReplaced && leftSeq === leaveOf(miss, facts)),
   },
-  // 1. c1 sends m1. 2. c2 leaves, or ends its durable subscription, before m1 is late or overdue.
+  // 1. c1 sends m1. 2. c2 leaves, or ends its durable subscription, before m1 has missed any deadline.
   left: {
     state: 'not expected',
     text: 'the client left, unsubscribed or crashed for good first',
     applies: (miss, facts) => leaveOf(miss, facts) !== undefined,
   },
-  // 1. The peer c1 sends m1. 2. c1 crashes. 3. Nobody gets m1, or under `uniform: false` only clients that stop.
+  // 1. The peer-to-peer node c1 sends m1. 2. c1 crashes. 3. Nobody gets m1.
+  // Under `uniform: false`, clients that crash permanently may also have got m1.
   'sender-crashed': {
     state: 'not expected',
     text: 'its sender crashed, and no correct client got it',
@@ -99,7 +109,7 @@ const rows = {
   // 1. c2 subscribes. 2. c1 sends m1. 3. Within the latency limit a server crashes, or a fault ends c2's subscription.
   'not-connected': {
     state: 'tolerated',
-    text: 'to connected clients, and a fault hit the path',
+    text: 'only connected clients must get it, and a fault hit its path',
     applies: (miss, facts) => facts.guarantees.to === 'connected' && findBrokenConnection(miss, facts),
   },
   // 1. m1 is acknowledged to c1. 2. A server on the path restarts. 3. c2 gets m2, and never m1.
@@ -143,7 +153,7 @@ const rows = {
   // 1. A server loses power, and boots. 2. An idle hour passes. 3. c1's first send fails on the dead connection.
   'first-attempt': {
     state: 'undecided',
-    text: 'never acknowledged, and the first attempt since a fault long ago',
+    text: 'never acknowledged, and the first send since an old fault',
     remedy: 'let the client retry',
     applies: (miss, facts) => isGivenUp(miss) && isFirstAttempt(miss, facts),
   },
@@ -158,27 +168,29 @@ const rows = {
   // Or: 2. m1 is acknowledged. 3. The server closes the connection of c2 instead of sending m1.
   oversized: {
     state: 'undecided',
-    text: 'the service has turned down a large message',
+    text: 'the service did not handle a large message',
     remedy: 'state `workload.size`',
     applies: followsFromSize,
   },
   // 1. c2 subscribes. 2. m1 is acknowledged to c1. 3. No fault happens, but c2's connection ends instead of bringing m1.
   'connection-ended': {
     state: 'undecided',
-    text: 'the subscription ended without a fault while it was under way',
+    text: 'the subscription ended without a fault while the message was in flight',
     remedy: 'keep the connection open',
     applies: (miss, facts) =>
       brokenSubscriptions(miss, facts).some(({ endUs = 0 }) => endUs <= deadlineOf(miss, facts)),
   },
-  // 1. m1 is acknowledged to c1. 2. c2 gets no probe, so the run is stuck. 3. m1 may come once c2 works again.
+  // 1. m1 is acknowledged to c1. 2. c2 gets none of the probe messages that test recovery, so c2 is reported as stuck.
+  // 3. m1 may still arrive once c2 works again.
   stuck: {
     state: 'undecided',
     text: 'the client is stuck',
-    // A peer is a part of the system, so it cannot blame a server for being stuck.
+    // A peer-to-peer node is part of the system under test, so being stuck does not excuse its missing messages.
     applies: ({ receivers, skippedSeq }, { clients }) =>
       skippedSeq === never && receivers.some(({ state, node }) => state === 'stuck' && !clients.isPeer(node)),
   },
-  // 1. c1 sends m1. 2. The history ends before m1 is late. If m1 was skipped, it may still be rejected.
+  // 1. c1 sends m1. 2. The history ends before m1's deadline.
+  // This also covers a skipped message without an outcome, because the system may still reject it.
   unfinished: {
     state: 'undecided',
     text: 'still in flight when the history ended',
@@ -187,29 +199,30 @@ const rows = {
   // 1. m1 is acknowledged to c1. 2. Two of three replicas lose their disks, and the protocol claims to survive one.
   'outside-model': {
     state: 'tolerated',
-    text: 'damage outside the model',
-    // A pending message is still awaited, because a reconfiguration may bring the damage within the model again.
+    text: 'the faults exceeded the fault model',
+    // While the run lasts, keep waiting for the message: a reconfiguration may bring the cluster back within its fault
+    // model.
     applies: ({ message, receivers, skippedSeq, stage }, { isOutsideModel }) =>
       stage === 'finished' &&
       skippedSeq === never &&
       receivers.some(({ node }) => isOutsideModel?.(node, message.room.name)),
   },
 
-  // The next two replace a row above if its fault is in doubt.
+  // The next two rows replace a row above if it is uncertain whether that row's fault should count.
 
   // 1. m1 is acknowledged to c1, and not persisted. 2. No fault happens, but a server exits. 3. c2 never gets m1.
   'own-exit': { state: 'undecided', text: 'a program exited without a fault', remedy: 'keep it running' },
-  // 1. A fault ends. 2. c1 sends m1, and no line has a time. 3. Nobody gets m1.
+  // 1. A fault ends. 2. c1 sends m1, and the log has no timestamps. 3. Nobody gets m1.
   'no-times': {
     state: 'undecided',
-    text: 'a fault had ended before, perhaps long ago',
+    text: 'an earlier fault may explain it, but the log has no times',
     remedy: 'give each line a `time`',
   },
 
-  // The others are for anomalies that are no miss of a known receiver.
+  // The remaining rows are applied directly by other checks, and not by `exemptionOf`.
 
-  // 1. c1 sends a probe, and gets no acknowledgement. 2. No later probe of c1 gets one either.
-  'failed-probe': { state: 'undecided', text: 'a probe that has not got through' },
+  // 1. c1 sends a probe message, and gets no acknowledgement. 2. None of c1's later probes is acknowledged either.
+  'failed-probe': { state: 'undecided', text: 'a probe message that did not get through' },
   // 1. m1 is acknowledged to c1. 2. The log names no member of m1's room.
   'no-receiver': { state: 'undecided', text: 'the log shows no member of its room', remedy: 'log `joined`' },
   // 1. c2 logs in. 2. Its removal is acknowledged. 3. Its login joins the room again. 4. c2 gets m1.
@@ -224,7 +237,7 @@ const rows = {
   'at-least-once': { state: 'tolerated', text: 'at-least-once allows it' },
   // 1. c1 sends m1, and c2 sends m2. 2. c3 gets m1 and m2. 3. c4 gets m2 and m1, under per-sender order.
   unordered: { state: 'tolerated', text: 'the claimed order allows it' },
-  // 1. c1 sends m1. 2. Within the latency limit, c2 is cut off. 3. The cut ends. 4. c2 gets m1 before it is overdue.
+  // 1. c1 sends m1. 2. Within the latency limit, c2 is cut off. 3. The cut ends. 4. c2 gets m1 within `heal.within`.
   delayed: { state: 'tolerated', text: 'a fault or a backlog delayed it' },
 } as const satisfies Record<string, Row>;
 
@@ -239,14 +252,14 @@ export interface Exemption {
   readonly fault?: Fault;
 }
 
-/** Undefined if the miss is a finding. */
+/** Returns the first exemption that applies to the missing delivery, or undefined if it is a violation. */
 export function exemptionOf(miss: Miss, facts: Facts): Exemption | undefined {
   for (const reason of exemptionReasons) {
     const { state, applies } = exemptions[reason];
     const evidence = applies?.(miss, facts);
     if (typeof evidence === 'object') return exemptionByFault(reason, evidence, miss.message);
     if (evidence !== true) continue;
-    // Many faults together exceed the model. The result of the run names them.
+    // `outside-model` names no single fault, because several faults together exceed the fault model.
     assert(state !== 'tolerated' || reason === 'outside-model', 'a tolerated loss has a fault');
     return { reason };
   }
@@ -266,13 +279,19 @@ export function isUnacknowledged({ message }: Pick<Path, 'message'>): boolean {
   return message.committedSeq === never && !isStored;
 }
 
-/** The system has the message of a peer from the start. It is expected unless the peer crashes or gives it up. */
+/**
+ * Whether validity requires the message to be delivered even without an acknowledgement. That is so if its sender is a
+ * peer-to-peer node, and so part of the system, unless the sender crashes or reports the outcome as unknown.
+ */
 function isExpectedByValidity(message: MessageRecord, { clients, guarantees }: Facts): boolean {
   if (message.wasUnknown || allowsMissedMessages(guarantees)) return false;
   return clients.isPeer(message.sender) && !clients.isOfCrashedPeer(message);
 }
 
-/** The crash that may have taken the message from memory. Under crash-stop, it takes it from all clients or from none. */
+/**
+ * Finds a crash that may have erased the message from memory. Under crash-stop, a crash only explains a message that no
+ * client has received.
+ */
 function findLostMemory(miss: Miss, facts: Facts): Fault | undefined {
   const { faults, clients, isCrashStop } = facts;
   const { message, skippedSeq } = miss;
@@ -286,7 +305,7 @@ function findLostMemory(miss: Miss, facts: Facts): Fault | undefined {
   return findCrash(({ scope, startSeq }) => scope === 'crash' && startSeq > sentSeq);
 }
 
-/** Whether the system may have got the message twice. */
+/** Whether the sender may have retried the message, so that the system may have it twice. */
 export function mayBeRetried(message: MessageRecord, { faults, listsAllFaults }: Facts): boolean {
   if (message.wasUnknown || !listsAllFaults) return true;
   const precedesAcknowledgement = ({ startSeq }: Fault) => startSeq < message.acknowledgedSeq;
@@ -303,18 +322,21 @@ function mayBeInFlight(miss: Miss): boolean {
   return miss.skippedSeq === never || mayBeRejected;
 }
 
-/** The system has neither taken nor rejected the message. */
+/** Whether the system has neither accepted nor rejected the message. */
 export function isUnanswered(message: MessageRecord): boolean {
   return message.outcome !== 'rejected' && isUnacknowledged({ message });
 }
 
-/** The client's first oversized message without an answer. The client may retry it for ever, and do nothing else. */
+/**
+ * Returns the client's first oversized message that got no response. The client may retry that message forever, and do
+ * nothing else.
+ */
 export function blockerOf(node: NodeId | undefined, { oversized }: Facts): MessageRecord | undefined {
   for (const message of oversized.keys()) if (message.sender === node && isUnanswered(message)) return message;
   return undefined;
 }
 
-/** Whether the message blocks its sender, or waits behind one that does. */
+/** Whether the message is an unanswered oversized one that blocks its sender's outbox, or is queued behind one. */
 export function isStuckInOutbox(message: MessageRecord, facts: Facts): boolean {
   const blocker = blockerOf(message.sender, facts);
   if (blocker === undefined) return false;
@@ -327,14 +349,20 @@ function followsFromSize(miss: Miss, facts: Facts): boolean {
   return isOfBlockedClient || isReaderDropped(miss, facts);
 }
 
-/** Whether the receiver was blocked before the message was due. A message that it has skipped is still a finding. */
+/**
+ * Whether the receiver got stuck retrying its own oversized message before this message was due. That does not excuse a
+ * message that the receiver has skipped.
+ */
 function isReceiverRetrying(miss: Miss, facts: Facts): boolean {
   if (miss.skippedSeq !== never || miss.receivers.length === 0) return false;
   const blockedUs = ({ node }: Receiver) => blockerOf(node, facts)?.sentUs ?? never;
   return miss.receivers.every((receiver) => blockedUs(receiver) < deadlineOf(miss, facts));
 }
 
-/** Whether the message's subscription has ended in time, while an oversized message was on its way through it. */
+/**
+ * Whether an oversized message may have broken the receiver's subscription: the subscription ended while the oversized
+ * message was in flight, and before either message's deadline.
+ */
 function isReaderDropped(miss: Miss, facts: Facts): boolean {
   const isMissing = (large: MessageRecord) => miss.receivers.every(({ deliveries }) => !deliveries.has(large));
   const missing = [...facts.oversized.keys()].filter((large) => large.room === miss.message.room && isMissing(large));
@@ -345,10 +373,10 @@ function isReaderDropped(miss: Miss, facts: Facts): boolean {
   });
 }
 
-/** The event at which the client left or unsubscribed, and so gave up the message. */
+/** Returns the event at which the receiver left or unsubscribed, and so stopped expecting the message. */
 export function leaveOf(miss: Miss, facts: Facts): number | undefined {
   const ended = brokenSubscriptions(miss, facts).find(({ isEndedByClient, endUs = 0 }) => {
-    // Only a user ends a durable subscription. A simulated one does so only on request.
+    // Only the user can end a durable subscription, and a simulated user does so only when the workload says so.
     if (facts.guarantees.to === 'subscribed') return isEndedByClient || !facts.clientsResubscribe;
     return isEndedByClient && endUs <= deadlineOf(miss, facts);
   });
@@ -365,13 +393,17 @@ function deadlineOf({ message }: Pick<Path, 'message'>, { latencyLimitUs }: Fact
   return (message.committedUs ?? message.sentUs ?? never) + latencyLimitUs;
 }
 
-/** The receivers that must get the message only within a subscription. */
+/** Returns the receivers that need to get the message only if they were subscribed when it was sent. */
 function subscribersOf({ receivers }: Miss, { guarantees: { to, delivery } }: Facts): readonly Receiver[] {
   if (to === 'subscribed' || to === 'connected') return receivers;
   return delivery === 'at-most-once' ? receivers.filter(({ subscriptions }) => subscriptions.length > 0) : [];
 }
 
-/** An event at which the receiver still lacked the message, in the receiver's own file; -1 if there is none. */
+/**
+ * Returns the event at which the receiver must have been subscribed to expect the message. Normally that is the send.
+ * Without a common clock, it is just after the receiver got an earlier message of the same sender, or -1 if it got
+ * none.
+ */
 function expectedFrom(message: MessageRecord, receiver: Receiver, { happensBefore }: Facts): number {
   if (happensBefore === undefined || message.sender === receiver.node) return message.sentSeq;
   for (let each = message.previousOfSender; each !== undefined; each = each.previousOfSender) {
@@ -396,7 +428,7 @@ function hasNeverSubscribed(miss: Miss, facts: Facts): boolean {
   return isUnsubscribed(miss, facts) && miss.receivers.every(isSilentMember);
 }
 
-/** The subscriptions that the message was sent in, and that ended before a later message came through them. */
+/** Returns the subscriptions that were open when the message was sent, and ended before a later message arrived. */
 function brokenSubscriptions(miss: Miss, facts: Facts) {
   return subscribersOf(miss, facts).flatMap((receiver) => {
     const seq = expectedFrom(miss.message, receiver, facts);
@@ -407,13 +439,16 @@ function brokenSubscriptions(miss: Miss, facts: Facts) {
   });
 }
 
-/** A fault that can lose the message, and from which the path is not known to have recovered. */
+/** Finds a fault that can lose the message, unless the message's route is known to have recovered from that fault. */
 function findLoss(miss: Miss, { faults }: Facts, filter: (fault: Fault) => boolean): Fault | undefined {
   const isCandidate = (fault: Fault) => !fault.onlyDelays && filter(fault);
   return faults.find(miss, (fault) => isCandidate(fault) && !faults.hasRecovered(miss, fault));
 }
 
-/** The step must come before the receiver skipped the message, and before the message was overdue. */
+/**
+ * Finds a clock step that made retention delete the message early. The step must come before the receiver skipped the
+ * message, and before the message missed its recovery deadline.
+ */
 function findExpiry(miss: Miss, { faults, timeOf }: Facts): Fault | undefined {
   const { skippedSeq: seq, message } = miss;
   const step = faults.findEarlyExpiry(miss, { seq, atUs: seq === never ? undefined : timeOf(seq) });
@@ -434,7 +469,11 @@ function findSubscriptionFault(miss: Miss, facts: Facts): Fault | undefined {
   });
 }
 
-/** An unbroken subscription must bring the message, unless a server failed. Not every client reports subscriptions. */
+/**
+ * Under `to: connected`, finds a fault that excuses the missing message. If the client reports its subscriptions, only
+ * a server fault or a fault that ended the subscription counts. If it does not, any fault that can lose the message
+ * counts.
+ */
 function findBrokenConnection(miss: Miss, facts: Facts): Fault | undefined {
   const deadlineUs = deadlineOf(miss, facts);
   const isReported = miss.receivers.some(({ subscriptions }) => subscriptions.length > 0);
@@ -446,12 +485,12 @@ function findBrokenConnection(miss: Miss, facts: Facts): Fault | undefined {
 }
 
 /**
- * The fault behind a message without an acknowledgement. Even a delay explains a timeout, if the sender was waiting then.
- * A fault after the timeout can count too:
+ * Finds the fault that explains why a message was never acknowledged. Even a fault that only delays packets explains a
+ * timeout, if the sender was waiting at the time. A fault after the timeout can count too:
  *
  * 1. c1 sends m1, and gives up. A server still holds m1 in memory.
  * 2. The server crashes. That explains why nobody gets m1.
- * 3. If m2 of c1 had arrived more than the latency limit before the crash, m1 was already lost.
+ * 3. But if m2 of c1 had arrived more than the latency limit before the crash, m1 was already lost.
  */
 function findFailedSend(miss: Miss, facts: Facts): Fault | undefined {
   const { sentSeq, wasUnknown, outcomeUs = never } = miss.message;
@@ -466,11 +505,11 @@ function isSuperseded({ room, index, sender, outcomeUs = never }: MessageRecord,
 }
 
 /**
- * Whether the sender had no chance to notice some fault:
+ * Whether this send is the sender's first opportunity to notice an earlier fault:
  *
- * 1. A server loses power, and boots. c1 is idle, so its connection looks open.
+ * 1. A server loses power, and boots. c1 is idle, so its connection still looks open.
  * 2. An hour later, c1 sends m1 and m2. Both fail, within the latency limit of each other.
- * 3. A minute later, m3 fails too. c1 has had its chance to reconnect, so m3 is a finding.
+ * 3. A minute later, m3 fails too. c1 has had time to reconnect by then, so the loss of m3 is a violation.
  */
 function isFirstAttempt(miss: Miss, { faults, latencyLimitUs }: Facts): boolean {
   const { sentSeq, sentUs = 0 } = miss.message;

@@ -1,9 +1,10 @@
 /**
- * The faults of a history, and the bounds within which one can explain that a message is missing or late.
+ * Records the faults of a history, and decides whether a fault can explain a missing or late message. The fault must
+ * match in both place and time:
  *
- * - Place: the fault hit the sender, a receiver, any peer, or a server or link that their traffic has reached.
- * - Time: it ended at most the recovery limit before the sending, and began before the message was overdue or
- *   declared lost.
+ * - Place: it hit the sender, a receiver, any peer-to-peer node, or a server or link that their traffic has reached.
+ * - Time: it ended no more than the recovery limit (`heal.within`) before the message was sent, and it began before the
+ *   message missed its recovery deadline or was declared lost.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -24,9 +25,11 @@ import {
 
 export interface Fault extends Interval, FaultPlace {
   readonly name: string;
-  /** A program has exited by itself, and no fault allows that. A system cannot exempt itself in this way. */
+  /**
+   * A program has exited by itself, with no injected fault to justify it. Such an exit cannot excuse a lost message.
+   */
   readonly isSpontaneous: boolean;
-  /** An operator's command explains a loss that the guarantees tolerate, but no delay and no exit. */
+  /** An operator command. It can excuse a loss that the guarantees tolerate, but not a delay or a program exit. */
   readonly isCommand: boolean;
 }
 
@@ -40,19 +43,22 @@ type Span = Pick<Interval, 'startUs' | 'endUs'>;
 
 export class FaultLog {
   count = 0;
-  /** The start of the final crash. Faults from then on explain exits of programs, but no missing message. */
+  /**
+   * The event at which the run crashes all servers to test durability at its end. Faults from then on can explain
+   * program exits, but not missing messages.
+   */
   finalCrashSeq = never;
   readonly contacts: Contacts;
-  /** Invariant: all lists are in order of the starts. */
+  /** Invariant: this list and those below are sorted by the start of each fault. */
   readonly crashes: Fault[] = [];
   /** The faults of servers, and of the links between them. */
   readonly #shared: Fault[] = [];
   /** The faults of each client and of its links. */
   readonly #byClient = new Map<NodeId | undefined, Fault[]>();
-  /** Those that hit all users of a machine. */
+  /** The faults that hit all virtual users of a client machine, by machine. */
   readonly #byMachine = new Map<NodeId | undefined, Fault[]>();
   readonly #clockSteps: ClockSteps<Fault>;
-  /** The exit of a program counts for neither of these. */
+  /** The number of active faults, and the end time of the latest fault. Both ignore program exits. */
   #activeCount = 0;
   #latestEndUs = 0;
   readonly #machineOf: (node: NodeId) => NodeId;
@@ -69,7 +75,7 @@ export class FaultLog {
     this.#clockSteps = new ClockSteps(this.contacts);
   }
 
-  /** The end of the latest fault with a duration; `never` while a fault is active. */
+  /** The time at which the last fault ended, ignoring instantaneous faults. `never` while a fault is active. */
   get faultFreeSinceUs(): number {
     return this.#activeCount > 0 ? never : this.#latestEndUs;
   }
@@ -122,7 +128,7 @@ export class FaultLog {
     return getOrCreate(hitsAllUsers ? this.#byMachine : this.#byClient, node, () => []);
   }
 
-  /** Includes the faults of its machine. */
+  /** Returns the faults of a client, including those that hit its whole machine. */
   ofClient(node: NodeId): readonly Fault[] {
     return this.#listsOf([node]).slice(1).flat();
   }
@@ -132,23 +138,24 @@ export class FaultLog {
     return this.#shared.filter((fault) => !this.#isReached(fault, [client]));
   }
 
-  /** Whether the fault hit this node itself, or the machine of this user. */
+  /** Whether the fault hit this node itself or, for a virtual user, the machine that runs it. */
   hits(fault: Fault, node: NodeId | undefined): boolean {
     if (fault.hitsAllUsers && node !== undefined) return fault.node === this.#machineOf(node);
     return fault.node === node;
   }
 
   /**
-   * A fault that has hit the node, or anything that it talks to, within the recovery limit before this time. Leaves out
-   * those that have ended by the event `recoveredSeq`.
+   * Returns a fault that hit the node, or anything that it talks to, within the recovery limit before `atUs`. Ignores
+   * faults that had ended by the event `recoveredSeq`.
    */
   near(node: NodeId, atUs: number, recoveredSeq = -1): Fault | undefined {
     return this.#allNear(node, atUs).findLast(({ endSeq }) => endSeq > recoveredSeq);
   }
 
   /**
-   * A fault allows the exit of the program that it hits, and of those that depend on that program. A client depends on
-   * all that its traffic has reached. No server depends on a client, or on a client's link.
+   * Whether a recent fault justifies this program's exit. A fault justifies the exit of the program that it hits, and
+   * of programs that depend on that program. A client depends on every server that its traffic has reached. A server
+   * never depends on a client or on a client's link.
    */
   allowsExit({ node, isClient }: { readonly node: NodeId; readonly isClient: boolean }, atUs: number): boolean {
     const faults = this.#allNear(node, atUs).filter(({ isCommand }) => !isCommand);
@@ -159,7 +166,7 @@ export class FaultLog {
     return ofServers.some((fault) => isDependency(fault.node) || fault.peers?.some(isDependency));
   }
 
-  /** Whether the program needs the other one, as in `allowsExit`. */
+  /** Whether the program on `node` depends on the program on `other`, by the rules of `allowsExit`. */
   dependsOn({ node, isClient }: { readonly node: NodeId; readonly isClient: boolean }, other: NodeId): boolean {
     if (!this.contacts.hasReached(node, other)) return false;
     return isClient || (this.#options.dependenciesOf?.(node).has(other) ?? true);
@@ -168,7 +175,7 @@ export class FaultLog {
   #allNear(node: NodeId, atUs: number): readonly Fault[] {
     const isRecent = ({ name, isSpontaneous, onlyDelays, startUs = 0, endUs = never }: Fault) => {
       if (isSpontaneous || onlyDelays) return false;
-      // Otherwise each exit of a crash loop would explain the next.
+      // A program exit gets no recovery period, or each exit of a crash loop would justify the next one.
       const recoveryUs = name === 'exit' ? 0 : this.#options.recoveryLimitUs;
       return startUs <= atUs && atUs < endUs + recoveryUs;
     };
@@ -185,14 +192,14 @@ export class FaultLog {
     return crash !== undefined && crash.startSeq < Math.min(untilSeq, this.finalCrashSeq);
   }
 
-  /** Whether `findEarlyExpiry` may exempt any message. */
+  /** Whether a server's clock has stepped under age-based retention, so that `findEarlyExpiry` may find something. */
   get mayExpireEarly(): boolean {
     return typeof this.#options.guarantees.history === 'object' && !this.#clockSteps.isEmpty;
   }
 
   /**
-   * The step of a server's clock that has made the message look older than the claimed history by this position,
-   * although it was younger. If the position has no time, only the age at the step is known.
+   * Finds a server clock step that made the message look older than the retention period by the event `until`, although
+   * it was really younger. If that event has no timestamp, the message's age at the clock step is used.
    */
   findEarlyExpiry(path: Path, until: Pick<HistoryPosition, 'seq' | 'atUs'>): Fault | undefined {
     const { history } = this.#options.guarantees;
@@ -205,7 +212,7 @@ export class FaultLog {
     return expiresEarly ? aging.step : undefined;
   }
 
-  /** All faults within the bounds of place, at any time. */
+  /** Returns all faults that hit a node or link on the message's route, regardless of when they happened. */
   on(path: Path): readonly Fault[] {
     const clients = this.#clientsOn(path);
     return this.#listsOf(clients).flatMap((faults) =>
@@ -213,7 +220,10 @@ export class FaultLog {
     );
   }
 
-  /** The fault within all bounds that passes the filter and is nearest to the sending. A spontaneous one comes last. */
+  /**
+   * Among the faults that can have affected the message and pass the filter, returns the one closest in time to the
+   * send. Injected faults take priority over programs that exited by themselves.
+   */
   find(path: Path, filter: (fault: Fault) => boolean): Fault | undefined {
     const injected = this.#findNearest(path, (fault) => !fault.isSpontaneous && filter(fault));
     if (injected !== undefined) return injected;
@@ -221,13 +231,14 @@ export class FaultLog {
   }
 
   /**
-   * Whether the path is known to have recovered from the fault before the message was sent:
+   * Whether the message's route is known to have recovered from the fault before the message was sent:
    *
    * 1. The fault ends.
    * 2. c1 sends m1, and c2 gets it.
-   * 3. c1 sends m2. The fault cannot explain that c2 misses m2.
+   * 3. c1 sends m2. If c2 misses m2, the fault cannot explain that.
    *
-   * Messages may take different paths through the servers, so a fault of servers counts for the latency limit at least.
+   * Messages may take different routes through the servers, so a server fault still counts for at least the latency
+   * limit after it ends.
    */
   hasRecovered({ message, receivers }: Path, fault: Fault): boolean {
     const { scope, peers, endSeq, endUs = never } = fault;
@@ -246,7 +257,8 @@ export class FaultLog {
       }
       return false;
     };
-    // A queue may give all jobs to one consumer. Its producers, and those that are back after a crash, need no proof.
+    // A queue may give all jobs to one consumer, so not every client can prove its recovery with a delivery. Producers
+    // need no such proof, and neither do consumers that have resubscribed after a server crash.
     const isProducer = ({ node, hasListened }: Receiver) => !hasListened && message.room.senders.has(node);
     const hasResubscribed = (receiver: Receiver) => (receiver.subscriptionBefore(sentSeq)?.startSeq ?? -1) > endSeq;
     const isBack = (receiver: Receiver) => scope === 'crash' && hasResubscribed(receiver);
@@ -256,7 +268,10 @@ export class FaultLog {
     return affected.every((receiver) => needsNoProof(receiver) || hasGotOne(receiver));
   }
 
-  /** Backlog progress extends the deadline. Listing that progress is costly, so the first test uses only faults. */
+  /**
+   * Whether the message has missed its recovery deadline. Deliveries of messages queued ahead of it extend that
+   * deadline. Collecting them is expensive, so the first test considers only faults.
+   */
   isOverdue(path: Path, fromUs: number | undefined, untilUs: number | undefined): boolean {
     return (
       this.isRecoveryDue(path, fromUs, untilUs) &&
@@ -265,11 +280,11 @@ export class FaultLog {
   }
 
   /**
-   * Whether the recovery limit passes between the two times. Each fault on the path and each `progress` restarts it.
-   * With a limit of 60 s:
+   * Whether the recovery deadline expires between the two times. Each fault on the message's route, and each entry of
+   * `progress`, restarts the countdown. With a recovery limit of 60 s:
    *
    * 1. m1 is sent at 0 s, so it is due at 60 s.
-   * 2. A cut lasts from 50 s to 70 s. Now m1 is due at 130 s.
+   * 2. A partition lasts from 50 s to 70 s. Now m1 is due at 130 s.
    * 3. A crash at 140 s comes too late. It does not move the deadline.
    */
   isRecoveryDue(
@@ -289,12 +304,15 @@ export class FaultLog {
     return dueUs < untilUs;
   }
 
-  /** Whether the first message may be ahead of the second in a queue. Close messages may overtake each other. */
+  /** Whether the first message may be queued ahead of the second. Messages sent close together may be reordered. */
   isBacklog({ sentUs: otherUs = 0 }: MessageRecord, { sentUs = 0 }: MessageRecord): boolean {
     return otherUs <= sentUs + this.#options.latencyLimitUs;
   }
 
-  /** The deliveries of the messages ahead of this one in any room, and the outcomes of those in its sender's outbox. */
+  /**
+   * Returns the times at which the backlog ahead of this message moved: its receivers got an earlier message in any
+   * room, or an earlier message in its sender's outbox got an outcome.
+   */
   #backlogProgress({ message, receivers }: Path): readonly Span[] {
     const timesUs: (number | undefined)[] = [];
     const inAllRooms = [...this.#rooms.values()].flatMap((room) =>
@@ -334,7 +352,7 @@ export class FaultLog {
       .find(({ startUs }) => !this.isOverdue(path, sentUs, startUs));
   }
 
-  /** Any peer may have to relay, order or acknowledge a message. */
+  /** Includes all peer-to-peer nodes, because any of them may have to relay, order or acknowledge the message. */
   #clientsOn(path: Path): readonly NodeId[] {
     return [...clientsOf(path).filter((node) => !this.#peers.has(node)), ...this.#peers];
   }
@@ -346,7 +364,10 @@ export class FaultLog {
     return lists.concat(Array.from(machines, (machine) => this.#byMachine.get(machine) ?? []));
   }
 
-  /** Ignores an ended fault of a server that stayed idle: it has had no traffic since the sending, nor since the fault. */
+  /**
+   * Whether the fault hit the message's route. A fault that has ended is ignored if its server was idle, with no
+   * traffic since the message was sent and none since the fault began.
+   */
   #isOnPath(fault: Fault, { sentUs = 0 }: MessageRecord, clients: readonly NodeId[]): boolean {
     if (fault.startSeq >= this.finalCrashSeq) return false;
     const { scope, node, startUs = 0, endSeq } = fault;
@@ -358,7 +379,10 @@ export class FaultLog {
     return this.#isReached(fault, clients);
   }
 
-  /** A fault that names no node may be anywhere. The caller passes only faults of the clients on the path. */
+  /**
+   * Whether traffic from `origins` has reached the faulty node or link. A fault that names no node may be anywhere. For
+   * client faults, the caller must already have selected the relevant clients.
+   */
   #isReached({ scope, node, peers }: Fault, origins: readonly NodeId[]): boolean {
     if (node === undefined) return true;
     if (peers !== undefined && !peers.some((peer) => this.contacts.arePeers(node, peer))) return false;

@@ -1,4 +1,4 @@
-/** The output of the message checker: findings and counts. Only the judge turns them into a verdict. */
+/** The output of the message checker: findings and counts. The code in `src/judge` turns them into a verdict. */
 import type { FindingKind, MessageId, Violation, ViolationDetails } from '../../contract/index.ts';
 import type { ExemptionReason } from './exemptions.ts';
 import type { Ledger } from './ledger.ts';
@@ -8,55 +8,59 @@ import type { Outage } from './outages.ts';
 export interface AwaitedMessage {
   readonly messageId: MessageId;
   readonly check: string;
-  /** Costs a pass over the room's receivers. */
+  /** Builds the violation to report. This is expensive, because it iterates over the room's receivers. */
   finding(): ViolationDetails;
 }
 
-/** The deliveries and outcomes that would be findings if the history ended now. */
+/** The missing deliveries and send outcomes that would be violations if the history ended now. */
 export interface Pending {
-  /** The earliest one. A proven loss comes before all awaited messages. */
+  /** The earliest of these violations. A proven loss sorts before messages that may still arrive. */
   readonly first: ViolationDetails | undefined;
-  /** The messages of all, proven or not. */
+  /** The ids of all affected messages, whether their loss is proven or they may still arrive. */
   readonly messageIds: ReadonlySet<MessageId>;
   readonly awaited: readonly AwaitedMessage[];
 }
 
-/** Numbers of messages. A kind without any is left out. */
+/** The number of affected messages for each kind of anomaly. Kinds with no messages are left out. */
 export type AnomalyCounts = Readonly<Partial<Record<FindingKind, number>>>;
 
-/** How many messages had an anomaly that is no finding, and why it is none. */
+/** How many messages had an anomaly that is not reported as a violation, and the reason why. */
 export interface ExemptedCount {
   readonly kind: FindingKind;
   readonly reason: ExemptionReason;
   readonly count: number;
 }
 
-/** Probes count like other messages. */
+/** These counts include the probe messages that tutti sends to test recovery. */
 export interface MessageCounts {
   readonly sent: number;
   readonly acknowledged: number;
   readonly violated: AnomalyCounts;
   readonly exempted: readonly ExemptedCount[];
   readonly ledger: Ledger;
-  /** The longest time after a fault in which a receiver got none of the messages sent to it. Null up to a second. */
+  /** The longest time after a fault in which a receiver got none of the messages sent to it. Null if at most 1 s. */
   readonly longestOutage: Outage | null;
   /** Set if a room had so many missing deliveries that counting them stopped. */
   readonly isLowerBound?: true;
 }
 
 /**
- * `not-exercised`: no server crashed while it had to keep a message.
- * `untestable`: one did, and neither a read nor a later delivery could show whether messages survive.
+ * Whether the run has tested that messages survive a crash.
+ * - `not-exercised`: no server crashed while it had to keep a message.
+ * - `untestable`: a server crashed, but no read or later delivery could show whether the messages survived.
  */
 export type Persistence = 'not-claimed' | 'not-exercised' | 'tested' | 'untestable';
 
 export interface MessageFindings {
   /**
-   * One for each message and receiver, in order of events. Those of probes come last. `event` is a `seq`, or `never` for
-   * the end of the history. Costs a description of each.
+   * Returns one violation per message and receiver, in event order, with those of probe messages last. `event` is a
+   * history sequence number, or `never` for the end of the history. This is expensive, because it formats every
+   * description.
    */
   violations(): readonly Violation[];
-  /** The checks of all violations. A finding names only one check. */
+  /**
+   * The names of all checks that failed. This can be more than the findings show, because each names only one check.
+   */
   readonly failedChecks: readonly string[];
   readonly counts: MessageCounts;
   readonly persistence: Persistence;

@@ -12,7 +12,9 @@ import {
   unranked,
 } from './records.ts';
 
-/** A missing message, and the first delivered one that skipped it, if any has yet. */
+/**
+ * A missing message, and the first message that the client got in its place. That is undefined if there is none yet.
+ */
 export type Gap = readonly [missing: MessageRecord, laterMessage: MessageRecord | undefined];
 
 type Gaps = Map<MessageRecord, MessageRecord | undefined>;
@@ -21,15 +23,15 @@ type Gaps = Map<MessageRecord, MessageRecord | undefined>;
 export interface Missing {
   /** Oldest first. */
   readonly gaps: readonly Gap[];
-  /** How many others lie outside its membership, or are no candidates. */
+  /** The number of other undelivered messages: those outside the receiver's membership, or not among `candidates`. */
   readonly outsideCount: number;
 }
 
-/** The gaps of a room's receivers at one moment. */
+/** Finds the missing messages of a room's receivers. It caches results, so it is only valid until the next event. */
 export class GapFinder {
   readonly #room: Room;
   readonly #options: MessageCheckerOptions;
-  /** Members since before the first message have equal gaps if they have equal deliveries. */
+  /** A cache: clients that joined before the first message and have the same deliveries also miss the same messages. */
   readonly #byRange = new Map<string, Missing>();
 
   constructor(room: Room, options: MessageCheckerOptions) {
@@ -71,7 +73,7 @@ export class GapFinder {
       return isInMembership(message);
     };
     const { order } = guarantees;
-    // Without any order, a later message of the sender proves no skip, but still serves the report.
+    // If no order is claimed, a later message of the same sender does not prove a loss, but is useful in the report.
     const gaps = skippedMessages(delivered, isMissing, order.includes('per-sender') || order.length === 0);
     const sent = candidates ? [] : room.sentBetween(joinedSeq, leavingSeq);
     const applied = candidates ? [] : room.appliedBetween(joinedSeq, leftSeq);
@@ -82,7 +84,8 @@ export class GapFinder {
       if (order.includes('real-time')) addSkips(gaps, receiver, 'committedSeq', 'sentSeq');
       if (order.includes('total') && room.applied.length > 0) addSkips(gaps, receiver, 'lastAppliedSeq', 'appliedSeq');
     }
-    // This count does not trust `gaps`. If the search has overlooked a message, the ledger's sum is then wrong.
+    // Count the sent messages independently of `gaps`. If the search above has overlooked one, the totals in the ledger
+    // then fail their assertion.
     const isSentInRange = ({ sentSeq }: MessageRecord) => joinedSeq < sentSeq && sentSeq <= leavingSeq;
     const isOutOfRange = (message: MessageRecord) => candidates !== undefined || !isSentInRange(message);
     const insideCount =
@@ -96,7 +99,10 @@ function countOf(messages: readonly MessageRecord[], test: (message: MessageReco
   return messages.reduce((count, message) => count + Number(test(message)), 0);
 }
 
-/** The missing messages between two delivered ones of their sender. They lie in the membership, even without a clock. */
+/**
+ * Returns the missing messages that their sender sent between two messages that the receiver got. The receiver must
+ * have been a member for these, which is known even without a common clock.
+ */
 function enclosedMessages({ deliveries }: Receiver, delivered: readonly MessageRecord[]): ReadonlySet<MessageRecord> {
   const enclosed = new Set<MessageRecord>();
   const senders = new Set<MessageRecord>();
@@ -108,7 +114,10 @@ function enclosedMessages({ deliveries }: Receiver, delivered: readonly MessageR
   return enclosed;
 }
 
-/** A delivered message skips the earlier messages of its sender, and those that other receivers got before it. */
+/**
+ * Maps each missing message to the delivered message that skipped it. A delivery skips the earlier messages of the same
+ * sender, and the messages that other receivers got before it.
+ */
 function skippedMessages(
   deliveries: readonly MessageRecord[],
   isMissing: (message: MessageRecord) => boolean,
@@ -131,7 +140,10 @@ function skippedMessages(
   return gaps;
 }
 
-/** A member must get all that follows its first delivery in the total order, even messages sent before it joined. */
+/**
+ * Returns the messages that come after the member's deliveries in the total order. The member must get them even if
+ * they were sent before it joined.
+ */
 function followingMessages(
   room: Room,
   { deliveries, state, unacknowledgedJoinUs }: Receiver,
@@ -149,7 +161,7 @@ function followingMessages(
 }
 
 /**
- * Real-time order proves skips too. With `committedSeq` as `earlier`, and `sentSeq` as `later`:
+ * Adds the skips that real-time order proves. For example, with `committedSeq` as `earlier` and `sentSeq` as `later`:
  *
  * 1. m1 is acknowledged to c1.
  * 2. c2 sends m2, so m2 follows m1 in the order.

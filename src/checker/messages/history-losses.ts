@@ -1,13 +1,14 @@
 /**
- * Finds the restart that has taken a message from the history. A long run has many restarts, and the read comes last.
- * A restart takes the newest messages, so it lies between the lost message and the next one that has survived:
+ * Finds the server restart that erased a message from a room's stored history. A long run has many restarts, and the
+ * loss only shows in the final read. A restart erases the newest messages, so it lies between the lost message and the
+ * next message that survived:
  *
  * 1. m1 is acknowledged. A gateway restarts.
  * 2. m2 is acknowledged. The store restarts, and forgets both.
  * 3. m3 is acknowledged. The gateway restarts again.
- * 4. The final read returns only m3. The store has restarted last before m3, so it has taken m1 and m2.
+ * 4. The final read returns only m3. The store was the last to restart before m3, so it is blamed for m1 and m2.
  *
- * Without a restart in that time, the history has never had the message.
+ * If no server restarted in that interval, the message was never stored.
  */
 import { partitionPoint } from '../../base/lists.ts';
 import type { EventOf } from './events.ts';
@@ -17,7 +18,7 @@ import { type MessageCheckerOptions, type MessageRecord, never } from './records
 export class HistoryLosses {
   readonly #options: MessageCheckerOptions;
   readonly #faults: FaultLog;
-  /** By lost message. The first read that lacks it decides. */
+  /** Maps each lost message to the restart that erased it. The first read that lacks the message sets the entry. */
   readonly #takenSeqs = new Map<Readonly<MessageRecord>, number | undefined>();
 
   constructor(options: MessageCheckerOptions, faults: FaultLog) {
@@ -38,12 +39,18 @@ export class HistoryLosses {
     }
   }
 
-  /** The start of the restart that has taken the message. `never` for the final crash, which follows all deliveries. */
+  /**
+   * Returns the event number of the restart that erased the message. Returns `never` if it was the crash of all servers
+   * at the end of the run, because that comes after all deliveries.
+   */
   takenSeqOf(message: Readonly<MessageRecord>): number | undefined {
     return this.#takenSeqs.get(message);
   }
 
-  /** The same server may have lost the message in the same way before. */
+  /**
+   * Finds the last crash before `untilSeq`, and returns that server's first crash of the same type since the send,
+   * because the earlier crash may already have erased the message.
+   */
   #findRestart(message: MessageRecord, untilSeq: number): Fault | undefined {
     const onPath = this.#faults.on({ message, receivers: [] }).filter(({ scope }) => scope === 'crash');
     const crashes = onPath.filter(({ startSeq, endSeq }) => endSeq > message.sentSeq && startSeq < untilSeq);

@@ -1,6 +1,6 @@
 /**
- * Answers questions about the history so far, such as which messages a client still awaits. A run uses the answers to
- * steer its recovery, and to say what it has tested. No query reports an anomaly.
+ * Answers queries about the history so far, such as which messages a client is still waiting for. A run uses the
+ * answers to control its recovery phase, and to report what it has tested. No query reports an anomaly.
  */
 
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
@@ -48,14 +48,19 @@ export class HistoryQueries {
     return this.#facts.faults.count > 0;
   }
 
-  /** Whether a room with messages has had no final read, or a final reader's list has left out a part of the history. */
+  /**
+   * Whether some stored history is unverified: a room with messages has had no final read, or the message list of a
+   * final reader did not reach back far enough.
+   */
   get isHistoryUnchecked(): boolean {
     const { hasShortList, readRooms } = this.#persistence;
     const isUnread = (room: RoomId) => !readRooms.has(room) && this.committed(room).length > 0;
     return hasShortList || [...this.#store.rooms.keys()].some(isUnread);
   }
 
-  /** Whether some room with messages has two correct clients, which can agree or disagree. */
+  /**
+   * Whether some room with messages has two clients that have not crashed permanently, so that agreement is testable.
+   */
   get hasTwoCorrectReceivers(): boolean {
     const countIn = ({ clients }: Room) => clients.filter((node) => !this.#facts.clients.isStopped(node)).length;
     return [...this.#store.rooms.values()].some((room) => room.messages.length > 0 && countIn(room) > 1);
@@ -81,12 +86,12 @@ export class HistoryQueries {
     return uncheckedSizes(this.#store.oversized, (message) => this.#losses.isTurnedDown(message));
   }
 
-  /** Whether the receiver lacks the message, and nothing exempts that. */
+  /** Whether the receiver is still missing the message, and no exemption allows that. */
   isAwaited(message: MessageRecord, receiver: Receiver): boolean {
     return this.#losses.isAwaited(message, receiver);
   }
 
-  /** Whether the client's list shows a version that an acknowledged change has replaced. */
+  /** Whether the client displays an old version of a message, although a later edit or deletion was acknowledged. */
   isOutdated(node: NodeId, room: RoomId): boolean {
     return this.#versions.isOutdated(this.#store.room(room), node);
   }
@@ -100,7 +105,7 @@ export class HistoryQueries {
     return differenceOfStates(this.stateOf(node, room), this.stateOf(peer, room)) === undefined;
   }
 
-  /** The messages that a client got, and that no stuck client lacks. */
+  /** Returns the messages that reached at least one client, except those that a stuck client is missing. */
   arrivedMessages(): readonly MessageId[] {
     const isQueue = this.#facts.guarantees.to === 'one';
     return [...this.#store.rooms.values()].flatMap(({ messages, receivers }) => {
@@ -112,8 +117,9 @@ export class HistoryQueries {
   }
 
   /**
-   * Whether the join is unacknowledged, and a fault was near the client while its request was under way. A fault no longer
-   * counts once the client has got a message that another client sent after the fault.
+   * Whether a fault may have lost the client's join request: the join is unacknowledged, and a fault hit the client or
+   * its servers while the request was in flight. A fault no longer counts once the client has received a message that
+   * another client sent after the fault.
    */
   mayHaveLostJoin({ node, joinedSeq, requestedUs, previous }: Receiver): boolean {
     if (joinedSeq !== never) return false;
@@ -125,7 +131,9 @@ export class HistoryQueries {
     return timesUs.some((atUs) => this.#facts.faults.near(node, atUs, recoveredSeq) !== undefined);
   }
 
-  /** The messages of a room that were acknowledged or delivered before an event, unless they may be deleted. */
+  /**
+   * Returns the room's messages that were acknowledged or delivered before `beforeSeq`, except possibly deleted ones.
+   */
   committed(room: RoomId, beforeSeq = never): readonly MessageId[] {
     const { messages } = this.#store.room(room);
     return messages.filter((each) => each.committedSeq < beforeSeq && !deletionOf(each)).map(({ id }) => id);

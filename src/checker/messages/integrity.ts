@@ -1,6 +1,6 @@
 /**
- * Checks that a message at a node was sent in that room, and with that content. The placeholder of a deleted message
- * may have any content.
+ * Checks that a message that a node reports was really sent in that room, and with that content. The tombstone that a
+ * client shows for a deleted message may have any content.
  */
 
 import type { MessageId, RoomId } from '../../contract/index.ts';
@@ -26,7 +26,7 @@ export class IntegrityCheck {
     this.#changes = store.changes;
   }
 
-  /** Returns the message, unless nobody sent it in this room, or the copy is a placeholder. */
+  /** Returns the message's record. Returns undefined if nobody sent it in this room, or if this is only a tombstone. */
   check(copy: MessageCopy, receipt: Receipt): MessageRecord | undefined {
     const { message: id, content } = copy;
     const message = this.#messages.get(id);
@@ -48,7 +48,9 @@ export class IntegrityCheck {
     if (surplus !== undefined) this.#reporter.reportUnsent(surplus, undefined, receipt);
   }
 
-  /** Any text may stand for a deleted message, with or without its id. */
+  /**
+   * Whether this entry may be the tombstone of a deleted message. A tombstone can have any text, and may lack the id.
+   */
   isPlaceholder({ message: id, content }: MessageCopy, room: RoomId): boolean {
     const message = this.#messages.get(id);
     if (message === undefined) return this.#maxPlaceholdersIn(this.#store.room(room)) > 0;
@@ -56,7 +58,10 @@ export class IntegrityCheck {
     return hasDeletion && content !== undefined && versionWith(content, message) === undefined;
   }
 
-  /** A deletion may be optimistic, so a rejected one counts too. Under at-least-once, it may hit a duplicate. */
+  /**
+   * Returns how many tombstones a room may show. Rejected deletions count too, because clients may apply them
+   * optimistically. Under at-least-once, each deletion may also hit a duplicate of its message.
+   */
   #maxPlaceholdersIn({ changed }: Room): number {
     const copies = this.#options.guarantees.delivery === 'at-least-once' ? 2 : 1;
     return copies * changed.filter(({ changes }) => changes.some(({ kind }) => kind === 'delete')).length;

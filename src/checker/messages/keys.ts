@@ -1,4 +1,6 @@
-/** Makes the keys of violations of messages. They name no program, and depend on no payload. */
+/**
+ * Builds the deduplication keys of message violations. A key depends neither on program names nor on message content.
+ */
 import { itemAt } from '../../base/lists.ts';
 import type { FindingKey } from '../../contract/finding-key.ts';
 import type { NodeId } from '../../contract/index.ts';
@@ -7,7 +9,7 @@ import type { Facts } from './exemptions.ts';
 import { Reconnects } from './reconnects.ts';
 import { Change, type MessageName, MessageRecord, never } from './records.ts';
 
-/** The facts of an anomaly that decide its key. */
+/** The properties of an anomaly from which its deduplication key is built. */
 export interface Sighting {
   readonly check: MessageCheck;
   readonly message: MessageName;
@@ -15,16 +17,16 @@ export interface Sighting {
   readonly related?: MessageName | undefined;
   /** Undefined for the end of the history. */
   readonly seq: number | undefined;
-  /** Set if a final read shows it. `one-instance`: the read differs from that of another instance of the server. */
+  /** Set if a final read found the anomaly. `one-instance`: the read differs from that of another server instance. */
   readonly read?: 'fresh-client' | 'one-instance' | undefined;
-  /** The first one shows it. */
+  /** The nodes involved. The first is the node that observed the anomaly. */
   readonly nodes: readonly NodeId[];
 }
 
-/** The checks that a mistake in live delivery fails, and also a mistake in a catch-up. */
+/** These checks can fail in live delivery or in catch-up after a reconnect, so their keys record which case it was. */
 const checksOfDelivery: readonly MessageCheck[] = ['undelivered', 'delivered-twice', 'edit-missed', 'deletion-missed'];
 
-/** For one pass over the history so far. */
+/** Caches results, so an instance is only valid until the history gets another event. */
 export class MessageKeys {
   readonly #facts: Facts;
   readonly #reconnects: Reconnects;
@@ -34,7 +36,7 @@ export class MessageKeys {
     this.#reconnects = new Reconnects(facts);
   }
 
-  /** `all` are the sightings with the same message and kind. */
+  /** Returns the deduplication key of an anomaly. `all` has every anomaly of the same message and kind. */
   of(sighting: Sighting, all: readonly Sighting[]): FindingKey {
     const { check, message, read } = sighting;
     if (!(message instanceof MessageRecord)) return { check };
@@ -46,7 +48,7 @@ export class MessageKeys {
 
   #viewpointOf({ nodes, related, seq }: Sighting, message: MessageRecord, all: readonly Sighting[]): FindingKey['at'] {
     const receiver = message.room.receiverOf(itemAt(nodes, 0));
-    // If the history has a message twice, the connections of the members make no difference.
+    // If a final read shows the anomaly too, it is in the stored history, and the clients' reconnects are irrelevant.
     if (receiver === undefined || all.some(({ read }) => read !== undefined)) return 'fresh-client';
     const awaited = related instanceof Change ? related : message;
     const untilSeq = seq ?? Math.min(awaited.declaredLostSeq, this.#facts.faults.finalCrashSeq - 1);
@@ -55,7 +57,10 @@ export class MessageKeys {
   }
 }
 
-/** `validity` and `acknowledged-lost` share a key. They differ only by a crash, and faults are no part of a key. */
+/**
+ * The checks `validity` and `acknowledged-lost` share one deduplication key, because they differ only in whether a
+ * server crashed, and keys do not depend on faults.
+ */
 function keyOfLoss({ read }: Sighting, { firstReceiver, acknowledgedSeq }: MessageRecord): FindingKey {
   if (firstReceiver === undefined && read !== 'one-instance')
     return { check: 'lost', acknowledged: acknowledgedSeq !== never };

@@ -1,6 +1,7 @@
 /**
- * Checks how long a client waits. A first delivery is late beyond a stated latency limit. Without one it is still
- * overdue beyond the recovery limit: a system must recover from each fault, and not only by the end of the run.
+ * Checks how long a client waits for a message. If the scenario sets a latency limit, a first delivery after that limit
+ * is `late`. Without a latency limit, a delivery after the recovery limit (`heal.within`) is still `overdue`, because a
+ * system must recover from each fault, and not only by the end of the run.
  */
 import { defined } from '../../base/assert.ts';
 import type { Anomalies } from './anomalies.ts';
@@ -8,7 +9,7 @@ import { type ExemptionReason, exemptionByFault, exemptionOf, type Facts } from 
 import type { Path } from './fault-log.ts';
 import { type MessageRecord, nameOfMessage, never, type Receiver } from './records.ts';
 
-/** A receiver has waited for a message until this moment. `seq` is undefined for the end of the history. */
+/** A receiver has waited for a message until `atUs`. `seq` is undefined for the end of the history. */
 export interface Wait {
   readonly message: MessageRecord;
   readonly receiver: Receiver;
@@ -16,7 +17,7 @@ export interface Wait {
   readonly atUs: number;
 }
 
-/** A wait that is too long. `although` completes its description. */
+/** A wait that exceeds its limit. `although` is a clause for the end of the violation's description. */
 interface Excess {
   readonly us: number;
   readonly although: string;
@@ -24,7 +25,7 @@ interface Excess {
 
 /** Each check returns whether it has added a violation. */
 export class LatencyCheck {
-  /** No shorter wait fails a check. */
+  /** A wait shorter than this passes every check, so callers can skip it. */
   readonly shortestLimitUs: number;
   readonly #facts: Facts;
 
@@ -57,7 +58,10 @@ export class LatencyCheck {
     return true;
   }
 
-  /** The receiver was not subscribed when the message was sent. Probes find a client that never subscribes again. */
+  /**
+   * Checks a message that the receiver missed because it was not subscribed, and reports it if resubscribing took too
+   * long. A client that never resubscribes is caught by the probe messages at the end of the run instead.
+   */
   checkSubscription(message: MessageRecord, receiver: Receiver, anomalies: Anomalies): boolean {
     const { faults, guarantees, clientsResubscribe, nameOfNode, timeOf } = this.#facts;
     const hasSubscribedSince = (receiver.subscriptions.at(-1)?.startSeq ?? -1) >= message.sentSeq;
@@ -75,15 +79,15 @@ export class LatencyCheck {
   }
 
   get #afterRecovery(): string {
-    return `, although nothing on its way had failed for over ${this.#facts.recoveryLimitUs / 1000} ms (heal.within)`;
+    return `, although nothing on its path had failed for over ${this.#facts.recoveryLimitUs / 1000} ms (heal.within)`;
   }
 
-  /** In a queue, another consumer may have held the message. */
+  /** In a work queue, the route includes all consumers, because another consumer may have held the message. */
   #pathOf({ message, receiver }: Wait): Path {
     return { message, receivers: this.#facts.guarantees.to === 'one' ? message.room.receivers : [receiver] };
   }
 
-  /** A fault exempts the delay if it began in time, until the message is overdue. */
+  /** A fault that began within the latency limit excuses the delay, but only until the recovery deadline. */
   #excessSinceSent(wait: Wait): Excess | ExemptionReason {
     const { latencyLimitUs, listsAllFaults, faults } = this.#facts;
     const { message, atUs } = wait;
@@ -99,11 +103,14 @@ export class LatencyCheck {
     });
     if (fault !== undefined && !this.#isOverdue(wait, sentUs, atUs - latencyLimitUs))
       return exemptionByFault('delayed', fault, message).reason;
-    const although = fault === undefined ? ', although nothing on its way failed' : this.#afterRecovery;
+    const although = fault === undefined ? ', although nothing on its path failed' : this.#afterRecovery;
     return { us: atUs - sentUs, although: listsAllFaults ? although : '' };
   }
 
-  /** A message that the system may lose has no deadline. One that its sender gave up is due only once it is committed. */
+  /**
+   * Checks the wait against the recovery limit. A message that the system is allowed to lose has no deadline. If the
+   * sender timed out, the deadline only starts once the message is acknowledged or delivered.
+   */
   #excessSinceRecovery(wait: Wait): Excess | undefined {
     const { message, receiver, atUs } = wait;
     const isAcknowledgedAtOnce = message.outcome === 'acknowledged' && !message.wasUnknown;
@@ -119,7 +126,7 @@ export class LatencyCheck {
     return !this.#isCatchingUp(wait, untilUs) && this.#facts.faults.isOverdue(this.#pathOf(wait), fromUs, untilUs);
   }
 
-  /** Whether the receiver has recently got a message of the same backlog. That delivery was checked already. */
+  /** Whether the receiver recently got another message of the same backlog, whose latency has already been checked. */
   #isCatchingUp({ message, receiver: { last, deliveries } }: Wait, untilUs: number): boolean {
     const { faults, recoveryLimitUs, timeOf } = this.#facts;
     if (last === undefined || !faults.isBacklog(last, message)) return false;
@@ -128,8 +135,8 @@ export class LatencyCheck {
   }
 
   /**
-   * A message is due once it is applied or acknowledged. The time starts again with each delivery in its room, so a client
-   * that catches up over a slow link is not late.
+   * Measures the wait from when the message was applied or acknowledged. The timer restarts whenever the client gets
+   * another message in the room, so that a client that catches up over a slow link is not reported as late.
    */
   #excessSinceDue({ message, receiver: { node, state }, atUs }: Wait): Excess | ExemptionReason | undefined {
     const { latencyLimitUs } = this.#facts;

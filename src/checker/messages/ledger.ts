@@ -1,7 +1,7 @@
 /**
- * Gives each message, for each possible receiver, exactly one state. A receiver is one membership of a client, all
- * consumers of a queue together, or a final read. Probes count like other messages.
- * Source: Jepsen's `set-full` and `total-queue`.
+ * The delivery ledger: it assigns exactly one state to each pair of a message and a possible receiver. A receiver is
+ * one room membership of a client, all consumers of a queue together, or a final read. Probe messages count like other
+ * messages. Source: Jepsen's `set-full` and `total-queue`.
  */
 import { assert } from '../../base/assert.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
@@ -11,7 +11,7 @@ import { type MessageCheckerOptions, type MessageRecord, never } from './records
 
 /** Invariant: the five states add up to `total`. */
 export interface Ledger {
-  /** The pairs of a message and a possible receiver. */
+  /** The number of pairs of a message and a possible receiver. */
   readonly total: number;
   readonly delivered: number;
   readonly notExpected: number;
@@ -20,22 +20,28 @@ export interface Ledger {
   readonly undecided: number;
   /** The first 100 tolerated losses. */
   readonly toleratedLosses: readonly LedgerEntry[];
-  /** The first 100 undecided entries of messages that were acknowledged, or delivered elsewhere. Without `oversized`. */
+  /**
+   * The first 100 undecided deliveries of messages that were acknowledged or delivered elsewhere. Those with the reason
+   * `oversized` are left out.
+   */
   readonly undecidedAcknowledged: readonly LedgerEntry[];
 }
 
 export interface LedgerEntry {
   readonly message: MessageId;
   readonly room: RoomId;
-  /** Null for any consumer of a queue, and in a room without members. */
+  /** The receiver's name. Null for a work queue, where any consumer will do, and in a room without members. */
   readonly receiver: string | null;
   readonly reason: ExemptionReason;
-  /** Null if undecided, and for damage outside the model, which `outsideModel` of the run lists. */
+  /**
+   * The fault that excuses the loss. Null for an undecided entry, and if the faults exceeded the fault model; the run's
+   * `outsideModel` lists those.
+   */
   readonly fault: {
     readonly name: string;
-    /** The node, and for a fault of its links the other ends. */
+    /** The node that the fault hit. For a link fault, the nodes at the other ends follow. */
     readonly nodes: readonly string[];
-    /** Null in a log without times. `endUs` also if the fault never ended. */
+    /** Both times are null in a log without timestamps. `endUs` is also null if the fault never ended. */
     readonly startUs: number | null;
     readonly endUs: number | null;
   } | null;
@@ -61,7 +67,7 @@ export class LedgerBuilder {
     this.#undecidedAcknowledged = earlier ? [...earlier.#undecidedAcknowledged] : [];
   }
 
-  /** Whether `undecidedAcknowledged` takes more entries. */
+  /** Whether `undecidedAcknowledged` has room for more entries. */
   get listsUndecided(): boolean {
     return this.#undecidedAcknowledged.length < maxEntries;
   }
@@ -79,14 +85,17 @@ export class LedgerBuilder {
       this.#toleratedLosses.push(this.#entryOf(message, receiver, exemption));
   }
 
-  /** Does not count the pair. The scenario waives the sizes that it does not state, so `oversized` is not listed. */
+  /**
+   * Adds an entry to `undecidedAcknowledged` without changing the counts. Oversized messages are not listed, because
+   * the scenario makes no claim about their size.
+   */
   listUndecided(message: MessageRecord, receiver: NodeId | undefined, exemption: Exemption): void {
     const isOpenQuestion = message.committedSeq !== never && exemption.reason !== 'oversized';
     if (isOpenQuestion && this.listsUndecided)
       this.#undecidedAcknowledged.push(this.#entryOf(message, receiver, exemption));
   }
 
-  /** `total` must come from a count that no rule takes part in. */
+  /** Asserts that the counts add up to `total`, which the caller must compute independently of the checks. */
   close(total: number): Ledger {
     const { delivered, notExpected, tolerated, findings, undecided } = this.#counts;
     const sum = delivered + notExpected + tolerated + findings + undecided;

@@ -1,7 +1,7 @@
 /**
- * The rules of the lists that users see. Each list is checked for duplicates and order when it changes, from the place
- * of the change on. It may lack messages for a while, because pages load in any order. After recovery it must have all
- * expected messages from its oldest entry onward.
+ * Checks the message lists that clients display to their users. Whenever a list changes, it is checked for duplicates
+ * and order, from the changed index on. A list may lack messages for a while, because pages load in any order. After
+ * recovery, it must have all expected messages from its oldest entry onward.
  */
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
@@ -18,13 +18,13 @@ import { type Entry, settledOf, VisibleList } from './visible-list.ts';
 
 type Test = (message: MessageRecord) => boolean;
 
-/** The state of a receiver's list, for the ledger. */
+/** Describes which messages a client's displayed list must contain, so that missing ones can be counted. */
 export interface ListAccount {
-  /** Whether a message that the client never showed may be older than its oldest entry. */
+  /** Whether a message that the client never showed may be older than the oldest entry of its list. */
   readonly isBeforeList: Test;
-  /** Whether the list must have the message, if that exists. */
+  /** Whether the message falls within the range that the list must show. */
   readonly covers: Test;
-  /** The messages that it has shown, and must still show, but does not. */
+  /** The messages that have disappeared from the list, although it must still show them. */
   readonly vanished: readonly MessageRecord[];
 }
 
@@ -33,7 +33,7 @@ export class ListCheck {
   readonly #anomalies: Anomalies;
   readonly #order: OrderCheck;
   readonly #lists = new Map<Room, Map<NodeId, VisibleList>>();
-  /** Whether each message has one place, which is the same in all lists. */
+  /** Whether each message has exactly one position, which is the same in all clients' lists. */
   readonly #hasFixedPlaces: boolean;
 
   constructor(facts: Facts, anomalies: Anomalies, order: OrderCheck) {
@@ -43,7 +43,7 @@ export class ListCheck {
     this.#hasFixedPlaces = facts.guarantees.order.includes('total') && facts.guarantees.delivery !== 'at-least-once';
   }
 
-  /** Undefined if the client has reported none. */
+  /** Returns the client's displayed message list, or undefined if the client has never reported one. */
   find(room: Room, node: NodeId): VisibleList | undefined {
     return this.#lists.get(room)?.get(node);
   }
@@ -52,12 +52,18 @@ export class ListCheck {
     return this.#lists.get(room)?.values() ?? [];
   }
 
-  /** Under a bounded history, `isFromStart` says nothing: the start moves. */
+  /**
+   * Whether the list reaches back to the room's first message. With limited retention, `isFromStart` does not prove
+   * that, because the start of the history moves.
+   */
   isWhole({ isFromStart }: VisibleList): boolean {
     return isFromStart && this.#facts.guarantees.history === 'all';
   }
 
-  /** Returns the messages that were expected at the list until now, and that may be older than its oldest entry now. */
+  /**
+   * Applies and checks an update of a client's displayed list. Returns the messages that the list had to show until
+   * now, but that may have scrolled out at the top with this update.
+   */
   change(room: Room, event: EventOf<'listed'>, added: readonly Entry[]): readonly MessageRecord[] {
     const list = this.#listOf(room, event.node);
     const wasFromStart = list.isFromStart;
@@ -80,13 +86,16 @@ export class ListCheck {
     }
   }
 
-  /** A user who scrolls back to a message has not waited for it. */
+  /**
+   * Whether the message may be above the displayed range. If it shows up later, the user has scrolled back to it, which
+   * is not a late delivery.
+   */
   mayBeScrolledPast({ room, sentSeq }: MessageRecord, { node, showsList }: Receiver): boolean {
     if (!showsList) return false;
     return sentSeq <= (this.find(room, node)?.scrolledSeq ?? -1);
   }
 
-  /** Undefined for a receiver that reports deliveries. */
+  /** Returns undefined if the receiver reports single deliveries instead of its displayed list. */
   accountOf(room: Room, receiver: Receiver): ListAccount | undefined {
     if (!receiver.showsList) return undefined;
     const list = this.#listOf(room, receiver.node);
@@ -99,7 +108,7 @@ export class ListCheck {
     const mustBeInList: Test = (message) => {
       if (list.holes.has(message) || this.isWhole(list)) return true;
       if (!this.#hasFixedPlaces && list.scrolledOut.has(message)) return false;
-      // Without a history, a client cannot load again what it has dropped.
+      // If the servers keep no history, a client cannot reload the messages that it dropped at a restart.
       const isDropped = (receiver.deliveries.get(message) ?? never) < list.resetSeq;
       if (history === 'none' && isDropped) return false;
       return isEmpty ? keepsNewest && !mayPrecedeDeleted(message) : isInRange(message);
@@ -152,8 +161,9 @@ export class ListCheck {
   }
 
   /**
-   * A message that is sent after this event is newer than the entry. Without a total order in real time, a message may get
-   * its place only when it reaches a client. Under at-least-once the entry may be a retry, until it is acknowledged.
+   * Returns the event after which any newly sent message is certainly newer than this list entry. Without a total order
+   * that respects real time, a message's position may only be fixed when it reaches a client. Under at-least-once, the
+   * entry may be a retry, so its position is not fixed before it is acknowledged.
    */
   #placedSeq(entry: MessageRecord): number {
     const { room, firstReceiver, committedSeq, acknowledgedSeq } = entry;
@@ -164,7 +174,10 @@ export class ListCheck {
     return acknowledgedSeq === never ? arrivedSeq : Math.max(arrivedSeq, acknowledgedSeq);
   }
 
-  /** A local echo may vanish, and so may a message that is deleted, or that a server was allexpected at forget. */
+  /**
+   * Whether the message must stay in the list. A local echo may disappear, and so may a deleted message, or one that a
+   * crashed server was allowed to lose.
+   */
   #mustStay(message: MessageRecord, list: VisibleList, node: NodeId): boolean {
     const { guarantees, faults } = this.#facts;
     if (message.outcome === 'rejected' || isUnacknowledged({ message }) || deletionOf(message) !== undefined)
@@ -173,7 +186,10 @@ export class ListCheck {
     return guarantees.persisted || !faults.mayHaveCrashed(message.sentSeq);
   }
 
-  /** A later reload may fill a hole, but recovery is due after each fault. */
+  /**
+   * Reports messages that have been missing from the middle of the list for longer than the recovery limit. A later
+   * reload may bring them back, but the system must recover from each fault in time.
+   */
   #checkHoles(room: Room, list: VisibleList, { node, seq, atUs }: HistoryPosition & { readonly node: NodeId }): void {
     const { faults, listsAllFaults } = this.#facts;
     const receiver = room.receiverOf(node);
@@ -225,7 +241,8 @@ export class ListCheck {
   }
 
   /**
-   * Tests whether the original of a message may be missing, so that its place says nothing. Under at-least-once:
+   * Returns a test for list entries that may be duplicates whose original is not in the list. Their position says
+   * nothing about the order. For example, under at-least-once:
    *
    * 1. The room has m1, m2, and a retry of m1.
    * 2. The newest page has m2, and then m1.
@@ -251,13 +268,13 @@ export class ListCheck {
   }
 }
 
-/** Deleted messages may fill a bounded list. */
+/** Whether a deleted message may be newer than this one. Deleted messages may use up all rows of a limited list. */
 function mayPrecedeDeleted(message: MessageRecord): boolean {
   const mayBeNewer = (other: MessageRecord) => other !== message && other.committedSeq > message.sentSeq;
   return message.room.changed.some((other) => deletionOf(other) !== undefined && mayBeNewer(other));
 }
 
-/** The entries above the index that the message may causally precede. In a sorted list, there are none. */
+/** Yields the entries above `index` that may causally depend on the message. A correctly ordered list has none. */
 function* possibleEffects(entries: readonly Entry[], index: number, message: MessageRecord): Iterable<MessageRecord> {
   for (let above = index - 1; mayHaveEffectBy(message, entries[above]?.logicalTime ?? 0); above--) {
     const { last } = itemAt(entries, above);
@@ -265,7 +282,7 @@ function* possibleEffects(entries: readonly Entry[], index: number, message: Mes
   }
 }
 
-/** An entry above the index that the message's sender sent later. In a sorted list, the search ends at once. */
+/** Finds an entry above `index` that the same sender sent after the message. A list in send order needs no search. */
 function laterOfSameSender(
   entries: readonly Entry[],
   index: number,

@@ -1,6 +1,6 @@
 /**
- * Fills the ledger. A missing delivery without an exemption is a finding: `lost` if nothing shows that the message still
- * exists, else `not-delivered`.
+ * Checks for missing deliveries, and counts every delivery's state in the ledger. A missing delivery without an
+ * exemption is a violation. It is `not-delivered` if the message is known to still exist somewhere, and `lost` if not.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -31,13 +31,13 @@ import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } fr
 import { findHiddenGap } from './segments.ts';
 import { isExpectedOnlyIfUniform } from './uniformity.ts';
 
-/** A room can have as many gaps as clients times messages. After this many, the search only looks for a first finding. */
+/** A room can miss up to clients times messages deliveries. After this many, the check only looks for one violation. */
 const maxCountedGaps = 1_000_000;
 
-/** After its first pending message, a search visits at most this many more receivers. */
+/** Once the search for pending messages has found one, it visits at most this many more receivers. */
 const maxPendingReceivers = 100;
 
-/** One pass over the history so far. */
+/** The parameters and results of one check of the history so far. */
 export interface Accounts {
   readonly stage: Stage;
   /** The time of the latest event. */
@@ -47,16 +47,18 @@ export interface Accounts {
 }
 
 export class LossCheck {
-  /** Messages that still exist at the end, with the server that has them on disk. Undefined: a read returned them. */
+  /**
+   * Maps each message that still exists at the end to a server that has it on disk, or to undefined if a read saw it.
+   */
   readonly stored = new Map<MessageRecord, NodeId | undefined>();
   readonly #facts: Facts;
   readonly #latency: LatencyCheck;
   readonly #lists: ListCheck;
   readonly #order: OrderCheck;
   readonly #exempt = new Map<MessageRecord, Set<NodeId>>();
-  /** The receivers that awaited a message when it was declared lost. */
+  /** The receivers that were waiting for a message when it was declared lost. */
   readonly #declaredLost = new Map<MessageRecord, ReadonlySet<Receiver>>();
-  /** By room, the index of the receiver at which something was last pending. The next search starts there. */
+  /** For each room, the index of the receiver that last had a pending message. The next search starts there. */
   readonly #lastPending = new Map<Room, number>();
 
   constructor(facts: Facts, lists: ListCheck, order: OrderCheck) {
@@ -74,7 +76,7 @@ export class LossCheck {
     getOrCreate(this.#exempt, message, () => new Set()).add(node);
   }
 
-  /** From now on, these receivers count as if they had skipped the message. */
+  /** From now on, the receivers that are still waiting for the message are treated as if they had skipped it. */
   declareLost(message: MessageRecord): void {
     const { receivers } = message.room;
     const isQueue = this.#facts.guarantees.to === 'one';
@@ -96,7 +98,7 @@ export class LossCheck {
     if (isFinished && listsAllFaults) this.#checkOutcomes(room, stage, anomalies);
   }
 
-  /** The first message behind the receiver's latest one that it must get. */
+  /** Returns the first message after the receiver's latest delivery that the receiver must still get. */
   nextExpected({ order }: Room, receiver: Receiver): MessageRecord | undefined {
     if (this.#facts.guarantees.to === 'one') return undefined;
     for (let index = receiver.deliveries.cursor + 1; index < order.length; index++) {
@@ -106,7 +108,7 @@ export class LossCheck {
     return undefined;
   }
 
-  /** Whether the receiver lacks the message, and nothing exempts that. */
+  /** Whether the receiver is still missing the message, and no exemption allows that. */
   isAwaited(message: MessageRecord, receiver: Receiver): boolean {
     const isAfterJoin = receiver.joinedSeq < (receiver.isPlacedByLog(message) ? message.appliedSeq : message.sentSeq);
     if (!isAfterJoin || isVoid(message)) return false;
@@ -115,7 +117,7 @@ export class LossCheck {
     return exemptionOf(this.#missOf(receiver, [message, undefined], 'pending'), this.#facts) === undefined;
   }
 
-  /** Whether the system has left an oversized message without an answer, or has dropped a reader for it. */
+  /** Whether the system never responded to this oversized message, or dropped a receiver's connection because of it. */
   isTurnedDown(message: MessageRecord): boolean {
     if (isUnanswered(message)) return true;
     if (this.#facts.guarantees.to === 'one' && message.firstReceiver !== undefined) return false;
@@ -124,12 +126,15 @@ export class LossCheck {
     return misses.some((miss) => exemptionOf(miss, this.#facts)?.reason === 'oversized');
   }
 
-  /** Whether the guarantees forbid each gap, but the deliveries of one member may not show it. */
+  /**
+   * Whether to compare members with each other to find missed messages (`findHiddenGap`). That requires guarantees that
+   * allow no missed message at all.
+   */
   #mayHideGap(room: Room): boolean {
     const { guarantees, faults, oversized, clients } = this.#facts;
-    // With a log, the gaps of each member are exact, and none can hide.
+    // If replicas report their log, each member's missing messages are already known exactly.
     if (room.applied.length > 0) return false;
-    // The same conflict would show again.
+    // The comparison would only rediscover a violation that is already reported.
     if (room.hasDeclaredLosses || room.isOrderViolated) return false;
     const hasExpiries = this.#exempt.size > 0 || faults.mayExpireEarly;
     const hasBlockedSender = [...oversized.keys()].some(isUnanswered);
@@ -160,7 +165,10 @@ export class LossCheck {
     }
   }
 
-  /** Returns how many deliveries of the ledger have become findings. In an unfinished history, a reload may follow. */
+  /**
+   * Reports messages that have disappeared from the client's displayed list, and returns their number. An unfinished
+   * history is skipped, because a reload may still bring them back.
+   */
   #checkVanished({ node }: Receiver, list: ListAccount | undefined, { stage, anomalies, ledger }: Accounts): number {
     if (list === undefined || stage === 'unfinished') return 0;
     const vanished = list.vanished.filter((message) => isAccounted(message, stage));
@@ -169,18 +177,22 @@ export class LossCheck {
     return vanished.length;
   }
 
-  /** Why a message that is no gap of the receiver may still be expected at it. Undefined if none is expected. */
+  /**
+   * Some undelivered messages seem to lie outside the receiver's membership. Returns the reason why that is uncertain,
+   * or undefined if the receiver certainly did not need them.
+   */
   #doubtOutside({ state, joinedSeq, subscriptions }: Receiver, isFiltered: boolean): ExemptionReason | undefined {
     // Only a common clock shows that a message lies outside a membership or a subscription.
     if (this.#facts.happensBefore !== undefined) return 'no-common-clock';
     if (isFiltered && subscriptions.length === 0) return 'faults-unknown';
-    // The probes of a stuck receiver lie outside if nothing has acknowledged its join, or if they are no candidates.
+    // A stuck receiver's missing probe messages are counted here if its join was never acknowledged, or if the
+    // candidate filter has removed them.
     const hasProbesOutside = isFiltered || joinedSeq === never;
     if (state === 'stuck' && hasProbesOutside) return 'stuck';
     return undefined;
   }
 
-  /** Accounts for the messages that are neither deliveries nor gaps of the receiver. */
+  /** Counts the messages that the receiver did not get and that are not in its list of missed messages. */
   #addOutside(
     { messages }: Room,
     { node, deliveries }: Receiver,
@@ -196,7 +208,7 @@ export class LossCheck {
     for (const message of outside) ledger.listUndecided(message, node, { reason: doubt });
   }
 
-  /** A run asks this many times a second, so it must not visit 100,000 members each time. */
+  /** A run calls this many times per second, so it must not visit all 100,000 members of a large room each time. */
   #findPending(room: Room, accounts: Accounts): void {
     const { receivers } = room;
     const finder = new GapFinder(room, this.#facts);
@@ -224,20 +236,26 @@ export class LossCheck {
     assert(!receiver.deliveries.has(message), 'a gap is no delivery');
     const isExempt = this.isExempt(message, receiver.node);
     const miss = { message, receivers: [receiver], laterMessage, skippedSeq: skippedSeq ?? never, isExempt, stage };
-    // A list skips nothing: it may still fill any gap.
+    // A later message in a displayed list does not prove a loss, because the client may still fill in the gap.
     return list
       ? { ...miss, laterMessage: undefined, skippedSeq: never, isBeforeList: list.isBeforeList(message) }
       : miss;
   }
 
-  /** Peers are checked as in the literature: agreement is about the end of the history, whatever the order. */
+  /**
+   * Whether a message counts as lost once this receiver gets a later one. For peer-to-peer nodes it does not: as in the
+   * literature, agreement is only checked at the end of the history, regardless of order.
+   */
   #doesSkipProveLoss({ node }: Receiver): boolean {
     const { guarantees, clients } = this.#facts;
     if (guarantees.order.length === 0 || clients.isPeer(node)) return false;
     return guarantees.uniform || !clients.isStopped(node);
   }
 
-  /** Only the order can forbid the gaps that a peer need not get. Only a common clock shows what follows its join. */
+  /**
+   * Checks messages that a peer-to-peer node need not get for agreement, but whose absence may break the ordering
+   * guarantee. This needs a common clock, to know which messages were sent after the node joined.
+   */
   #checkGapsOfPeers({ receivers, messages }: Room, anomalies: Anomalies): void {
     const { guarantees, clients, happensBefore } = this.#facts;
     if (guarantees.to !== 'members' || allowsMissedMessages(guarantees)) return;
@@ -253,7 +271,7 @@ export class LossCheck {
     }
   }
 
-  /** The messages whose loss may be a violation; undefined means all. */
+  /** Returns the messages whose loss may be a violation, or undefined if that is true of all messages. */
   #mayBeExpected(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
     const { guarantees, listsAllFaults } = this.#facts;
     const needsSubscription = allowsMissedMessages(guarantees) || guarantees.to === 'subscribed';
@@ -264,7 +282,9 @@ export class LossCheck {
     return unlistedFaultExempts ? new Set() : undefined;
   }
 
-  /** In a queue, each message is expected at any one consumer. A room without members is like a queue without consumers. */
+  /**
+   * In a work queue, each message must reach one consumer. A room without members is treated as a queue without any.
+   */
   #checkQueue(room: Room, accounts: Accounts): void {
     const { stage, ledger } = accounts;
     const members = room.receivers.filter(({ joinedSeq }) => joinedSeq !== never);
@@ -274,7 +294,7 @@ export class LossCheck {
       const isExempt = this.#exempt.has(message);
       const miss = { message, receivers, laterMessage: undefined, skippedSeq: never, isExempt, stage };
       if (message.firstReceiver !== undefined) ledger.add('delivered');
-      // A message from before the history may have been consumed then.
+      // A message that was sent before the log begins may also have been consumed before it begins.
       else if (message.sentSeq < 0) ledger.add('undecided');
       else if (receivers.length > 0) this.#checkMissing(miss, accounts);
       else if (this.#facts.listsAllFaults || isVoid(message)) ledger.add('notExpected');
@@ -282,7 +302,7 @@ export class LossCheck {
     }
   }
 
-  /** Gives the miss its state in the ledger. Returns whether it is a finding. */
+  /** Classifies a missing delivery and counts it in the ledger. Returns whether it is a violation. */
   #checkMissing(gap: Miss, accounts: Accounts): boolean {
     const { stage, anomalies, ledger } = accounts;
     if (!isAccounted(gap.message, stage)) return false;
@@ -312,11 +332,12 @@ export class LossCheck {
   }
 
   /**
-   * An exemption that begins after a long wait gives way to an earlier one:
+   * Finds the exemption for a missing delivery. If that exemption only began after a long wait, an earlier one is
+   * preferred:
    *
    * 1. m1 is acknowledged to c1, under at-most-once.
    * 2. A server crashes, and loses m1.
-   * 3. An hour later, c2 leaves. It has not waited for m1.
+   * 3. An hour later, c2 leaves. The crash is the exemption, so c2 does not count as having waited an hour for m1.
    */
   #timelyExemptionOf(miss: Miss): Exemption | undefined {
     const exemption = exemptionOf(miss, this.#facts);
@@ -335,7 +356,7 @@ export class LossCheck {
   }
 
   /**
-   * An exemption does not cover the time before it:
+   * Reports a message that was already late when its exemption began:
    *
    * 1. m1 is acknowledged to c1.
    * 2. c2 waits for an hour.
@@ -343,7 +364,7 @@ export class LossCheck {
    */
   #reportLongWait(miss: Miss, exemption: Exemption, { nowUs, anomalies }: Accounts): boolean {
     const { reachableSinceUs, checksLatency, timeOf } = this.#facts;
-    // Clients that report their connections have a deadline of their own, which is checked as the run goes.
+    // If clients report their connections, their delivery deadline is already checked during the run.
     if (reachableSinceUs !== undefined || isUnacknowledged(miss)) return false;
     const { message } = miss;
     const { reason } = exemption;
@@ -396,7 +417,10 @@ export class LossCheck {
     });
   }
 
-  /** A sender must learn an outcome. A delivery is enough after a fault on the path, or if the sender never reports one. */
+  /**
+   * Checks that each sender learns the outcome of its messages. A delivery can replace the acknowledgement if a fault
+   * hit the message's route, or if the sender never reports acknowledgements.
+   */
   #checkOutcomes(room: Room, stage: Stage, anomalies: Anomalies): void {
     const { guarantees, nameOfNode, isOutsideModel, faults } = this.#facts;
     if (allowsMissedMessages(guarantees)) return;
@@ -417,7 +441,7 @@ export class LossCheck {
           const description =
             committedSeq === never
               ? `${name} reached no client, and ${nameOfNode(sender)} still waits for its acknowledgement: it must retry, or report the outcome as unknown`
-              : `${name} was delivered, but never acknowledged to ${nameOfNode(sender)}, although nothing on its way failed`;
+              : `${name} was delivered, but never acknowledged to ${nameOfNode(sender)}, although nothing on its path failed`;
           return { description, nodes: [sender] };
         };
         const seq = declaredLostSeq === never ? undefined : declaredLostSeq;
@@ -464,19 +488,22 @@ function isAccounted({ declaredLostSeq }: MessageRecord, stage: Stage): boolean 
 
 const maxNamedReceivers = 4;
 
-/** Leaves out the producers of a queue: the clients that send, and have never got a message. */
+/** Returns the receivers to name in a report. Leaves out a queue's producers: clients that send but never receive. */
 function likelyReceivers({ message, receivers }: Miss): readonly Receiver[] {
   const consumers = receivers.filter(({ deliveries, node }) => deliveries.size > 0 || !message.room.lastSent.has(node));
   return (consumers.length > 0 ? consumers : receivers).slice(0, maxNamedReceivers);
 }
 
-/** Nobody needs to get a message that is rejected, or may be deleted. A probe that the system never took is replaced by the next one. */
+/**
+ * Whether nobody needs to get the message: it was rejected, it may be deleted, or it is a probe message that the system
+ * never accepted, which the next probe replaces.
+ */
 function isVoid(message: MessageRecord): boolean {
   if (message.outcome === 'rejected' || deletionOf(message) !== undefined) return true;
   return message.isProbe && isUnacknowledged({ message });
 }
 
-/** Whether this void message is a probe, and no later probe of its sender has replaced it. */
+/** Whether this is a probe message that failed, and no later probe of the same sender has succeeded. */
 function isFailedProbe({ isProbe, room, index, sender }: MessageRecord): boolean {
   if (!isProbe) return false;
   for (let later = index + 1; later < room.messages.length; later++) {
@@ -487,7 +514,7 @@ function isFailedProbe({ isProbe, room, index, sender }: MessageRecord): boolean
   return true;
 }
 
-/** A receiver is stuck because it has got no probe, so no guarantee and no lost subscription exempts its probes. */
+/** A receiver is stuck because it got no probe message, so its missing probes must not be counted as tolerated. */
 function isProbeOfStuckReceiver({ message, receivers }: Miss): boolean {
   return message.isProbe && receivers.some(({ state }) => state === 'stuck');
 }
@@ -502,5 +529,5 @@ export function describeCommit(
   if (firstReceiver !== undefined) return `was delivered to ${nameOfNode(firstReceiver)}`;
   if (firstReplica !== undefined) return `was applied by ${nameOfNode(firstReplica)}`;
   if (clients.isPeer(sender)) return `was sent by ${name}, which has not crashed since`;
-  return `was sent by ${name} while no fault was active on its way`;
+  return `was sent by ${name} while no fault was active on its path`;
 }

@@ -23,7 +23,7 @@ export function changeMembership(
 ): void {
   const { type, node, seq, atUs } = event;
   const current = room.receiverOf(node);
-  // A durable subscription goes on if the client joins or subscribes again, as after a reconnect.
+  // A durable subscription continues if the client joins or subscribes again, as it does after a reconnect.
   const isDurable = options.guarantees.to === 'subscribed' && current?.subscriptions.at(-1)?.endSeq === never;
   const isJoin = type === 'joined' || type === 'joining';
   const isEntry = isJoin || type === 'subscribed';
@@ -59,7 +59,7 @@ export function restartClient(room: Room, event: EventOf<'restarted'>, { guarant
   }
 }
 
-/** The membership in which the client may get the message; undefined if there is none. */
+/** Returns the client's room membership under which it may receive the message, or undefined if there is none. */
 export function receiverOf(node: NodeId, message: MessageRecord): Receiver | undefined {
   let receiver = message.room.receiverOf(node);
   if (receiver?.isPlacedByLog(message) !== true) return receiver?.state === 'left' ? undefined : receiver;

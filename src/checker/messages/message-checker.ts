@@ -1,8 +1,8 @@
 /**
- * Checks the messages that clients sent and got, by id, against the guarantees that a system claims. It serves
- * protocols, programs and recorded logs. Duplicates, altered messages and contradictions in order are found at their
- * event. A missing message is reported only by `findings`, when it can no longer arrive, with the time of the delivery
- * that skipped it.
+ * Checks the messages that clients sent and received, by id, against the guarantees that a system claims. It is used
+ * for protocols, programs and recorded logs. Duplicates, altered messages and ordering violations are detected as their
+ * event is recorded. A missing message is only reported by `findings`, once it can no longer arrive, with the time of
+ * the delivery that skipped it.
  */
 
 import { assert, defined } from '../../base/assert.ts';
@@ -46,9 +46,11 @@ import { VersionCheck } from './versions.ts';
 import type { VisibleList } from './visible-list.ts';
 
 export class MessageChecker {
-  /** All deliveries of the workload's messages. */
+  /** The number of deliveries, including duplicates but not probe messages. */
   deliveryCount = 0;
-  /** The deliveries that are no repetition, which is progress. Replaying the history after a restart counts once. */
+  /**
+   * Counts the deliveries that are not repeats, as a measure of progress. A replay after a restart counts only once.
+   */
   readonly progress = { workload: 0, probes: 0 };
   readonly faults: FaultLog;
   readonly historyLosses: HistoryLosses;
@@ -56,11 +58,11 @@ export class MessageChecker {
   readonly #options: MessageCheckerOptions;
   readonly #facts: Facts;
   readonly #store: MessageStore;
-  /** By change, the clients that have shown it. */
+  /** For each edit or deletion, the clients that have displayed it. */
   readonly #viewers = new Map<Version, Set<NodeId>>();
   readonly #clients = new Clients();
   readonly #anomalies = new Anomalies();
-  /** By client, the time of its latest request to join or leave. */
+  /** For each client, the time of its latest request to join or leave. */
   readonly #membershipChangesUs = new Map<NodeId, number | undefined>();
   #nowUs = 0;
   readonly #reporter: AnomalyReporter;
@@ -112,7 +114,7 @@ export class MessageChecker {
     });
   }
 
-  /** Whether an event has shown a violation. Missing messages do not count here. */
+  /** Whether a violation has been detected so far. Missing messages are not included, because they may still arrive. */
   get hasViolation(): boolean {
     return this.#anomalies.hasViolation;
   }
@@ -121,7 +123,7 @@ export class MessageChecker {
     return this.#persistence.of(this.#store.messages.values());
   }
 
-  /** In the order in which events first named them. */
+  /** The rooms, in the order in which events first mentioned them. */
   get rooms(): ReadonlyMap<RoomId, Readonly<Room>> {
     return this.#store.rooms;
   }
@@ -220,7 +222,7 @@ export class MessageChecker {
     return pending.asPending();
   }
 
-  /** Stops waiting for these pending messages. Each must be skipped or overdue. */
+  /** Stops waiting for these pending messages. A receiver must have skipped each, or it must be past its deadline. */
   declareLost(ids: ReadonlySet<MessageId>, seq: number): void {
     const pending = new Anomalies();
     this.#account('pending', pending);
@@ -231,17 +233,21 @@ export class MessageChecker {
     }
   }
 
-  /** A violation that no later event can exempt. The end of the history may still show that another one has caused it. */
+  /**
+   * Describes a violation that no later event can excuse, if there is one. It may still turn out to be the consequence
+   * of another violation.
+   */
   describeCertainFinding(): string | undefined {
-    // Without uniformity, a client that stops later takes its deliveries out of the history.
+    // Without uniform agreement, a client's deliveries stop counting if it later crashes permanently.
     if (!this.#options.guarantees.uniform) return undefined;
     const anomaly = this.#anomalies.causes[0] ?? this.#declaredLosses.firstCertain;
     return anomaly?.describe().description;
   }
 
   /**
-   * `isFinished`: all pending messages have had enough time to arrive. Changes nothing, so more events may follow.
-   * The messages of `otherFindings`, those of invariants, are not counted as exempted too.
+   * Returns the findings so far. It changes no state, so more events may follow. `isFinished` means that all pending
+   * messages have had enough time to arrive. `otherFindings` are the invariant violations; their messages are removed
+   * from the exemption counts.
    */
   findings(isFinished: boolean, otherFindings: readonly ViolationDetails[] = []): MessageFindings {
     const anomalies = new Anomalies(this.#anomalies);
@@ -270,7 +276,7 @@ export class MessageChecker {
     };
   }
 
-  /** The messages that a read lacks. Changes nothing. */
+  /** Returns the messages that a read is missing, without recording the read. */
   gapsOf(read: EventOf<'read'>): ReadGaps {
     return this.#reads.gapsOf(read);
   }
@@ -285,7 +291,7 @@ export class MessageChecker {
     return ledger;
   }
 
-  /** Whether a stuck receiver lacks the last probe of its room, which was sent while it was a member. */
+  /** Whether a stuck receiver is missing its room's last probe message, although it was a member when that was sent. */
   get #hasFailedProbe(): boolean {
     if (this.#options.guarantees.to === 'one') return false;
     return [...this.#store.rooms.values()].some(({ messages, receivers }) => {
@@ -296,7 +302,7 @@ export class MessageChecker {
     });
   }
 
-  /** The size that the ledger must have. */
+  /** The number of (message, receiver) pairs, which the counts in the ledger must add up to. */
   get #pairCount(): number {
     let count = this.#reads.pairCount;
     for (const { messages, changed, receivers } of this.#store.rooms.values()) {
@@ -318,7 +324,8 @@ export class MessageChecker {
     const { uniform, to } = this.#options.guarantees;
     const rooms = [...this.#store.rooms.values()];
     this.#clients.stopped.add(event.node);
-    // The other peers must go on without it. A crash without an end would exempt every delay.
+    // End the fault of a permanently crashed peer, because the other peers must keep working without it. A fault that
+    // never ends would excuse every later delay.
     if (this.#clients.isPeer(event.node)) this.faults.end({ ...event, type: 'recovered', scope: 'client' });
     for (const room of rooms)
       changeMembership(room, { ...event, type: 'leaving', room: room.name }, this.#options, undefined);
@@ -405,11 +412,11 @@ export class MessageChecker {
     const { incarnation } = receiver;
     const isFirst = !receiver.deliveries.has(message);
     const isRepeat = incarnation === undefined ? !isFirst : incarnation.deliveries.has(message);
-    // A message may leave a list and come back. Only two entries at once are a duplicate.
+    // A message may leave a displayed list and come back. It is only a duplicate if it is shown twice at once.
     if (isRepeat && receiver.showsList) return;
     const version = message.changes.length > 0 ? (versionWith(event.content, message) ?? message) : message;
     if (receiver.state === 'leaving') this.#removals.check(version, receiver, event);
-    // A client without a list may pass on each edit.
+    // A client that reports single deliveries may deliver the message again for each edit. That is not a duplicate.
     if (isRepeat && version !== message) return;
     if (!message.isProbe) this.deliveryCount++;
     const consumer = this.#options.guarantees.to === 'one' ? message.firstReceiver : undefined;
@@ -419,7 +426,7 @@ export class MessageChecker {
     else {
       receiver.mayEcho = true;
       if (!isAtSending(event, message)) message.hasLateEcho = true;
-      // Once the system has the message, it is due at its sender too.
+      // Once the system has accepted the message, the delivery deadline also applies to the sender's own copy.
       if (isFirst && message.committedSeq !== never) this.#checkWait(message, receiver, event);
     }
     receiver.hasDeliveredSinceBoot = true;
@@ -431,13 +438,13 @@ export class MessageChecker {
     else if (incarnation !== undefined) this.#order.append(incarnation, message, seq, position);
     this.#countProgress(message, receiver, isFirst);
     if (!isFirst) return;
-    // A new member may get the room's history, and has not waited for it.
+    // A new member may receive old messages from the room's history. Leave those out of the latency statistics.
     const isHistory = (message.committedUs ?? never) < receiver.requestedUs;
     if (!message.isProbe && !isHistory) this.#options.onLatency?.(atUs - (message.sentUs ?? atUs));
     const isStillMissed = this.#declaredLosses.arrived(message);
     if (receiver.showsList) receiver.deliveries.add(message, seq);
     else if (isStillMissed) this.#order.addUnordered(receiver, message, seq);
-    // A new incarnation may replay old messages that were never expected at the earlier ones.
+    // A restarted client may replay old messages that it did not have to get before, so their order is not checked.
     else if (incarnation !== undefined && this.#mayBeReplayed(message, receiver, seq))
       this.#order.addUnordered(receiver, message, seq);
     else this.#order.append(receiver, message, seq, position);
@@ -458,7 +465,7 @@ export class MessageChecker {
         this.#delivered({ type: 'delivered', node, room: room.name, message: id, seq, atUs });
       return { id, message, version: message && versionWith(entry.content, message), isPending };
     });
-    // A hole does not heal by scrolling out of the list.
+    // A missing message that is already late is still reported when its position scrolls out of the list.
     for (const message of this.#lists.change(room, event, added)) {
       if (receiver !== undefined && this.#losses.isAwaited(message, receiver))
         this.#latency.check({ message, receiver, seq, atUs: atUs ?? 0 }, this.#anomalies);
@@ -510,7 +517,10 @@ export class MessageChecker {
     else this.progress.workload++;
   }
 
-  /** Without a total order, a sender may show its own message at any time before the system has it. A peer is the system. */
+  /**
+   * Whether the sender may be showing its own message without having received it from the system. Without a total
+   * order, it may do so at any time. Peer-to-peer nodes have no local echoes, because they are the system.
+   */
   #isLocalEcho(message: MessageRecord, receipt: Receipt): boolean {
     const { order, to } = this.#options.guarantees;
     if (receipt.node !== message.sender || to === 'one') return false;
@@ -520,7 +530,7 @@ export class MessageChecker {
     return isAtSending(receipt, message) || mayShowEarly;
   }
 
-  /** The message came through the system. */
+  /** Records a delivery that came through the system, and so is not a local echo. */
   #arrived(message: MessageRecord, receiver: Receiver, event: Receipt, isFirst: boolean): void {
     const { node, seq } = event;
     if (message.outcome === 'rejected') this.#reporter.reportRejected(message, event);
@@ -528,7 +538,8 @@ export class MessageChecker {
     commit(message, event);
     message.firstReceiver ??= node;
     message.arrivedUs ??= event.atUs;
-    // A message proves an unacknowledged join if it was sent once any earlier leave had taken effect.
+    // A delivery proves that an unacknowledged join took effect, if the message was sent after any earlier leave
+    // request must have completed.
     const { sentUs = never } = message;
     const { joinedSeq, unacknowledgedJoinUs = 0 } = receiver;
     if (joinedSeq === never && sentUs >= unacknowledgedJoinUs) receiver.joinedSeq = seq;
@@ -539,7 +550,7 @@ export class MessageChecker {
   }
 }
 
-/** No message can pass through the system in no time. */
+/** A delivery at the very time of the send is a local echo, because passing through the system takes time. */
 function isAtSending({ atUs }: HistoryPosition, { sentUs }: MessageRecord): boolean {
   return atUs !== undefined && atUs === sentUs;
 }

@@ -1,6 +1,7 @@
 /**
- * Two consecutive deliveries of a receiver are an edge of a graph, and a total order exists as long as this graph has no
- * cycle. Ranks keep the graph sorted topologically, so an edge that agrees with them needs no search.
+ * The graph that checks total order. Each pair of consecutive deliveries at a receiver is an edge, and a total order
+ * exists as long as the graph has no cycle. Each message has a topological rank, so adding an edge that agrees with the
+ * ranks needs no search.
  */
 import { assert, defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
@@ -33,7 +34,7 @@ export function addEdge(from: MessageRecord, to: MessageRecord): boolean {
   return true;
 }
 
-/** Raises `to` or lowers `from`, whichever moves fewer messages. Returns false if `to` precedes `from`. */
+/** Raises the rank of `to` or lowers that of `from`, whichever moves fewer messages. Returns false on a cycle. */
 function rerank(from: MessageRecord, to: MessageRecord): boolean {
   const searches = [shiftedRanks(from, to, 1), shiftedRanks(to, from, -1)];
   for (let nth = 0; ; nth++) {
@@ -71,7 +72,7 @@ function* shiftedRanks(
   return ranks;
 }
 
-/** The roots, and all messages up to `maxRank` that deliveries put after one of them. */
+/** Returns the roots and all messages reachable from them in the order graph, up to the rank `maxRank`. */
 export function descendantsOf(roots: Iterable<MessageRecord>, maxRank: number): ReadonlySet<MessageRecord> {
   const found = new Set(roots);
   for (const { successors } of found) for (const next of successors) if (next.rank <= maxRank) found.add(next);

@@ -1,6 +1,7 @@
 /**
- * Checks the order of first deliveries. Each delivery is tested against each claim separately, so that a violation of
- * one claim hides no other. `order-graph.ts` decides the total order, and `causality.ts` the causal order.
+ * Checks the order of first deliveries. Each delivery is tested against each ordering guarantee separately, so that the
+ * violation of one guarantee does not hide another. `order-graph.ts` checks the total order, and `causality.ts` the
+ * causal order.
  */
 import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
@@ -19,7 +20,7 @@ import {
   unranked,
 } from './records.ts';
 
-/** Each cycle costs a search. After this many messages out of total order, only ranks are compared. */
+/** Each cycle in the order graph costs a search. After this many misordered messages, only their ranks are compared. */
 const maxOutOfOrder = 1_000;
 
 const checkOfClaim = {
@@ -29,27 +30,27 @@ const checkOfClaim = {
   'real-time': 'real-time',
 } as const;
 
-/** `earlier` was delivered first, but the claim puts it after the new message. */
+/** `earlier` was delivered first, but the ordering guarantee `claim` requires it to come after the new message. */
 interface Inversion {
   readonly claim: OrderClaim;
   readonly earlier: MessageRecord;
 }
 
-/** An inversion in a list. `observer` has a list in the opposite order. */
+/** The evidence for misordered messages in a displayed list. The client `observer` shows them in the opposite order. */
 interface ListEvidence {
   readonly excerpt: string;
   readonly observer: NodeId | undefined;
 }
 
-/** A message takes its place in a sequence or a list. All other messages here stand before it. */
+/** A message being appended to a client's deliveries or displayed list. The other messages named here precede it. */
 interface Placement extends Pick<Sequence, 'node' | 'last' | 'newest'>, Partial<Pick<Sequence, 'deliveries'>> {
   readonly message: MessageRecord;
   readonly seq: number;
-  /** The newest one of the same sender. */
+  /** Among the preceding messages of the same sender, the one that was sent last. */
   readonly ofSender: MessageRecord | undefined;
-  /** One that the message causally precedes. */
+  /** A preceding message that causally depends on the new message. */
   readonly effect: MessageRecord | undefined;
-  /** The system's own position of the message is not above that of `last`. */
+  /** Whether the system's own sequence number for the message is not higher than that of `last`. */
   readonly descends?: boolean;
   readonly evidenceOf?: (earlier: MessageRecord) => ListEvidence;
 }
@@ -57,9 +58,11 @@ interface Placement extends Pick<Sequence, 'node' | 'last' | 'newest'>, Partial<
 export class OrderCheck {
   readonly #facts: Facts;
   readonly #anomalies: Anomalies;
-  /** The messages of the inversions so far. A message counts once for a claim, however many others overtook it. */
+  /** The messages found misordered so far. A message counts once per guarantee, however many others overtook it. */
   readonly #inverted = new Map<OrderClaim | 'tolerated', Set<MessageRecord>>();
-  /** Kept only under `uniform: false`, because a later crash may exempt any of them. */
+  /**
+   * All checked deliveries. Kept only under `uniform: false`, where they are rechecked after a client's final crash.
+   */
   #placements: Placement[] | undefined;
   #usesGraph: boolean;
 
@@ -82,7 +85,10 @@ export class OrderCheck {
     if (sequence.newestBySender !== undefined) keepNewest(sequence.newestBySender, message);
   }
 
-  /** Adds a message that may come in any order. It must stay out of the index by sender, so that is built first. */
+  /**
+   * Adds a message without checking its order. The per-sender index must not contain this message, so it is built now
+   * and not lazily afterwards.
+   */
   addUnordered(sequence: Sequence, message: MessageRecord, seq: number): void {
     indexBySender(sequence);
     sequence.deliveries.add(message, seq);
@@ -103,7 +109,7 @@ export class OrderCheck {
       this.#anomalies.exempt('out-of-order', message, 'unordered');
   }
 
-  /** Under `uniform: false`, checks the history again without a client that has stopped. */
+  /** Under `uniform: false`, rechecks the order without the deliveries of a client that has crashed permanently. */
   exempt(stopped: NodeId, rooms: Iterable<Room>): void {
     const remaining = this.#placements?.filter(({ node }) => node !== stopped);
     if (remaining === undefined) return;
@@ -119,10 +125,10 @@ export class OrderCheck {
   }
 
   /**
-   * The deliveries of a peer that has stopped or left must be a prefix of a valid order:
+   * Checks that the deliveries of a peer that has crashed permanently or left are a prefix of a valid order:
    *
-   * 1. c1 gets m2, and crashes for good.
-   * 2. c2 gets m1, and then m2. Had c1 lived, it would have had to get m1 out of order.
+   * 1. c1 gets m2, and crashes permanently.
+   * 2. c2 gets m1, and then m2. If c1 had stayed up, it could only have got m1 out of order.
    */
   checkPrefix(receiver: Receiver, missing: readonly MessageRecord[], anomalies: Anomalies): void {
     const { guarantees, clients } = this.#facts;
@@ -149,11 +155,12 @@ export class OrderCheck {
   }
 
   /**
-   * A crashed peer's message may be lost, but only with all that it precedes (Hadzilacos and Toueg 1994, section 3):
+   * A message of a crashed peer may be lost, but only together with all messages that must follow it (Hadzilacos and
+   * Toueg 1994, section 3):
    *
    * 1. c1 sends m1 and m2, and crashes.
-   * 2. No correct peer gets m1, so they agree.
-   * 3. c2 gets m2. That violates the order of the sender.
+   * 2. No correct peer gets m1, so agreement holds.
+   * 3. c2 gets m2. That violates per-sender order.
    */
   checkMissingCauses(receiver: Receiver, missing: readonly MessageRecord[], anomalies: Anomalies): void {
     const { guarantees, clients } = this.#facts;
@@ -193,12 +200,12 @@ export class OrderCheck {
     const effect = mayFollowEffect ? findEffect(message, indexBySender(sequence).values()) : undefined;
     const hasPositions = position !== undefined && lastPosition !== undefined;
     const isLower = hasPositions && position <= lastPosition;
-    // A restarted server may number from the start.
+    // A restarted server may start its sequence numbers from the beginning again.
     const descends = isLower && !this.#facts.faults.mayHaveCrashed(defined(last, 'the last delivery').sentSeq);
     return { node, message, seq, last, newest, deliveries, ofSender, effect, descends };
   }
 
-  /** The inversions that need no comparison with other receivers. */
+  /** Returns the ordering violations that can be detected without comparing this receiver with others. */
   #inversionsAtReceiver({ message, ofSender, effect, newest }: Placement): Inversion[] {
     const inversions: Inversion[] = [];
     if (ofSender !== undefined && ofSender.sentSeq > message.sentSeq)
@@ -214,7 +221,7 @@ export class OrderCheck {
     return this.#usesGraph ? addEdge(last, message) : last.rank <= message.rank;
   }
 
-  /** Records an inversion, unless one of its messages is part of an earlier one. */
+  /** Records a misordered pair. Returns false if one of the two messages is already part of a recorded pair. */
   #isNew(claim: OrderClaim | 'tolerated', message: MessageRecord, earlier: MessageRecord): boolean {
     const inverted = getOrCreate(this.#inverted, claim, () => new Set());
     if (inverted.has(message) || inverted.has(earlier)) return false;
@@ -240,7 +247,7 @@ export class OrderCheck {
     this.#anomalies.add({ check, message, related: shown.earlier, room: message.room.name, seq, describe });
   }
 
-  /** Why the message belongs before the earlier one, and the other client that shows this. */
+  /** Explains why the message should have come before `earlier`, and names the other client that proves it. */
   #conflictOf(
     { node, message, descends }: Placement,
     { claim, earlier }: Inversion,
@@ -271,7 +278,9 @@ export class OrderCheck {
   }
 }
 
-/** A report names a probe only if no message of the workload has overtaken this one in the same way. */
+/**
+ * If a probe message overtook the message, looks for a workload message that did so too, which makes a better report.
+ */
 function withoutProbe({ message, deliveries, seq }: Placement, inversion: Inversion): Inversion {
   const { claim, earlier } = inversion;
   if (!earlier.isProbe || message.isProbe) return inversion;
@@ -293,7 +302,7 @@ function hasInOrder({ deliveries }: Sequence, first: MessageRecord, second: Mess
   return firstSeq < secondSeq;
 }
 
-/** A sequence that follows `Room.order` needs no index by sender, and most sequences do. */
+/** Skips the per-sender index while the client's deliveries follow `Room.order`, as those of most clients do. */
 function newestOfSameSender(sequence: Sequence, message: MessageRecord): MessageRecord | undefined {
   if (sequence.deliveries.isAhead(message) && !message.isOvertaken) return undefined;
   return indexBySender(sequence).get(message.firstOfSender);

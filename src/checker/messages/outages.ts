@@ -1,6 +1,6 @@
 /**
- * Measures the longest time after a fault in which a receiver got nothing, although messages were sent to it. No
- * finding depends on this. Only observed time counts, and idle time does not:
+ * Measures the longest time after a fault in which a receiver got nothing, although messages were sent to it. This is
+ * only a statistic, and never a violation. Idle periods without messages do not count:
  *
  * 1. A server restarts at 10 s.
  * 2. c2 misses m1, m2 and m3, which are sent at 20 s, 50 s and 80 s.
@@ -15,7 +15,7 @@ import type { Fault } from './fault-log.ts';
 import { type MessageRecord, never, type Receiver, type Room } from './records.ts';
 
 export interface Outage {
-  /** Null for all consumers of a queue together. */
+  /** The receiver's name. Null for a work queue, whose consumers are measured together. */
   readonly receiver: string | null;
   readonly room: RoomId;
   readonly startUs: number;
@@ -37,7 +37,7 @@ interface Wait {
 export class OutageMeter {
   readonly #facts: Facts;
   readonly #isQueue: boolean;
-  /** The consumers of a queue share one time of the latest arrival. */
+  /** For each work queue, the time at which any of its consumers last got a message. */
   readonly #queues = new Map<Room, { lastArrivalUs: number }>();
   #longestEnded: Outage | null = null;
 
@@ -46,7 +46,7 @@ export class OutageMeter {
     this.#isQueue = facts.guarantees.to === 'one';
   }
 
-  /** The message has come through the system, and is new to the receiver. */
+  /** Called when the receiver first gets the message, unless that is a local echo. */
   arrived(message: MessageRecord, receiver: Receiver, atUs: number): void {
     const { room, index, sentUs = atUs } = message;
     const listener = this.#listenerOf(room, receiver);
@@ -77,7 +77,7 @@ export class OutageMeter {
     return this.#isQueue ? getOrCreate(this.#queues, room, beforeFirstArrival) : receiver;
   }
 
-  /** From the first to the last message that was sent since `sinceUs`, lies before `endIndex`, and has not arrived. */
+  /** Returns the interval spanned by the sends of the undelivered messages after `sinceUs` and before `endIndex`. */
   #missedBefore(room: Room, endIndex: number, receiver: Receiver, sinceUs: number, nowUs: number): Wait | undefined {
     const earliestUs = Math.max(sinceUs, receiver.requestedUs);
     const newestFirst: MessageRecord[] = [];
@@ -94,7 +94,7 @@ export class OutageMeter {
     return { receiver, messages: newestFirst, startUs, endUs };
   }
 
-  /** Compares `known` with each part of the wait that follows a fault, and has no fault itself. */
+  /** Returns the longer of `known` and the longest fault-free part of the wait that comes after a fault. */
   #longerOf(known: Outage | null, wait: Wait | undefined): Outage | null {
     const knownUs = known?.durationUs ?? minOutageUs;
     if (wait === undefined || wait.endUs - wait.startUs <= knownUs) return known;
@@ -104,7 +104,10 @@ export class OutageMeter {
     return { receiver, room: itemAt(wait.messages, 0).room.name, startUs, durationUs };
   }
 
-  /** In order of their starts. The exit of a program belongs to its recovery, and so does a retransmission. */
+  /**
+   * Returns the faults that can affect the wait, sorted by start. Program exits and TCP retransmissions are left out,
+   * because they count as part of the recovery time.
+   */
   #faultsOf({ receiver, messages }: Wait): readonly Fault[] {
     const { faults } = this.#facts;
     const message = lastOf(messages);

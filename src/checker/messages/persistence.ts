@@ -8,7 +8,7 @@ import { type MessageRecord, never, type Receiver } from './records.ts';
 
 export class PersistenceEvidence {
   hasAcknowledgements = false;
-  /** The list of a final reader has ended before the start of the claimed history. */
+  /** Whether the message list of a final reader did not reach back to the start of the guaranteed history. */
   hasShortList = false;
   /** The rooms that have had a final read. */
   readonly readRooms = new Set<RoomId>();
@@ -31,8 +31,8 @@ export class PersistenceEvidence {
     if (![...messages].some(({ committedSeq }) => committedSeq < this.#lastCrashSeq)) return 'not-exercised';
     if (this.hasShortList) return 'untestable';
     if (this.#isTested) return 'tested';
-    // Without a history, a message is kept only until it is delivered, so the crash may have found none.
-    // A bounded history may have dropped all messages from before the crash.
+    // If the system keeps no history, it holds a message only until delivery, so it may have held none at the crash.
+    // With limited retention, it may since have dropped all messages from before the crash.
     const mayHaveHadNone = history === 'none' || this.readRooms.size > 0;
     return mayHaveHadNone ? 'not-exercised' : 'untestable';
   }
@@ -40,7 +40,7 @@ export class PersistenceEvidence {
   /** Call this before the delivery is recorded. */
   delivered(message: MessageRecord, receiver: Receiver, seq: number): void {
     if (this.#clients.peers.size > 0) this.#isTestedAtPeers ||= this.#hasOutlivedAllPeers(message);
-    // The sender may have retried an unacknowledged message.
+    // Only an acknowledged message proves persistence, because the sender may have resent any other after the crash.
     const storedSeq = this.hasAcknowledgements ? message.acknowledgedSeq : message.committedSeq;
     if (this.#isTested || storedSeq > this.#lastCrashSeq) return;
     for (const crash of this.#faults.crashes) {
@@ -49,14 +49,20 @@ export class PersistenceEvidence {
     }
   }
 
-  /** `checked` are the messages that a final read returned, or had to return. `unchecked` are older than its list. */
+  /**
+   * Records a final read. `checked` are the messages that it returned or had to return. `unchecked` are those that are
+   * older than the reader's displayed list.
+   */
   read(room: RoomId, checked: readonly MessageRecord[], unchecked: readonly MessageRecord[]): void {
     this.readRooms.add(room);
     this.#isTested ||= checked.some(({ committedSeq }) => committedSeq < this.#lastCrashSeq);
     this.hasShortList ||= unchecked.length > 0;
   }
 
-  /** A peer that keeps running may have the message in memory, even if it has not delivered it. */
+  /**
+   * Whether every peer has been down since the message was acknowledged or delivered. A peer that kept running may
+   * still have the message in memory, even if it has not delivered it.
+   */
   #hasOutlivedAllPeers(message: MessageRecord): boolean {
     const clients = this.#clients;
     if (!clients.dependsOnDisks(message)) return false;
@@ -75,15 +81,16 @@ export class PersistenceEvidence {
     return this.#faults.crashes.at(-1)?.startSeq ?? -1;
   }
 
-  /** Whether the client got the message from a restarted server, and not from a packet or its own memory. */
+  /** Whether the client got the message from a restarted server, and not from an in-flight packet or its own memory. */
   #wasFetchedAfter(crash: Fault, { sentSeq }: MessageRecord, receiver: Receiver): boolean {
     const { to } = this.#guarantees;
     if (to === 'subscribed') return true;
     const { node, last, deliveries, subscriptions } = receiver;
     const latest = subscriptions.at(-1);
     if (to !== 'one') return latest?.endSeq !== never || crash.startSeq < latest.startSeq;
-    // A worker holds its job for a while. It surely fetched the job later if it was unreachable from before the sending
-    // until the crash, and likely if it has finished another job since the restart.
+    // A worker holds a job for a while before it reports it. It certainly fetched the job after the crash if it was
+    // unreachable from before the send until the crash. It probably did if it has finished another job since the
+    // restart.
     const wasUnreachable = ({ startSeq, endSeq }: Fault) => startSeq < sentSeq && endSeq > crash.startSeq;
     return (
       this.#faults.ofClient(node).some(wasUnreachable) ||

@@ -1,6 +1,6 @@
 /**
- * Checks each read of a room's history: its content, duplicates and order, and the messages that it lacks. Only final
- * reads have entries in the ledger.
+ * Checks each read of a room's history for altered content, duplicates, wrong order and missing messages. Only the
+ * final reads, at the end of a run, are counted in the delivery ledger.
  */
 
 import { allowsMissedMessages } from '../../contract/index.ts';
@@ -35,9 +35,9 @@ interface Parts {
 }
 
 export class ReadCheck {
-  /** The entries of the final reads. */
+  /** Counts the state of each message in each final read. */
   readonly ledger: LedgerBuilder;
-  /** The size that `ledger` must have. */
+  /** The number of (message, final read) pairs, which the counts in `ledger` must add up to. */
   pairCount = 0;
   readonly #facts: Facts;
   readonly #store: MessageStore;
@@ -82,9 +82,10 @@ export class ReadCheck {
         versions.set(message, versionWith(item.content, message));
       if (message.outcome === 'rejected') this.#reporter.reportRejected(message, read);
       if (isFinal) this.#losses.stored.set(message, undefined);
-      // Members get nothing after the final crash, so a message that appears only then is not expected at them.
+      // Members get no deliveries after the run's final crash of all servers, so they need not have a message that only
+      // appears in a read after that crash.
       if (read.seq < this.#facts.faults.finalCrashSeq) message.wasRead = !message.isProbe;
-      // A later read must not go back behind an entry of the log that this one has shown.
+      // Once a read has returned an applied message, later reads must return it too.
       if (message.appliedSeq !== never) commit(message, read);
       if (sequence.deliveries.has(message)) this.#reporter.reportDuplicate(message, read, read.node);
       else if (mayHaveRetries(read, guarantees)) sequence.deliveries.add(message, read.seq);
@@ -115,7 +116,7 @@ export class ReadCheck {
     }
   }
 
-  /** The messages that a read lacks. Changes nothing. */
+  /** Returns the messages that a read is missing, without recording the read. */
   gapsOf(read: EventOf<'read'>): ReadGaps {
     const room = this.#store.room(read.room);
     const items = read.items.flatMap((item) =>
@@ -129,7 +130,10 @@ export class ReadCheck {
     return new ReadGaps(room, read, ofRoom, this.#facts.guarantees, isInList);
   }
 
-  /** The duplicate of a retry takes a place in a bounded history. A duplicate that no fault explains does not count for that. */
+  /**
+   * A duplicate from a retry uses up a slot of a size-limited history, so it can excuse a missing older message. This
+   * removes the duplicates that no retry explains, so that they excuse nothing.
+   */
   #withoutUnexplainedDuplicates(items: readonly MessageRecord[]): readonly MessageRecord[] {
     const seen = new Set<MessageRecord>();
     return items.filter((message) => {
@@ -139,7 +143,10 @@ export class ReadCheck {
     });
   }
 
-  /** A history that begins at a crash looks like a loss of memory, and gets no advice. */
+  /**
+   * Suggests declaring a retention limit if the read is missing only old messages. If the returned history begins at a
+   * crash, data loss is more likely, so there is no suggestion.
+   */
   #retentionAdvice(gaps: ReadGaps, items: readonly MessageRecord[]): string | undefined {
     const newest = gaps.missing.at(-1);
     if (newest === undefined || gaps.expected.size === 0) return undefined;
@@ -152,7 +159,10 @@ export class ReadCheck {
     return `if only the newest messages are kept, claim \`guarantees: { history: ${new Set(items).size} }\`, or their age`;
   }
 
-  /** A message may expire early. A history in memory may also lose it at any later restart of a server on its path. */
+  /**
+   * Finds an excuse for a message that a read is missing: a clock step made it expire early, or the system does not
+   * claim persistence and a server on the message's route has restarted since the send.
+   */
   #exemptionOfUnread(message: MessageRecord, read: EventOf<'read'>): Exemption | undefined {
     const { guarantees, listsAllFaults } = this.#facts;
     const step = this.#facts.faults.findEarlyExpiry({ message, receivers: [] }, read);
@@ -184,7 +194,10 @@ export class ReadCheck {
     }
   }
 
-  /** An instance lags if it lacks only the newest messages of another instance, and differs if it has skipped one. */
+  /**
+   * A server instance is reported as lagging if it lacks only the newest messages of another instance, and as differing
+   * if it has a gap before messages that it does have.
+   */
   #reportMissingFromHistory(
     message: MessageRecord,
     read: EventOf<'read'>,

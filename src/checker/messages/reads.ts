@@ -7,24 +7,28 @@ import { type Change, type MessageRecord, never, type Room } from './records.ts'
 
 export type Read = Extract<HistoryFact, { type: 'read' }>;
 
-/** A read of only a part of the history may return the retry of an old message without its original. */
+/** Whether the read may contain the retry of an old message without its original, as a partial read can. */
 export function mayHaveRetries({ extent }: Read, { delivery, history }: Guarantees): boolean {
   const isWholeHistory = extent === 'final' && history === 'all';
   return delivery === 'at-least-once' && !isWholeHistory;
 }
 
 export class ReadGaps {
-  /** Acknowledged or delivered before the read began, and not returned. Without those that may be deleted. */
+  /**
+   * The messages that were acknowledged or delivered before the read began, but not returned. Excludes deleted ones.
+   */
   readonly missing: readonly MessageRecord[];
-  /** The deletions that the read shows: it had to return their messages otherwise. */
+  /** The deletions that this read confirms: their messages are absent from a range that the read had to cover. */
   readonly deletions: readonly Change[];
   /** The missing messages that the read had to return. */
   readonly expected: ReadonlySet<MessageRecord>;
-  /** The missing messages that the history covers, but that may be older than the list of the final reader. */
+  /**
+   * The missing messages that are within retention, but may be older than the oldest entry that the reader displays.
+   */
   readonly beforeList: ReadonlySet<MessageRecord>;
-  /** Like `missing`, with the deleted messages. */
+  /** Like `missing`, but including the deleted messages. */
   readonly #absent: readonly MessageRecord[];
-  /** Not returned, and perhaps deleted. Each may still take a place in a bounded history, even if nobody has seen it. */
+  /** The messages that were not returned and may be deleted. Each may still use up a slot of a size-limited history. */
   readonly #deleted: readonly MessageRecord[];
   readonly #read: EventOf<'read'>;
   readonly #items: readonly MessageRecord[];
@@ -32,7 +36,10 @@ export class ReadGaps {
   readonly #isOrdered: boolean;
   readonly #keepsRealTime: boolean;
 
-  /** `items` are the returned messages, with duplicates. `isInList` is given if they are only the newest part of a list. */
+  /**
+   * `items` are the returned messages, including duplicates. If the reader displays only the newest messages,
+   * `isInList` tests whether a message falls within that range.
+   */
   constructor(
     room: Room,
     read: EventOf<'read'>,
@@ -58,7 +65,7 @@ export class ReadGaps {
     this.expected = new Set(this.missing.filter((message) => covered.has(message) || denied.has(message.id)));
   }
 
-  /** Whether the read has all that the claimed history covers. */
+  /** Whether the read returned every message that the `history` guarantee covers. */
   get isWhole(): boolean {
     return this.expected.size === 0 && this.beforeList.size === 0;
   }
@@ -73,7 +80,10 @@ export class ReadGaps {
     return this.#items.length > 0 && this.#missingAmongNewest(this.#items.length).every(deletionOf);
   }
 
-  /** Whether a missing message is certainly older than all returned ones. Age explains no loss among concurrent sends. */
+  /**
+   * Whether some missing message is certainly older than all returned ones. If the sends were concurrent, retention
+   * cannot explain why just that message is missing.
+   */
   get lacksOlderMessage(): boolean {
     return this.missing.some((message) => this.#items.every((item) => precedes(message, item)));
   }
@@ -87,7 +97,8 @@ export class ReadGaps {
   }
 
   /**
-   * A message is expected unless `count` others may be newer. With a count of 3:
+   * Returns the missing messages that must be among the newest `count`. A message qualifies unless `count` others may
+   * be newer. With a count of 3:
    *
    * 1. The messages a, b, c, d and e are acknowledged, one after the other.
    * 2. The read returns c and e.
@@ -115,8 +126,10 @@ export class ReadGaps {
   }
 
   /**
-   * The range starts at the first item, and only a page ends at its last. Without a total order there is no range.
-   * If the first item may be a retry, the range starts at the first acknowledgement of any item, which ends its retries.
+   * Returns the missing messages within the range that the read covers. The range starts at the read's first item. For
+   * a page it ends at the last item, and for other reads it is open-ended. Without a total order there is no range. If
+   * the first item may be a retry, the range starts at the earliest acknowledgement of any item, because that item is
+   * not retried afterwards.
    */
   #missingInRange(): readonly MessageRecord[] {
     const items = [...new Set(this.#items)];

@@ -1,6 +1,7 @@
 /**
- * Decides whether a client had to catch up with a message, or was to get it live. The history has no sockets. It has
- * the client's joins, restarts and reported subscriptions, and the faults that end connections.
+ * Decides whether a client should have got a message live, or by catching up after a reconnect. The history has no
+ * socket events, so this is inferred from the client's joins, restarts and reported subscriptions, and from the faults
+ * that break connections.
  *
  * 1. c2 is disconnected from 2 s to 4 s, and reports no subscriptions.
  * 2. c2 gets a message at 5 s. That delivery shows that c2 is back.
@@ -12,10 +13,10 @@ import type { Facts } from './exemptions.ts';
 import type { Fault } from './fault-log.ts';
 import { type MessageRecord, never, type Receiver, type Room } from './records.ts';
 
-/** A client catches up within this time after it is back. */
+/** For this long after a reconnect, a client is assumed to be still catching up. */
 const catchUpUs = 1_000_000;
 
-/** Like a crash, these faults end the connections of a node, or make it give them up. */
+/** Like a crash, these faults break a node's connections, or make the node time out and close them. */
 const breakingFaults = ['disconnect', 'reset', 'broken-connection', 'link-outage'];
 
 interface Absence {
@@ -24,7 +25,7 @@ interface Absence {
   readonly backSeq: number;
 }
 
-/** For one pass over the history so far. */
+/** Caches results, so an instance is only valid until the history gets another event. */
 export class Reconnects {
   readonly #facts: Facts;
   readonly #absences = new Map<Receiver, readonly Absence[]>();
@@ -33,7 +34,7 @@ export class Reconnects {
     this.#facts = facts;
   }
 
-  /** Whether the receiver was away or catching up at any time between the sending and `untilSeq`. */
+  /** Whether the receiver was disconnected or catching up at any time between the message's send and `untilSeq`. */
   isAround({ room, sentSeq, sentUs }: MessageRecord, receiver: Receiver, untilSeq: number): boolean {
     const absences = getOrCreate(this.#absences, receiver, () => this.#absencesOf(receiver, room));
     return absences.some(({ startSeq, backSeq }) => {
@@ -57,12 +58,12 @@ export class Reconnects {
     returnSeqs.sort((one, other) => one - other);
     const reportedSeqs = [
       ...(this.#facts.clients.interruptionSeqs.get(latest.node) ?? []),
-      // The checker itself ends the last subscription of a receiver that is stuck.
+      // Ignore the end of a stuck receiver's last subscription, because the checker ended it, and not the client.
       ...subscriptions.map(({ endSeq }) => endSeq).filter((seq) => seq < latest.leavingSeq),
     ];
     // A durable subscription outlasts its connections.
     const reportsConnections = subscriptions.length > 0 && this.#facts.guarantees.to !== 'subscribed';
-    // A page reports that it has opened the room, and nothing about the connections behind it.
+    // A browser client reports only that it has opened the room, and not the reconnects of its underlying sockets.
     const reportsReturns = reportsConnections && reportedSeqs.length > 0;
     const faults = this.#faultsOfConnections(latest, itemAt(room.messages, 0)).filter(({ scope, name }) => {
       // An SDK that reconnects by itself does not report that, even if it has reported a leave or a restart.
@@ -75,7 +76,7 @@ export class Reconnects {
     }));
   }
 
-  /** Those of the client, and of the servers that it talks to. */
+  /** Returns the faults that can break the client's connections: its own, and those of the servers that it talks to. */
   #faultsOfConnections(receiver: Receiver, firstMessage: MessageRecord): readonly Fault[] {
     const { faults } = this.#facts;
     return faults.on({ message: firstMessage, receivers: [receiver] }).filter((fault) => {

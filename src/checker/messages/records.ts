@@ -1,6 +1,4 @@
-/**
- * The history by message id: the sender, the outcome and the deliveries of each message. Nothing is checked here.
- */
+/** The checker's data model: rooms, receivers, and the sender, outcome and deliveries of each message. */
 import { partitionPoint } from '../../base/lists.ts';
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 import { Deliveries, RunStore } from './deliveries.ts';
@@ -19,36 +17,44 @@ export interface MessageCheckerOptions {
   readonly guarantees: Guarantees;
   /** Whether the model is crash-stop: no server returns from a crash. */
   readonly isCrashStop?: boolean;
-  /** How long a delivery may take. Under `to: connected`, a message is expected at clients subscribed that long. */
+  /**
+   * How long a delivery may take. Under `to: connected`, clients that stay subscribed this long must get the message.
+   */
   readonly latencyLimitUs: number;
   /** Whether a delivery after the latency limit is a violation. */
   readonly checksLatency: boolean;
-  /** `heal.within`: recovery is due after this long without a fault on the path, and without progress. */
+  /**
+   * `heal.within`: a message must arrive within this time, counted from the last fault on its route or the last
+   * progress of the backlog ahead of it.
+   */
   readonly recoveryLimitUs: number;
   /** Whether a member always tries to be subscribed, as in a simulated run. A real user may close the app. */
   readonly clientsResubscribe?: boolean;
   /**
-   * Since when the client is connected to a working quorum of the room; `never` if it is not. If this is known, it
-   * decides which delays are exempted. Otherwise any fault on a message's path does.
+   * Since when the client has been connected to a working quorum of the room, or `never` if it is not. If this function
+   * is given, it decides which delays are excused. Without it, any fault on a message's route excuses a delay.
    */
   readonly reachableSinceUs?: ((node: NodeId, room: RoomId) => number) | undefined;
-  /** Whether the client or the room depends on nodes with damage outside the model. */
+  /** Whether the client or the room depends on nodes that have suffered more faults than the fault model allows. */
   readonly isOutsideModel?: ((node: NodeId, room: RoomId) => boolean) | undefined;
   /** Whether the history lists every fault. If not, a loss is undecided if an unlisted fault could exempt it. */
   readonly listsAllFaults: boolean;
   /** For histories without a common clock: whether the first event surely happened before the second. */
   readonly happensBefore?: ((seq: number, other: number) => boolean) | undefined;
-  /** The time of the latest packet from or to the node. A recorded history does not know. */
+  /** The time of the latest packet from or to the node. Not available for a recorded log. */
   readonly lastTrafficUs?: ((node: NodeId) => number | undefined) | undefined;
-  /** The servers that a server needs, and itself. A recorded history does not know: any that it reaches may be one. */
+  /**
+   * The servers that a server depends on, including itself. Not available for a recorded log, where a server is assumed
+   * to depend on every server that it reaches.
+   */
   readonly dependenciesOf?: ((server: NodeId) => ReadonlySet<NodeId>) | undefined;
-  /** Whether the server lost power while it was down. A recorded history does not know. */
+  /** Whether the server lost power while it was down. Not available for a recorded log. */
   readonly lostPower?: ((node: NodeId, downtime: Interval) => boolean) | undefined;
-  /** The client whose process runs this user. Default: each client has its own. */
+  /** Maps a virtual user to the client node whose process runs it. By default, each client has its own process. */
   readonly machineOf?: ((node: NodeId) => NodeId) | undefined;
-  /** Called for the first delivery of a message to each member, except for probes and for a new member's history. */
+  /** Called for each first delivery to a member, except for probe messages and old messages that a new member loads. */
   readonly onLatency?: ((latencyUs: number) => void) | undefined;
-  /** False stores and examines each delivery by itself, which gives the same findings. Default: true. */
+  /** Set to false to turn off the run-length encoding of deliveries. The findings are the same. Default: true. */
   readonly isCompressed?: boolean;
   nameOfNode(node: NodeId): string;
   /** The time of an earlier event; undefined in a log without times. */
@@ -58,48 +64,53 @@ export interface MessageCheckerOptions {
 export class MessageRecord {
   readonly id: MessageId;
   readonly room: Room;
-  /** In `room.messages`. For a change: the number of messages before it. */
+  /** The index in `room.messages`. For an edit or a deletion: the number of messages that the room had at the time. */
   readonly index: number;
-  /** In `room.order`; -1 until it is applied or delivered. */
+  /** The index in `room.order`, or -1 until the message is applied or delivered. */
   orderIndex = -1;
   isProbe = false;
-  /** Undefined if the history does not show the sending. `sentSeq` is then -1. */
+  /** Undefined if the history has no send event for the message. `sentSeq` is then -1. */
   sender: NodeId | undefined;
   sentSeq = -1;
   sentUs: number | undefined;
   /** Undefined if the history does not show it. */
   content: string | undefined;
-  /** The first and the previous message of the same incarnation of its sender in this room. */
+  /** The first and the previous message that the same sender has sent in this room since its last restart. */
   firstOfSender: MessageRecord = this;
   previousOfSender: MessageRecord | undefined;
-  /** Whether a later message of that incarnation precedes it in `room.order`. */
+  /** Whether a later message of the same sender process comes before this one in `room.order`. */
   isOvertaken = false;
   /** The previous message of its sender, in any room. */
   previousInOutbox: MessageRecord | undefined;
   outcome: Outcome | undefined;
   outcomeUs: number | undefined;
-  /** A request that its sender gave up may take effect at any later time, like an `info` operation in Jepsen. */
+  /**
+   * Whether the sender has given up on the request. It may then take effect at any later time, like Jepsen's `info`.
+   */
   wasUnknown = false;
-  /** When it was first acknowledged or delivered. */
+  /** The event at which the message was first acknowledged or delivered. */
   committedSeq: number;
   committedUs: number | undefined;
-  /** When it was acknowledged. Until then its sender may retry it. */
+  /** The event at which the message was acknowledged. Until then, its sender may retry it. */
   acknowledgedSeq: number;
-  /** When replicas put it into the room's log. They may do so again if duplicates or losses are allowed. */
+  /**
+   * The first and last event at which a replica appended the message to the room's log. They can differ if the
+   * guarantees allow duplicates or losses.
+   */
   appliedSeq: number;
   lastAppliedSeq: number;
   appliedUs: number | undefined;
   firstReplica: NodeId | undefined;
-  /** When the run stopped waiting for it. No later fault exempts it. */
+  /** The event at which the run stopped waiting for the message. No later fault excuses its loss. */
   declaredLostSeq: number;
-  /** A read has returned it, so the system has it, whatever its sender was told. */
+  /** Whether a read has returned the message. That proves that the system has it, whatever outcome its sender got. */
   wasRead = false;
-  /** A local echo does not count. */
+  /** The first client that received the message. The sender's local echo does not count. */
   firstReceiver: NodeId | undefined;
   arrivedUs: number | undefined;
-  /** Its sender got it some time after sending, which may be a local echo or not. */
+  /** Whether the sender delivered its own message some time after the send, which may or may not be a local echo. */
   hasLateEcho = false;
-  /** A list or a read has had it twice. A change may meet only one of the copies. */
+  /** Whether a displayed list or a read has contained the message twice. An edit may then affect only one duplicate. */
   hasDuplicates = false;
   /**
    * The order graph has an edge between two consecutive deliveries of a receiver. Ranks sort it topologically: a
@@ -108,13 +119,13 @@ export class MessageRecord {
   rank = unranked;
   predecessors: readonly MessageRecord[] = none;
   successors: readonly MessageRecord[] = none;
-  /** The messages of others that its sender got since `previousOfSender`. Empty unless causal order is claimed. */
+  /** The messages of other clients that the sender received since `previousOfSender`. Only set under causal order. */
   causes: readonly MessageRecord[] = none;
-  /** A Lamport clock: above that of its causes and of `previousOfSender`. */
+  /** The message's Lamport timestamp, which is higher than those of `causes` and `previousOfSender`. */
   logicalTime = 0;
-  /** The lowest `logicalTime` of a message that has this one, or a later one of its sender, among its causes. */
+  /** The lowest Lamport timestamp of any message whose `causes` include this message or a later one of its sender. */
   firstEffectTime: number | undefined;
-  /** In the order in which they were requested. */
+  /** The edits and deletions of this message, in the order in which they were requested. */
   changes: readonly Change[] = none;
 
   constructor(id: MessageId, room: Room) {
@@ -129,14 +140,14 @@ export class MessageRecord {
   }
 }
 
-/** A message that nobody sent has no record. */
+/** Just enough to name a message in a report. Needed because a message that nobody sent has no `MessageRecord`. */
 export type MessageName = Pick<MessageRecord, 'id' | 'isProbe'>;
 
 /** An edit or a deletion. Like a message, it has a sender, an outcome, and faults on its path. */
 export class Change extends MessageRecord {
   readonly kind: 'edit' | 'delete';
   readonly target: MessageRecord;
-  /** Among the changes of its target, from 1. */
+  /** The version number that this change creates: 1 for the message's first edit or deletion. */
   readonly place: number;
 
   constructor(id: MessageId, kind: Change['kind'], target: MessageRecord) {
@@ -155,18 +166,18 @@ export function commit(message: MessageRecord, { seq, atUs }: HistoryPosition): 
 
 const none: readonly never[] = [];
 
-/** The deliveries, without duplicates, of one receiver, one incarnation, or one read. */
+/** The distinct messages delivered to one room member, to one client process between restarts, or by one read. */
 export class Sequence {
   readonly node: NodeId;
   readonly deliveries: Deliveries<MessageRecord>;
   last: MessageRecord | undefined;
-  /** The system's own position of `last`, if it has one. */
+  /** The system's own sequence number for the message `last`, if it reports one. */
   lastPosition: number | bigint | undefined;
   /** The delivered message that was sent last. */
   newest: MessageRecord | undefined;
-  /** The same for each incarnation of a sender, by `firstOfSender`. Built when it is first needed. */
+  /** Like `newest`, but for each sender process, keyed by `firstOfSender`. Built lazily. */
   newestBySender: Map<MessageRecord, MessageRecord> | undefined;
-  /** The highest one of a delivered message. */
+  /** The highest Lamport timestamp of any delivered message. */
   logicalTime = 0;
 
   constructor(node: NodeId, deliveries = new Deliveries<MessageRecord>()) {
@@ -183,25 +194,27 @@ export interface Interval {
 }
 
 export interface Subscription extends Interval {
-  /** The client has restarted, or has reconnected because it joins or leaves some room. */
+  /** Whether the client ended the subscription itself: it restarted, or reconnected to join or leave some room. */
   isEndedByClient?: boolean;
 }
 
-/** One membership of a client in a room, over all incarnations of the client. */
+/** One membership of a client in a room. It lasts across restarts of the client. */
 export class Receiver extends Sequence {
   /** The client's earlier membership. */
   readonly previous: Receiver | undefined;
-  /** The deliveries since the latest restart that made the client forget the earlier ones; undefined without one. */
+  /** The deliveries since the client last restarted and lost its state. Undefined if it has never done so. */
   incarnation: Sequence | undefined;
-  /** The most deliveries that one such incarnation had. */
+  /** The highest number of deliveries that `incarnation` has ever had. */
   longestReplay = 0;
   hasDeliveredSinceBoot = false;
-  /** The deliveries since the latest message of this incarnation. Undefined before its first: most members never send. */
+  /**
+   * The messages received since this client process last sent one. Undefined until it sends, as most members never do.
+   */
   gotSinceSending: MessageRecord[] | undefined;
   lastDeliveryUs = 0;
-  /** The same without repetitions and local echoes. */
+  /** Like `lastDeliveryUs`, but ignoring duplicates and local echoes. */
   lastArrivalUs = 0;
-  /** Messages that are applied, or else sent, after this event are expected. */
+  /** The client must get the messages that are applied after this event or, if no log is reported, sent after it. */
   joinedSeq: number;
   /**
    * For an unacknowledged join: the time by which any earlier leave has taken effect. The delivery of a message that is
@@ -216,11 +229,15 @@ export class Receiver extends Sequence {
   leftSeq: number;
   /** The client has joined again, and the history shows no leave. */
   isReplaced = false;
-  /** The first delivery that was no local echo. */
+  /** The event number of the first delivery that was not a local echo. */
   firstArrivalSeq: number;
-  /** Whether the client may show its own messages without the system. Their deliveries then prove nothing. */
+  /**
+   * Whether the client may show its own messages as local echoes. Those deliveries then prove nothing about the system.
+   */
   mayEcho = false;
-  /** The client reports lists. The order of its deliveries then means nothing. */
+  /**
+   * Whether the client reports its displayed message list. The order is then checked in the list, not in deliveries.
+   */
   showsList: boolean;
   subscriptions: readonly Subscription[] = none;
 
@@ -239,7 +256,10 @@ export class Receiver extends Sequence {
     return this.deliveries.size > 0 || this.subscriptions.length > 0;
   }
 
-  /** Whether one subscription spans both events. A client that reports none counts from its first delivery. */
+  /**
+   * Whether one subscription spans both events. A client that reports no subscriptions counts as subscribed from its
+   * first delivery on.
+   */
   wasSubscribed(fromSeq: number, untilSeq: number): boolean {
     if (this.subscriptions.length === 0) return this.firstArrivalSeq < fromSeq;
     return (this.subscriptionBefore(fromSeq)?.endSeq ?? -1) >= untilSeq;
@@ -250,7 +270,7 @@ export class Receiver extends Sequence {
     return this.subscriptions[partitionPoint(this.subscriptions, ({ startSeq }) => startSeq < seq) - 1];
   }
 
-  /** Whether the log shows on which side of the join the message lies. */
+  /** Whether the replicas' log shows if the message came before or after this client's join. */
   isPlacedByLog({ appliedSeq }: MessageRecord): boolean {
     return appliedSeq !== never && this.unacknowledgedJoinUs === undefined;
   }
@@ -264,22 +284,22 @@ export class Room {
   readonly applied: MessageRecord[] = [];
   /** Messages in the order in which any node first applied or delivered them. No finding depends on this order. */
   readonly order: MessageRecord[] = [];
-  /** The messages that have a change, in order of their first. */
+  /** The messages with an edit or a deletion, in the order in which they were first changed. */
   readonly changed: MessageRecord[] = [];
   readonly receivers: Receiver[] = [];
-  /** All that ever joined, in order of their first joins. */
+  /** All clients that have ever joined, in the order of their first joins. */
   readonly clients: NodeId[] = [];
   readonly senders = new Set<NodeId>();
-  /** The latest message of each sender's current incarnation. */
+  /** The latest message that each client has sent since its last restart. */
   readonly lastSent = new Map<NodeId, MessageRecord>();
   maxRank = 0;
   /** If true, the order graph may have wrong edges, and cannot prove that a receiver skipped a message. */
   isOrderViolated = false;
   hasDeclaredLosses = false;
-  /** By node. A `Map` costs a room of 100,000 a second in cache misses. */
+  /** Indexed by node id. With 100,000 members, a `Map` would cost an extra second in cache misses. */
   readonly #latestReceivers: (Receiver | undefined)[] = [];
   readonly #runStore: RunStore<MessageRecord> | undefined;
-  /** By `firstOfSender`, the highest `sentSeq` in `order`. */
+  /** For each sender process, keyed by `firstOfSender`: the highest `sentSeq` among its messages in `order`. */
   readonly #newestInOrder = new Map<MessageRecord, number>();
 
   constructor(name: RoomId, isCompressed: boolean) {
@@ -324,7 +344,9 @@ export class Room {
 
 const maxNameLength = 40;
 
-/** An id as reports print it. In a recorded history, or for a message that nobody sent, it may be a whole text. */
+/**
+ * Shortens and quotes a message id for reports. In a recorded log, or for an unsent message, the id may be any text.
+ */
 export function nameOfMessage(id: MessageId): string {
   const short = id.length > maxNameLength ? `${id.slice(0, maxNameLength)}…` : id;
   return /^[\w.:@/+~-]+$/.test(short) ? short : JSON.stringify(short);

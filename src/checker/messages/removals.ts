@@ -1,6 +1,7 @@
 /**
- * The rule for a member that another one removes: it gets nothing that is sent after the acknowledgement. It can expect
- * nothing from the request on. Source: Complement's tests of a left room.
+ * Checks the removal of a member by another member. The removed member must not get any message that is sent after the
+ * removal is acknowledged. From the removal request on, it need not get any message. Source: Complement's tests of a
+ * left room.
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId } from '../../contract/index.ts';
@@ -34,7 +35,7 @@ export class RemovalCheck {
     return [...this.#byReceiver.values()].some(({ acknowledgedSeq }) => acknowledgedSeq !== never);
   }
 
-  /** Only a common clock shows what is sent later. */
+  /** Records a removal request. It is only checked with a common clock, which shows what was sent after the removal. */
   request(receiver: Receiver | undefined, { change: id, seq }: EventOf<'removing'>): void {
     const removal = getOrCreate(this.#byId, id, () => ({ id, requestedSeq: seq, acknowledgedSeq: never }));
     if (receiver?.state !== 'member' || this.#facts.happensBefore !== undefined) return;
@@ -49,14 +50,14 @@ export class RemovalCheck {
       removal.acknowledgedSeq = Math.min(removal.acknowledgedSeq, seq);
   }
 
-  /** The receiver gets a message, or shows one of its changes. Its own may be a local echo. */
+  /** Called when the receiver gets a message, edit or deletion. Its own are ignored, as they may be local echoes. */
   check(version: Version, receiver: Receiver, { seq }: HistoryPosition): void {
     const { guarantees, faults, nameOfNode } = this.#facts;
     const { node } = receiver;
     const removal = this.#byReceiver.get(receiver);
     if (removal === undefined || version.sentSeq < removal.acknowledgedSeq || version.sender === node) return;
     const message = isChange(version) ? version.target : version;
-    // A removed member's application may drop any message.
+    // A message that disappears does not prove that the deletion leaked: a removed member's app may discard messages.
     if (isChange(version) && version.kind === 'delete') return;
     if (this.#loggingIn.has(receiver)) {
       this.#anomalies.exempt('unexpected', message, 'logging-in');

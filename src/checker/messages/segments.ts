@@ -1,12 +1,12 @@
 /**
- * Finds gaps that no single member shows, in rooms whose members come and go:
+ * Finds missed messages that only show when members are compared with each other, in rooms whose members come and go:
  *
  * 1. c1 gets A and then B, so B directly follows A in the room's total order.
  * 2. c2 gets A and then C, so C directly follows A.
  * 3. Both cannot be true. c1 has missed C, or c2 has missed B.
  *
- * Such pairs chain into segments, which no other message may interrupt. The history is correct exactly if the segments
- * can be sorted.
+ * Such pairs chain into segments, which no other message may interrupt. The history is correct if and only if the
+ * segments can be arranged in one total order.
  */
 
 import { defined } from '../../base/assert.ts';
@@ -28,8 +28,9 @@ import {
 type Conflict = readonly [MessageRecord, MessageRecord];
 
 /**
- * A message takes its place in the order between two event numbers: its start (usually its send) and its end (usually
- * its commit). A must precede B if A ends before B starts, or if A is a predecessor of B.
+ * The constraints on the total order. Each message is ordered at some point between two event numbers: its start
+ * (usually its send) and its end (usually its acknowledgement or first delivery). A must precede B if A ends before B
+ * starts, or if A is a predecessor of B.
  */
 interface Constraints {
   startOf(message: MessageRecord): number;
@@ -45,7 +46,10 @@ interface Member {
 
 const isCommitted = ({ committedSeq }: MessageRecord) => committedSeq !== never;
 
-/** A list, a restart or an unacknowledged join can put two messages side by side that are no neighbors in the order. */
+/**
+ * Whether the receiver's consecutive deliveries must be adjacent in the total order. They need not be if it reports a
+ * displayed list, has restarted, or has an unacknowledged join.
+ */
 function hasUnbrokenSequence({ showsList, incarnation, unacknowledgedJoinUs }: Receiver): boolean {
   if (showsList) return false;
   return incarnation === undefined && unacknowledgedJoinUs === undefined;
@@ -114,9 +118,9 @@ function findConflict({ messages }: Room, members: readonly Member[], constraint
 }
 
 /**
- * The total order respects real time and each sender's order, if they are claimed. The first message that a member gets
- * precedes all that are sent after its join. If the member stays, the last one that it gets is the last of all, once all
- * messages have had time to arrive (`isFinished`).
+ * Builds the constraints on the total order. It respects real time and each sender's order, if the system claims them.
+ * The first message that a member gets precedes all messages that are sent after its join. If the member stays in the
+ * room and all messages have had time to arrive (`isFinished`), the last message that it gets is the last in the order.
  */
 function constraintsOf(
   room: Room,
@@ -148,7 +152,8 @@ function constraintsOf(
     if (!happensBefore(joinedSeq, firstSent.sentSeq)) continue;
     getOrCreate(afterJoins, firstSent, () => []).push(first);
   }
-  // By index, the latest earlier message of the same sender that has a fixed place.
+  // For each message index: the same sender's latest earlier message that is acknowledged or delivered, and did not
+  // time out.
   const ofSender: (MessageRecord | undefined)[] = [];
   for (const { previousOfSender: previous } of room.messages) {
     if (previous === undefined || !order.includes('per-sender')) ofSender.push(undefined);

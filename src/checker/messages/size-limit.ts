@@ -1,6 +1,7 @@
 /**
- * `chaos` tries sizes that the scenario does not state. A service may turn down a large message in silence, or by
- * closing a connection. The exemption `oversized` allows that, and this file says what it leaves unchecked.
+ * `chaos` also sends messages that are larger than the scenario declares. A service may refuse those silently, or by
+ * closing a connection. The exemption `oversized` allows that, and this file reports what was left unchecked as a
+ * result.
  */
 import { type Facts, isUnanswered } from './exemptions.ts';
 import { type MessageRecord, never } from './records.ts';
@@ -9,14 +10,15 @@ import { type MessageRecord, never } from './records.ts';
 export interface Unchecked {
   readonly reason: string;
   readonly remedy: string;
-  /** If false, the run has only tested less than it tried. */
+  /** Whether a violation may have gone unnoticed. If false, the run only has less coverage than intended. */
   readonly mayHideFinding: boolean;
 }
 
 const stateSizes = 'state the sizes that must work, such as `workload: { size: 16B..10kB }`';
 
 const unprobedRoom: Unchecked = {
-  reason: 'a large message got no answer, and no later message of its only sender did; the service may be dead',
+  reason:
+    "a large message got no answer, and neither did any later message of the room's only sender; the service may be dead",
   remedy: `add a second sender, or ${stateSizes}`,
   mayHideFinding: true,
 };

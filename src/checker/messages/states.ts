@@ -1,10 +1,12 @@
-/** The rule for `state`: it converges. Its meaning is unknown, so only devices of one user are compared. */
+/**
+ * Checks that the `state` that clients report converges. It is opaque JSON, so only devices of one user are compared.
+ */
 import { allowsMissedMessages } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
 import type { EventOf } from './events.ts';
 import type { Facts } from './exemptions.ts';
 
-/** Stands in the place of a message in findings. */
+/** Findings need a message id, so those about `state` use this dummy message. */
 const subject = { id: 'state', isProbe: false };
 
 const maxQuotedCharacters = 60;
@@ -36,7 +38,10 @@ function isContainer(value: unknown): value is Readonly<Record<string, unknown>>
   return typeof value === 'object' && value !== null;
 }
 
-/** Any lost message may be the reason for a difference, so weak guarantees tolerate one after any fault. */
+/**
+ * Reports two devices with different states. Any lost message can cause a difference, so it is tolerated if the
+ * guarantees allow losses and a fault has happened.
+ */
 export function checkStates(
   { node, peer, room, seq }: EventOf<'compared'>,
   difference: Difference | undefined,

@@ -10,7 +10,7 @@ import type { NodeId } from '../../contract/index.ts';
 import type { Facts } from './exemptions.ts';
 import { type MessageRecord, never, type Room } from './records.ts';
 
-/** Whether the message is expected only because of clients that have stopped. */
+/** Whether the message must be delivered only because a client that later crashed permanently had delivered it. */
 export function isExpectedOnlyIfUniform(message: MessageRecord, { clients, guarantees, faults }: Facts): boolean {
   const { sender, firstReceiver, acknowledgedSeq, appliedSeq, wasRead, sentSeq } = message;
   const isOfPeer = clients.isPeer(sender);
@@ -24,7 +24,10 @@ export function isExpectedOnlyIfUniform(message: MessageRecord, { clients, guara
   return acknowledgedSeq === never && clients.isStopped(sender);
 }
 
-/** Under `uniform: false`, the deliveries of a stopped client commit no message. Nor do the acknowledgements of a peer. */
+/**
+ * Under `uniform: false`, undoes the evidence that a permanently crashed client gave for messages. Its deliveries no
+ * longer oblige others to deliver, and if it is a peer-to-peer node, neither do its acknowledgements.
+ */
 export function withdrawCommits(room: Room, stopped: NodeId, { clients, timeOf }: Facts): void {
   for (const message of room.messages) {
     const isOwn = message.sender === stopped && clients.isPeer(stopped);

@@ -1,12 +1,12 @@
 /**
- * The rules for edits and deletions. A device is a client that reports lists.
+ * Checks edits and deletions. A device is a client that reports its displayed message list.
  *
- * - Never back: no device returns to an older settled version (monotonic reads: Terry et al. 1994).
+ * - Never back: no device goes back from an acknowledged version to an older one (monotonic reads: Terry et al. 1994).
  * - Last write: a final read shows the last acknowledged change, or one with an unknown outcome (Jepsen's `set-full`).
- * - Converges: after recovery, each device shows the version of the first final read. Without such a read, devices are
- *   compared with each other.
+ * - Converges: after recovery, each device shows the same version as the first final read. Without such a read, devices
+ *   are compared with each other.
  *
- * A change is a record like a message, so the table of exemptions applies to a device that lacks it.
+ * A change is recorded like a message, so a missing change has the same exemptions as a missing message.
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
@@ -38,12 +38,12 @@ import type { Accounts } from './losses.ts';
 import { commit, type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
 import type { VisibleList } from './visible-list.ts';
 
-/** One changed message in one list, since the start of the device's process. */
+/** How one device has displayed one edited or deleted message since the device's last restart. */
 interface View {
-  /** Undefined while the list does not cover the message. */
+  /** The displayed version. Undefined while the message is outside the displayed range. */
   shown: Version | undefined;
   sinceUs: number | undefined;
-  /** The newest settled change that the list has left behind. */
+  /** The newest acknowledged change that the device has displayed earlier. It must not go back to an older version. */
   floor: Version | undefined;
 }
 
@@ -58,7 +58,7 @@ export class VersionCheck {
   readonly #anomalies: Anomalies;
   readonly #lists: ListCheck;
   readonly #views = new Map<VisibleList, Map<MessageRecord, View>>();
-  /** By message, the first final read with a version that may be the last. */
+  /** For each message, the first final read that returned a valid final version. Devices are compared with it. */
   readonly #references = new Map<MessageRecord, Sighting>();
 
   constructor(facts: Facts, anomalies: Anomalies, lists: ListCheck) {
@@ -95,7 +95,7 @@ export class VersionCheck {
     });
   }
 
-  /** A new process may show what the old one has stored, until it has caught up. */
+  /** Resets the client's version history, because a restarted client may show stale cached data until it catches up. */
   restarted(rooms: Iterable<Room>, event: EventOf<'restarted'>): void {
     for (const room of rooms) {
       const list = this.#lists.find(room, event.node);
@@ -106,7 +106,7 @@ export class VersionCheck {
     }
   }
 
-  /** A final read shows this version of a changed message. Returns whether that is a finding. */
+  /** Checks the version of a changed message that a final read returned. Returns whether it is a violation. */
   read(version: Version, read: EventOf<'read'>): boolean {
     const { node, seq, startedSeq } = read;
     const message = messageOf(version);
@@ -118,7 +118,8 @@ export class VersionCheck {
       else this.#anomalies.add(this.#lostUpdate(version, last, read, followsFinalCrash));
       return true;
     }
-    // The crash may undo a change that nobody has acknowledged, and members get nothing after it.
+    // A read after the final crash of all servers is not compared with the devices. The crash may undo an
+    // unacknowledged change, and members get no updates after it.
     if (followsFinalCrash) return false;
     if (isChange(version)) commit(version, read);
     const reference = getOrCreate(this.#references, message, () => ({ node, version }));
@@ -128,7 +129,7 @@ export class VersionCheck {
     return true;
   }
 
-  /** Whether the list shows a version that an acknowledged change has replaced. */
+  /** Whether the client displays an old version of a message, although a later edit or deletion was acknowledged. */
   isOutdated(room: Room, node: NodeId): boolean {
     const list = this.#lists.find(room, node);
     return room.changed.some((message) => {
@@ -137,7 +138,9 @@ export class VersionCheck {
     });
   }
 
-  /** Gives the last version of each changed message a state for each receiver. */
+  /**
+   * Checks that each receiver shows the final version of each changed message, and counts the results in the ledger.
+   */
   check(room: Room, accounts: Accounts): void {
     const { stage, ledger } = accounts;
     if (room.changed.length === 0) return;
@@ -184,11 +187,12 @@ export class VersionCheck {
   }
 
   /**
-   * The device has missed nothing, but the system may hold another version. Without persistence:
+   * Finds an exemption for a device that missed no update, but whose version differs from the system's. For example,
+   * without persistence:
    *
    * 1. c1 sends m1, and c2 gets it.
    * 2. The server crashes, and forgets m1.
-   * 3. c1 deletes m1. The server acknowledges that, and has nothing to tell c2.
+   * 3. c1 deletes m1. The server acknowledges that, but sends no update to c2.
    */
   #exemptionOfSystem(shown: Version, expected: Version): Exemption | undefined {
     const { guarantees, faults } = this.#facts;
@@ -204,7 +208,9 @@ export class VersionCheck {
     return crash && exemptionByFault('not-persisted', crash, message);
   }
 
-  /** The sender's own version proves nothing: it may be optimistic. */
+  /**
+   * Picks the version that all devices must show. The sender's own is the last resort, because it may be optimistic.
+   */
   #referenceOf(message: MessageRecord, sightings: readonly Sighting[]): Sighting | Pick<Sighting, 'version'> {
     const read = this.#references.get(message);
     if (read !== undefined && mayBeLast(read.version, this.#facts)) return read;
@@ -214,7 +220,11 @@ export class VersionCheck {
     return newest ?? { version: lastSettledOf(message, this.#facts) };
   }
 
-  /** At the end, a list that covers the place of a message, and lacks it, shows its deletion. Undefined for a non-member. */
+  /**
+   * Returns a function that gives the version of a message that the receiver displays at the end, or undefined for a
+   * non-member. A message that is absent from the displayed range counts as shown deleted, if its deletion was
+   * requested.
+   */
   #sightingsOf(room: Room, receiver: Receiver): ((message: MessageRecord) => Version | undefined) | undefined {
     const list = this.#lists.find(room, receiver.node);
     const isMember = receiver.state === 'member' || receiver.state === 'stuck';
@@ -225,7 +235,7 @@ export class VersionCheck {
       if (this.#wasAwayFor(message, receiver)) return undefined;
       if (list.has(message)) return list.versionOf(message);
       if (list.hasPending(message)) {
-        // Other pending entries count as missing messages.
+        // Any other entry that is still pending is handled by the check for missing messages.
         const mustGo = deletionOf(message) !== undefined && !mayStayPending(message, receiver.node);
         return mustGo ? list.entries.find((entry) => entry.message === message)?.version : undefined;
       }
@@ -235,13 +245,16 @@ export class VersionCheck {
     };
   }
 
-  /** Only a whole history brings the changes from between two memberships. */
+  /** Whether the message was changed before the client rejoined. It need only get such changes under `history: all`. */
   #wasAwayFor({ changes }: MessageRecord, { previous, joinedSeq }: Receiver): boolean {
     if (previous === undefined || this.#facts.guarantees.history === 'all') return false;
     return changes.some(({ sentSeq }) => sentSeq < joinedSeq);
   }
 
-  /** Before the end, a list shows a deletion by a placeholder with the id, or by dropping the message and no other. */
+  /**
+   * Returns the version of the message that the list displays during the run. The message counts as shown deleted if
+   * the list has a tombstone with its id, or has dropped it without dropping any undeleted message.
+   */
   #versionIn(
     list: VisibleList,
     message: MessageRecord,
@@ -264,7 +277,7 @@ export class VersionCheck {
     const isBehind = isDeletion(floor) || placeOf(version) < placeOf(floor);
     const mayComeLate = hasNoPlace(version, this.#facts) && !(isDeletion(floor) && isChange(version));
     if (!isBehind || mayComeLate) return;
-    // Receivers may agree on an order that puts the older version last.
+    // If only total order is claimed, the receivers may agree on an order that puts the older version last.
     if (this.#facts.guarantees.order.every((claim) => claim === 'total')) {
       this.#anomalies.exempt('reverted', message, 'unordered');
       return;
@@ -282,7 +295,10 @@ export class VersionCheck {
     });
   }
 
-  /** A later reload may bring a change, but recovery is due after each fault. */
+  /**
+   * Reports a device that has shown an outdated version for longer than the recovery limit. A later reload may bring
+   * the change, but the system must recover from each fault in time.
+   */
   #checkWait({ shown, sinceUs = 0 }: View, receiver: Receiver | undefined, { seq, atUs }: HistoryPosition): void {
     const { faults, listsAllFaults } = this.#facts;
     if (shown === undefined || receiver?.state !== 'member' || !listsAllFaults) return;
@@ -302,7 +318,7 @@ export class VersionCheck {
     return exemptionOf({ ...miss, skippedSeq, stage }, this.#facts);
   }
 
-  /** `observer` shows the expected version. */
+  /** `observer` is another client that shows the expected version, if there is one. */
   #divergence({ node, version }: Sighting, expected: Version, observer: NodeId | undefined, seq?: number): Anomaly {
     const { nameOfNode } = this.#facts;
     const message = messageOf(version);
@@ -313,7 +329,7 @@ export class VersionCheck {
     const related = isUnmade || !isChange(expected) ? version : expected;
     const name = nameOfMessage(message.id);
     const rejection = version.outcome === 'rejected' ? ', which was rejected' : '';
-    // A list cannot show why it lacks a message.
+    // The message may be absent for another reason than its deletion, so the text only says that it is lacking.
     const shown = isDeletion(version)
       ? `${nameOfNode(node)} lacks ${name} after the request for ${nameOfVersion(version)}`
       : `${nameOfNode(node)} shows ${nameOfVersion(version)} of ${name}`;

@@ -1,4 +1,6 @@
-/** The list of a room that one client shows now, and the messages that have left it. Nothing is checked here. */
+/**
+ * The message list that one client displays for a room, and the messages that have left it. Nothing is checked here.
+ */
 import { excerptOf } from '../../base/lists.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { EventOf } from './events.ts';
@@ -6,20 +8,20 @@ import { type MessageRecord, nameOfMessage, never } from './records.ts';
 
 export interface Entry {
   readonly id: MessageId;
-  /** Undefined for the placeholder of a deleted message, and if nobody sent it in this room. */
+  /** Undefined for the tombstone of a deleted message, and for a message that nobody sent in this room. */
   readonly message: MessageRecord | undefined;
-  /** The message, or its edit. Undefined for an altered or unknown text. */
+  /** The displayed version: the original message or an edit. Undefined if the text is altered or unknown. */
   readonly version: MessageRecord | undefined;
   readonly isPending: boolean;
-  /** The last ordered entry so far. Pending entries and duplicates have no order. */
+  /** The last message up to this entry whose order is checked. Pending entries and duplicates are not checked. */
   last?: MessageRecord | undefined;
-  /** The ordered entry so far that was sent last. */
+  /** Among the order-checked messages up to this entry, the one that was sent last. */
   newest?: MessageRecord | undefined;
-  /** The highest one of the ordered entries so far. */
+  /** The highest Lamport timestamp of the order-checked messages up to this entry. */
   logicalTime?: number;
 }
 
-/** A message has vanished from below the entry `above`. */
+/** Records that a message has disappeared from the middle of the list. `above` is the entry that preceded it. */
 interface Hole {
   readonly above: MessageRecord;
   readonly sinceUs: number | undefined;
@@ -29,20 +31,23 @@ export class VisibleList {
   /** Oldest first. */
   readonly entries: Entry[] = [];
   isFromStart = false;
-  /** As JSON. */
+  /** The application state that the client reports with the list, as JSON. */
   state: string | undefined;
   /** The latest restart or reload: the event that removed all earlier entries. */
   resetSeq = -1;
   /** The list may have scrolled past the messages that were sent up to this event. */
   scrolledSeq = -1;
-  /** Both hold the messages that have vanished since `resetSeq`. Invariant: each `above` is in the list. */
+  /**
+   * The messages that have left the list since `resetSeq`: from below another entry (`holes`), or at the top
+   * (`scrolledOut`). Invariant: the `above` of each hole is still in the list.
+   */
   readonly holes = new Map<MessageRecord, Hole>();
   readonly scrolledOut = new Set<MessageRecord>();
-  /** The messages that have lost a settled entry since `resetSeq`, also if they have another one now. */
+  /** The messages that have lost a non-pending entry since `resetSeq`, even if a duplicate entry remains. */
   readonly thinned = new Set<MessageRecord>();
   readonly #copies = new Map<MessageRecord, { settled: number; pending: number; version?: Entry['version'] }>();
 
-  /** The settled messages, oldest first. */
+  /** The messages of the non-pending entries, oldest first. */
   get messages(): readonly MessageRecord[] {
     return this.entries.flatMap((entry) => settledOf(entry) ?? []);
   }
@@ -51,12 +56,12 @@ export class VisibleList {
     return this.entries.find(settledOf)?.message;
   }
 
-  /** The ids of the settled entries that stand for no message. */
+  /** The ids of the non-pending entries that match no sent message, such as the tombstones of deleted messages. */
   get placeholderIds(): ReadonlySet<MessageId> {
     return new Set(this.entries.flatMap(({ id, message, isPending }) => (message || isPending ? [] : id)));
   }
 
-  /** Whether the message has a settled entry. */
+  /** Whether the list shows the message without marking it as pending. */
   has(message: MessageRecord): boolean {
     return this.#settledCount(message) > 0;
   }
@@ -65,7 +70,7 @@ export class VisibleList {
     return (this.#copies.get(message)?.pending ?? 0) > 0;
   }
 
-  /** Of the settled entry that was added last. */
+  /** Returns the version of the message in its most recently added non-pending entry. */
   versionOf(message: MessageRecord): Entry['version'] {
     return this.has(message) ? this.#copies.get(message)?.version : undefined;
   }
@@ -76,7 +81,7 @@ export class VisibleList {
     return settled + pending > 1;
   }
 
-  /** The first settled entry; -1 without one. */
+  /** Returns the index of the message's first non-pending entry, or -1 if it has none. */
   indexOf(message: MessageRecord): number {
     return this.entries.findIndex((entry) => settledOf(entry) === message);
   }
@@ -111,7 +116,7 @@ export class VisibleList {
     return start;
   }
 
-  /** The client's process has ended. */
+  /** Empties the list, because the client's process has ended. */
   clear(seq: number): void {
     this.entries.length = 0;
     this.isFromStart = false;
@@ -120,12 +125,13 @@ export class VisibleList {
     this.#reset(seq);
   }
 
-  /** The entries of these messages with their neighbors, or else the place where the first belongs. */
+  /** Returns an excerpt of the list around these messages or, if they are absent, around where `message` belongs. */
   describe(message: MessageRecord, other = message): string {
     const { entries } = this;
     const isOwn = (entry: Entry) => entry.message === message || entry.message === other;
     const own = entries.flatMap((entry, index) => (isOwn(entry) ? index : []));
-    // An outbox may hold a message for long, so the time of sending says less about its place.
+    // Estimate the position from the acknowledgement or first delivery, because a message may wait in its sender's
+    // outbox long after the send.
     const placedSeq = message.committedSeq === never ? message.sentSeq : message.committedSeq;
     const place = entries.findLastIndex((entry) => (entry.message?.committedSeq ?? never) < placedSeq);
     const names = entries.map(({ id, isPending }) => `${nameOfMessage(id)}${isPending ? ' (pending)' : ''}`);

@@ -175,7 +175,7 @@ describe('a recorded history', () => {
     expect(findings).toEqual([]);
     expect(skippedChecks).toEqual([
       'whether anyone sent 2: no line has their event `broadcast`',
-      'whether anything is missing before 2: no node was there before and after',
+      'whether anything is missing before 2: no node has deliveries on both sides',
     ]);
   });
 
@@ -185,8 +185,8 @@ describe('a recorded history', () => {
       `${sent}\nb delivered 1\nb delivered 2\nb delivered 1\nb delivered 2\nb delivered 3`,
       'if b restarted and forgot the messages that it had got, log `restarted` there',
     ],
-    ['comes late', `${sent}\nb delivered 3`, 'if b came after the first message, log `joined` when it came'],
-    ['is shown too little', `${sent}\nb delivered 1`, 'if the log ends while messages are under way, use --unfinished'],
+    ['comes late', `${sent}\nb delivered 3`, 'if b joined after the first message, log `joined` at that time'],
+    ['is shown too little', `${sent}\nb delivered 1`, 'if the log ends while messages are in flight, use --unfinished'],
     [
       'shows its own messages at once',
       `${sent}\nb broadcast 4\nb delivered 1\nb delivered 4\nb delivered 2\nb delivered 3\na delivered 4`,
