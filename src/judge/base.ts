@@ -1,55 +1,70 @@
 /**
- * Judges a finding of a change against its base, as CIFuzz does. Both sides run the same script, and the judge compares
- * how much of its symptom each has (`symptom.ts`).
+ * Decides whether a code change has introduced a finding, by comparing the change with its base revision, as CIFuzz
+ * does. Both revisions run the same test script, and the judge compares how strongly each shows the finding's symptom,
+ * for example how many messages each loses (`symptom.ts`).
  *
- * The judge asks for each run when it needs it, and stops when further runs cannot change the result.
+ * The judge requests each run only when it needs the result, and stops when further runs cannot change the decision.
  * `scenarios/manual/pull-requests.md` gives the error rates of these thresholds.
  */
 import type { BaseComparison, SideCounts } from './comparison.ts';
 import { isMoreFrequent } from './samples.ts';
 import type { Finding, OpenQuestion } from './verdict.ts';
 
-/** A run of the change is worse if it has more than so many times the affected messages of the base's run. */
+/**
+ * A run of the changed code is worse if it has more than this many times the affected messages of the base revision.
+ */
 export const worseFactor = 2;
 
 const variationCount = 10;
 const minWorseVariations = 8;
 
-/** A rare bug of the base would otherwise count as new. */
+/** The base revision is tried with up to this many seeds, so that a rare old bug is not mistaken for a new one. */
 const maxBaseVariations = 30;
 
 /**
- * An old bug may reach one of many tests by rare luck. If the base has its key elsewhere, the finding fails the build
- * only if more runs of the change have it than this, the original one included.
+ * An old bug may occur in one of many tests by coincidence. So if the base revision has the same finding in another
+ * test, the build fails only if more than this many runs of the changed code show the finding, including the original
+ * run.
  */
 const maxRareHits = 2;
 
-/** A search makes dozens of comparisons, and a single wrong one fails the build. */
+/**
+ * The significance level in percent. It is low because a search makes dozens of comparisons, and one false alarm fails
+ * the build.
+ */
 const errorPercent = 0.1;
 
-/** The count of the symptom in one run. Null if the run could not show it. */
+/**
+ * How often the symptom occurred in one run, such as the number of lost messages. Null if the run could not test it.
+ */
 export type Observed = number | null;
 
-/** One script for each side. `nth` is the number of the variation, from 1. */
+/** Runs one test script on the changed code or on the base revision. `nth` selects the seed, and counts from 1. */
 export interface Experiment {
   onChange(nth: number): Observed;
   onBase(nth: number): Observed;
 }
 
 export interface Experiments {
-  /** The run that has found it, and the same script and seed on the base. */
+  /** The symptom counts of the run that found the problem, and of the same script and seed on the base revision. */
   readonly first: { readonly change: number; readonly base: Observed };
-  /** Its test alone, or the whole run if that has no other tests. */
+  /** Runs only the test in which the finding occurred, or the entire run if it has no other tests. */
   readonly alone: Experiment;
-  /** The whole run, if that has further tests. They may be a part of the cause. */
+  /**
+   * Repeats the entire run, because its other tests may contribute to the finding. Undefined if it has no other tests.
+   */
   readonly whole: Experiment | undefined;
-  /** For a fault at a step: the base gets it at the worst of its own steps. Undefined if that would add nothing. */
+  /**
+   * For a fault injected at a specific I/O step, such as a write. The base revision may have different steps, so this
+   * experiment injects the fault at the step that harms the base most. Returns undefined if that would add no
+   * information.
+   */
   atOwnStep(): Experiment | undefined;
-  /** Whether `known` accepts the finding. */
+  /** Whether an entry in the scenario's `known` list accepts the finding. */
   isKnown(): boolean;
-  /** Whether the runs of the base so far have the keys of the finding, in any test. */
+  /** Whether the base revision's runs so far have shown findings with the same keys, in any test. */
   hasBaseItsKeys(): boolean;
-  /** Another finding of the run fails the build, so this one gets only the cheap variations of its own test. */
+  /** Whether another finding of the run already fails the build. If so, the expensive experiments are skipped. */
   readonly failsAnyway: boolean;
 }
 
@@ -61,7 +76,7 @@ export function failsClearly({ result }: BaseComparison): boolean {
   return result === 'new' || result === 'worse';
 }
 
-/** Whether the first runs differ so much that variations must decide. */
+/** Whether the base revision has no result, or a much better one, so that runs with further seeds must decide. */
 export function needsVariations({ change, base }: Experiments['first']): boolean {
   return base === null || isWorse(change, base);
 }
@@ -81,11 +96,12 @@ export function compareWithBase(experiments: Experiments): BaseComparison {
   return all.change.hits <= maxRareHits ? all : { ...all, result: 'maybe-new' };
 }
 
-/** Goes from the cheapest experiment to the most expensive one, until one has a clear result. */
+/** Runs the experiments from the cheapest to the most expensive, until one of them has a clear result. */
 function vary(experiments: Experiments): { readonly series: readonly Series[]; readonly deciding: Series } {
   const decidedBy = (deciding: Series) => ({ series: [deciding], deciding });
   const alone = new Series(experiments.alone);
-  // If the base never comes near the damage of the original run, the other tests may be a part of the cause.
+  // If the base revision never does nearly as much damage as the original run, the run's other tests may contribute to
+  // the finding.
   const exempts = ({ base }: Series) => !isWorse(experiments.first.change, countsOf(base).messages);
   if (exempts(alone) && !alone.isClearlyWorse) return decidedBy(alone);
   const atOwnStep = experiments.atOwnStep();
@@ -99,7 +115,7 @@ function vary(experiments: Experiments): { readonly series: readonly Series[]; r
   return { series: whole === undefined ? [alone] : [alone, whole], deciding: alone };
 }
 
-/** The variations of one experiment. The constructor runs them. */
+/** The results of one experiment with a series of seeds. The constructor executes the runs. */
 class Series {
   readonly change: Observed[] = [];
   readonly base: Observed[] = [];
@@ -126,14 +142,17 @@ class Series {
     return this.hasBaseHit || this.isClearlyWorse;
   }
 
-  /** Runs further variations on the base alone, until one has the finding. It gives up on a base that has run none. */
+  /**
+   * Runs further seeds on the base revision only, until a run shows the finding. Does nothing if no run of the base has
+   * had a result so far.
+   */
   searchBase(maxCount: number): void {
     if (countsOf(this.base).runs === 0) return;
     while (!this.hasBaseHit && this.base.length < maxCount)
       this.base.push(this.#experiment.onBase(this.base.length + 1));
   }
 
-  /** Runs the variations of the change that an early stop has left out. */
+  /** Runs the changed code with the remaining seeds, which the constructor skipped when it stopped early. */
   completeChange(): void {
     while (this.change.length < variationCount) this.change.push(this.#experiment.onChange(this.change.length + 1));
   }
@@ -152,7 +171,7 @@ function isWorse(change: number, base: number): boolean {
   return change > worseFactor * base;
 }
 
-/** With the counts of the first runs, and of these variations. */
+/** Builds a comparison whose counts cover the first run of each revision and all runs in `series`. */
 export function comparisonOf(
   result: BaseComparison['result'],
   first: Experiments['first'],
@@ -170,12 +189,12 @@ function countsOf(observed: readonly Observed[]): SideCounts {
   return { runs: counts.length, hits: counts.filter((count) => count > 0).length, messages: Math.max(0, ...counts) };
 }
 
-/** The question that the result `unknown` leaves open. `obstacle` says why the base has no answer. */
+/** The reason for an inconclusive verdict if the base revision could not test a finding. `obstacle` says why not. */
 export function notCompared({ description, test }: Finding, obstacle: string): OpenQuestion {
   return {
     kind: 'base',
-    reason: `${description}${test === null ? '' : `, in ${test}`}; the base gives no answer (${obstacle})`,
-    remedy: 'search without --base for its failure file, and fix or accept the finding',
+    reason: `${description}${test === null ? '' : `, in ${test}`}; the base revision could not be tested (${obstacle})`,
+    remedy: 'search without --base to get a failure file, then fix or accept the finding',
     ...(test !== null && { test }),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Judges several runs of one scenario. Each finding and each doubt of a run counts. A gap in coverage counts only if
- * no other run closes it.
+ * Combines several runs of one scenario into one verdict. Every finding counts, and so does every problem that may hide
+ * a finding, such as a reached limit. A coverage gap counts only if no other run covers it.
  */
 
 import { assert } from '../base/assert.ts';
@@ -20,14 +20,16 @@ import {
   withoutCoverageGaps,
 } from './verdict.ts';
 
-/** The runs of a batch differ by their `seed`. `run`: some are of a plan. */
+/**
+ * What reports call the members of a batch: `seed` if they differ only by seed, `run` if some execute the test plan.
+ */
 export type BatchDimension = 'seed' | 'run';
 
 export interface BatchRun extends Judgement, RunFacts {
   readonly persistence: Persistence;
-  /** By the kind of change. */
+  /** The number of acknowledged operations by kind: edit, delete or kick. */
   readonly acknowledgedChanges: Readonly<Record<string, number>>;
-  /** Its seed, or its tests. */
+  /** The run's name in reports: its seed, or the names of its tests. */
   readonly label: string;
 }
 
@@ -36,11 +38,14 @@ export interface BatchOptions {
   /** The scenario's own seed. */
   readonly seed: string;
   readonly unit: BatchDimension;
-  /** Runs are missing, and may still close the gaps in coverage. */
+  /** Whether some runs are missing. Coverage gaps are then not reported, because the missing runs might cover them. */
   readonly isPartial: boolean;
 }
 
-/** Has one finding for each key and waiver, and one question for each kind of doubt. They name their runs. */
+/**
+ * Merges findings with the same key and waiver, and reasons of the same kind for an inconclusive verdict. Each merged
+ * entry names the runs in which it occurred.
+ */
 export function judgeBatch(runs: readonly BatchRun[], options: BatchOptions): Judgement {
   const [first] = runs;
   assert(first !== undefined, 'a batch has at least one run');
@@ -74,7 +79,7 @@ function doubtsOf(runs: readonly BatchRun[], nameRuns: NameRuns): readonly OpenQ
 }
 
 function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): readonly OpenQuestion[] {
-  // A run that was halted might have met each expectation later.
+  // Ignore runs that ended early, because they might have met every expectation if they had continued.
   const runs = all.filter((run) => !isCutShort(run));
   const isKnown = ({ waiver }: Finding) => waiver?.by === 'known' || waiver?.by === 'base';
   if (runs.length === 0 && all.every(({ findings }) => findings.some(isKnown))) return [alwaysHalted];
@@ -85,7 +90,7 @@ function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): reado
     if (first.kind === 'at-least') return tooFewRuns(first, metCount, runs.length, unit);
     if (first.kind === 'change')
       return all.some((run) => acknowledges(run, first.name)) ? [] : [questionOfUnmet(first)];
-    // A run without a restart does not lack this test, but has not made it either.
+    // A run without a restart reports no gap for persistence, but has not tested it either.
     const isMet = first.kind === 'persistence' ? runs.some((run) => run.persistence === 'tested') : metCount > 0;
     return isMet ? [] : [questionOfUnmet(first)];
   });
@@ -99,7 +104,7 @@ function acknowledges({ acknowledgedChanges }: BatchRun, kind: string): boolean 
 
 const alwaysHalted: OpenQuestion = {
   kind: 'no-effect',
-  reason: 'a known or existing finding has ended each run before its final reads',
+  reason: 'every run ended before its final reads, because of a known or pre-existing finding',
   remedy: 'fix that finding, or leave out the faults that cause it',
 };
 
@@ -110,7 +115,10 @@ function tooFewRuns(atLeast: UnmetExpectation, metCount: number, runCount: numbe
   return [tooRare(`"${name}" reached ${wanted} with ${metCount} of ${runCount} ${unit}s, ${needed} required`)];
 }
 
-/** Some run must show each expected finding. Other seeds may miss them, but the scenario's own seed must pass alone. */
+/**
+ * Each expected finding must occur in at least one run. Other seeds may miss it, but the scenario's own seed must also
+ * pass when it is run alone.
+ */
 function missingFindings(runs: readonly BatchRun[], { expect, seed, unit }: BatchOptions): readonly OpenQuestion[] {
   if (expect.kind === 'passed') return [];
   const shown = runs.flatMap(({ findings }) => findings).flatMap(({ kind, property }) => [kind, property]);
@@ -120,7 +128,7 @@ function missingFindings(runs: readonly BatchRun[], { expect, seed, unit }: Batc
   return gapsOfOwnSeed.map((gap) => ({ ...gap, reason: `${gap.reason} with its own seed ${seed}` }));
 }
 
-/** For each key, the first item and all runs that have one. */
+/** Groups the items of all runs by key. Each group has its first item, and the runs that have an item with that key. */
 function groupsOf<Item>(
   runs: readonly BatchRun[],
   itemsOf: (run: BatchRun) => readonly Item[],

@@ -1,4 +1,4 @@
-/** Judges each claim by itself, for the table of `tutti compare`. */
+/** Gives a separate verdict for each claimed property, such as causal order, for the table of `tutti compare`. */
 import { itemAt } from '../base/lists.ts';
 import { describeKey } from '../checker/index.ts';
 import { messageChecks } from '../checker/messages/checks.ts';
@@ -9,7 +9,7 @@ import { unmet, untestedAgreement } from './expectations.ts';
 import { doubtsOf, isHalted } from './run.ts';
 import { type Finding, type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
-/** The four guarantees, each with the claims that make it up. */
+/** The four guarantees, each with the individual properties that a system can claim. */
 export const claimsByGuarantee = {
   ordered: ['total', 'per-sender', 'causal', 'real-time'],
   'exactly-once': ['exactly-once'],
@@ -29,7 +29,10 @@ const claimsOfChecks: Readonly<Record<string, readonly Claim[]>> = {
   uniformity: ['uniform'],
 } satisfies Partial<Record<keyof typeof messageChecks, readonly Claim[]>>;
 
-/** For all other checks. A stuck system violates validity: the message of a correct sender is never delivered. */
+/**
+ * The claims refuted by checks that are not in `claimsOfChecks`. A stuck system violates validity, because the message
+ * of a correct sender is never delivered.
+ */
 const claimsOfProperties: Readonly<Record<string, readonly Claim[]>> = {
   ordered: ['total'],
   'exactly-once': ['exactly-once'],
@@ -38,7 +41,7 @@ const claimsOfProperties: Readonly<Record<string, readonly Claim[]>> = {
   persisted: ['persisted'],
 };
 
-/** Empty for a finding about something else, such as a handler that throws. */
+/** Returns an empty list for a violation that concerns no claim, such as an event handler that throws. */
 export function claimsRefutedBy({ property, check, kind }: Pick<Violation, 'property' | 'check' | 'kind'>) {
   const owner = kind === 'not-durable' ? 'persisted' : property;
   return claimsOfChecks[check] ?? claimsOfProperties[owner] ?? [];
@@ -63,7 +66,7 @@ export interface ClaimRun extends Omit<BatchRun, 'label'> {
   readonly guarantees: Guarantees;
   readonly broadcasts: number;
   readonly deliveries: number;
-  /** Also those whose violations count as consequences of another finding. */
+  /** The names of all failed checks, including those whose violations are only consequences of another finding. */
   readonly failedChecks: readonly string[];
 }
 
@@ -74,8 +77,8 @@ function failedChecksOf(claim: Claim, { failedChecks }: ClaimRun) {
 }
 
 /**
- * The finding of a run that refutes the claim. Lost messages share one finding, which names the check of
- * the first. A crash may have taken the others.
+ * Returns the run's finding that refutes the claim, if any. All lost messages share one finding, which names only the
+ * check that the first message failed. The other messages may have failed a different check, for example after a crash.
  */
 export function findingAgainst(claim: Claim, run: ClaimRun): Finding | undefined {
   const causes = run.findings.filter(({ causedBy }) => causedBy === undefined);
@@ -84,7 +87,10 @@ export function findingAgainst(claim: Claim, run: ClaimRun): Finding | undefined
   return own ?? (isAmongLosses ? causes.find(({ kind }) => kind === 'lost') : undefined);
 }
 
-/** `questions` are about the runs as a whole. A claim that no run could have refuted has a gap in coverage. */
+/**
+ * `questions` are reasons for an inconclusive verdict that apply to all runs. The claim is also inconclusive if no run
+ * could have refuted it.
+ */
 export function judgeClaim(claim: Claim, runs: readonly ClaimRun[], questions: readonly OpenQuestion[]): Judgement {
   const findings = runs.flatMap((run) => {
     const refuting = findingAgainst(claim, run);
@@ -102,18 +108,19 @@ function doubtsAbout(claim: Claim, run: ClaimRun): readonly OpenQuestion[] {
     remedy: 'fix that finding first',
   });
   if (run.limit !== null) return doubtsOf(run);
-  if (run.endedEarly) return [doubt('a run has ended early, at')];
+  if (run.endedEarly) return [doubt('a run ended early because of the finding')];
   const isConsequence = run.findings.some(
     (each) => each.causedBy !== undefined && claimsRefutedBy(each).includes(claim),
   );
-  if (isConsequence || failedChecksOf(claim, run).length > 0) return [doubt('its check has failed, but only after')];
-  // The other doubts are about messages that have not arrived.
+  if (isConsequence || failedChecksOf(claim, run).length > 0)
+    return [doubt('the check of this guarantee failed, but only after the finding')];
+  // The remaining reasons for an inconclusive verdict concern messages that have not arrived.
   const needsArrival = claim === 'reliable' || claim === 'uniform' || claim === 'persisted';
   return needsArrival ? doubtsOf(run) : [];
 }
 
 function gapsOf(claim: Claim, runs: readonly ClaimRun[]): readonly OpenQuestion[] {
-  if (runs.length === 0) return [unmet('it is not claimed', 'claim it in `guarantees`')];
+  if (runs.length === 0) return [unmet('the system does not claim this guarantee', 'add it to `guarantees`')];
   if (runs.every(({ broadcasts }) => broadcasts < 2))
     return [unmet('no run had two messages', 'raise `workload.broadcasts`')];
   if (runs.every(({ deliveries, broadcasts }) => deliveries <= broadcasts))

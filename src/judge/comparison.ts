@@ -1,6 +1,9 @@
-/** The result of comparing a finding with the base, as plain data. `base.ts` decides it. */
+/** The result of checking whether the base revision also has a finding, as plain data. `base.ts` computes it. */
 
-/** `hits` of the `runs` had the finding. `messages` is the most in one run; for an exit, it counts exits. */
+/**
+ * The results of one revision: `hits` of its `runs` showed the finding. `messages` is the largest number of affected
+ * messages in one run, or of exits if the finding is a program exit.
+ */
 export interface SideCounts {
   readonly hits: number;
   readonly runs: number;
@@ -12,13 +15,13 @@ export const comparisonResults = ['new', 'worse', 'maybe-new', 'unknown', 'rare'
 
 export interface BaseComparison {
   /**
-   * - `new`: the base never shows the finding, and the change repeats it.
-   * - `worse`: the change has it clearly more often, or for clearly more messages.
-   * - `maybe-new`: the base never shows it, but the change hardly repeats it, so it may be older.
+   * - `new`: the base revision never shows the finding, and the changed code reproduces it.
+   * - `worse`: the changed code shows it clearly more often, or for clearly more messages.
+   * - `maybe-new`: the base never shows it, but the changed code rarely reproduces it, so it may be an old bug.
    * - `unknown`: the base cannot run the test.
-   * - `rare`: one of the last two, and `known` accepts it. Or the change almost never repeats it, and the base has its
-   *   key in another test.
-   * - `existing`: the base has it about as badly.
+   * - `rare`: it would be `maybe-new` or `unknown`, but the scenario's `known` list accepts it. Or the changed code
+   *   almost never reproduces it, and the base has a finding with the same key in another test.
+   * - `existing`: the base is affected about as badly.
    */
   readonly result: (typeof comparisonResults)[number];
   readonly change: SideCounts;

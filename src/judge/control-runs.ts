@@ -1,6 +1,7 @@
 /**
- * Tests whether a finding recurs in a control run: its own run, with only the faults of some classes. This file chooses
- * the runs and reads their results. The caller makes them, each at most once, so the findings of a run share them.
+ * Tests which faults a finding needs, with control runs: repetitions of the original run that keep only some fault
+ * classes. This file chooses the control runs and evaluates their results, and the caller executes them. Results are
+ * cached, so all findings of a run share them.
  */
 import { getOrCreate } from '../base/maps.ts';
 import { isSameKey } from '../contract/finding-key.ts';
@@ -15,26 +16,29 @@ export type Classes = readonly FaultClass[];
 export interface Control {
   readonly classes: Classes;
   readonly skippedTests: readonly string[];
-  /** 0 has the random decisions of the original run. Each other number stands for another seed. */
+  /** 0 reuses the random decisions of the original run. Any other number selects a different seed. */
   readonly variation: number;
 }
 
 export interface ControlResult {
   readonly findings: readonly Finding[];
-  /** The time at which each message was sent, except for probes. May be empty without findings. */
+  /** The send time of each message, except probe messages. May be empty if the run has no findings. */
   readonly sentUs: ReadonlyMap<MessageId, number>;
-  /** A limit has ended the run, so it proves nothing. */
+  /** Whether the run ended at a limit, such as the event limit, and therefore proves nothing. */
   readonly isCutOff: boolean;
 }
 
 export interface OriginalRun extends ControlResult {
-  /** The classes that it plans outside of tests. */
+  /** The fault classes that the run schedules outside of its tests. */
   readonly classes: Classes;
-  /** With the classes that each plans. `startUs` is infinite for a test that has not begun. */
+  /** The run's tests, each with the fault classes that it schedules. `startUs` is infinite if the test never began. */
   readonly tests: readonly { readonly name: string; readonly startUs: number; readonly classes: Classes }[];
 }
 
-/** `related` runs only the tests with a kept fault, and those of their findings. */
+/**
+ * Which tests a control run executes. `related` skips tests that have none of the kept fault classes, unless they are
+ * involved in a relevant finding (see `#unrelatedTo`).
+ */
 type Scope = 'related' | 'all';
 
 const variationCount = 8;
@@ -53,27 +57,34 @@ export class ControlRuns {
     this.#execute = execute;
   }
 
-  /** The classes that are planned in the finding's test, and those of the test in which it showed. */
+  /**
+   * The most likely causes of a finding: the fault classes of the test that it is attributed to, and those of the test
+   * that was running when it was detected.
+   */
   nearbyClassesOf({ test, atUs, faults }: Finding): readonly Classes[] {
     const names = new Set([test, this.#testAt(atUs)]);
     return [...names].map((name) => this.#classesIn([name]).filter((faultClass) => faults.includes(faultClass)));
   }
 
-  /** The findings of the control run with the same key, and the same test or a common message. */
+  /**
+   * Repeats the run with only these fault classes. Returns its findings that have the same key as `finding`, and also
+   * the same test or a common message.
+   */
   similarTo(finding: Finding, classes: Classes): readonly Finding[] | 'cut-off' {
     const control = this.#run(classes, [], 0);
     return control.isCutOff ? 'cut-off' : similarIn(control, finding);
   }
 
   /**
-   * Whether the finding recurs for the same messages. One finding may have messages of two bugs:
+   * Whether the finding recurs for the same messages if only these fault classes are injected. The messages matter
+   * because one finding may combine two bugs:
    *
-   * 1. A power loss takes m1.
-   * 2. A deploy takes m2.
+   * 1. A power loss destroys m1.
+   * 2. A deploy loses m2.
    * 3. The control run without the deploy loses m1. That does not explain m2.
    *
-   * So each message must recur. In a test that has kept all its faults, one of its messages is enough. Any
-   * probe stands for any other, because the timing decides which probes a run sends.
+   * So each message must be affected again. In a test that has kept all its faults, one affected message is enough.
+   * Probe messages are interchangeable, because timing decides which of them a run sends.
    */
   recurs(finding: Finding, classes: Classes, scope: Scope): boolean {
     const control = this.#run(classes, scope === 'all' ? [] : this.#unrelatedTo(finding, classes), 0);
@@ -90,8 +101,9 @@ export class ControlRuns {
   }
 
   /**
-   * Removing a fault shifts the timing, so a race may miss its message. Each variation runs with these classes, and with
-   * all. The finding must recur, and the runs with all classes must not be worse clearly more often than better.
+   * Removing a fault shifts the timing, so a race may hit another message or none. This method therefore runs several
+   * seeds twice: with only these fault classes, and with all. It returns true if the finding recurs with these classes,
+   * and the runs with all classes are not worse significantly more often than they are better.
    */
   recursAboutAsOften(finding: Finding, classes: Classes): boolean {
     const skipped = this.#unrelatedTo(finding, classes);
@@ -110,7 +122,7 @@ export class ControlRuns {
       if (control.isCutOff || withAll.isCutOff) return false;
       if (harmIn(withAll) > harmIn(control)) worse++;
       if (harmIn(withAll) < harmIn(control)) better++;
-      // Ends once the remaining variations cannot change the answer.
+      // Stop once the remaining seeds cannot change the answer.
       const remaining = variationCount - nth;
       if (isClearlyMore(worse, better + remaining)) return false;
       if (!isClearlyMore(worse + remaining, better)) break;
@@ -126,7 +138,7 @@ export class ControlRuns {
     return getOrCreate(this.#results, JSON.stringify(control), () => this.#execute(control));
   }
 
-  /** The first test always runs, because it connects the clients. */
+  /** Returns the tests that a control run can skip. The first test always runs, because it connects the clients. */
   #unrelatedTo(finding: Finding, kept: Classes): readonly string[] {
     const { tests, findings } = this.#original;
     const withFault = tests.filter(({ classes }) => classes.some((each) => kept.includes(each)));
@@ -168,7 +180,7 @@ function similarIn({ findings }: ControlResult, finding: Finding): readonly Find
   const messages = new Set(messagesOf(finding));
   return findings.filter((other) => {
     if (!isSameKey(other.key, finding.key)) return false;
-    // A class that was injected only after the finding cannot explain it.
+    // A fault class that the original run injected only after the finding cannot be its cause.
     if (!isSubset(other.faults, finding.faults)) return false;
     return other.test === finding.test || messagesOf(other).some((id) => messages.has(id));
   });

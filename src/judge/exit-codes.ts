@@ -1,9 +1,9 @@
-// The command needs its exit codes before it loads the engine, so this file imports only types.
+// The CLI needs its exit codes before it loads the simulator, so this file imports only types.
 import type { Judgement } from './verdict.ts';
 
 /** `--help` of each command explains its exit codes. */
 export const ExitCode = {
-  /** The verdict is `passed`, or the command has none. */
+  /** The verdict is `passed`, or the command has succeeded and gives no verdict. */
   ok: 0,
   failed: 1,
   /** Wrong options, a wrong scenario, a protocol that cannot be loaded or cannot create its nodes. */
@@ -27,14 +27,14 @@ const bySeverity: readonly ExitCode[] = [
   ExitCode.inconclusive,
 ];
 
-/** The exit code if several apply. */
+/** Chooses the exit code if several apply. */
 export function mostSevere(codes: readonly ExitCode[]): ExitCode {
   return bySeverity.find((code) => codes.includes(code)) ?? ExitCode.ok;
 }
 
 const ofVerdicts = { passed: ExitCode.ok, failed: ExitCode.failed, inconclusive: ExitCode.inconclusive } as const;
 
-/** What has happened to the command, whatever its runs show. */
+/** Problems of the command itself. They take precedence over the verdict of its runs. */
 interface Mishaps {
   readonly isInterrupted?: boolean;
   readonly hasBug?: boolean;
@@ -50,7 +50,10 @@ export function exitCodeOf({ verdict, questions }: Judgement, mishaps: Mishaps =
   return ofVerdicts[verdict];
 }
 
-/** `git bisect run` must tell the recorded finding from another one, so only the recorded one gives `failed`. */
+/**
+ * `git bisect run` must distinguish the recorded finding from other findings, so only the recorded finding exits with
+ * `failed`.
+ */
 export function exitCodeOfReplay(
   replay: Judgement & { readonly isOtherFinding: boolean },
   mishaps: Mishaps = {},

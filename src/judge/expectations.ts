@@ -1,4 +1,6 @@
-/** The coverage that a scenario demands, and the question that each gap leaves open. */
+/**
+ * The coverage that a scenario requires, and the reason for an inconclusive verdict that each coverage gap produces.
+ */
 import type { OpenQuestion } from './verdict.ts';
 
 /** In parts per million: the fraction of runs that must meet an expectation. */
@@ -71,7 +73,7 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
     case 'outside-model':
       return unmet(
         `fault "${name}" is outside the model, and did not happen: too many nodes would be down or recovering`,
-        'raise `model.faulty`, or let the fault hit fewer nodes, or come later',
+        'raise `model.faulty`, or inject the fault later or on fewer nodes',
       );
     case 'fault-setting':
       return unmet(`fault "${name}" never happened`, `to allow this, write \`at-least: { ${name}: 0 }\``);
@@ -102,10 +104,10 @@ export const onlyEchoes: OpenQuestion = {
 };
 
 export function tooRare(reason: string): OpenQuestion {
-  return unmet(reason, 'make it more likely, or lower `at-least`');
+  return unmet(reason, 'make the fault more likely, or lower `at-least`');
 }
 
-/** `where` names the runs, such as `with any of 20 seeds`. */
+/** `where` says which runs lack the expected finding, such as `with any of 20 seeds`. */
 export function missingFinding(names: readonly string[], where?: string): OpenQuestion {
   const reason = `expected ${names.join(' or ')}, but it did not happen${where === undefined ? '' : ` ${where}`}`;
   return unmet(reason, 'if the bug is fixed, remove `expect`');

@@ -1,6 +1,6 @@
 /**
- * Judges a fix: the recorded run of a failure file with today's code, and its variations. A regression is judged in
- * the same way.
+ * Decides whether a bug is fixed. The inputs are the replay of its failure file with the current code, and variations
+ * of that replay with other seeds. Regression tests are judged in the same way.
  */
 import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { KnownFinding } from '../scenario/index.ts';
@@ -21,30 +21,32 @@ import {
   withQuestions,
 } from './verdict.ts';
 
-/** How a run compares with its failure file. */
+/** How a replay compares with the run that its failure file has recorded. */
 export interface Recording {
-  /** `seed`: the run has all faults and messages of its scenario. `shrunk`: most were dropped on purpose. */
+  /** `seed`: the run has all faults and messages of its scenario. `shrunk`: the shrinker has removed most of them. */
   readonly schedule: 'seed' | 'shrunk' | 'shrunk to probes';
-  /** The file has faults, and none of them has happened. */
+  /** Whether the failure file lists faults, but none of them was injected in this run. */
   readonly lacksFaults: boolean;
-  /** A fault of the recorded run that this run lacks. */
+  /** The name of a fault that was injected in the recorded run, but not in this run. */
   readonly missedFault: string | undefined;
-  /** The message of the recorded finding has not reached all receivers, or no reader has looked for it. */
+  /** Whether the message of the recorded finding has not reached all receivers, or no reader has looked for it. */
   readonly isMessageUntested: boolean;
   readonly isVariation: boolean;
-  /** Of the recorded finding. */
+  /** The key of the recorded finding. */
   readonly key: FindingKey;
   readonly test?: string | null;
-  /** Of the other findings in the recorded run. */
+  /** The keys of the other findings in the recorded run. */
   readonly otherKeys: readonly FindingKey[];
-  /** The keys that the code with the bug showed in any run of the file. Empty for a regression. */
+  /**
+   * The keys of all findings that the unfixed code showed in any run of this failure file. Empty for a regression test.
+   */
   readonly shownBefore: readonly FindingKey[];
   readonly known: readonly KnownFinding[];
-  /** Without them, only an entry with `any` waives. */
+  /** Reruns the scenario with fewer faults. If absent, only `known` entries with `faults: any` can waive a finding. */
   readonly controls?: ControlRuns;
 }
 
-/** `passed` means that the run shows that the recorded finding is absent, and has no new one. */
+/** The verdict is `passed` if the run shows that the recorded finding is gone, and has no new finding. */
 export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement {
   const { findings } = judgeRun(run, { kind: 'passed' });
   const isEarlier = recording.missedFault !== undefined || recording.isMessageUntested;
@@ -53,7 +55,7 @@ export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement
   return waive(merge({ findings, questions: [...doubts, ...gaps] }), (finding) => waiverOf(finding, recording));
 }
 
-/** The recorded finding gets no waiver, even if it is known. */
+/** The recorded finding is never waived, even if the scenario lists it under `known`. */
 function waiverOf(finding: Finding, { key, known, controls, shownBefore }: Recording): Waiver | null {
   if (isSameKey(finding.key, key)) return null;
   const isOtherBug = !isSameKey(atAnyMember(finding.key), atAnyMember(key));
@@ -63,14 +65,17 @@ function waiverOf(finding: Finding, { key, known, controls, shownBefore }: Recor
   return knownWaiver(known, finding, controls) ?? (wasShown ? { by: 'recorded' } : null);
 }
 
-/** Timing decides whether the one client that a bug hits is the sender of the message. */
+/**
+ * Treats the sender like any other connected client, because timing decides whether a bug happens to hit the sender.
+ */
 function atAnyMember(key: FindingKey): FindingKey {
   return key.at === 'sender' ? { ...key, at: 'connected-client' } : key;
 }
 
 /**
- * A halt hides nothing if the recorded run got stuck in the same way and showed its finding, and if this run has come as
- * far: past the same faults, and past the message of that finding.
+ * Whether the system stopped working so early that the recorded finding had no opportunity to occur. That is not the
+ * case if the recorded run got stuck in the same way and still showed its finding, and if this run got just as far:
+ * past the same faults, and past the message of that finding.
  */
 function mayHaltHideFinding(run: RunFacts, otherKeys: readonly FindingKey[], isEarlier = false): boolean {
   if (!isHalted(run) || run.findings.length === 0) return false;
@@ -96,8 +101,8 @@ function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuest
 }
 
 /**
- * Judges a run of the shrinker that lacks the finding. `otherKeys` are those of the run that is shrunk. A trial
- * has dropped faults and messages on purpose, so gaps in its coverage do not count.
+ * Judges a run of the shrinker in which the finding did not occur. `otherKeys` identify the other findings of the run
+ * that is being shrunk. The shrinker removes faults and messages on purpose, so coverage gaps do not count.
  */
 export function judgeTrial(run: RunFacts, otherKeys: readonly FindingKey[]): Judgement {
   const { findings } = judgeRun(run, { kind: 'passed' });
@@ -114,24 +119,27 @@ const haltedByOther: OpenQuestion = {
   remedy: 'fix that finding first',
 };
 
-/** The run has its finding again, or lacks it, but differs from the recorded one although nothing has changed. */
+/**
+ * Marks a replay that differs from the recorded run although no code has changed, whether or not the finding recurs.
+ */
 export function withUnexplainedDifference<Judged extends Judgement>(judged: Judged): Judged {
-  const reason = 'the run differs from the recorded one, although tutti sees no change of the code';
+  const reason = 'the run differs from the recorded one, although tutti detects no code change';
   const remedy = 'replay it with the same tutti, binaries and architecture, or look for state outside the simulation';
   return withQuestions(judged, [{ kind: 'diverged', reason, remedy }]);
 }
 
 /**
- * Whether only variations can tell if the bug is gone. A shrunk run names its faults by exact events, which a change may
- * remove. That is a gap in its coverage, and its variations still have their faults.
+ * Whether runs with other seeds must decide if the bug is gone. A shrunk run ties its faults to exact events, which a
+ * code change may remove. The replay then has a coverage gap, but the runs with other seeds still inject the faults.
  */
 export function awaitsVariations({ verdict, questions }: Judgement): boolean {
   return verdict !== 'failed' && questions.every(isCoverageGap);
 }
 
 /**
- * The runs that count: the recorded one, which comes first, and its variations. A variation that is `inconclusive` has
- * missed its aim, and says nothing about the fix. If no run counts, the recorded one says why.
+ * Selects the runs that decide whether a bug is fixed. `runs` has the replay first, and then its variations with other
+ * seeds. An inconclusive variation has not tested the fix, and is dropped. If no run remains, the replay is returned,
+ * because it has the reason for the inconclusive verdict.
  */
 export function conclusiveRuns<Run extends Judgement>(runs: readonly Run[]): readonly Run[] {
   const isInDoubt = (run: Run) => !awaitsVariations(run);
@@ -142,22 +150,30 @@ export function conclusiveRuns<Run extends Judgement>(runs: readonly Run[]): rea
 export interface FixFacts {
   readonly recorded: Judgement;
   readonly variations: readonly Judgement[];
-  /** They are no sample of the same runs, so they have no counts. */
+  /**
+   * Runs with a harsher scenario. They are not comparable with `variations`, so `before` and `now` do not count them.
+   */
   readonly harder: readonly Judgement[];
-  /** Of the variations with the code that has the bug, if they were counted, and with today's code. */
+  /**
+   * How often each finding occurred in the variations: `before` with the unfixed code, if recorded, and `now` with the
+   * current code.
+   */
   readonly before: VariationCounts | undefined;
   readonly now: VariationCounts;
   readonly isInterrupted: boolean;
-  /** Its fix was proved when it was kept, so its recorded run is enough. */
+  /** The fix of a regression test was verified when the test was saved, so the replay alone is enough. */
   readonly isRegression: boolean;
-  /** Only Node, an installed binary or the machine differs, so the bug is still there even if no run shows it. */
+  /**
+   * Whether only Node.js, an installed binary or the machine differs. The bug is then still there, even if no run shows
+   * it.
+   */
   readonly isOnlyEnvironment: boolean;
 }
 
 const noFixInOtherEnvironment: OpenQuestion = {
   kind: 'undecided',
   reason: 'no run shows the finding here, but another environment is no fix',
-  remedy: 'restore the recorded environment, or explore the code with the bug here to record the failure again',
+  remedy: 'restore the recorded environment, or explore the unfixed code on this machine to record the failure again',
 };
 
 export function judgeFix(facts: FixFacts): Judgement {
@@ -171,17 +187,18 @@ export function judgeFix(facts: FixFacts): Judgement {
     const runs = [...variations, ...facts.harder];
     if (runs.every(({ verdict }) => verdict !== 'failed')) questions.push(noFixInOtherEnvironment);
   } else if (!hasConclusiveVariation && !isRegression) {
-    questions.push(unmet('no variation counts', exploreAgain));
+    questions.push(unmet('no rerun with another seed was conclusive', exploreAgain));
   }
   return merge(...conclusiveRuns([recorded, ...variations, ...facts.harder]), { questions });
 }
 
 /**
- * A bug may turn into a finding that the old code also had:
+ * Withdraws the waiver of a finding that the old code also had, if that finding has become much more frequent. A bad
+ * fix may only turn one symptom into another:
  *
- * 1. The old code exits in each variation, and loses a message in one.
+ * 1. The old code exits with an error for every seed, and loses a message for one seed.
  * 2. A change swallows the error.
- * 3. Each variation loses a message. That one earlier loss does not exempt these.
+ * 3. Now every seed loses a message. The single earlier loss must not exempt these losses.
  */
 function withoutOutgrownWaivers(variation: Judgement, { before, now }: FixFacts): Judgement {
   if (before === undefined) return variation;

@@ -1,7 +1,9 @@
 /**
- * Decides by control runs which fault classes a finding needs, and whether `known` accepts it.
+ * Decides which fault classes a finding needs, by repeating its run with fewer faults, and whether an entry in the
+ * scenario's `known` list accepts the finding.
  *
- * Invariant: an entry with the classes of `neededFaults` waives the finding. So a search passes after `tutti accept`.
+ * Invariant: an entry with the classes that `neededFaults` returns waives the finding. So a search passes after `tutti
+ * accept`.
  */
 import { isSameKey } from '../contract/finding-key.ts';
 import { distinctClasses } from '../scenario/control.ts';
@@ -9,7 +11,10 @@ import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
 import { type Classes, type ControlRuns, isSubset } from './control-runs.ts';
 import type { Finding, OpenQuestion, Waiver } from './verdict.ts';
 
-/** The entries of one key accept their classes together. Without `controls`, only an entry with `any` waives. */
+/**
+ * Returns the waiver if `known` accepts the finding. Entries with the same finding key pool their fault classes.
+ * Without `controls`, only an entry with `faults: any` can waive the finding.
+ */
 export function knownWaiver(known: readonly KnownFinding[], finding: Finding, controls?: ControlRuns): Waiver | null {
   const entries = known.filter((entry) => isSameKey(entry.finding, finding.key));
   const waiverBy = (entry: KnownFinding): Waiver => ({ by: 'known', entry: known.indexOf(entry) });
@@ -25,17 +30,17 @@ export function knownWaiver(known: readonly KnownFinding[], finding: Finding, co
   return waiverBy(typeof needed === 'object' ? (entryWithOneOf(needed) ?? first) : first);
 }
 
-/** The question that is left if the control runs of `knownWaiver` do not finish. */
+/** The reason for an inconclusive verdict if the reruns that `knownWaiver` needs do not finish. */
 export function untestedWaiver({ description, test }: Finding): OpenQuestion {
   return {
     kind: 'no-result',
-    reason: `${description}; this may be a known finding, but a timeout or an interrupt has ended its control runs`,
+    reason: `${description}; this may be a known finding, but a timeout or an interrupt stopped the reruns that check this`,
     remedy: 'search again, if necessary with a longer --timeout',
     ...(test !== null && { test }),
   };
 }
 
-/** The cheapest tests come first. */
+/** Whether the accepted fault classes are enough to cause the finding. The cheapest checks come first. */
 function isCausedBy(accepted: Classes, finding: Finding, controls: ControlRuns): boolean {
   const ofFinalCrash = faultsOfBaseline(finding, controls);
   if (ofFinalCrash === undefined || ofFinalCrash === 'any' || !isSubset(ofFinalCrash, accepted)) return false;
@@ -46,8 +51,8 @@ function isCausedBy(accepted: Classes, finding: Finding, controls: ControlRuns):
 }
 
 /**
- * The classes that are enough for the finding, and of which the control runs could remove none. `any` if it needs no
- * fault. Undefined if a limit has ended the run without faults.
+ * Returns fault classes that are enough to cause the finding, reduced until no single class can be removed. Returns
+ * `any` if the finding needs no fault, and undefined if the run without faults ended at a limit.
  */
 export function neededFaults(finding: Finding, controls: ControlRuns): AcceptedFaults | undefined {
   const ofFinalCrash = faultsOfBaseline(finding, controls);
@@ -56,8 +61,9 @@ export function neededFaults(finding: Finding, controls: ControlRuns): AcceptedF
 }
 
 /**
- * The baseline has no fault except the final crash. The result is `any` if the baseline shows the finding before that
- * crash, `crashes` if it does so after it, and else empty. Undefined if the baseline was cut off.
+ * Repeats the run without any fault except the final crash of all servers. Returns `any` if the finding occurs before
+ * that crash, `crashes` if it occurs after it, and an empty list if it does not occur. Returns undefined if the run
+ * ended at a limit.
  */
 export function faultsOfBaseline(finding: Finding, controls: ControlRuns): AcceptedFaults | undefined {
   if (finding.faults.length === 0) return 'any';
@@ -67,7 +73,10 @@ export function faultsOfBaseline(finding: Finding, controls: ControlRuns): Accep
   return distinctClasses(similar.flatMap(({ faults }) => faults));
 }
 
-/** Begins with the classes near the finding if those are enough. Then removes one class after another, harshest first. */
+/**
+ * Minimizes the fault classes. Starts with the classes of the finding's own test if they reproduce it, and then tries
+ * to remove one class at a time, harshest first.
+ */
 function fewestClasses(finding: Finding, controls: ControlRuns): Classes {
   if (controls.recurs(finding, [], 'all')) return [];
   const nearby = controls.nearbyClassesOf(finding).filter(({ length }) => 0 < length && length < finding.faults.length);
@@ -82,7 +91,10 @@ function fewestClasses(finding: Finding, controls: ControlRuns): Classes {
   return needed;
 }
 
-/** Variations are expensive, so they run only if the control run has the finding for other messages. */
+/**
+ * Runs with further seeds are expensive, so they are tried only if these classes reproduce the finding for different
+ * messages.
+ */
 function areEnough(classes: Classes, finding: Finding, controls: ControlRuns): boolean {
   const similar = controls.similarTo(finding, classes);
   if (similar === 'cut-off' || similar.length === 0) return false;

@@ -1,4 +1,4 @@
-/** Judges one run, and one recorded log. */
+/** Computes the verdict of a single simulated run, or of a recorded log. */
 
 import { exemptions, type LedgerEntry, type MessageCounts, type Unchecked } from '../checker/index.ts';
 import type { Expectation, KnownFinding } from '../scenario/index.ts';
@@ -14,7 +14,10 @@ import { knownWaiver } from './known.ts';
 import { questionsOfScript, type TestFacts } from './test.ts';
 import { type Finding, type Judgement, merge, type OpenQuestion, type Waiver, waive } from './verdict.ts';
 
-/** The limit that has ended a run. `key` is the one in the scenario's `limits`; null for a real resource. */
+/**
+ * The limit that ended a run. `key` names an entry of the scenario's `limits`, or is null if a physical resource ran
+ * out.
+ */
 export interface ReachedLimit {
   readonly key: 'events' | 'virtual' | 'handler' | null;
   readonly description: string;
@@ -22,7 +25,7 @@ export interface ReachedLimit {
 
 /** The facts of a run that decide its verdict. */
 export interface RunFacts {
-  /** The findings. A run that is stuck, and a program that has crashed, are among them. */
+  /** Includes findings for a stuck run and for crashed programs. */
   readonly findings: readonly Finding[];
   readonly counts: Pick<MessageCounts, 'ledger'>;
   readonly finalReads: {
@@ -30,22 +33,31 @@ export interface RunFacts {
     readonly states: 'none' | 'compared' | 'unanswered' | 'skipped';
   } | null;
   readonly limit: ReachedLimit | null;
-  /** Not null if probes or reads did not get through, also as the consequence of another finding, or with a `stalledMessage`. */
+  /**
+   * Set if probe messages or reads did not get through, even as the consequence of another finding. Also set, with
+   * `stalledMessage`, if a message arrived only after a later one was sent.
+   */
   readonly stuck: { readonly stalledMessage?: object } | null;
   /** The parts of the run that the checker could not check. */
   readonly unchecked: readonly Unchecked[];
   readonly tests: readonly TestFacts[];
   readonly unmet: readonly UnmetExpectation[];
-  /** Whether a violation or a real limit has ended the run, so that unmet expectations might still have been met. */
+  /**
+   * Whether a violation, a handler timeout or a lack of resources aborted the run. A complete run might have met the
+   * `unmet` expectations.
+   */
   readonly endedEarly: boolean;
 }
 
-/** The word for a kind of finding in reports. A broken invariant has the name of its check. */
+/** The name under which reports show a kind of finding. A broken invariant is shown with the name of its check. */
 export function nameOfKind(kind: string): string {
   return kind === 'contract/threw' ? 'crashed' : kind.replace(/^.*\//, '');
 }
 
-/** `expect` and `known` are the scenario's waivers. An entry with fault classes needs control runs, which follow. */
+/**
+ * `expect` and `known` come from the scenario, and can waive findings. A `known` entry that lists fault classes is not
+ * applied here, because it needs reruns with fewer faults, which happen later.
+ */
 export function judgeRun(run: RunFacts, expect: Expectation, known: readonly KnownFinding[] = []): Judgement {
   const expected = expect.kind === 'violated' ? expect.names : [];
   const findings = run.findings.map((finding) => ({ ...finding, waiver: null }));
@@ -67,13 +79,15 @@ function expectedWaiver(expected: readonly string[], { kind, property }: Finding
   return expected.some((name) => name === kind || name === property) ? { by: 'expect' } : null;
 }
 
-/** The questions that may hide a finding. A waiver answers none of them. */
+/**
+ * Returns the reasons why the run may have missed a finding. They make it inconclusive even if all findings are waived.
+ */
 export function doubtsOf(run: RunFacts): readonly OpenQuestion[] {
-  // All messages that were under way are undecided, and the limit says why.
+  // If a limit ended the run, it explains all messages that were still in flight, so report only the limit.
   if (run.limit !== null) return [limitQuestion(run.limit)];
   const undecided = run.counts.ledger.undecidedAcknowledged.find((entry) => !isPartOfFinding(entry, run));
   const ofLedger = undecided === undefined ? [] : [undecidedQuestion(undecided)];
-  // A halted system serves no reader and no probe.
+  // A system that has stopped working cannot answer the final reads, so their absence is not reported separately.
   if (isHalted(run)) return ofLedger;
   return [
     ...ofLedger,
@@ -83,24 +97,31 @@ export function doubtsOf(run: RunFacts): readonly OpenQuestion[] {
   ];
 }
 
-/** A finding that halts the system leaves messages under way. They get no question of their own. */
+/**
+ * Messages that are still in flight when the system stops working belong to that finding, and are not reported
+ * separately.
+ */
 function isPartOfFinding({ reason }: LedgerEntry, run: RunFacts): boolean {
   const isUnderWay = reason === 'stuck' || reason === 'unfinished';
   return isUnderWay && isHalted(run);
 }
 
-/** A stalled or overdue message halts nothing: later messages have got through. */
+/**
+ * Whether the system has stopped working. A single stalled message does not count, because later messages got through.
+ */
 export function isHalted({ stuck, endedEarly }: RunFacts): boolean {
   const isDead = stuck !== null && stuck.stalledMessage === undefined;
   return isDead || endedEarly;
 }
 
-/** Whether a halted system or a limit has ended the run, perhaps before some of its faults and messages. */
+/** Whether the run ended at a limit or because the system stopped working, perhaps before some faults and messages. */
 export function isCutShort(run: RunFacts): boolean {
   return run.limit !== null || isHalted(run);
 }
 
-/** A system that has stopped working explains the timeout of the last script. */
+/**
+ * Reports test scripts that timed out, except if the system had stopped working, which already explains the timeout.
+ */
 function gapsOfScripts(run: RunFacts): readonly OpenQuestion[] {
   return run.tests.filter(({ hasRecovered }) => hasRecovered || !isCutShort(run)).flatMap(questionsOfScript);
 }
@@ -132,7 +153,7 @@ const uncheckedHistory: OpenQuestion = {
 
 const uncheckedState: OpenQuestion = {
   kind: 'history',
-  reason: 'a client reports a `state`, and a new device of its user has reported none',
+  reason: '`state` could not be compared: a new device of the same user did not report it',
   remedy: 'let a user log in a second time, with the same `name` and another `device`',
 };
 
@@ -145,11 +166,11 @@ function undecidedQuestion({ message, room, receiver, reason }: LedgerEntry): Op
 export interface LogFacts {
   readonly findings: readonly Finding[];
   readonly ledger: MessageCounts['ledger'];
-  /** `echoes`: each delivery may be a local echo. */
+  /** `echoes` means that every delivery may be only the sender's local echo of its own message. */
   readonly deliveries: 'none' | 'echoes' | 'some';
-  /** The log has every broadcast, join and fault. */
+  /** Whether the log records every broadcast, join and fault. */
   readonly isComplete: boolean;
-  /** The log ends after the last message has arrived. */
+  /** Whether the log continues until the last message has arrived. */
   readonly isFinished: boolean;
 }
 
@@ -164,7 +185,8 @@ function questionsOfLog({ deliveries, ledger, isComplete, isFinished }: LogFacts
   if (deliveries === 'none') return [nothingDelivered];
   if (deliveries === 'echoes') return [onlyEchoes];
   if (!isFinished) return [];
-  // A log that may lack lines leaves messages undecided, and its report lists them. But a room needs a member.
+  // In a log that may lack lines, undecided messages are normal, and the report only lists them. A room without any
+  // member still makes the verdict inconclusive.
   const undecided = ledger.undecidedAcknowledged.find(({ reason }) => isComplete || reason === 'no-receiver');
   return undecided === undefined ? [] : [undecidedQuestion(undecided)];
 }

@@ -1,11 +1,13 @@
-/** Tells a difference between two sets of runs from luck. */
+/** Tests whether a difference between two sets of runs is statistically significant. */
 
 export interface Sample {
   readonly hits: number;
   readonly runs: number;
 }
 
-/** Fisher's exact test, one-sided. With equal true rates, it is true for at most `errorPercent` of all samples. */
+/**
+ * Fisher's exact test, one-sided. If the true rates are equal, it returns true for at most `errorPercent` % of samples.
+ */
 export function isMoreFrequent(one: Sample, other: Sample, errorPercent = 5): boolean {
   const allHits = one.hits + other.hits;
   let waysAsUneven = 0;

@@ -5,7 +5,7 @@ import { missingFinding, nothingDelivered, untestedAgreement } from './expectati
 import { limitQuestion } from './run.ts';
 import { isCoverageGap, type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
-/** A run that has reached its timeout, or whose worker has died. */
+/** The reason for an inconclusive verdict if a run has timed out, or its worker has died. */
 export function noResult(reason: string): OpenQuestion {
   return {
     kind: 'no-result',
@@ -18,10 +18,14 @@ export function divergence(reason: string): OpenQuestion {
   return { kind: 'diverged', reason, remedy: 'make the code depend only on the inputs that tutti simulates' };
 }
 
-/** The questions that its tests leave open for a scenario. One without effect, or not run, fails no search. */
+/**
+ * Returns the reasons from individual tests that make their scenario inconclusive. Only a test without any delivery
+ * does. A test that had no effect, or did not run, does not.
+ */
 export function questionsOfPlan(tests: readonly (Judgement & { readonly name: string })[]): readonly OpenQuestion[] {
   for (const { name, questions } of tests) {
-    // The batch has the doubts of all runs. But another run would close this gap, although the system was dead here.
+    // The batch verdict already has the other reasons. It would drop this one as soon as another run delivers a
+    // message, although the system did not work at all in this test.
     const silence = questions.find(({ kind }) => kind === 'no-delivery');
     if (silence !== undefined) return [{ ...silence, reason: `${silence.reason} in ${name}` }];
   }
@@ -29,24 +33,24 @@ export function questionsOfPlan(tests: readonly (Judgement & { readonly name: st
 }
 
 /**
- * A selection has tested nothing if each of its results is `inconclusive`. `selected` has its tests and random runs,
- * without the other tests of the first run.
+ * If the user has selected tests and all of them are inconclusive, the search has tested nothing. `selected` has the
+ * selected tests and random runs, without the unselected tests that the first run also executes.
  */
 export function questionsOfSelection(selected: readonly Judgement[]): readonly OpenQuestion[] {
   if (selected.some(({ verdict }) => verdict !== 'inconclusive')) return [];
-  // The batch has the doubts already.
+  // Only coverage gaps are needed here, because the batch verdict already has all other reasons.
   const gap = selected.flatMap(({ questions }) => questions).find(isCoverageGap);
-  return gap === undefined ? [] : [{ ...gap, reason: `the selection has tested nothing: ${gap.reason}` }];
+  return gap === undefined ? [] : [{ ...gap, reason: `all selected runs are inconclusive: ${gap.reason}` }];
 }
 
 export interface SmokeFacts {
   readonly ran: number;
   readonly total: number;
-  /** The names of further tests, for which the scenario's limits leave no room. */
+  /** The names of further smoke tests that cannot run within the scenario's limits. */
   readonly beyondLimits: readonly string[];
 }
 
-/** The question that a search leaves open until each of its smoke tests has run. */
+/** A search is inconclusive until all its smoke tests have run. Returns the reason, or an empty list. */
 export function questionsOfSmokeTests({
   ran,
   total,
@@ -68,13 +72,13 @@ export function questionsOfSmokeTests({
 }
 
 export interface SearchFacts {
-  /** Of each scenario or regression with a result. */
+  /** The judgement of each scenario or regression test that has a result. */
   readonly batches: readonly Judgement[];
-  /** One question for each run without a result, of the other scenarios. */
+  /** For the remaining scenarios: one reason for each run that gave no result, such as a timeout. */
   readonly runsWithoutResult: readonly OpenQuestion[];
-  /** The time has run out before each scenario had a run. */
+  /** Whether the time budget ran out before every scenario had a run. */
   readonly isOutOfTime: boolean;
-  /** An interrupt, an error or a missing shard has left out runs that were asked for. */
+  /** Whether requested runs are missing because of an interrupt, an error or a missing CI shard. */
   readonly isIncomplete: boolean;
 }
 
@@ -85,10 +89,10 @@ export function judgeSearch({ batches, runsWithoutResult, isOutOfTime, isIncompl
   return merge(...batches, { questions });
 }
 
-/** For the tests of a run that has ended in its final reads. */
+/** The reason why tests are inconclusive if their run ended during its final reads of the history. */
 export const unreadAfterFinalCrash: OpenQuestion = {
   kind: 'no-effect',
-  reason: 'the history was not read after the final crash, so memory may hide a loss',
+  reason: 'the history was not read after the final crash, so messages may exist only in memory',
   remedy: 'fix the finding in the row `final crash`, or check less with `final-reads: { crash: false }`',
 };
 
@@ -101,13 +105,13 @@ export const outOfTime: OpenQuestion = {
 export const incomplete: OpenQuestion = {
   kind: 'no-result',
   reason: 'not all runs were made',
-  remedy: 'remove the cause, and run it again to its end',
+  remedy: 'fix what stopped the runs, and run the command again',
 };
 
 export interface ExhaustiveFacts {
-  /** The findings that `known` accepts. */
+  /** The findings that the scenario's `known` list accepts. */
   readonly waived?: Judgement['findings'];
-  /** The run of each failure. */
+  /** The judgement of each failed run. */
   readonly failures: readonly Judgement[];
   readonly expect: Expectation;
   readonly deliversNothing: boolean;
@@ -127,6 +131,7 @@ export function judgeExhaustiveSearch(search: ExhaustiveFacts): Judgement {
   if (failures.length === 0 && search.deliversNothing) questions.push(nothingDelivered);
   if (failures.length === 0 && search.isAgreementUntested) questions.push(untestedAgreement);
   if (failures.length === 0 && expect.kind === 'violated') questions.push(missingFinding(expect.names));
-  // These runs have only their deviations, and none of the faults that the scenario expects.
+  // Ignore the coverage gaps of these runs: they have only the faults that the search chose, and none that the scenario
+  // expects.
   return merge({ findings: [...failures.flatMap(({ findings }) => findings), ...(search.waived ?? [])], questions });
 }

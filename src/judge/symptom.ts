@@ -1,6 +1,7 @@
 /**
- * What a comparison looks for on both sides, and how much of it a run has. A symptom is coarser than a key, because
- * timing can move one bug between keys, and a refactoring renames the function of an error.
+ * Defines the symptom that is compared between a code change and its base revision, and counts it in a run. A symptom
+ * is coarser than a finding's key, because timing can give one bug different keys, and a refactoring can rename the
+ * function that throws an error.
  */
 import { itemAt } from '../base/lists.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
@@ -16,23 +17,23 @@ interface ComparedRun {
 export interface Symptom {
   readonly test: string | null;
   readonly kind: string;
-  /** For the failure of a program, such as an exit or a crash loop: its names on both sides. Else empty. */
+  /** For a program failure, such as an exit or a crash loop: the program's names in both revisions. Otherwise empty. */
   readonly programs: readonly string[];
-  /** Of an exit. */
+  /** The exit status, if the symptom is a program exit. */
   readonly status: FindingKey['status'];
-  /** For a system that has stopped working: the deliveries of its run. */
+  /** If the system stopped working: the number of deliveries in that run. */
   readonly haltsAfter: number | undefined;
-  /** In the run that has found it. */
+  /** The affected messages in the run that first showed the symptom. */
   readonly messageIds: ReadonlySet<MessageId>;
 }
 
-/** The findings of one run with the same id have one symptom. */
+/** Findings of one run that get the same id count as one symptom. */
 export function symptomIdOf(finding: Finding): string {
   const { test, key } = finding;
   return JSON.stringify([test, kindOfFinding(finding), isHalt(finding), key.program, key.status]);
 }
 
-/** `renames` leads from the change's name of a program to the base's. */
+/** `renames` maps a program's name in the changed code to its name in the base revision. */
 export function symptomOf(group: readonly Finding[], run: ComparedRun, renames: ReadonlyMap<string, string>): Symptom {
   const first = itemAt(group, 0);
   const { program, status } = first.key;
@@ -46,7 +47,7 @@ export function symptomOf(group: readonly Finding[], run: ComparedRun, renames: 
   };
 }
 
-/** The affected messages, or the exits. Any other finding counts as one. */
+/** Counts the messages that the symptom affects in this run, or the program exits. Any other finding counts as 1. */
 export function countIn(run: ComparedRun, symptom: Symptom): number {
   const alike = run.findings.filter((finding) => isAlike(finding, run, symptom));
   if (symptom.kind === 'contract/threw') return alike.reduce((sum, { exitCount = 1 }) => sum + exitCount, 0);
@@ -60,16 +61,16 @@ function isAlike(finding: Finding, run: ComparedRun, symptom: Symptom): boolean 
   if (finding.test !== test || kindOfFinding(finding) !== kind) return false;
   const isSameFailure = programs.some((name) => name === finding.key.program) && status === finding.key.status;
   if (programs.length > 0 && !isSameFailure) return false;
-  // Neither a delayed message nor a much later halt exempts a halt.
+  // If the symptom is that the system stops working, neither a single delayed message nor a much later stop matches it.
   return haltsAfter === undefined || (isHalt(finding) && run.deliveries <= worseFactor * haltsAfter);
 }
 
 /**
- * A certain consequence counts only for the messages of the symptom:
+ * If a finding follows necessarily from another finding, count only the messages that the original symptom affected:
  *
- * 1. The base loses m1, and so c2 misses it.
- * 2. One change stores m1, but c2 still misses it. That is no new bug.
- * 3. With another change, c2 also misses m2. The loss of m1 does not exempt that.
+ * 1. The base revision loses m1, so client c2 misses m1.
+ * 2. One code change stores m1, but c2 still misses it. That is not a new bug.
+ * 3. With another code change, c2 also misses m2. The base's loss of m1 does not exempt that.
  */
 function countedMessagesOf({ affectedMessageIds = [], causedBy }: Finding, { messageIds }: Symptom) {
   return causedBy?.isCertain ? affectedMessageIds.filter((id) => messageIds.has(id)) : affectedMessageIds;

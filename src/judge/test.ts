@@ -1,35 +1,39 @@
-/** Judges one test of a plan. It has passed only if its script has reached its end. */
+/** Computes the verdict of one test of the test plan. A test can pass only if its script ran to the end. */
 import { type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
 export interface TestFacts {
   readonly name: string;
-  /** What its script has waited for in vain. */
+  /** The event that the test's script was waiting for when it timed out. Null if it did not time out. */
   readonly waitedFor: string | null;
   readonly hasRecovered: boolean;
 }
 
-/** Empty if the script has reached its end, and so has had its effect. */
+/** Returns the reason for an inconclusive verdict if the test's script timed out, and otherwise an empty list. */
 export function questionsOfScript({ name, waitedFor }: TestFacts): readonly OpenQuestion[] {
   if (waitedFor === null) return [];
   const reason = `no effect: it waited in vain for ${waitedFor}`;
   return [{ kind: 'no-effect', test: name, reason, remedy: 'see what happened instead, with `tutti run --trace`' }];
 }
 
-/** `run` is the judgement of the run that decides the test, with only the findings that belong to it. */
+/** `run` is the judgement of the run that executed the test, reduced to the findings that belong to this test. */
 export function judgeTest(run: Omit<Judgement, 'verdict'>, name: string): Judgement {
-  // The scenario's own faults and coverage points need not occur in each run. The whole search answers for them.
+  // The scenario's own faults and coverage points need not occur in every run. They are checked for the search as a
+  // whole.
   const questions = run.questions.filter(({ kind, test = name }) => kind !== 'expectation' && test === name);
   return merge({ findings: run.findings, questions });
 }
 
-/** A waiver of the finding that has stopped the system must not turn an untested plan into a pass. */
+/**
+ * Keeps the tests inconclusive if the system failed to start. Otherwise, waiving that failure would let them pass
+ * unrun.
+ */
 export const notStarted: OpenQuestion = {
   kind: 'no-delivery',
   reason: 'the system did not start',
-  remedy: 'fix that first',
+  remedy: 'fix the startup failure first',
 };
 
-/** A test that the search has not reached. */
+/** The judgement of a test that the search did not get to. */
 export const notRun: Judgement = merge({
   questions: [{ kind: 'no-result', reason: 'not run', remedy: 'search for longer, or name it with --test' }],
 });

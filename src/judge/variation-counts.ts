@@ -1,4 +1,7 @@
-/** Counts the findings of a failure's variations, and compares the counts before and after a change of the code. */
+/**
+ * Counts the findings when a failure is rerun with other seeds (variations), and compares the counts before and after a
+ * code change.
+ */
 import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import { isMoreFrequent } from './samples.ts';
 import { type Judgement, keysOf, otherKeysOf } from './verdict.ts';
@@ -7,9 +10,9 @@ export interface VariationCounts {
   readonly tried: number;
   /** The variations that had the recorded finding, or showed that it is absent. */
   readonly counted: number;
-  /** Those of them that had the recorded finding. */
+  /** The number of variations that had the recorded finding. */
   readonly failed: number;
-  /** For each other key, the number of variations that had it. */
+  /** For the key of each other finding, the number of variations that had that finding. */
   readonly others: readonly { readonly key: FindingKey; readonly count: number }[];
 }
 
@@ -17,12 +20,12 @@ export function hasKey(judgement: Pick<Judgement, 'findings'>, key: FindingKey):
   return includesKey(keysOf(judgement), key);
 }
 
-/** Whether a variation shows if the code has the recorded finding. */
+/** Whether a rerun is conclusive: it either shows the recorded finding, or shows that the finding is absent. */
 export function isCounted(variation: Judgement, recorded: FindingKey): boolean {
   return hasKey(variation, recorded) || variation.questions.length === 0;
 }
 
-/** `recorded` is the key of the failure. */
+/** `recorded` is the key of the finding in the failure file. */
 export function countsOfVariations(variations: readonly Judgement[], recorded: FindingKey): VariationCounts {
   const countOf = (key: FindingKey) => variations.filter((each) => hasKey(each, key)).length;
   const others = otherKeysOf({ findings: variations.flatMap(({ findings }) => findings) }, recorded);
@@ -39,15 +42,15 @@ export function countOfOther({ others }: VariationCounts, key: FindingKey): numb
 }
 
 /**
- * Whether `countedNow` variations without the recorded finding could well be luck. With eight variations before and
- * after, at least four must have failed before.
+ * Whether it could well be a coincidence that `countedNow` reruns lack the recorded finding. With eight reruns before
+ * and after the fix, the evidence is weak unless at least four failed before.
  */
 export function isWeakEvidence(before: VariationCounts | undefined, countedNow: number): boolean {
   if (before === undefined) return true;
   return !isMoreFrequent({ hits: before.failed, runs: before.counted }, { hits: 0, runs: countedNow });
 }
 
-/** Whether so many more variations have this other finding that luck hardly explains it. */
+/** Whether the finding with this key occurs significantly more often now than before the code change. */
 export function hasBecomeFrequent(key: FindingKey, before: VariationCounts, now: VariationCounts): boolean {
   const sampleOf = (counts: VariationCounts) => ({ hits: countOfOther(counts, key), runs: counts.tried });
   return isMoreFrequent(sampleOf(now), sampleOf(before));

@@ -5,70 +5,79 @@ import type { Violation } from '../contract/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
 import type { BaseComparison } from './comparison.ts';
 
-/** `failed`: a finding has no waiver. `inconclusive`: else, a question is open. `passed`: else. */
+/**
+ * `failed` if a finding is not waived. Otherwise `inconclusive` if something could not be checked, or else `passed`.
+ */
 export type Verdict = 'passed' | 'failed' | 'inconclusive';
 
 /**
+ * Why a finding does not fail its run:
+ *
  * - `expect`: the scenario's `expect` names the finding.
- * - `known`: this entry of the scenario's `known` accepts it. Entries count from 0.
- * - `base`: the comparison with the base has not shown that it is new or worse.
- * - `recorded`: a replay tests the fix of another finding, and the code with that bug had this one too.
+ * - `known`: this entry of the scenario's `known` list accepts it. Entries count from 0.
+ * - `base`: the comparison with the base revision has not shown that it is new or worse.
+ * - `recorded`: a replay tests the fix of another finding, and the unfixed code had this finding too.
  */
 export type Waiver = { readonly by: 'expect' | 'base' | 'recorded' } | { readonly by: 'known'; readonly entry: number };
 
-/** A violation in its run, as plain data. Results, failure files and JSON reports all have this form. */
+/**
+ * A violation with its context in the run, as plain data. Results, failure files and JSON reports all use this form.
+ */
 export interface Finding extends Violation {
-  /** The test that it belongs to. Null outside of tests. */
+  /** The name of the test that the finding is attributed to. Null outside of tests. */
   readonly test: string | null;
   /**
-   * The fault classes that could be its cause: all that were injected before the last of its messages showed it. Empty if it
-   * showed before any fault.
+   * The fault classes that could have caused the finding: all that were injected before it was detected for its last
+   * affected message. Empty if it was detected before any fault.
    */
   readonly faults: readonly FaultClass[];
   /** For the kind `not-delivered`: the name of the client that lacks the message. */
   readonly missedBy?: string | undefined;
-  /** For an exit that has occurred several times in its test. */
+  /** The number of exits, if a program exited in the same way more than once in the test. */
   readonly exitCount?: number;
-  /** Null if the finding fails its run. */
+  /** Why the finding is tolerated. Null if it fails the run. */
   readonly waiver: Waiver | null;
-  /** Only in a search with a base. The findings of one symptom share it. */
+  /** Set only if the search compares with a base revision. Findings with the same symptom share one comparison. */
   readonly comparison?: BaseComparison;
-  /** Added after the judge, for people. It affects no key, no waiver and no verdict. */
+  /** Added for reports after the verdict is decided. It affects neither the key, nor the waiver, nor the verdict. */
   readonly explanation?: Explanation;
 }
 
-/** What the trace shows about a finding. `description` says what the user saw. */
+/** How a finding came about, according to the trace. In contrast, `Finding.description` says what the user saw. */
 export interface Explanation {
   /** One sentence, without a full stop: `server1 read c1-3 from bus, and did not send it to c2`. */
   readonly text: string;
-  /** The message that the sentence and the timeline follow. */
+  /** The message that `text` and the finding's timeline are about. */
   readonly messageId?: string | undefined;
-  /** Undefined if the trace does not show it, as with encrypted traffic. */
+  /** Where the message's path went wrong. Undefined if the trace does not show it, as with encrypted traffic. */
   readonly difference?: PathDifference | undefined;
 }
 
-/** The step at which a message leaves the path of a healthy one. It names no message and no instance, so runs can share it. */
+/**
+ * The step at which an affected message's path first differs from that of a correctly delivered message. It contains no
+ * message id and no instance name, so it can be compared across runs.
+ */
 export interface PathDifference {
   /** Such as `not-sent`, `not-read` or `not-delivered`. `src/explain/README.md` has the list. */
   readonly step: string;
-  /** The program of that step. For a protocol, the role of the node. */
+  /** The program that performs the step. For a built-in or user-written protocol, the role of the node. */
   readonly program: string;
-  /** A line that the program printed there, without numbers and ids. */
+  /** A line that the program printed at this step, with numbers and ids removed. */
   readonly output?: string | undefined;
 }
 
 export const questionKinds = [
-  // The ledger cannot decide about an acknowledged message.
+  // The checker cannot decide whether an acknowledged message was handled correctly.
   'undecided',
-  // No reader has checked the claimed history.
+  // The system claims to keep a message history, but no reader has checked it.
   'history',
   // A limit of events, time or memory has ended the run.
   'limit',
-  // A run has no result, or was not made.
+  // A run gave no result, or was not executed.
   'no-result',
-  // A whole search has ended before its smoke tests.
+  // The search ended before all its smoke tests had run.
   'no-smoke-tests',
-  // The base cannot run the test of a finding.
+  // The base revision cannot run the test in which a finding occurred.
   'base',
   // Two executions of one run differ.
   'diverged',
@@ -81,22 +90,25 @@ export const questionKinds = [
 
 export interface OpenQuestion {
   readonly kind: (typeof questionKinds)[number];
-  /** Why there is no answer. Without a full stop, like `remedy`. */
+  /** Why the verdict is inconclusive. Neither this text nor `remedy` ends with a full stop. */
   readonly reason: string;
   readonly remedy: string;
-  /** Set if the question concerns only this test of its run. */
+  /** Set if the reason applies to only one test of the run. */
   readonly test?: string | undefined;
 }
 
-/** Only `merge` makes one. */
+/** A verdict with its evidence. Only `merge` creates judgements. */
 export interface Judgement {
   readonly verdict: Verdict;
-  /** With and without waivers. */
+  /** All findings, including waived ones. */
   readonly findings: readonly Finding[];
   readonly questions: readonly OpenQuestion[];
 }
 
-/** Judges the findings and questions of all parts together, and drops none of them. A part may be a judgement. */
+/**
+ * Combines all findings and all reasons for an inconclusive verdict into one judgement. Whole judgements may be passed
+ * too.
+ */
 export function merge(...parts: readonly Partial<Omit<Judgement, 'verdict'>>[]): Judgement {
   const findings = parts.flatMap((part) => part.findings ?? []);
   const questions = parts.flatMap((part) => part.questions ?? []);
@@ -113,11 +125,12 @@ export function kindOfFinding({ kind, property, check }: Pick<Violation, 'kind' 
   return kind ?? `${property}/${check}`;
 }
 
-/** The findings without a waiver, except for those that a report lists under their cause. */
+/** Returns the findings that are not waived, except consequences that a report lists under their cause. */
 export function findingsToReport({ findings }: Pick<Judgement, 'findings'>): readonly Finding[] {
   const unwaived = findings.filter(isUnwaived);
   const reported = unwaived.filter((finding) => causesAmong(unwaived, finding).length === 0);
-  // Keys are coarse, so two consequences may name each other.
+  // Causes are referenced by key, and keys are coarse, so two findings may name each other as their cause. Then report
+  // all.
   return reported.length > 0 ? reported : unwaived;
 }
 
@@ -126,27 +139,31 @@ function causesAmong(findings: readonly Finding[], { causedBy }: Finding): reado
   return findings.filter((each) => isSameKey(each.key, causedBy.key) && !isSameKey(each.causedBy?.key, causedBy.key));
 }
 
-/** Of the findings to report: each kind once, in order. */
+/** Returns the distinct kinds of the findings to report, in order. */
 export function unwaivedKinds(judgement: Pick<Judgement, 'findings'>): readonly string[] {
   return [...new Set(findingsToReport(judgement).map(kindOfFinding))];
 }
 
-/** Of the findings to report: each key once, in order. */
+/** Returns the distinct keys of the findings to report, in order. */
 export function unwaivedKeys(judgement: Pick<Judgement, 'findings'>): readonly FindingKey[] {
   return distinctKeys(findingsToReport(judgement));
 }
 
-/** Each key once, in order. A certain consequence does not count, because it shows no bug of its own. */
+/**
+ * Returns the distinct keys, in order. Skips findings that follow necessarily from another, because they show no
+ * further bug.
+ */
 export function keysOf({ findings }: Pick<Judgement, 'findings'>): readonly FindingKey[] {
   return distinctKeys(findings.filter(({ causedBy }) => !causedBy?.isCertain));
 }
 
 /**
- * The keys of other bugs than the `recorded` one. Its likely consequences do not count either:
+ * Returns the keys of findings that point to bugs other than the `recorded` one. Likely consequences of the recorded
+ * finding are left out too:
  *
- * 1. A replica overwrites an entry, and so a client misses its message.
- * 2. A change only keeps the invariant from noticing that.
- * 3. The missed message must not pass as another bug, which the old code had too.
+ * 1. A replica overwrites a log entry, so a client misses that message.
+ * 2. A bad fix only keeps the invariant check from noticing the overwrite.
+ * 3. The missed message must not be tolerated as an unrelated bug that the old code had too.
  */
 export function otherKeysOf({ findings }: Pick<Judgement, 'findings'>, recorded: FindingKey): readonly FindingKey[] {
   const isOfRecorded = ({ key, causedBy }: Finding) => isSameKey(key, recorded) || isSameKey(causedBy?.key, recorded);
@@ -154,8 +171,8 @@ export function otherKeysOf({ findings }: Pick<Judgement, 'findings'>, recorded:
 }
 
 /**
- * Asks for the waiver of each finding that has none, and passes waivers on to consequences. Other findings, and all
- * questions, stay as they are.
+ * Calls `waiverOf` for each finding that is not waived yet, and lets consequences inherit the waiver of their cause.
+ * Then computes the verdict again. The reasons for an inconclusive verdict stay unchanged.
  */
 export function waive<Judged extends Judgement>(judged: Judged, waiverOf: (finding: Finding) => Waiver | null): Judged {
   const findings = judged.findings.map((finding) => ({ ...finding, waiver: finding.waiver ?? waiverOf(finding) }));
@@ -183,7 +200,10 @@ export function withQuestions<Judged extends Judgement>(judged: Judged, question
 
 const coverageGaps: readonly OpenQuestion['kind'][] = ['no-delivery', 'persistence', 'no-effect', 'expectation'];
 
-/** Another run can close such a gap. Any other question may hide a finding, so no other run answers it. */
+/**
+ * A coverage gap can be closed by another run. Any other reason for an inconclusive verdict may hide a finding, so
+ * other runs cannot resolve it.
+ */
 export function isCoverageGap({ kind }: OpenQuestion): boolean {
   return coverageGaps.includes(kind);
 }
@@ -192,7 +212,7 @@ export function withoutCoverageGaps({ findings, questions }: Judgement): Judgeme
   return merge({ findings, questions: questions.filter((question) => !isCoverageGap(question)) });
 }
 
-/** Only the judgement of a value that has further fields. */
+/** Copies only the fields of `Judgement` from a larger object. */
 export function judgementOf({ verdict, findings, questions }: Judgement): Judgement {
   return { verdict, findings, questions };
 }

@@ -61,7 +61,7 @@ describe('a change of programs', () => {
     const programs = { cache: { run: './server.mjs', files: { '/data/': '' }, env: { BUGS: '' } } };
     const keys = { faults: [{ at: '1ms', pause: 'cache', for: '1ms' }] };
     const { code, out } = await gate(checkout({ programs, keys }));
-    expect(out).toMatch(/the base gives no answer .*cache/);
+    expect(out).toMatch(/the base revision could not be tested .*cache/);
     expect(code).toBe(3);
   });
 
