@@ -1,6 +1,6 @@
 /**
- * An allowed exit fails no run, but gets a failure file. The replay and the shrinking of that file treat the exit as
- * their finding.
+ * A program exit that the scenario allows does not fail the run, but still gets a failure file. Replaying or shrinking
+ * that file treats the exit as the finding to reproduce.
  */
 
 import type { Violation } from '../contract/index.ts';
@@ -9,7 +9,10 @@ import { allowedExitProperty } from '../simulator/diagnosis.ts';
 import type { RunResult } from './result.ts';
 import type { FinishedRun } from './run.ts';
 
-/** For each allowed exit, the result as the replay of its file has it. */
+/**
+ * Returns one result for each allowed exit, with that exit as the first finding, as the replay of its failure file has
+ * it.
+ */
 export function resultsOfAllowedExits({ result, details, allowedExits }: FinishedRun): readonly RunResult[] {
   return allowedExits.map((exit) => {
     const facts = { ...result, findings: [exit, ...result.findings] };

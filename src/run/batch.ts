@@ -18,7 +18,7 @@ export interface Batch extends Judgement {
 
 export interface BatchOptions {
   readonly unit?: BatchDimension;
-  /** The batch was interrupted, or is only one part of the seeds. */
+  /** Whether the batch was interrupted, or covers only some of the seeds. */
   readonly isPartial?: boolean;
   readonly selfChecks?: readonly SelfCheck[];
 }
@@ -35,7 +35,7 @@ export function batchOf(
   return { scenario, protocol, mutant, ...judgement, selfChecks, unit, runs };
 }
 
-/** At most one sentence: all diverging seeds show the same bug of the protocol. */
+/** Returns at most one sentence, because all non-deterministic seeds are taken to show the same bug in the protocol. */
 function describeDivergence(selfChecks: readonly SelfCheck[]): readonly string[] {
   const diverging = selfChecks.filter((check) => check.divergence !== undefined);
   const [first] = diverging;

@@ -1,6 +1,7 @@
 /**
- * The facts that tools need about an ended run, besides its result. They are plain data, so they keep no simulator
- * alive. They share their lists with the execution; a record for each node is made only on request.
+ * The facts that tools need about a finished run, in addition to its result. They are plain data, so the simulator can
+ * be garbage-collected. Lists are shared with the execution, not copied, and per-node records are built only on
+ * request.
  */
 
 import { defined } from '../base/assert.ts';
@@ -22,29 +23,32 @@ import type { NameOf, Trace } from './trace.ts';
 export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtualUs' | 'deliveries' | 'tests'> {
   readonly scenario: Scenario;
   readonly end: EndReason;
-  /** Whether a violation would not have ended the run. */
+  /** Whether the run was configured to continue after a violation. */
   readonly keepGoing: boolean;
   /** Whether all pending deliveries and answers have arrived or timed out. */
   readonly isFinished: boolean;
   readonly checkpoints: Checkpoints;
-  /** One for each phase that has gone on without its event. */
+  /** One sentence for each script phase that stopped waiting for its event, and let the script continue. */
   readonly patienceNotes: readonly string[];
   readonly times: RunTimes;
   /** By node id. */
   readonly nodeNames: readonly (string | undefined)[];
-  /** Without the fresh clients of the final reads. */
+  /** The number of nodes by role, excluding the fresh clients that are started for the final reads. */
   readonly nodeCounts: Readonly<Partial<Record<Role, number>>>;
   readonly pages: readonly PageNode[];
-  /** All planned operations, whether or not the run got to them. Of tests, only the performed ones. */
+  /**
+   * All planned operations, even if the run ended before them. Test scripts contribute only the operations that they
+   * issued.
+   */
   readonly operations: readonly TimedOperation[];
-  /** For each rule in `scenario.faults`: its name in decisions, and the number of its faults. */
+  /** For each rule in `scenario.faults`: its name in decision ids, and how many faults it injected. */
   readonly faultRules: readonly { readonly label: string; readonly count: number }[];
   readonly injectedFaults: readonly InjectedFault[];
-  /** The messages that a client got, and that no stuck client lacks. */
+  /** The messages that at least one client received, and that no stuck client is missing. */
   readonly arrivedMessages: readonly MessageId[];
   /** The real paths of the user's files that programs have read. */
   readonly filesRead: ReadonlySet<string>;
-  /** Whether more replicas or disks are damaged at the end than the model allows. */
+  /** Whether more replicas or disks are damaged at the end than the fault model allows. */
   readonly endsOutsideModel: boolean;
   /** Whether a step of a client has failed repeatedly, and has never worked. */
   readonly hasBrokenClient: boolean;
@@ -53,11 +57,11 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly longestTimerUs: number;
   /** Whether any process had a `state()`. */
   readonly hasStates: boolean;
-  /** Only if the run has reached its limit of events. */
+  /** A sample of the packets. Set only if the run reached its event limit. */
   readonly traffic: TrafficSample | undefined;
-  /** Undefined unless the system or `keepsTrace` asks for it. */
+  /** Undefined unless the system under test or the option `keepsTrace` requests a trace. */
   readonly trace: Trace | undefined;
-  /** For the entries that a tracer has got. */
+  /** The secrets to mask in the trace entries that a tracer has received. */
   readonly secrets: Secrets | undefined;
   /** In the order of their ids. Undefined without `keepsTrace`. */
   readonly nodes: readonly RunNode[] | undefined;
@@ -65,7 +69,7 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly decisions: RunDecisions | undefined;
 }
 
-/** A time is undefined if the run has not reached it. */
+/** Each time is undefined if the run ended before that point. */
 interface RunTimes {
   readonly setupStartUs: number | undefined;
   readonly workloadStartUs: number | undefined;
@@ -73,11 +77,11 @@ interface RunTimes {
   readonly recoveryEndUs: number | undefined;
 }
 
-/** A node that has called `definePage`. */
+/** A browser client: a node whose program has called `definePage`. */
 interface PageNode {
   readonly name: string;
   readonly program: string;
-  /** Set if `open` has kept failing for a member. */
+  /** Set if the page's `open` step failed persistently. Never set for the fresh clients of the final reads. */
   readonly failureOfOpen: { readonly event: number; readonly error: string } | undefined;
 }
 
@@ -89,9 +93,9 @@ export interface RunNode {
   readonly shard?: number | undefined;
   readonly isPeer?: boolean | undefined;
   readonly isReliable?: boolean | undefined;
-  /** Set for a user in the process of another client. */
+  /** For a virtual user that shares the process of another client: the node of that process. */
   readonly runsOn?: NodeId | undefined;
-  /** It starts in the final reads, and reads the history. */
+  /** Whether this client starts only at the end of the run, to read the history. */
   readonly isFreshClient: boolean;
   readonly program?: ProgramFacts | undefined;
 }
@@ -106,7 +110,7 @@ interface RunDecisions {
   readonly recorded: readonly RecordedDecision[];
   /** The choices that followed from the state of the run, such as which node "crash the leader" hit. */
   readonly determined: readonly RecordedDecision[];
-  /** Repeats the run without a seed. */
+  /** A schedule that reproduces the run without a seed. */
   readonly schedule: Schedule;
 }
 
@@ -114,7 +118,7 @@ export function traceOf({ trace }: Pick<RunDetails, 'trace'>): Trace {
   return defined(trace, 'the trace of a run with `keepsTrace`');
 }
 
-/** The nodes with a machine of their own, without fresh clients. */
+/** Returns the nodes that have their own machine, excluding the fresh clients of the final reads. */
 export function participantsOf(details: RunDetails): readonly RunNode[] {
   return nodesOf(details).filter(({ isFreshClient, runsOn }) => !isFreshClient && runsOn === undefined);
 }
@@ -203,7 +207,10 @@ export function lacksSecondReceiver(execution: Execution): boolean {
   return needsTwoReceivers(execution) && !execution.checker.messages.queries.hasTwoCorrectReceivers;
 }
 
-/** One client can test a server, and the consumers of a queue need not agree. Peers have only each other. */
+/**
+ * Whether the run must test that two receivers agree. One client is enough to test a server, and the consumers of a
+ * queue need not agree. Two are needed in a peer-to-peer system, or if clients have crashed permanently.
+ */
 function needsTwoReceivers({ scenario: { guarantees, model }, simulator }: Execution): boolean {
   if (guarantees.to === 'one') return false;
   const clients = simulator.participants.filter(({ spec }) => spec.role === 'client');

@@ -3,8 +3,8 @@ import { type Decision, idOf, type Schedule, type ScheduledOperation } from '../
 import type { Execution } from './execution.ts';
 
 /**
- * Decisions about when faults happen, and about the workload. A schedule that lists faults and operations does not need
- * them.
+ * Whether the decision is about the workload or the timing of faults. A schedule that lists its faults and operations
+ * does not need such decisions.
  */
 function isReplaced(decision: Decision): boolean {
   return (
@@ -19,7 +19,8 @@ function isReplaced(decision: Decision): boolean {
 export function materializeExecution({ simulator, nemesis, operations, chaosEndUs }: Execution): Schedule {
   // `determined`: choices that followed from the state of the run, such as which node "crash the leader" hit.
   const { recorded = [], determined = [] } = simulator.decisions;
-  // An override may fix many decisions by a wildcard `pattern`. These collapse into that one override again.
+  // An override with a wildcard `pattern` may have fixed many decisions. They are merged back into that single
+  // override.
   const byId = new Map(
     [...recorded, ...determined].map(({ decision, decisionId, pattern, value }) => [
       pattern === undefined ? decisionId : idOf(pattern),

@@ -1,6 +1,6 @@
 /**
- * The milestones of a run of programs, for a user who waits for it: the boot, the logins, the first delivery, and the
- * first finding that is certain. Events decide them, so they are the same at any speed. They do not change the run.
+ * Progress messages for a user who waits for a run of real programs: the boot, the logins, the first delivery, and the
+ * first definite finding. They depend on simulated events and not on wall time, and they do not affect the run.
  */
 import type { Checker } from '../checker/index.ts';
 import type { Message, NodeId, Property, RoomId } from '../contract/index.ts';
@@ -16,7 +16,7 @@ interface ReachedMilestone extends Milestone {
   readonly event: number;
 }
 
-/** Passes on one line for each kind of milestone, even if the run starts over. */
+/** Returns a callback that prints each kind of milestone only once, even if the run is restarted. */
 export function firstRunReporter(onLine: (text: string) => void): (milestone: Milestone) => void {
   const reported = new Set<Milestone['kind']>();
   return ({ kind, text }) => {
@@ -25,7 +25,9 @@ export function firstRunReporter(onLine: (text: string) => void): (milestone: Mi
   };
 }
 
-/** For a run whose findings may get a waiver from outside its scenario. */
+/**
+ * Suppresses the milestone for a finding. Use it if something outside the scenario may still waive the run's findings.
+ */
 export function withoutFindings(report: (milestone: Milestone) => void): (milestone: Milestone) => void {
   return (milestone) => {
     if (milestone.kind !== 'finding') report(milestone);
@@ -36,11 +38,17 @@ export function findingMilestone(description: string): Milestone {
   return { kind: 'finding', text: `failed: ${description}` };
 }
 
-/** An observer of the checker. It only collects, because output is not safe while a handler runs. */
+/**
+ * Observes the checker and queues milestones. They are printed later, because output is not safe inside an event
+ * handler.
+ */
 export class Milestones implements Property {
   readonly #simulator: Simulator;
   readonly #checker: Checker;
-  /** A waiver needs the kind or the key of a finding, and only the end of the run decides those. */
+  /**
+   * If the scenario can waive findings, none is announced early: a finding's kind and key are final only at the end of
+   * the run.
+   */
   readonly #hasWaivers: boolean;
   readonly #reached = new Set<Milestone['kind']>();
   readonly #unreported: ReachedMilestone[] = [];

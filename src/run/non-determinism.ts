@@ -1,4 +1,4 @@
-/** The result of a self-check, which executes a run twice, and its text. */
+/** The result of the determinism check, which executes a run twice, and its description for reports. */
 
 import { formatDuration } from '../scenario/index.ts';
 import { nameOfRun, type RunIdentity } from './result.ts';
@@ -15,9 +15,9 @@ export interface NonDeterminism {
    * `unrepeatable`: even identical executions differ.
    */
   readonly cause: 'shared' | 'unrepeatable';
-  /** Undefined if the difference did not show again. */
+  /** Undefined if the difference could not be reproduced. */
   readonly firstDifference: FirstDifference | undefined;
-  /** Something real that the simulator cannot hide on this machine. */
+  /** A property of the real machine that the simulator cannot hide from the programs. */
   readonly likelyCause?: string | undefined;
 }
 

@@ -27,21 +27,33 @@ export interface RunOptions {
   readonly mutant?: string | undefined;
   readonly scenario: Scenario;
   readonly schedule: Schedule;
-  /** Goes on after a broken invariant or contract. Default: true with a mutant, `expect`, or a protocol's `known`. */
+  /**
+   * Whether the run continues after a broken invariant or API contract. Defaults to true with a mutant, with `expect`,
+   * or if a protocol's scenario has `known` entries.
+   */
   readonly keepGoing?: boolean | undefined;
   /** Receives every event. */
   readonly tracer?: Tracer | undefined;
   /** Called periodically during the run. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
-  /** Called at once if a program fails, or a client keeps failing, before any fault. Gets each text once. */
+  /**
+   * Called immediately if a program fails, or a client keeps failing, before any fault was injected. Each text is
+   * passed only once.
+   */
   readonly onNotice?: ((text: string) => void) | undefined;
-  /** Called during a run of programs, in order with the notices. A run that starts over repeats its milestones. */
+  /**
+   * Called with the progress of a run of real programs, in event order with `onNotice`. A restarted run repeats its
+   * milestones.
+   */
   readonly onMilestone?: ((milestone: Milestone) => void) | undefined;
-  /** A finding with this key comes first. An allowed exit with this key counts as a finding. */
+  /**
+   * Moves a finding with this key to the front of the result. Even an allowed program exit counts as a finding if it
+   * has this key.
+   */
   readonly leadingKey?: FindingKey | undefined;
-  /** Chooses among several findings with that key. */
+  /** Chooses by test and event if several findings have the key `leadingKey`. */
   readonly leadingPlace?: FindingPlace | undefined;
-  /** False makes the checker store each delivery by itself. The result is the same. */
+  /** If false, the checker stores each delivery separately. This does not change the result. */
   readonly compressesDeliveries?: boolean;
 }
 
@@ -52,17 +64,28 @@ export type RepetitionSupervisor = (
 /** Options for recording an execution. They do not change its events. */
 export interface ExecutionOptions {
   readonly tracer?: Tracer | undefined;
-  /** Keeps the trace even if the system's runs do not (`RunCost.keepsTrace`), and a record of each node. */
+  /**
+   * Keeps the trace and a record of each node, even if this system keeps no trace by default (`RunCost.keepsTrace`).
+   */
   readonly keepsTrace?: boolean | undefined;
-  /** Adds each `state()` to the kept trace. Only for `withStates`, because a faulty `state()` does change events. */
+  /**
+   * Adds each process's `state()` to the trace. Only `withStates` may set this, because a faulty `state()` can change
+   * the run.
+   */
   readonly recordsStates?: boolean;
   /** The trace covers this event, even if it must leave out the start of the run. */
   readonly focusEvent?: number;
-  /** Makes the repetition for `traceAround`, which may come long after the run. Default: with the run's `onProgress`. */
+  /**
+   * Wraps the rerun that `traceAround` needs, which may happen long after the run. By default, the rerun uses the run's
+   * `onProgress`.
+   */
   readonly superviseRepetition?: RepetitionSupervisor | undefined;
-  /** Nobody reads the trace of a control run, and that of its original is still in memory. */
+  /**
+   * Marks a rerun for comparison. It keeps no trace by default, because nobody reads it and the original trace is still
+   * in memory.
+   */
   readonly isControlRun?: boolean;
-  /** The checkpoints that the digest keeps. */
+  /** Selects the events at which an intermediate digest of the run is saved. */
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Records the decisions that differ from their defaults, and the events that faults waited for. */
   readonly recordDecisions?: boolean;

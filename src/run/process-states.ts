@@ -1,6 +1,7 @@
 /**
- * Adds the `state()` of each process to a trace. A `state()` is the user's code, and may change its process or never
- * return. So a judged run never calls it. A repetition does, and counts only if it has the same digest.
+ * Adds the `state()` of each process to a trace. `state()` is user code, which may modify its process or never return,
+ * so the run that decides the verdict never calls it. A rerun calls it, and its trace is used only if the digest is
+ * unchanged.
  */
 import { placeholder, type TraceEntry } from '../simulator/index.ts';
 import type { RunDetails } from './details.ts';
@@ -9,7 +10,9 @@ import { runUnjudged } from './run.ts';
 
 const notShown = placeholder('not shown: the run differs when state() is called. It must return, and change nothing');
 
-/** For a run that people will read. Costs one more execution, unless no process has a `state()`. */
+/**
+ * Use this only for runs whose trace people will read. It costs one more execution, unless no process has a `state()`.
+ */
 export function withStates(options: RunOptions, details: RunDetails, repetition: ExecutionOptions = {}): RunDetails {
   const { hasStates, keepGoing, digest, end, trace } = details;
   if (!hasStates) return details;

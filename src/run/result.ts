@@ -25,7 +25,7 @@ export interface TimelineStep {
   readonly detail?: string;
   /** The node of the event, and the other end of its packet. */
   readonly nodes?: readonly NodeId[];
-  /** @internal Of its entry in the trace. */
+  /** @internal The index of this step's entry in the trace. */
   readonly index?: number;
 }
 
@@ -49,12 +49,18 @@ export function withKeyFirst(
   return leading === undefined ? findings : [leading, ...findings.filter((other) => other !== leading)];
 }
 
-/** Whether the first finding is that the run has ended stuck. A single overdue message has the kind `stuck` too. */
+/**
+ * Whether the first finding says that the whole run is stuck. The kind alone does not show this: an overdue message has
+ * the kind `stuck` too.
+ */
 export function leadsWithStuck({ findings: [first], stuck }: Pick<RunResult, 'findings' | 'stuck'>): boolean {
   return first?.kind === 'stuck' && first.check === stuck?.cause;
 }
 
-/** One copy of a result for each key in it, with the first finding of that key in front. Consequences get none. */
+/**
+ * Returns one copy of the result for each finding key, with that key's first finding in front. Keys of mere
+ * consequences get no copy.
+ */
 export function withEachKeyFirst(result: RunResult): readonly RunResult[] {
   const { findings } = result;
   const causes = findings.filter(({ causedBy }, index) => index === 0 || causedBy === undefined);
@@ -73,7 +79,7 @@ export type StuckCause =
   | 'not-ready'
   // Programs are busy, and nothing gets through.
   | 'loop'
-  // A program does not get below its capacity.
+  // A program stays saturated at its `capacity`.
   | 'overloaded'
   | 'not-resubscribed'
   | 'cannot-receive'
@@ -82,7 +88,7 @@ export type StuckCause =
   | 'not-acknowledged'
   // A message waits until a later one is sent, as after a lost wake-up.
   | 'stalled'
-  // A room accepts no probe.
+  // No probe message gets through in a room.
   | 'probe-unaccepted'
   | 'read-unanswered'
   // The final read does not complete.
@@ -90,55 +96,72 @@ export type StuckCause =
 
 export interface Stuck {
   readonly cause: StuckCause;
-  /** The first one shows the cause. */
+  /** The names of the affected nodes. The cause was observed at the first one. */
   readonly nodes: readonly string[];
-  /** The message that a client waited for, and the end of that wait. Only if later messages got through. */
+  /** The message that a client waited for, and when that wait ended. Set only if later messages got through. */
   readonly stalledMessage?: { readonly messageId: MessageId; readonly event: number; readonly atUs: number };
   /** The last lines that programs printed. */
   readonly output: readonly NodeOutput[];
 }
 
-/** The longest time for which an instance of a program was at its capacity. It is sampled each second, until the final reads. */
+/**
+ * The longest period in which a program instance was saturated at its `capacity`. It is sampled each second, until the
+ * final reads.
+ */
 export interface Backlog {
   readonly node: string;
   /** In events per second. */
   readonly capacity: number;
   readonly busyUs: number;
-  /** A few, from the start of that time to its end. */
+  /** A few evenly spaced samples, from the start of that period to its end. */
   readonly samples: readonly BacklogSample[];
 }
 
 export interface BacklogSample {
   readonly atUs: number;
-  /** The events that wait for the program. */
+  /** The number of events queued for the program. */
   readonly waiting: number;
-  /** Of the clients that have ever reported a subscription. */
+  /**
+   * The number of subscribed clients. This and `unsubscribed` count only clients that have ever reported a
+   * subscription.
+   */
   readonly subscribed: number;
   readonly unsubscribed: number;
 }
 
-/** How far the end of a run has checked its programs. */
+/** What the final reads at the end of a run have checked, and what they have not. */
 export interface FinalReads {
   /** How long the run waited for late duplicates. */
   readonly quietUs: number;
-  /** A history is claimed, and no reader has checked all of it: none got a message, or a list had only the newest. */
+  /**
+   * Whether the system claims a history that no reader has checked completely: no reader got a message, or its list had
+   * only the newest ones.
+   */
   readonly isHistoryUnchecked: boolean;
   /**
-   * `none`: no client reports a `state`. `unanswered`: a new device has reported none. `skipped`: there was no device to
-   * compare with, or a finding about messages came first.
+   * Whether the `state` of each user's devices was compared.
+   *
+   * - `none`: no client reports a `state`.
+   * - `unanswered`: a new device has not reported its state.
+   * - `skipped`: there was no device to compare with, or a message was already wrong or missing.
    */
   readonly states: 'none' | 'compared' | 'unanswered' | 'skipped';
-  /** The changes that no client defines. Empty for a work queue. */
+  /** The operations among edit, delete and kick that no client implements. Empty for a work queue. */
   readonly undefinedChanges: readonly ChangeKind[];
-  /** Of the servers that clients use and that have several instances. An instance that is read must have the history. */
+  /**
+   * The server instances whose history was read individually. Only servers that clients use and that have several
+   * instances are read in this way.
+   */
   readonly instancesRead: readonly string[];
   readonly instancesNotRead: readonly string[];
-  /** All servers crashed after these reads, for one more read. */
+  /** Whether all servers were crashed after these reads, to read the history once more. */
   readonly hasCrashedServers: boolean;
   /** The servers that restarted after the first acknowledgement or delivery. Persistence is tested only for these. */
   readonly restarted: readonly string[];
   readonly notRestarted: readonly string[];
-  /** Set if there are any. Persistence is not tested for their files. */
+  /**
+   * The volumes that no crash affected, so that persistence is not tested for their files. Absent if there are none.
+   */
   readonly sparedVolumes?: readonly SparedVolume[];
 }
 
@@ -148,14 +171,17 @@ export type ChangeCounts = Readonly<Record<ChangeKind, number>>;
 export interface TestResult {
   readonly name: string;
   readonly startUs: number;
-  /** By the name of the fault. */
+  /** How often each fault was injected during the test, by fault name. */
   readonly faults: ReadonlyMap<string, number>;
   readonly slowestDeliveryUs: number;
   /** How many of its messages were rejected. */
   readonly rejected: number;
-  /** What its script has waited for in vain. Null if it has had its effect, or the run has ended in it. */
+  /**
+   * The event that the test's script was waiting for when it timed out. Null if the script completed, or the run ended
+   * during it.
+   */
   readonly waitedFor: string | null;
-  /** Whether probes got through after it. */
+  /** Whether probe messages got through after the test. */
   readonly hasRecovered: boolean;
 }
 
@@ -165,7 +191,7 @@ export interface RunResult extends Judgement {
   readonly protocol: string;
   readonly mutant: string | null;
   readonly seed: string;
-  /** The tests of the plan that the run was to try. Empty for any other run. */
+  /** The tests from the test plan that this run was meant to execute. Empty if the run is not part of the plan. */
   readonly planned: readonly string[];
   readonly guarantees: Guarantees;
   readonly model: ModelPlan;
@@ -191,18 +217,24 @@ export interface RunResult extends Judgement {
    * The distinct errors with which programs crashed by themselves. `restart` started them again, so the run may pass.
    */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
-  /** Set if a page has shown entries without a message id, which no check sees: the most in one list, and one text. */
+  /**
+   * Set if a web page showed list entries without a message id, which cannot be checked. Has their largest number in
+   * one list, and one example.
+   */
   readonly uncheckedEntries?: { readonly count: number; readonly example: string };
-  /** Those of the checker come first and consequences last, but one of `RunOptions.leadingKey` leads. */
+  /**
+   * The checker's findings come first and consequences last. A finding with the key `RunOptions.leadingKey` is moved to
+   * the front.
+   */
   readonly findings: readonly Finding[];
-  /** The checks of messages that the run violates. A finding names only one. */
+  /** The names of all message checks that failed. A finding may cover several of them, but names only one. */
   readonly failedChecks: readonly string[];
-  /** 16 hex digits. */
+  /** A hash that identifies the run, as 16 hex digits. */
   readonly digest: string;
   readonly events: number;
   readonly virtualUs: number;
   readonly wallMs: number;
-  /** Undefined for a protocol. */
+  /** The real resources that the programs used. Undefined for a protocol. */
   readonly usage: RealUsage | undefined;
   /** How many messages the workload sent, without probes. */
   readonly broadcasts: number;
@@ -213,10 +245,10 @@ export interface RunResult extends Judgement {
   readonly acknowledgedChanges: ChangeCounts;
   /** How many of an operator's commands failed. */
   readonly failedCommands: number;
-  /** By the name of the fault. */
+  /** How often each fault was injected, by fault name. */
   readonly faults: ReadonlyMap<string, number>;
   readonly bounds: Bounds;
-  /** The scenario's `tests`, as far as the run has come. */
+  /** The results of those of the scenario's `tests` that have begun. */
   readonly tests: readonly TestResult[];
   /** How often each coverage point was reached. */
   readonly sometimes: ReadonlyMap<string, number>;
@@ -224,17 +256,20 @@ export interface RunResult extends Judgement {
   readonly unreachedCoveragePoints: readonly string[];
   readonly unmet: readonly UnmetExpectation[];
   /**
-   * Whether a violation or the wall-time limit of a handler ended the run, so that unmet expectations might still have
-   * been met.
+   * Whether a violation, a handler timeout or a lack of resources aborted the run. A complete run might have met the
+   * `unmet` expectations.
    */
   readonly endedEarly: boolean;
-  /** Faults outside the model. They exempt late and missing messages. */
+  /**
+   * The names of the faults that exceeded the fault model. Late and missing messages that they explain are not
+   * violations.
+   */
   readonly outsideModel: readonly string[];
   /** Virtual time from the request for a message to its first delivery at each client; zeros without deliveries. */
   readonly latencyUs: Percentiles;
   /** How often clients were disconnected and missed something, and how long it took them to catch up. */
   readonly reconnects: Percentiles & { readonly count: number };
-  /** The scenario that `chaos` generated for this run, as the data of a file. Null without `chaos`. */
+  /** The scenario that `chaos` generated for this run, in the format of a scenario file. Null without `chaos`. */
   readonly generatedScenario: Readonly<Record<string, unknown>> | null;
   /** Checks that were not possible, and why. */
   readonly skippedChecks: readonly string[];
@@ -246,13 +281,13 @@ export interface RunResult extends Judgement {
 
 export type RunIdentity = Pick<RunResult, 'seed'> & { readonly planned?: readonly string[] | undefined };
 
-/** The seed, or the tests of the plan: `7`, `crashes/db`, `long-silence and 7 more`. */
+/** Returns the run's seed, or the names of its planned tests: `7`, `crashes/db`, `long-silence and 7 more`. */
 export function labelOfRun({ seed, planned: [first, ...others] = [] }: RunIdentity): string {
   if (first === undefined) return seed;
   return others.length === 0 ? first : `${first} and ${others.length} more`;
 }
 
-/** The label, for a sentence: `seed 7`. */
+/** Names the run for use in a sentence, such as `seed 7`. */
 export function nameOfRun(run: RunIdentity): string {
   // A shrunk run has no seed.
   if (run.seed === 'defaults') return 'the recorded run';
@@ -264,11 +299,11 @@ export function nameOfRun(run: RunIdentity): string {
  * and a duplicate that the network makes does not. The packets of programs are TCP segments and UDP datagrams.
  */
 export interface PacketCounts {
-  /** Without heartbeats. */
+  /** The number of packets, excluding heartbeats. */
   readonly sent: number;
   /** Packets of a kind in `Protocol.heartbeats` that carry no bytes, and so no message. */
   readonly heartbeats: number;
-  /** The broadcasts of the workload, and the probes, which cost packets too. */
+  /** The number of messages broadcast, including probe messages, because those cost packets too. */
   readonly broadcasts: number;
 }
 
@@ -281,16 +316,16 @@ export function packetsPerBroadcast(runs: readonly Pick<RunResult, 'packets'>[])
 
 /** The largest values in a run. */
 export interface Bounds {
-  /** Without final readers. */
+  /** The number of clients, excluding the fresh clients of the final reads. */
   readonly clients: number;
   readonly messageBytes: number;
   readonly hasQuotes: boolean;
   readonly hasLineBreaks: boolean;
-  /** Between two messages. */
+  /** The longest time between two messages. */
   readonly silenceUs: number;
-  /** The length of a fault of any kind. */
+  /** The longest duration of any fault. */
   readonly faultUs: number;
-  /** The absence of a client. */
+  /** The longest time for which the workload kept a client disconnected. */
   readonly offlineUs: number;
   readonly clockStepUs: number;
 }
@@ -354,7 +389,7 @@ function upperEdgeOf(bucket: number): number {
   return (16 + (bucket % 16) + 1) * 2 ** shift - 1;
 }
 
-/** Of the first finding. Undefined without a finding. */
+/** Returns the key of the first finding, or undefined if there is no finding. */
 export function firstKeyOf({ findings: [first] }: Pick<RunResult, 'findings'>): FindingKey | undefined {
   return first?.key;
 }
@@ -364,7 +399,7 @@ export function ruleOf({ findings: [first] }: { readonly findings: readonly Viol
   return first && `${first.property}/${first.check}`;
 }
 
-/** Whether wall time may decide where a run with this violation ends. Its digest does not repeat. */
+/** Whether wall time may decide where a run with this violation ends. The digest of such a run is not reproducible. */
 export function endsAtRealLimit({ key }: Violation): boolean {
   return key.check === 'limit-exceeded';
 }

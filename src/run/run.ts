@@ -1,4 +1,4 @@
-/** Runs a scenario with a system, and makes its result. */
+/** Runs a scenario against a system under test, and builds the result. */
 
 import { defined } from '../base/assert.ts';
 import { masked } from '../base/secrets.ts';
@@ -39,11 +39,11 @@ export function run(options: RunOptions): RunResult {
 export interface FinishedRun {
   readonly result: RunResult;
   readonly details: RunDetails;
-  /** The exits of programs that fail no run. */
+  /** The program exits that do not fail the run. */
   readonly allowedExits: readonly Finding[];
 }
 
-/** @throws SetupError as `run` does, but for a misuse only with `rejectsMisuse`. */
+/** @throws SetupError like `run`, except that a misuse of tutti's API throws only if `rejectsMisuse` is set. */
 export function runWithDetails(
   options: RunOptions,
   executionOptions: ExecutionOptions & { readonly rejectsMisuse?: boolean },
@@ -57,7 +57,10 @@ export function runWithDetails(
   return { result: maskedResult(secrets, result), details, allowedExits: masked(secrets, allowedExits) };
 }
 
-/** Only the trace of the latest repetition stays in memory. */
+/**
+ * Lets an incomplete trace rerun the scenario to record the events around a given event. Only the latest rerun's trace
+ * stays in memory.
+ */
 function withRepeatableTrace(
   details: RunDetails,
   options: RunOptions,
@@ -65,7 +68,7 @@ function withRepeatableTrace(
 ): RunDetails {
   const { trace, events, digest, decisions } = details;
   if (trace === undefined || (trace.firstEvent === 0 && events <= trace.lastEvent)) return details;
-  // A translation has state, but the recorded decisions have its effect.
+  // `translateAt` is stateful and cannot be reused, so replay the recorded decisions, which already include its effect.
   const { schedule } = (translateAt && decisions) ?? options;
   const silent = { ...options, schedule, onNotice: undefined, onMilestone: undefined };
   let latest: Trace | undefined;
@@ -83,23 +86,26 @@ function withRepeatableTrace(
   return { ...details, trace: { ...trace, repeatAround } };
 }
 
-/** For a run that only measures or repeats something. It saves the checker's pass over the history. */
+/** Executes a run without computing findings or a verdict. This saves the checker's pass over the history. */
 export function runUnjudged(options: RunOptions, executionOptions: ExecutionOptions): RunDetails {
   return detailsOf(execute(options, executionOptions), executionOptions);
 }
 
-/** Returns the digest. A debugger must see each event once, so there is no retry and no control run. */
+/**
+ * Executes the run exactly once and returns its digest. There is no retry and no control run, because a debugger must
+ * see each event once.
+ */
 export function runUnderDebugger(options: RunOptions): string {
   return executeOnce(options, {}).simulator.digest.hex();
 }
 
 export interface BranchOutcome extends Pick<RunDetails, 'end' | 'events' | 'virtualUs'> {
   readonly hasViolation: boolean;
-  /** The first one. Undefined for an abandoned run. */
+  /** The first finding. Undefined if the search has abandoned the run. */
   readonly finding: Finding | undefined;
 }
 
-/** For an exhaustive search, which abandons most of its runs halfway and needs little of each. */
+/** A cheaper `run` for the exhaustive search, which abandons most runs halfway and needs only a summary of each. */
 export function runBranch(
   options: RunOptions,
   executionOptions: ExecutionOptions,
@@ -124,7 +130,7 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
   const persistence =
     found.persistence === 'tested' && finalReads?.isHistoryUnchecked ? 'untestable' : found.persistence;
   const findings = [...found.findings, ...allowedExits.filter(({ key }) => isSameKey(key, options.leadingKey))];
-  // A finding, or an unread history, says more than that persistence was not tested.
+  // Do not report untested persistence if there is a more specific problem: a finding, or a history that was not read.
   const isExplained = findings.length > 0 || finalReads?.isHistoryUnchecked === true;
   const unmet = unmetOf(execution, {
     isSilent: !hasDelivered && !findings.some(({ kind }) => kind === 'lost' || kind === 'not-delivered'),
@@ -234,8 +240,8 @@ function withMissedBy(violation: Finding, { scenario, simulator }: Execution): F
 }
 
 /**
- * @throws SetupError if a misuse of tutti's API is a mistake in the scenario. After a fault or another violation it
- * stays a violation: it may follow from a bug in the system.
+ * @throws SetupError if the scenario or its programs misuse tutti's API. A misuse after a fault or another violation
+ * stays a violation instead, because a bug in the system may have caused it.
  */
 function rejectMisuse(result: RunResult, execution: Execution): void {
   const { findings } = result;
@@ -253,7 +259,10 @@ function rejectMisuse(result: RunResult, execution: Execution): void {
   if (mistake !== undefined) throw new SetupError(mistake.message, mistake.path, mistake.where, mistake.screenshot);
 }
 
-/** Only a client that has logged in shows whether it is a page. */
+/**
+ * Rejects browser tab faults whose target is not a web page. Whether a client is a page is known only once it has
+ * logged in.
+ */
 function rejectTabsWithoutPage({ scenario, simulator, nemesis }: Execution): void {
   const mayBePage = ({ spec: { role, program } }: SimNode) =>
     role === 'client' && (!program?.hasLoggedIn || program.handledRequests.has('tab'));
@@ -263,12 +272,15 @@ function rejectTabsWithoutPage({ scenario, simulator, nemesis }: Execution): voi
     const isWrong = rule.target.kind === 'named' || !nodes.some(mayBePage);
     const other = isWrong ? nodes.find((node) => !mayBePage(node)) : undefined;
     if (other === undefined) continue;
-    const message = `${rule.verb} needs a client of definePage, and ${other.name} is none. Use crash or pause`;
+    const message = `${rule.verb} needs a browser client (definePage), but ${other.name} is not one. Use crash or pause`;
     throw new SetupError(message, ['faults', index, rule.verb]);
   }
 }
 
-/** A client that has never worked tests nothing. But a fault, a crash or a server that is not ready may be the cause. */
+/**
+ * Treats a client that has never worked as a setup error, unless a fault, a crash or an unready server may be the
+ * cause.
+ */
 function rejectBrokenClient({ verdict, findings, stuck, crashes }: RunResult, execution: Execution): void {
   const hasOtherCause =
     Number.isFinite(execution.simulator.counters.firstFaultEvent) ||

@@ -1,4 +1,6 @@
-/** Repeats a run for a look into its browsers: their screens at a stop point, or their traces for Playwright's viewer. */
+/**
+ * Repeats a run to inspect its browsers: takes screenshots at a stop point, or records traces for Playwright's viewer.
+ */
 
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
@@ -24,7 +26,7 @@ import { executeUntil, type StopPoint, stateOf } from './stop-point.ts';
 
 export interface Screens {
   readonly atUs: number;
-  /** The last event before the screenshots, and the digest up to it, which is that of the ordinary run. */
+  /** The last event before the screenshots. The digest up to this event equals that of the run without screenshots. */
   readonly event: number;
   readonly digest: string;
   readonly pages: readonly PageScreen[];
@@ -32,15 +34,15 @@ export interface Screens {
 
 export interface PageScreen extends Screen {
   readonly name: string;
-  /** It has started in the final reads, to read the history. */
+  /** Whether this client started only at the end of the run, to read the history. */
   readonly isFreshClient: boolean;
-  /** Of the marked messages, those that it was asked to send. */
+  /** The highlighted messages that this client was asked to send. */
   readonly sent: readonly MessageId[];
 }
 
 /**
- * A message may be skipped before its sender shows it as sent. The timeline then has that report after the finding's
- * event. Later traffic does not count, because it may repair the screen.
+ * Chooses when to take the screenshots of a finding. A receiver may skip a message before the sender's page shows it as
+ * sent, so the stop point may be that later timeline step. Later traffic is excluded, because it may repair the screen.
  */
 export function stopPointOfFinding({ findings, timeline }: Pick<RunResult, 'findings' | 'timeline'>): StopPoint {
   const [finding] = findings;
@@ -50,7 +52,10 @@ export function stopPointOfFinding({ findings, timeline }: Pick<RunResult, 'find
 
 type Marked = Pick<Violation, 'kind' | 'messageId' | 'related' | 'nodes'>;
 
-/** The screens of the members, and of the fresh clients that are at work or that the finding is about. */
+/**
+ * Takes screenshots of the room members, and of the fresh clients that are still reading or are involved in the
+ * finding.
+ */
 export function screensAt(options: RunOptions, stopPoint: StopPoint, finding: Marked = { nodes: [] }): Screens {
   const messages = new MessageOrder();
   const ids = [finding.messageId, finding.kind === 'out-of-order' ? finding.related : undefined].flatMap(
@@ -85,14 +90,20 @@ export function screensAt(options: RunOptions, stopPoint: StopPoint, finding: Ma
   };
 }
 
-/** The final reads pause a client when they need no more from it. That is no fault, so the client may go on. */
+/**
+ * Returns why no screenshot can be taken, if so. A client that the final reads have frozen is no obstacle, because it
+ * can be resumed.
+ */
 function obstacleOf(node: SimNode): string | undefined {
   const state = stateOf(node);
   if (state === 'down') return 'its browser is down';
   return state === 'paused' && !node.retired ? 'its browser is paused' : undefined;
 }
 
-/** In an epilogue: lets these nodes run, with sound disks, until each has called `done`. */
+/**
+ * After the run has stopped: resumes these nodes with healthy disks, and runs them until `ask` has called `done` for
+ * each.
+ */
 function askPages(
   simulator: Simulator,
   nodes: readonly SimNode[],
@@ -112,11 +123,14 @@ function askPages(
   }
 }
 
-/** The order in which messages were first delivered or acknowledged. It gives the place of a missing one. */
+/**
+ * Records the order in which messages were first delivered or acknowledged, to locate where a missing message belongs
+ * on the screen.
+ */
 class MessageOrder {
   readonly senders = new Map<MessageId, NodeId>();
   readonly #settled = new Set<MessageId>();
-  /** By message, the number of those that were settled when it was sent. */
+  /** For each message, how many messages had been delivered or acknowledged when it was sent. */
   readonly #settledBefore = new Map<MessageId, number>();
 
   record(entry: TraceEntry): void {
@@ -138,11 +152,11 @@ class MessageOrder {
 }
 
 export interface TracedPages extends FinishedRun {
-  /** Of the traced run, which differs from the untraced one. */
+  /** The result of the traced run. Tracing changes the run, so it may differ from the untraced result. */
   readonly result: RunResult;
-  /** By the name of a page: one zip for each of its browsers, in order. */
+  /** For each page name, one Playwright trace archive for each browser process, in order. */
   readonly zips: ReadonlyMap<string, readonly Uint8Array[]>;
-  /** The parts that are missing, and why. */
+  /** Describes each missing part of the traces, and why it is missing. */
   readonly gaps: readonly string[];
 }
 

@@ -1,7 +1,7 @@
 /**
- * Masks the secrets in all that leaves a run, so that no report, worker or file ever has them. The programs, the digest
- * and the judge see the real data. A trace is too large to mask for each run: it carries its `secrets`, and
- * `explain/trace/masked-trace.ts` applies them when somebody reads it.
+ * Masks secrets in all data that leaves a run, so that they never reach a report, a worker or a file. The programs, the
+ * digest and the judge see the real data. Masking the trace of every run would be too expensive, so a trace carries its
+ * `secrets`, and `explain/trace/masked-trace.ts` masks it when it is read.
  */
 
 import { lazySecrets, masked, type Secrets, tokensInHeaders } from '../base/secrets.ts';
@@ -11,10 +11,14 @@ import { SetupError } from './setup/layout.ts';
 import type { TraceRecorder } from './trace.ts';
 
 const maxHeadBytes = 16_384;
-/** Each token slows the search. With virtual users, the later ones are masked only in headers and URLs. */
+/**
+ * Each token slows down masking. With many virtual users, tokens beyond this limit are masked only in headers and URLs.
+ */
 const maxTokens = 100;
 
-/** The values are those that the run has met when the result is first used. */
+/**
+ * Collects the secrets lazily. The returned object has the values that the run has seen by the time it is first used.
+ */
 export function secretsOf(
   { findCredentials }: SystemUnderTest,
   filesRead: ReadonlySet<string>,
@@ -34,7 +38,7 @@ function tokensIn(entries: readonly TraceEntry[]): ReadonlySet<string> {
   return tokens;
 }
 
-/** These fields may quote a program. */
+/** Masks the fields of a result that may quote a program's output. */
 export function maskedResult(secrets: Secrets | undefined, result: RunResult): RunResult {
   const { findings, questions, stuck, limit, unchecked, warnings, crashes, uncheckedEntries } = result;
   const texts = { findings, questions, stuck, limit, unchecked, warnings, crashes };

@@ -1,14 +1,20 @@
-/** Repeats a run up to a stop point, for a look into its machines. */
+/** Repeats a run up to a stop point, so that its simulated machines can be inspected. */
 import { masked } from '../base/secrets.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { ExecEnd, ExecRequest, SimNode, Simulator, TraceEntry } from '../simulator/index.ts';
 import { type Execution, execute } from './execution.ts';
 import type { LiveRun, RunOptions } from './options.ts';
 
-/** The end of an event, or of all events up to a time. Events that one fault causes at once are not separated. */
+/**
+ * Stop after the given event, or after all events up to the given time. A run never stops between events that one fault
+ * causes at once.
+ */
 export type StopPoint = { readonly event: number } | { readonly atUs: number };
 
-/** `epilogue` is that of `Simulator.setEpilogue`, and `onEntry` gets the trace. The disks outlast the execution. */
+/**
+ * `epilogue` runs at the stop point (see `Simulator.setEpilogue`), and `onEntry` gets each trace entry. The simulated
+ * disks stay readable afterwards.
+ */
 export function executeUntil(
   options: RunOptions,
   stopPoint: StopPoint,
@@ -25,10 +31,10 @@ export function executeUntil(
     stop = () => {
       if (!hasStopped) simulator.stop();
       hasStopped = true;
-      // A fault that waits for this event would be injected before the event is handled.
+      // Otherwise, a fault triggered by this event would still be injected before the event is handled.
       freezeFaults();
     };
-    // As the first callback of the run, it precedes all events of its microsecond.
+    // This is the first callback scheduled in the run, so it precedes all other events of its microsecond.
     if ('atUs' in stopPoint) simulator.schedule(stopPoint.atUs + 1, stop);
     simulator.setEpilogue(() => {
       stop();
@@ -44,14 +50,14 @@ export type ExecOutcome =
   | ExecEnd
   /** The command has not started. `event` is the last one before the stop point. */
   | { readonly type: 'unavailable'; readonly state: 'down' | 'paused'; readonly event: number }
-  /** The end of the program has ended the command. */
+  /** The command was terminated because the node's program ended. */
   | { readonly type: 'program-ended'; readonly reason: string }
   | { readonly type: 'limit'; readonly reason: string };
 
 /**
- * Runs a command on a node at a stop point. Its disk has no latency, so a command that waits for no timer and no other
- * machine takes next to no virtual time. Servers go on, so that they can answer. Clients are paused, and faults neither
- * begin nor end.
+ * Runs a command on a node at a stop point. The node's disk has no latency, so a command that waits for no timer and no
+ * other machine takes almost no virtual time. Servers keep running, so that they can answer. Clients are paused, and
+ * faults neither begin nor end.
  */
 export function execAt(
   options: RunOptions,
@@ -87,7 +93,10 @@ export function execAt(
   return masked(stopped.secrets, outcome ?? { type: 'limit', reason });
 }
 
-/** The node of a program that has exited without a supervisor stays `up`. */
+/**
+ * Reports a node as `down` if its program has exited. The simulator keeps such a node `up` if no supervisor restarts
+ * the program.
+ */
 export function stateOf({ state, spec }: SimNode): SimNode['state'] {
   return spec.program?.isRunning === false ? 'down' : state;
 }

@@ -1,4 +1,4 @@
-/** Turns the symptom of a stuck run into its reason, with the cause that the system's diagnosis finds. */
+/** Explains why a run is stuck, by combining the observed symptom with the root cause from the system's diagnosis. */
 
 import { printable } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
@@ -12,14 +12,14 @@ import type { Stuck, StuckCause } from './result.ts';
 
 export type Symptom = AnySymptom<StuckCause>;
 
-/** Why the run cannot go on, and the check of a property that it therefore neither passes nor violates. */
+/** Why the run cannot continue. `rule` names the property and check under which the stall is reported. */
 export interface StuckReason {
   readonly reason: string;
-  /** The cause comes first. */
+  /** Further lines for the report. The root cause, if known, comes first. */
   readonly notes: readonly string[];
   readonly rule: Pick<Violation, 'property' | 'check' | 'key'>;
   readonly details: Stuck;
-  /** The end of the wait. The final reads may follow it. */
+  /** When the run stopped waiting. The run itself may end later, after the final reads. */
   readonly noticed: Pick<Violation, 'event' | 'atUs'>;
 }
 
@@ -33,9 +33,9 @@ interface StuckRun {
   readonly simulator: Simulator;
   readonly checker: Checker;
   readonly diagnosis: Diagnosis;
-  /** The symptom, with the overloaded program that may be its cause. */
+  /** The symptom attributed to an overloaded program, if there is one. */
   readonly overload?: Symptom | undefined;
-  /** A loop during the wait. It is the cause, unless the diagnosis knows one. */
+  /** A livelock that was detected during the wait. It counts as the cause, unless the diagnosis finds another. */
   readonly loop?: Symptom | undefined;
 }
 
@@ -58,8 +58,9 @@ export function explainStuck(
 }
 
 /**
- * Most causes are no part of the key. Rates of events decide `loop` and `overloaded`, and a loop ends the wait before
- * probes show who cannot send or receive. Any program may have a dead connection, an unknown host or an exit.
+ * Leaves most causes out of the finding's key, because the same bug can show different causes in different runs. `loop`
+ * and `overloaded` depend on event rates, and a livelock ends the wait before probe messages show who cannot send or
+ * receive. Any program may happen to have a dead connection, an unknown host or an exit.
  */
 function keyOfStall({ cause, nodes, origin }: Symptom, checker: Checker): FindingKey {
   if (cause === 'crash-loop' || cause === 'not-ready') return checker.keyOfFailure(cause, itemAt(nodes, 0), origin);
@@ -68,8 +69,8 @@ function keyOfStall({ cause, nodes, origin }: Symptom, checker: Checker): Findin
 }
 
 /**
- * This message, or its acknowledgement, has not arrived for `waitedUs`, in which no fault happened and no new message
- * was sent. The scenario's `heal.within` sets that time.
+ * Describes a message or acknowledgement that has not arrived for `waitedUs`, although no fault happened and no new
+ * message was sent in that time. The scenario's `heal.within` sets the time.
  */
 export function explainStalledMessage(
   run: StuckRun,
@@ -87,7 +88,7 @@ export function explainStalledMessage(
   const reason = `${missing} in ${formatDuration(waitedUs)} without faults or new messages`;
   const note =
     'the wait ended only after a later message: a wake-up is missing, a timeout is longer than heal.within, ' +
-    'or a list has moved past the gap';
+    "or the client's message list skipped the gap";
   const stuck = explainStuck(run, { cause: 'stalled', nodes, reason, notes: [note] });
   return { messageId, stuck: { ...stuck, details: { ...stuck.details, stalledMessage: { messageId, event, atUs } } } };
 }

@@ -1,6 +1,6 @@
 /**
- * Runs the tests of a scenario one after another, so that they share the boot and the final reads. The next one begins
- * when the system has recovered, with or without a finding. Otherwise the run goes to its end.
+ * Runs the tests of a scenario one after another, so that they share the boot and the final reads. The next test begins
+ * when the system has recovered, even after a finding. If the system does not recover, the remaining tests are skipped.
  */
 import type { TimedOperation } from '../simulator/random/index.ts';
 import { ChangeLog } from './counters/statistics.ts';
@@ -30,7 +30,7 @@ interface Begun extends PlannedTest {
 }
 
 export class Tests {
-  /** Also of the operations outside tests. */
+  /** Counts the acknowledged edits, deletions and kicks, including those outside tests. */
   readonly changes: ChangeLog;
   readonly #options: TestsOptions;
   readonly #begun: Begun[] = [];
@@ -51,12 +51,15 @@ export class Tests {
     this.#context = { ...options, watch, scripted, perform: this.#perform };
   }
 
-  /** The operations so far, with the probes between them, in order. Times are those of the simulator. */
+  /** The operations so far, including the probe messages between tests, in order. Times are absolute virtual times. */
   get operations(): readonly TimedOperation[] {
     return this.#operations;
   }
 
-  /** The time by which all that has begun was planned to begin. 0 without tests. */
+  /**
+   * The time by which the latest test's timed operations and faults so far were planned to begin. 0 if no test has
+   * begun.
+   */
   get lastStartUs(): number {
     return this.#begun.at(-1)?.script.lastStartUs ?? 0;
   }
@@ -65,14 +68,16 @@ export class Tests {
     return this.#begun.flatMap(({ script }) => script.phaseStarts);
   }
 
-  /** One sentence for each phase that has ended without its event. */
+  /** One sentence for each phase that stopped waiting for its event because its `patience` ran out. */
   get patienceNotes(): readonly string[] {
     return this.#begun.flatMap(({ name, script }) =>
-      script.phasesOutOfPatience.map((phase) => `phase ${phase} of ${name} ran out of \`patience\` before its event`),
+      script.phasesOutOfPatience.map(
+        (phase) => `phase ${phase} of ${name} ran out of \`patience\` before its \`until\` condition was met`,
+      ),
     );
   }
 
-  /** Of the tests that have begun. */
+  /** Returns the results of the tests that have begun. */
   results(): readonly TestResult[] {
     const { simulator, diagnosis } = this.#options;
     return this.#begun.map(({ name, startUs, faultsBefore, failedCommandsBefore, ...outcome }, index) => {
@@ -96,13 +101,16 @@ export class Tests {
     if (latest !== undefined) latest.slowestDeliveryUs = Math.max(latest.slowestDeliveryUs, latencyUs);
   }
 
-  /** Calls `onEnd` after the last test, or after one that does not recover. */
+  /** Calls `onEnd` after the last test, or after a test from which the system does not recover. */
   start(onEnd: () => void): void {
     this.#onEnd = onEnd;
     this.#beginNext();
   }
 
-  /** Probes have got through after the heal. That is the recovery of the scenario's last test. */
+  /**
+   * Called when probe messages have got through after all faults have ended. That counts as the recovery from the last
+   * test.
+   */
   onRecovered(): void {
     const last = this.#begun[this.#options.tests.length - 1];
     if (last !== undefined) last.hasRecovered = true;

@@ -1,6 +1,7 @@
 /**
- * Records the trace of an execution, for the titles and the timelines of its findings. A long run keeps only its
- * start. Many findings are known only when the run has ended, so a repetition records the events around a later one.
+ * Records the trace of an execution, from which the titles and timelines of its findings are built. A long run keeps
+ * only its first events. Many findings are known only when the run has ended, so the events around a later finding are
+ * recorded in a rerun.
  */
 
 import { defined } from '../base/assert.ts';
@@ -20,19 +21,25 @@ import {
 /** The record of one execution. */
 export interface Trace {
   readonly entries: readonly TraceEntry[];
-  /** The entries are not masked yet. */
+  /** The secrets to mask when the trace is read. The entries themselves are not masked. */
   readonly secrets?: Secrets | undefined;
   /** The entries are complete from this event on; 0 if from the start. Earlier events have only an `Outline`. */
   readonly firstEvent: number;
-  /** The entries of later events were not kept. */
+  /** The last event whose entries were kept. */
   readonly lastEvent: number;
   /** By node id. */
   readonly nodes: readonly (TracedNode | undefined)[];
-  /** Only if events are missing. Returns undefined if the repetition was aborted, or has ended in another way. */
+  /**
+   * Reruns the scenario to record the events around `event`. Present only if this trace is incomplete. Returns
+   * undefined if the rerun was aborted, or differs from the original run.
+   */
   readonly repeatAround?: (event: number) => Trace | undefined;
 }
 
-/** A trace of the same run that covers the event. That may take a repetition; if it fails, the trace stays as it is. */
+/**
+ * Returns a trace of the same run that covers the event. That may need a rerun. If the rerun fails, returns `trace`
+ * unchanged.
+ */
 export function traceAround(trace: Trace, event: number): Trace {
   return covers(trace, event) ? trace : (trace.repeatAround?.(event) ?? trace);
 }
@@ -44,25 +51,28 @@ export function covers({ firstEvent, lastEvent }: Trace, event: number): boolean
 
 interface TracedNode {
   readonly name: string;
-  /** For a protocol, its role. */
+  /** The name of the node's program. For a protocol, the node's role. */
   readonly program: string;
   readonly isClient: boolean;
-  /** It starts in the final reads, and reads the history. */
+  /** Whether this client starts only at the end of the run, to read the history. */
   readonly isFreshClient?: boolean;
-  /** Set if its process runs several users. */
+  /** The node that runs this client's process. Set only if that process has several virtual users. */
   readonly machine?: NodeId | undefined;
 }
 
 /** Keeping a longer trace takes more time than the run itself. */
 const maxEvents = 250_000;
 
-/** Few events can hold much data, for example if a client downloads its backlog again and again. */
+/** Even a few events can hold a lot of data, for example if a client downloads its backlog again and again. */
 const maxPayloadBytes = 2 ** 30;
 
-/** Evidence may follow a finding, such as the delivery that makes a skipped message expected. */
+/**
+ * Keep events after a finding too, because they may hold evidence, such as the later delivery that shows that a message
+ * was skipped.
+ */
 const eventsAfterFinding = 25_000;
 
-/** Rounds up, so that findings close to each other share a repetition. */
+/** Rounds up, so that findings close to each other can share one rerun. */
 function lastEventAround(event: number): number {
   return event <= maxEvents ? maxEvents : (Math.ceil(event / eventsAfterFinding) + 1) * eventsAfterFinding;
 }
@@ -124,7 +134,7 @@ export class TraceRecorder implements Tracer {
   }
 }
 
-/** Each kind has its own bounds, so that many deliveries do not push out a crash. */
+/** Each kind of entry has its own limits, so that many deliveries cannot evict a crash. */
 const maxOfKind = { entries: 50_000, payloadBytes: 2 ** 26 };
 
 interface EntriesOfKind {
@@ -132,10 +142,13 @@ interface EntriesOfKind {
   payloadBytes: number;
 }
 
-/** The latest operations, observations, faults, boots and connections. It has no traffic, timers or disk operations. */
+/**
+ * Summarizes the events before the fully recorded window. It keeps the latest operations, observations, faults, boots
+ * and connections, but no packets, timers or disk operations.
+ */
 class Outline {
   readonly #kinds = new Map<string, EntriesOfKind>();
-  /** By connection and writer. */
+  /** The bytes written but not yet read, by connection and writing node. */
   readonly #unreadBytes = new Map<string, number>();
   #count = 0;
 
@@ -148,7 +161,10 @@ class Outline {
     else this.#keep(what === 'observe' || what === 'socket' ? `${what} ${name}` : what, entry);
   }
 
-  /** Marks the later reads of earlier writes, so that the other reads still match their writes. */
+  /**
+   * Returns the outline followed by `later`. Marks the socket reads whose bytes were written before the recorded
+   * window, so that the other reads still line up with their writes.
+   */
   followedBy(later: readonly TraceEntry[]): readonly TraceEntry[] {
     const earlier = [...this.#kinds.values()].flatMap(({ queue }) => queue.toArray());
     const marked = later.map((entry) => {
@@ -199,5 +215,5 @@ function byteLengthOf(value: unknown): number {
   return value instanceof Uint8Array ? value.length : 0;
 }
 
-/** Names a node. Node 0 stands for no node, in events that concern no single one. */
+/** Returns the name of a node. Id 0 is used for events that belong to no node. */
 export type NameOf = (node: NodeId) => string;

@@ -2,11 +2,11 @@
 import type { AnyPacket, NodeId } from '../../contract/index.ts';
 
 export class PacketCounter {
-  /** Without heartbeats. */
+  /** The number of packets sent, excluding heartbeats. */
   sent = 0;
   heartbeats = 0;
   readonly #heartbeatKinds: ReadonlySet<string>;
-  /** One packet often goes to many nodes in turn, and is classified once. */
+  /** Caches the classification of the last packet, because the same packet is often sent to many nodes in a row. */
   #latest: AnyPacket | undefined;
   #isLatestHeartbeat = false;
 

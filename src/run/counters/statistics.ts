@@ -1,4 +1,4 @@
-/** Observers that measure a run for its report. They implement `Property` to get its events, but check nothing. */
+/** Observers that collect a run's statistics. They implement `Property` only to receive events, and check nothing. */
 import {
   type ChangeKind,
   isChangeOperation,
@@ -33,16 +33,16 @@ export class ChangeLog implements Property {
   }
 }
 
-/** Counts messages, outcomes and latencies. Probes count only in `probes`. */
+/** Counts messages, outcomes and latencies. The probe messages that test recovery are counted only in `probes`. */
 export class Statistics implements Property {
   broadcasts = 0;
   probes = 0;
   readonly outcomes = { acknowledged: 0, rejected: 0, unknown: 0 };
-  /** Only of first deliveries: a client that restarts may get the whole history again. */
+  /** Measures only first deliveries, because a client that restarts may get the whole history again. */
   readonly latenciesUs = new Histogram();
   /** How often the protocol reached each coverage point. */
   readonly sometimesCounts = new Map<string, number>();
-  /** The longest absence of a client. */
+  /** The longest time for which the workload kept a client disconnected. */
   offlineUs = 0;
   readonly #outcomeOf = new Map<MessageId, Outcome | undefined>();
   readonly #offlineSinceUs = new Map<NodeId, number>();
@@ -77,7 +77,7 @@ export class Statistics implements Property {
     this.sometimesCounts.set(name, (this.sometimesCounts.get(name) ?? 0) + 1);
   }
 
-  /** A new process connects by itself. */
+  /** A restart ends a client's offline period, because the new process connects by itself. */
   booted(node: NodeId): void {
     this.#endAbsence(node);
   }
@@ -91,7 +91,7 @@ export class Statistics implements Property {
 
 interface Absence {
   readonly sinceUs: number;
-  /** When the client connected again, or got a message from its restarted server; undefined before. */
+  /** When the client reconnected, or got a message from its restarted server. Undefined until then. */
   reconnectedUs: number | undefined;
 }
 
@@ -107,7 +107,7 @@ export class ReconnectTimes implements Property {
   readonly #gateways = new Map<NodeId, NodeId>();
   readonly #crashed = new Set<NodeId>();
   readonly #absences = new Map<NodeId, Absence>();
-  /** A client without an absence. Saves a lookup for each further delivery of a page. */
+  /** The last client found to be online. Saves a map lookup for each further delivery in a batch of messages. */
   #presentClient: NodeId | undefined;
   /** By room and position, when a replica first applied the message. */
   readonly #appliedUs = new Map<RoomId, number[]>();

@@ -1,4 +1,4 @@
-/** Keeps a uniform sample of the packets of a whole run, to name the traffic of a run that does not finish. */
+/** Keeps a uniform sample of all packets, so that the report can describe the traffic of a run that does not finish. */
 import type { Secrets } from '../../base/secrets.ts';
 import type { AnyPacket, NodeId } from '../../contract/index.ts';
 import type { Simulator } from '../../simulator/index.ts';
@@ -11,7 +11,10 @@ export interface SampledPacket {
   readonly atUs: number;
   /** The data of a TCP segment, or the kind of another packet. */
   readonly content: Uint8Array | string;
-  /** A hash of its number. Taking every nth packet instead could hit the same step of each round. */
+  /**
+   * A hash of the packet's ordinal, which decides whether it is sampled. Sampling every nth packet could always hit the
+   * same step of a periodic exchange.
+   */
   readonly hash: number;
 }
 
@@ -66,10 +69,10 @@ export class TrafficSampler {
   }
 }
 
-/** Undefined for the segments that only accompany data or a SYN. */
+/** Returns undefined for TCP segments that are neither a SYN nor carry data, such as a pure ACK. */
 function contentOf(packet: AnyPacket): SampledPacket['content'] | undefined {
   if (!isTcpPacket(packet)) return packet.kind;
   if (packet.kind === 'syn') return 'SYN';
-  // A view would keep the whole send buffer alive.
+  // Copy the bytes, because a view would keep the whole send buffer alive.
   return 'bytes' in packet && packet.bytes instanceof Uint8Array ? new Uint8Array(packet.bytes) : undefined;
 }

@@ -1,4 +1,4 @@
-/** The largest values in a run. A pass covers nothing beyond them. */
+/** Collects the extremes that a run reached, such as its largest message. A pass says nothing about larger values. */
 
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
@@ -8,7 +8,7 @@ import type { Execution } from '../execution.ts';
 import { ruleIdsOf } from '../nemesis/nemesis.ts';
 import type { Bounds } from '../result.ts';
 
-/** The key and the least length of a fault that lasts, such as `for` of a partition or `restart` of a crash. */
+/** Returns the minimum duration of a fault, and the key that sets it: `for` of a partition, or `restart` of a crash. */
 export function lengthOfFault(rule: FaultRule): { readonly key: string; readonly us: number } | undefined {
   if ('for' in rule) return { key: 'for', us: rule.for.min };
   return 'restart' in rule && rule.restart !== 'never' ? { key: 'restart', us: rule.restart.min } : undefined;
@@ -27,7 +27,7 @@ export function boundsOf(execution: Execution): Bounds {
     bounds.silenceUs = Math.max(bounds.silenceUs, atUs - previousUs);
     previousUs = atUs;
     const { id, bytes } = operation.message;
-    // A text that the service has not taken shows nothing about its delivery.
+    // Skip messages that the service never accepted, because they do not test the delivery of their content.
     if (!Number.isFinite(checker.messages.messages.get(id)?.committedSeq)) continue;
     bounds.messageBytes = Math.max(bounds.messageBytes, bytes.length);
     bounds.hasQuotes ||= bytes.includes(quote);
@@ -37,7 +37,8 @@ export function boundsOf(execution: Execution): Bounds {
   const healUs = Math.min(simulator.nowUs, workloadStartUs + chaosEndUs);
   for (const { fault, when, atUs } of nemesis.injectedFaults) {
     const { us = 0 } = lengthOfFault(defined(rules.get(ruleName(fault)), 'the rule of a fault')) ?? {};
-    // The heal waits for a triggered fault.
+    // A fault triggered by an event lasts its full duration. Other faults are cut off when the fault-injection phase
+    // ends.
     const endUs = 'after' in when ? simulator.nowUs : healUs;
     bounds.faultUs = Math.max(bounds.faultUs, Math.min(us, endUs - atUs));
   }

@@ -1,4 +1,7 @@
-/** Lists the fault classes that were injected before a timestamp. Only control runs tell which of them a finding needs. */
+/**
+ * Lists the fault classes that were injected before a timestamp. Reruns with fewer faults later show which of them a
+ * finding needs.
+ */
 import { getOrCreate } from '../../base/maps.ts';
 import type { Violation } from '../../contract/index.ts';
 import { classOfOperation, distinctClasses, hasWrongClocks } from '../../scenario/control.ts';
@@ -14,7 +17,7 @@ export function earlierFaultsOf({
   scenario,
 }: Execution): (timestamp: Timestamp) => readonly FaultClass[] {
   const counted = Array.from(simulator.counters.firstEvents, ([name, event]) => [classOfFault(name), event] as const);
-  // No counter has the operations that are faults.
+  // Some workload operations count as faults, and the simulator's fault counters do not include them.
   const firstOperationsUs = new Map<FaultClass | undefined, number>();
   for (const { atUs, operation } of phases.performedOperations)
     getOrCreate(firstOperationsUs, classOfOperation(operation), () => atUs);
@@ -23,7 +26,7 @@ export function earlierFaultsOf({
       ...counted.filter(([, event]) => event <= timestamp.event).map(([faultClass]) => faultClass),
       ...[...firstOperationsUs].filter(([, atUs]) => atUs <= timestamp.atUs).map(([faultClass]) => faultClass),
       hasWrongClocks(scenario) ? 'clocks' : undefined,
-      // The crash comes at the very time at which the read before it ends.
+      // Compare strictly, because the final crash happens in the same microsecond in which the preceding read ends.
       phases.finalReads.firstCrashUs < timestamp.atUs ? 'crashes' : undefined,
     ]);
 }

@@ -1,4 +1,4 @@
-/** Sums up how far the end of a run has checked its programs. */
+/** Summarizes what the final reads at the end of a run have checked, and what they have not. */
 import { changeKinds } from '../../contract/index.ts';
 import type { Execution } from '../execution.ts';
 import type { FinalReads } from '../result.ts';

@@ -1,6 +1,6 @@
 /**
- * Collects the findings of an execution: those of the checker, the exits of programs, and that it is stuck. A run has
- * one finding for each test, key and cause.
+ * Collects the findings of an execution: the checker's violations, program exits, and stalls. Violations with the same
+ * test, key and cause are merged into one finding.
  */
 
 import { itemAt } from '../../base/lists.ts';
@@ -15,7 +15,9 @@ import { earlierFaultsOf } from './earlier-faults.ts';
 import { testOf } from './test.ts';
 
 interface ExecutionFindings extends Omit<RunFindings, 'violations'> {
-  /** Those of the checker in order of events, then exits, then stalls, and last all consequences. None has a waiver. */
+  /**
+   * The checker's findings in event order, then exits, then stalls, and finally all consequences. None is waived yet.
+   */
   readonly findings: readonly Finding[];
 }
 
@@ -37,7 +39,10 @@ export function findingsOf(execution: Execution): ExecutionFindings {
   return { ...facts, findings };
 }
 
-/** A later message of a finding may have a later cause. But no class must hide that the first one had none. */
+/**
+ * Merges the fault classes of the group, because later messages may be affected by later faults. But if any violation
+ * occurred without a fault, the list stays empty so that this fact is not hidden.
+ */
 function asOneFinding(group: readonly Finding[]): Finding {
   const needsNoFault = group.some(({ faults }) => faults.length === 0);
   const first = itemAt(group, 0);
@@ -48,13 +53,16 @@ function asOneFinding(group: readonly Finding[]): Finding {
   };
 }
 
-/** The exits that fail no run, in the form of findings. */
+/** Returns the program exits that do not fail the run, in the form of findings. */
 export function allowedExitsOf(execution: Execution): readonly Finding[] {
   const identify = identifierOf(execution);
   return exitsOf(execution, 'allowed').map((exit) => identify(exit));
 }
 
-/** The function adds the test and the fault classes. `shown` is the moment at which the run noticed the violation. */
+/**
+ * Returns a function that turns a violation into a finding, by adding its test and the fault classes injected before
+ * it. `shown` is the time at which the run detected the violation.
+ */
 function identifierOf(execution: Execution) {
   const tests = execution.phases.tests.results();
   const faultsBefore = earlierFaultsOf(execution);
@@ -72,7 +80,10 @@ function exitsOf({ diagnosis, checker }: Execution, which: 'fatal' | 'allowed'):
   }));
 }
 
-/** A stall says more than an overdue message of its test, and a crash loop more than one of its exits. */
+/**
+ * Marks an overdue message as a consequence of a stall in the same test, and an exit as a consequence of its crash
+ * loop.
+ */
 function linkedToStall(finding: Finding, stalls: readonly Finding[]): Finding {
   const isPartOf = ({ key }: Finding) =>
     finding.check === 'threw' ? isSameKey(key, { ...finding.key, check: 'crash-loop' }) : finding.check === 'overdue';
@@ -100,5 +111,5 @@ function stallOf({ reason, notes, rule, details }: StuckReason, { simulator, che
   return asConsequence(stall, breakage, breakage.property === 'contract' || breakage.kind === 'stuck');
 }
 
-/** All virtual users may be stuck. */
+/** Limits the nodes that a finding lists, because all virtual users may be stuck at once. */
 const maxStuckNodes = 100;

@@ -1,4 +1,4 @@
-/** Finds the test that a violation belongs to. Only the history decides. */
+/** Attributes a violation to one test of its run. It uses only the recorded history, and repeats no run. */
 
 import type { MessageRecord } from '../../checker/index.ts';
 import type { Violation } from '../../contract/index.ts';
@@ -12,12 +12,13 @@ const never = Number.POSITIVE_INFINITY;
 const storageClasses: readonly unknown[] = ['power-loss', 'posix-power-loss', 'disk-errors'];
 
 /**
- * The test in which its message was sent or destroyed, or else in which it showed. Null without tests, and
- * before the first. A violation that only the final crash shows belongs to that crash, unless a disk had a fault:
+ * Returns the test in which the violation's message was sent or destroyed, or else the test in which the violation was
+ * detected. Returns null if no test had begun. A violation that appears only after the final crash of all servers is
+ * attributed to that crash, unless the test had a storage fault:
  *
- * 1. In one test the write of m1 fails, and the server keeps m1 in memory. In the next, the server gets m2.
+ * 1. In one test, the write of m1 fails, and the server keeps m1 in memory. In the next test, the server gets m2.
  * 2. The final crash hits the server, and a fresh client gets neither message.
- * 3. The loss of m1 belongs to the failed write. The loss of m2 belongs to the final crash.
+ * 3. The loss of m1 belongs to the test with the failed write. The loss of m2 belongs to the final crash.
  */
 export function testOf(
   violation: Violation,
@@ -30,7 +31,8 @@ export function testOf(
   const atUs = (message && timeOfDamage(violation, message, execution)) ?? shownUs;
   const own = tests.findLast(({ startUs }) => startUs <= atUs);
   if (own === undefined) return null;
-  // The crash comes at the very time at which the read before it ends.
+  // The final crash happens in the same microsecond in which the preceding read ends, so equality means before the
+  // crash.
   if (shownUs <= phases.finalReads.firstCrashUs) return own.name;
   if (atUs > phases.finalReads.firstCrashUs) return finalCrashName;
   const isAtFreshClient = simulator.standbyNodes.some(({ id }) => id === violation.nodes[0]);
@@ -39,7 +41,10 @@ export function testOf(
   return mayBeDamaged ? own.name : finalCrashName;
 }
 
-/** A delivered message is fine until a replica overwrites it, or a restart takes it from the history. */
+/**
+ * Returns when a replica overwrote the message, or a restart removed it from the history. Otherwise returns its send
+ * time.
+ */
 function timeOfDamage({ check, kind, atUs }: Violation, message: Readonly<MessageRecord>, { checker }: Execution) {
   if (check === 'overwritten') return atUs;
   const isTaken = kind === 'lost' && message.firstReceiver !== undefined;
@@ -47,7 +52,10 @@ function timeOfDamage({ check, kind, atUs }: Violation, message: Readonly<Messag
   return isTaken && takenSeq !== never ? checker.history.eventTimes.of(takenSeq).atUs : message.sentUs;
 }
 
-/** Members get nothing after the final crash. A later time only means that a wait has ended with the run. */
+/**
+ * Returns the time of the final crash, after which room members receive nothing. A violation of a member with a later
+ * time is only a wait that expired at the end of the run.
+ */
 function membersEndUs({ checker, simulator }: Execution): number {
   const { finalCrashSeq } = checker.messages.faults;
   return finalCrashSeq === never ? simulator.nowUs : checker.history.eventTimes.of(finalCrashSeq).atUs;

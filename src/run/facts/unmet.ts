@@ -1,6 +1,7 @@
 /**
- * Finds the expectations of a scenario that a run has not met. Each written fault is expected, also beside `chaos`. A
- * fault of a random run has `at-least: 0`, so it may miss.
+ * Finds the expectations of a scenario that a run has not met. Every fault that the scenario lists is expected to
+ * happen, even if it also uses `chaos`. The faults generated for a random run have `at-least: 0`, so they need not
+ * happen.
  */
 import type { ChangeKind } from '../../contract/index.ts';
 import { type FailingNode, mayAnyFail } from '../../faults/faulty-nodes.ts';
@@ -13,7 +14,7 @@ import type { ChangeCounts } from '../result.ts';
 /** The counts of a run that are compared with the scenario's expectations. */
 export interface RunCounts {
   readonly deliveries: number;
-  /** Whether no delivery was more than a local echo, and no finding explains that. */
+  /** Whether the only deliveries, if any, were local echoes to the sender, and no finding explains that. */
   readonly isSilent: boolean;
   /** The messages that clients were asked to send, and how many of them the system rejected. */
   readonly broadcasts: number;
@@ -50,7 +51,8 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
     const counts = { found: runCounts.rejected, wanted: rejectedAtMost };
     unmet.push({ kind: 'rejected', name: 'rejected', ...counts, ofPpm: allRunsPpm });
   }
-  // Each drawn run has only some faults and features.
+  // A randomly generated scenario has only some of the faults and features, so it is enough if any run meets these
+  // expectations.
   const sometimesPpm = scenario.isDrawn ? anyRunPpm : allRunsPpm;
   for (const kind of runCounts.requestedChanges)
     require('change', kind, runCounts.acknowledgedChanges[kind], 1, sometimesPpm);
@@ -58,7 +60,8 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   for (const name of scenario.sometimes)
     require('sometimes', name, runCounts.sometimes.get(name) ?? 0, 1, sometimesPpm);
   const configured = configuredFaults(scenario, runCounts);
-  // A random fault may miss a run in which others happen. A run without any fault shows nothing about them.
+  // A random fault need not occur in a run that has other faults. But a run without any fault has not tested fault
+  // tolerance.
   const hasFaults = configured.some(({ found }) => found > 0);
   for (const { kind, name, found, isRandom } of configured) {
     require(kind, name, found, 1, isRandom && hasFaults ? anyRunPpm : allRunsPpm);
@@ -74,14 +77,14 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   return unmet;
 }
 
-/** A fault of a page counts as injected only if the page has reported it. */
+/** Counts the faults of a rule. A browser tab fault counts only if the page has confirmed it. */
 function countOfRule(rule: number, scenario: Scenario, { faults, nemesis }: RunCounts): number {
   const injected = nemesis.faultCounts[rule] ?? 0;
   const { verb = '' } = scenario.faults[rule] ?? {};
   return classOfFault(verb) === 'tabs' ? Math.min(injected, faults.get(verb) ?? 0) : injected;
 }
 
-/** Leaves out faults with `at-least: 0`, and those of phases, which their script waits for. */
+/** Leaves out faults with `at-least: 0`, and faults in script phases, because the script itself waits for those. */
 function configuredFaults(scenario: Scenario, runCounts: RunCounts): readonly ConfiguredFault[] {
   const { faults, nemesis } = runCounts;
   const configured: ConfiguredFault[] = [];
@@ -115,14 +118,19 @@ function occurrencesOf(randomFault: string, faults: RunCounts['faults']): number
     .reduce((sum, { name }) => sum + (faults.get(name) ?? 0), 0);
 }
 
-/** One warning for each written fault that the model has prevented at some of its times. */
+/**
+ * Returns a warning for each listed fault that was sometimes skipped because it would have exceeded the fault model.
+ */
 export function skippedFaultWarnings({ faults, model }: Scenario, nemesis: RunCounts['nemesis']): readonly string[] {
   return [...nemesis.rulesOutsideModel]
     .filter((rule) => faults[rule]?.atLeast?.count !== 0 && nemesis.faultCounts[rule] !== 0)
     .map((rule) => `fault "${nemesis.labels[rule]}" was skipped whenever it would exceed \`faulty: ${model.faulty}\``);
 }
 
-/** A random run may draw such a cluster on purpose, so it gets no warning. */
+/**
+ * Warns if the cluster is too small for any node to fail. A random run gets no warning, because it may choose such a
+ * cluster on purpose.
+ */
 export function smallClusterWarnings(
   { model, isDrawn, tests }: Scenario,
   nodes: readonly FailingNode[],
@@ -130,5 +138,7 @@ export function smallClusterWarnings(
   const isRandomRun = isDrawn === true && tests.length === 0;
   if (model.faulty !== 'minority' || isRandomRun) return [];
   const specs = nodes.map(({ spec }) => spec);
-  return mayAnyFail(specs, model.faulty) ? [] : ['no server or peer may crash: a minority needs three of them'];
+  return mayAnyFail(specs, model.faulty)
+    ? []
+    : ['no server or peer may crash: `faulty: minority` needs at least three of them'];
 }

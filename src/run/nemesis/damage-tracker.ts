@@ -1,14 +1,15 @@
 /**
- * Tracks `lost` and `damaged` of the model. Decides which shards exceed them, and which liveness violations are therefore exempted. The
- * answer depends on the current voters, so a reconfiguration can change it.
+ * Tracks storage damage against the fault model's limits `lost` and `damaged`. If a shard exceeds them, liveness
+ * violations that depend on this shard are exempted. The answer depends on the current voters, so a reconfiguration can
+ * change it.
  *
- * A shard may have bad copies on as many voters as the protocol declares. Two replicas with different bad entries count
- * as two, and repairs are not noticed. A shard may also lose the declared number of replicas to wiped disks. If that is
- * `minority`, the remaining voters must be a majority, and every majority must include an undamaged voter: then each
- * committed entry has a good copy.
+ * A shard may have corrupt data on as many voters as the protocol declares. Two replicas with different corrupt entries
+ * count as two, and repairs are not noticed. A shard may also lose the declared number of replicas to wiped disks. If
+ * that number is `minority`, the remaining voters must be a majority, and every majority must include an undamaged
+ * voter: then each committed entry has a good copy.
  *
- * Two faults exceed every model: a sync that falsely reports success, and bit rot in the latest sync. They lose the
- * data synced last, and look like a torn write. The loss of a fixed leader also exceeds every model.
+ * Two faults exceed every model: a sync that falsely reports success, and bit rot in the most recently synced data.
+ * Both lose the data synced last, and look like a torn write. The loss of a fixed leader also exceeds every model.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -23,7 +24,9 @@ type TrackedNode = Pick<SimNodeSpec, 'role' | 'shard' | 'isFixedLeader'>;
 
 const alwaysExceeding: ReadonlySet<DiskDamage> = new Set(['lying-sync', 'rot-of-last-batch']);
 
-/** `requiredVoterSets` are the sets whose majority a shard may still need: several during a reconfiguration. */
+/**
+ * `requiredVoterSets` returns the voter sets in which a shard may still need a majority. A reconfiguration has several.
+ */
 type VoterStatus = Pick<ClusterStatus, 'requiredVoterSets' | 'shardsOf'>;
 
 /** Implements `Property` only to receive the events of the run. It reports no violations. */
@@ -36,12 +39,12 @@ export class DamageTracker implements Property {
   readonly #status: VoterStatus;
   readonly #badReplicas = new Set<NodeId>();
   readonly #lostReplicas = new Set<NodeId>();
-  /** By node. A file stays in here even if it is written again. */
+  /** The damaged redundant files of each node. A file stays in the set even if it is rewritten. */
   readonly #badRedundantFiles = new Map<NodeId, Set<string>>();
   /** Nodes with damage that exceeds the model for any set of voters. */
   readonly #exceedingNodes = new Set<NodeId>();
   readonly #exceededBy = new Set<string>();
-  /** By shard, the latest fault that counts against its voters. */
+  /** For each shard, the name of the latest fault that damaged or removed one of its replicas. */
   readonly #latestFaults = new Map<number, string>();
 
   constructor(
@@ -57,7 +60,10 @@ export class DamageTracker implements Property {
     this.#nodes = nodes;
   }
 
-  /** The faults that exceeded the model when they happened, in order; then those that do with the present voters. */
+  /**
+   * The faults that exceeded the fault model when they happened, in order, followed by those that exceed it with the
+   * current voters.
+   */
   get exceededBy(): readonly string[] {
     const now = [...this.#latestFaults].flatMap(([shard, fault]) => (this.#votersSurvive(shard) ? [] : [fault]));
     return [...new Set([...this.#exceededBy, ...now])];
@@ -69,8 +75,8 @@ export class DamageTracker implements Property {
   }
 
   /**
-   * Whether damage outside the model explains that something is late or missing: damage of one of these nodes, of a
-   * gateway, or of a shard that they or the room depend on.
+   * Whether damage beyond the fault model explains a late or missing message. That is damage to one of these nodes, to
+   * a gateway, or to a shard that these nodes or the room depend on.
    */
   exempts({ nodes, room }: Pick<ViolationDetails, 'nodes' | 'room'>): boolean {
     if (!this.isExceeded) return false;
@@ -99,8 +105,8 @@ export class DamageTracker implements Property {
   }
 
   /**
-   * A retired replica counts as lost, because a later reconfiguration may need it for a majority. It does not count if
-   * retiring it already leaves the voters without a majority: that run is stuck.
+   * A permanently removed replica counts as lost, because a later reconfiguration may need it for a majority. It does
+   * not count if its removal alone leaves the voters without a majority: such a run is reported as stuck.
    */
   retired(node: NodeId): void {
     const shard = this.#shardOf(node);
@@ -112,7 +118,8 @@ export class DamageTracker implements Property {
   }
 
   /**
-   * Whether one more bad copy, in this file of this node, is within the model. Non-voters count: they may vote later.
+   * Whether the fault model allows corrupting this file of this node. Non-voters count too, because they may vote
+   * later.
    */
   allowsBadCopy(node: NodeId, file = ''): boolean {
     const shard = this.#shardOf(node);
@@ -153,7 +160,7 @@ export class DamageTracker implements Property {
     return [...nodes].filter((node) => this.#shardOf(node) === shard);
   }
 
-  /** Undefined for a node that is no replica. */
+  /** Returns undefined if the node is not a replica. */
   #shardOf(node: NodeId): number | undefined {
     const { role, shard = 1 } = this.#nodes[node - 1] ?? {};
     return role === 'replica' ? shard : undefined;

@@ -33,7 +33,7 @@ export interface InjectedFault extends ScheduledFault {
   readonly until: number;
 }
 
-/** The event for which a fault has waited. */
+/** The event that triggered a fault. */
 interface Trigger {
   readonly name: string;
   readonly entry: TriggerEvent;
@@ -42,18 +42,18 @@ interface Trigger {
 interface Period {
   readonly startUs: number;
   readonly endUs: number;
-  /** The length of a round trip. Only phases have one. */
+  /** The round-trip time. Set only for the phases of a test script. */
   readonly tripUs?: number;
 }
 
 export interface NemesisOptions extends FaultContextOptions {
   readonly rules: readonly FaultRule[];
-  /** The last time for a fault of an `every` rule. */
+  /** The latest time at which a repeating (`every`) rule may inject a fault. */
   readonly chaosEndUs: number;
   /** If given, exactly these faults happen, whatever the rules say about times. */
   readonly scheduledFaults?: readonly ScheduledFault[] | undefined;
   readonly eventNames?: EventNames | undefined;
-  /** Gives the name that `scheduledFaults` use for an event. */
+  /** Maps the name of an event in this run to the name that `scheduledFaults` use for it. */
   readonly translate?: IdTranslation | undefined;
 }
 
@@ -70,7 +70,7 @@ export interface NemesisOptions extends FaultContextOptions {
  * So a replay without a seed has only the faults that it overrides, and removing one fault changes no other.
  */
 export class Nemesis {
-  /** The rules of which a fault did not happen, because more nodes would have been down than the model allows. */
+  /** The rules that had a fault skipped, because more nodes would have been down than the fault model allows. */
   readonly rulesOutsideModel = new Set<number>();
   /** Called when a fault is injected, and when none is active any more. */
   onChange = () => {};
@@ -81,19 +81,19 @@ export class Nemesis {
   readonly #chaosEndUs: number;
   readonly #faultCounts: number[];
   readonly #triggers: Triggers;
-  /** Undefined if the rules decide. */
+  /** The fixed list of faults to replay. Undefined if the rules decide when faults happen. */
   readonly #scheduled: ScheduledFaults | undefined;
   readonly #eventNames: EventNames | undefined;
   readonly #translate: IdTranslation | undefined;
   readonly #injectedFaults: InjectedFault[] = [];
   /** Injections that run after all other events of this microsecond. */
   #waitingForIdle: (() => void)[] = [];
-  /** By rule, the time from which its times count, and the last time for a fault of an `every` rule. */
+  /** For each started rule: the origin of its relative times, and the latest time at which it may repeat its fault. */
   readonly #periods = new Map<number, Period>();
   readonly #watchesStartup: boolean;
-  /** `ending`: no fault begins any more, but active ones still end by themselves. */
+  /** In the state `ending`, no new fault begins, but active faults still end on schedule. */
   #state: 'injecting' | 'ending' | 'frozen' = 'injecting';
-  /** By this time, each fault that an event has triggered has had its full length. */
+  /** The time by which all event-triggered faults have run for their full duration. */
   #triggeredEndUs = 0;
   #workloadStartUs = 0;
 
@@ -155,14 +155,17 @@ export class Nemesis {
     for (const rule of rules) this.#startRule(rule, { startUs: nowUs, endUs: nowUs + lengthUs, tripUs });
   }
 
-  /** For a rule without a fault so far: injects it now, or counts its events from now. */
+  /**
+   * Retries a rule that has not injected a fault yet. A timed rule injects it now, and a triggered rule restarts its
+   * event count.
+   */
   retry(rule: number): void {
     if (this.#scheduled !== undefined) return;
     if (itemAt(this.#rules, rule).timing.kind === 'at') this.#injectIfDecided(rule, 1);
     else this.#triggers.reset(rule);
   }
 
-  /** The rule no longer repeats, and no event triggers it. */
+  /** Stops a rule, so that it no longer repeats and no event triggers it. */
   stopRule(rule: number): void {
     this.#periods.delete(rule);
   }
@@ -202,8 +205,9 @@ export class Nemesis {
   }
 
   /**
-   * Needed only if a rule waits for events, or events need names. Events of the first boot trigger only `in: startup`,
-   * and those from a client's setup to the workload nothing.
+   * Must be called for each event if a rule has a trigger, or if events need names. Events of the first boot can
+   * trigger only rules with `in: startup`. Events between the start of a client's setup and the start of the workload
+   * trigger nothing.
    */
   onEvent(entry: TriggerEvent, stage: 'boot' | 'setup' | 'workload' = 'workload'): void {
     if (this.#state !== 'injecting') return;
@@ -225,8 +229,8 @@ export class Nemesis {
   }
 
   /**
-   * From now on no fault begins. Calls `onEnd` once the triggered faults have ended. The planned end of the chaos cannot
-   * include them, because their times are unknown before the run.
+   * Stops injecting new faults, and calls `onEnd` once the event-triggered faults have ended. The planned end of the
+   * fault-injection phase cannot account for those faults, because their times are unknown before the run.
    */
   endChaos(onEnd: () => void): void {
     this.#state = 'ending';
@@ -278,9 +282,9 @@ export class Nemesis {
   }
 
   /**
-   * A rule waited for this event. Between two handlers the fault is injected at once, before the process handles the
-   * event. During a handler, a fault that ends the running process comes before its next send or disk call. Any other
-   * fault waits until the handler has returned.
+   * Handles an event that triggers a rule. Between two handlers, the fault is injected at once, before the process
+   * handles the event. During a handler, a fault that kills the running process is injected before its next send or
+   * disk call. Any other fault waits until the handler has returned.
    */
   #onTriggered(trigger: Trigger, rule: number, nth: number): void {
     const { timing } = this.#rules[rule] as FaultRule;
@@ -312,7 +316,7 @@ export class Nemesis {
     return victims.some(({ id }) => id === node) && this.#context.admitsFailure(victims);
   }
 
-  /** Also makes `it` mean the node of the event. */
+  /** As a side effect, binds the fault target `it` to the node of the triggering event. */
   #injectionOf(draw: FaultDecisions, event?: TriggerEvent): InjectionContext {
     this.#context.setEventNode(event?.node ?? 0);
     return { context: this.#context, draw, connection: event && connectionOf(event) };
@@ -372,8 +376,9 @@ function connectionOf(entry: TriggerEvent): string | undefined {
 }
 
 /**
- * Stable ids for the rules, made of verb and target: `crash-leader`, `partition-s1-to-clients`. Repeated ones get a
- * number: `crash-leader/2`. The position in the file does not matter, so a new rule changes no other.
+ * Returns stable ids for the rules, made of verb and target: `crash-leader`, `partition-s1-to-clients`. Repeated ids
+ * get a number: `crash-leader/2`. Ids do not depend on the position in the file, so adding a different rule changes no
+ * existing id.
  */
 export function ruleIdsOf(rules: readonly FaultRule[]): readonly RuleId[] {
   const counts = new Map<string, number>();

@@ -1,7 +1,7 @@
 /**
- * Tells the checker which nodes talk to each other, and what each random fault of a packet can do to messages. TCP
- * turns a lost segment into a delay, unless an end closes the connection before the retransmission. If that is lost
- * too, an end may give up without sending anything, so the connection also counts as broken.
+ * Reports to the checker which nodes communicate, and how each random packet fault can affect messages. TCP turns a
+ * lost segment into a delay, unless an endpoint closes the connection before the retransmission. If the retransmission
+ * is lost too, an endpoint may give up silently, so the connection then also counts as broken.
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { RunFaults } from '../../checker/index.ts';
@@ -9,7 +9,7 @@ import type { NodeId } from '../../contract/index.ts';
 import type { PacketWatcher } from '../../simulator/index.ts';
 import { isTcpPacket, type TcpPacket } from '../../simulator/network/tcp-packet.ts';
 
-/** Other segments take no sequence number, and are never sent again. */
+/** Other segments consume no sequence number, and are never retransmitted. */
 const retransmittedKinds = new Set(['syn', 'syn-ack', 'data', 'fin']);
 
 interface LostSegment {
@@ -45,7 +45,10 @@ class UnrepairedLosses {
     return this.#byConnection.size === 0;
   }
 
-  /** Records a segment that is sent now. */
+  /**
+   * Records a segment that is being sent. Returns true if it is a lost retransmission, or closes a connection that
+   * still has lost segments.
+   */
   breaksConnection(from: NodeId, { connection, kind, sequence }: TcpPacket, isLost: boolean, atUs: number): boolean {
     const segments = getOrCreate(this.#byConnection, connection, () => new Set<LostSegment>());
     const original = [...segments].find(

@@ -1,6 +1,6 @@
 /**
- * Matches the events of a run against fault rules that wait for one, and gives events stable names. Both need a trace
- * of the run; `needsEvents` says whether a scenario does.
+ * Matches the events of a run against the triggers of fault rules, and gives events stable names. Both require tracing;
+ * `needsEvents` says whether a scenario has such rules.
  */
 
 import { itemAt } from '../../base/lists.ts';
@@ -57,7 +57,10 @@ export class Triggers {
   readonly #matchCounts: number[];
   /** Rules that inject only `between` two events, and have seen the first but not yet the second. */
   readonly #openWindows = new Set<number>();
-  /** The rules that wait for an event, in order, by its topic. Without this index, matching took 6% of a run. */
+  /**
+   * Indexes the rules by the topic of the event that they wait for. Without this index, matching took 6% of a run's
+   * time.
+   */
   readonly #rulesByTopic = new Map<string | undefined, Set<number>>();
 
   constructor(rules: readonly FaultRule[], matchesTarget: MatchesTarget, hasPrograms: boolean) {
@@ -68,20 +71,20 @@ export class Triggers {
     for (const rule of rules.keys()) this.reset(rule);
   }
 
-  /** The rule counts its events from now. */
+  /** Restarts the rule's count of matching events at zero. */
   reset(rule: number): void {
     this.#matchCounts[rule] = 0;
     for (const pattern of patternsOf(itemAt(this.#rules, rule).timing))
       getOrCreate(this.#rulesByTopic, topicOfPattern(pattern, this.#hasPrograms), () => new Set()).add(rule);
   }
 
-  /** False while a rule that is limited to the time `between` two events is outside that time. */
+  /** Returns false if the rule may inject only `between` two events, and that window is currently closed. */
   mayInjectNow(rule: number): boolean {
     const { timing } = this.#rules[rule] as FaultRule;
     return timing.kind !== 'every' || timing.between === undefined || this.#openWindows.has(rule);
   }
 
-  /** `originOf` gives the time from which a rule's times count. It is undefined until the rule's test begins. */
+  /** `originOf` returns the origin of a rule's relative times, or undefined if the rule's test has not begun. */
   onEvent(entry: TriggerEvent, onTrigger: OnTrigger, originOf: (rule: number) => number | undefined = () => 0): void {
     const waiting = this.#rulesByTopic.get(topicOfEntry(entry));
     if (waiting === undefined) return;
@@ -113,7 +116,7 @@ export class Triggers {
 export class EventNames {
   /** The name of the latest event. */
   latest = '';
-  /** That name without its count. */
+  /** The name of the latest event without its count. */
   latestSeries = '';
   readonly #nameOf: (node: NodeId) => string;
   readonly #counts = new Map<string, number>();
@@ -132,7 +135,7 @@ export class EventNames {
   }
 
   #describe({ what, node, other, name, detail }: TraceEntry): string {
-    // `world` stands for events of no single node.
+    // `world` stands for events that belong to no node.
     const place = node === 0 ? 'world' : this.#nameOf(node);
     switch (what) {
       case 'receive':

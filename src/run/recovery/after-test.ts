@@ -1,6 +1,6 @@
 /**
- * The waits after the script of a test. They come before the heal, so they never find a system stuck. They give
- * up instead, and the recovery after the heal decides.
+ * The waits that follow a test's script. Faults may still occur at this point, so these waits never report the system
+ * as stuck. They give up instead, and the final recovery, after all faults have ended, decides.
  */
 import { assert } from '../../base/assert.ts';
 import { allowsMissedMessages } from '../../contract/guarantees.ts';
@@ -17,10 +17,10 @@ import {
 import type { Probes } from './probes.ts';
 import { briefDrainUs } from './stalled-messages.ts';
 
-/** A wait without progress is worth its cost until it has taken both this time and this many events. */
+/** A wait without progress is abandoned only after it has taken both this much virtual time and this many events. */
 const patience = { us: 10_000_000, events: 4_000 };
 
-/** In a run that has failed, a further wait may cost this share of the test's events. */
+/** If a message is already known to be lost, a further wait may cost only this fraction of the test's events. */
 const briefWaitShare = 1 / 8;
 
 const minPollIntervalUs = 20_000;
@@ -36,7 +36,10 @@ interface EndedTest {
   createProbes(): Probes;
 }
 
-/** `doubtful`: probes got through, and a control run must decide whether they have released a stalled message. */
+/**
+ * `doubtful` means that the probe messages got through, but may have released a stalled message. A control run must
+ * decide that.
+ */
 type Outcome = 'recovered' | 'doubtful' | 'given-up';
 
 /** Prepares the run for its next test. Missing messages are declared lost, so that no later test waits for them. */
@@ -48,8 +51,9 @@ export function* recoverBetweenTests(options: AfterTestOptions, test: EndedTest)
 }
 
 /**
- * The recovery of the last test is that of the run. Before the heal, its faults run their course, and slow retries
- * get time to spare the run a control run. This wait sends and decides nothing, so a plain timetable can repeat it.
+ * Waits after the last test, whose recovery is the final recovery of the run. Active faults get time to end, and slow
+ * retries get time to arrive, which avoids a control run. This wait sends nothing and decides nothing, so a fixed
+ * schedule can reproduce it.
  */
 export function* awaitTimeToHeal(options: RecoveryOptions): Steps {
   const { checker, stall } = options;
@@ -78,7 +82,7 @@ function* recover(options: AfterTestOptions, rules: RecoveryRules): Steps<Outcom
   assert(checker.history.pendingMessages().messageIds.size === 0, 'a recovered system has no pending message');
   stalledMessages.reset();
   endProbes(options);
-  // A probe may have triggered a further fault.
+  // A probe message may have triggered another fault.
   yield* waitWhile(options, () => hasFaults(options));
   yield Math.max(0, faultsEndUs + exemptionUsOf(options) - simulator.nowUs);
   return 'recovered';
@@ -89,7 +93,7 @@ function rulesOf(options: RecoveryOptions, { startEvent, createProbes }: EndedTe
   const hasCostItsShare = () => stall.events >= briefWaitShare * (simulator.events - stall.events - startEvent);
   return {
     createProbes,
-    // A run that has lost a message before expects no slow retry.
+    // If the run has already lost a message, a slow retry is unlikely, so send the probe messages sooner.
     mayProbeEarly: () =>
       checker.messages.queries.hasDeclaredLosses
         ? stall.faultFreeUs >= briefDrainUs && hasCostItsShare()
@@ -122,16 +126,16 @@ function hasFaults(options: RecoveryOptions): boolean {
   return isPatient(options) && participants.some(({ id }) => nodeControl.startsBy(id, Number.MAX_SAFE_INTEGER));
 }
 
-/** Whether a further wait before the heal would prove nothing. */
+/** Whether waiting longer would prove nothing, so that the run should skip its remaining tests and end all faults. */
 function needsHeal({ simulator, checker, nemesis, replicas, heal, maxVirtualUs, stall }: RecoveryOptions): boolean {
-  // The last third of the run's time is kept for its end.
+  // Reserve the last third of the virtual time limit for the final recovery and reads.
   if (simulator.nowUs * 3 > maxVirtualUs * 2) return true;
   if (nemesis.hasActiveFaults) return false;
   const hasEndlessFaults = stall.us - stall.faultFreeUs >= heal.withinUs;
   return hasEndlessFaults || checker.breakage !== undefined || replicas?.damage.isExceeded === true;
 }
 
-/** For this long, a fault would exempt the losses of the next test. */
+/** How long the next test must wait, so that this test's faults cannot exempt the messages that the next test loses. */
 function exemptionUsOf({ simulator, guarantees, latencyLimitUs }: AfterTestOptions): number {
   const toleratesLosses = allowsMissedMessages(guarantees) || !guarantees.persisted;
   return simulator.counters.all.size > 0 && toleratesLosses ? latencyLimitUs : 0;

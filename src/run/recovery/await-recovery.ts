@@ -1,10 +1,11 @@
 /**
- * Waits until the system works again: between two tests, and after the heal. The model is the liveness mode of
- * TigerBeetle's `vopr.zig`. Each step times out after `heal.within` without progress:
+ * Waits until the system works again, both between two tests and after all faults have ended. It is modelled on the
+ * liveness mode of TigerBeetle's `vopr.zig`. Each step times out after `heal.within` without progress:
  *
  * 1. Programs start and become ready.
- * 2. Each pending message arrives, is skipped, or has had its time. No new message helps it.
- * 3. Probes get through. Each further round first waits for the earlier probes, as in step 2.
+ * 2. Each pending message arrives, is skipped by its receiver, or times out. No new message is sent meanwhile, because
+ *    new traffic could release a stalled message.
+ * 3. Probe messages get through. Each further round of probes first waits for the earlier ones, as in step 2.
  * 4. All deliveries and answers that are still expected arrive.
  */
 import { assert } from '../../base/assert.ts';
@@ -18,7 +19,10 @@ import { type Probes, probeGapUs } from './probes.ts';
 import type { Stall } from './stall.ts';
 import type { StalledMessageOptions, StalledMessageWatch } from './stalled-messages.ts';
 
-/** A wait that can only name a failure ends after this time. A slow message shows a wrong order, and no loss. */
+/**
+ * If failure is already certain, wait only this long to classify it. A message that arrives in this time is out of
+ * order, not lost.
+ */
 export const diagnosisWaitUs = 10_000_000;
 
 export interface RecoveryOptions extends StalledMessageOptions {
@@ -28,7 +32,7 @@ export interface RecoveryOptions extends StalledMessageOptions {
   readonly stalledMessages: StalledMessageWatch;
 }
 
-/** The last step of a recovery. */
+/** Controls the last step of a recovery: the wait for outstanding deliveries and answers. */
 interface PendingRules {
   /** Whether a delivery or an answer is still expected. */
   isPending(): boolean;
@@ -38,9 +42,14 @@ interface PendingRules {
 
 export interface RecoveryRules extends PendingRules {
   createProbes(): Probes;
-  /** Whether probes may overtake pending messages now. That may cost a control run. */
+  /**
+   * Whether probe messages may be sent although earlier messages are still pending. Doing so may require a control run.
+   */
   mayProbeEarly(): boolean;
-  /** Whether the wait for programs or probes ends before `heal.within`. Never after the heal. */
+  /**
+   * Whether to abandon the wait for programs or probe messages before `heal.within` has passed. Always false once the
+   * fault-injection phase is over.
+   */
   givesUp(): boolean;
 }
 
@@ -53,7 +62,7 @@ export type Recovery =
   | { readonly outcome: 'down'; readonly symptom: Symptom }
   | { readonly outcome: 'given-up' };
 
-/** The caller ends the recovery with `endProbes`, also if it abandons these steps. */
+/** The caller must call `endProbes` afterwards, even if it abandons this generator. */
 export function* awaitRecovery(options: RecoveryOptions, rules: RecoveryRules): Steps<Recovery> {
   const { simulator, diagnosis, heal, stall } = options;
   assert(stall.probes === undefined, 'the probes of the previous recovery have ended');
@@ -73,7 +82,7 @@ export function* awaitRecovery(options: RecoveryOptions, rules: RecoveryRules): 
   stall.probes = probes;
   probes.send(0, heal.withinUs);
   stall.restart(simulator.nowUs + probeGapUs);
-  // A connection may end at any time, so step 4 can fall back to step 3.
+  // A connection may break at any time, so the wait for deliveries (step 4) can fall back to probing (step 3).
   for (;;) {
     yield* poll(options);
     const recovery = stall.awaitsProbes ? retryProbes(options, rules, probes) : checkPending(options, rules);
@@ -86,7 +95,7 @@ export function endProbes({ stall }: RecoveryOptions): void {
   stall.probes = undefined;
 }
 
-/** Only the last step of a recovery. */
+/** Runs only the last step of a recovery: waits for outstanding deliveries and answers. */
 export function* awaitPending(options: RecoveryOptions, rules: PendingRules): Steps<Recovery> {
   for (;;) {
     yield* poll(options);
@@ -95,7 +104,10 @@ export function* awaitPending(options: RecoveryOptions, rules: PendingRules): St
   }
 }
 
-/** Whether messages are missing, and each is skipped or has already had all of `heal.within`. */
+/**
+ * Whether messages are missing, and each of them was skipped by its receiver or has already timed out after
+ * `heal.within`.
+ */
 export function areLossesCertain({ checker, stalledMessages }: RecoveryOptions): boolean {
   const { messageIds, awaited } = checker.history.pendingMessages();
   return messageIds.size > 0 && awaited.every(({ messageId }) => stalledMessages.isOverdue(messageId));
@@ -112,7 +124,7 @@ function checkCrashLoop({ diagnosis, stall }: RecoveryOptions): Recovery | undef
   return symptom && { outcome: 'down', symptom };
 }
 
-/** Whether the next probes may go. */
+/** Whether the wait for pending messages is over, so that the next probe messages may be sent. */
 function hasDrained(options: RecoveryOptions, rules: RecoveryRules): boolean {
   const { checker, stall, stalledMessages } = options;
   if (stalledMessages.hasEndedWait || skipsDrain(options)) return true;
@@ -124,13 +136,14 @@ function hasDrained(options: RecoveryOptions, rules: RecoveryRules): boolean {
 }
 
 function skipsDrain({ simulator, checker, nemesis, replicas, maxVirtualUs, stall }: RecoveryOptions): boolean {
-  // The last tenth of the run's time is kept for the probes.
+  // Reserve the last tenth of the virtual time limit for the probe messages.
   if (simulator.nowUs * 10 > maxVirtualUs * 9 || replicas?.damage.isExceeded) return true;
-  // With a deadline for connected clients, the first probes overlap the backlog: a large room takes seconds for each.
+  // If clients report their connections, a separate deadline already catches stalled messages. The first probes may
+  // then overlap the backlog, which saves seconds in a large room.
   return nemesis.isFrozen && stall.probes === undefined && checker.history.reportsConnections;
 }
 
-/** Undefined while the wait goes on. */
+/** Sends the next round of probe messages if it is due. Returns undefined while the recovery is undecided. */
 function retryProbes(options: RecoveryOptions, rules: RecoveryRules, probes: Probes): Recovery | undefined {
   const { heal, stall } = options;
   const crashLoop = checkCrashLoop(options);
@@ -141,7 +154,7 @@ function retryProbes(options: RecoveryOptions, rules: RecoveryRules, probes: Pro
   return undefined;
 }
 
-/** Undefined while the wait goes on. */
+/** Returns undefined while the recovery is undecided. */
 function checkPending(options: RecoveryOptions, rules: PendingRules): Recovery | undefined {
   if (!rules.isPending()) return { outcome: 'recovered' };
   const isOverdue = options.stall.faultFreeUs >= options.heal.withinUs || rules.hasFailed();

@@ -1,10 +1,10 @@
 /**
- * Watches the programs that have a `capacity`. It samples their backlogs for the report, and tells a system that works
- * off a backlog from one that stays overloaded (a metastable failure: Bronson et al., HotOS 2021):
+ * Watches the programs that have a `capacity`. It samples their backlogs for the report, and distinguishes a system
+ * that is draining a backlog from one that stays overloaded (a metastable failure: Bronson et al., HotOS 2021):
  *
- * 1. A directory handles 20 events per second, and 200 users reconnect at once.
- * 2. Most of them time out and try again, while their first requests still wait.
- * 3. The directory now answers only users who have given up. Its backlog grows, although no fault is active.
+ * 1. A directory service handles 20 events per second, and 200 users reconnect at once.
+ * 2. Most of them time out and retry, while their first requests are still queued.
+ * 3. The service now answers only users who have given up. Its backlog grows, although no fault is active.
  */
 import { itemAt } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
@@ -21,17 +21,20 @@ const maxReportedSamples = 5;
 /** A program that has not been idle for this long is overloaded. */
 const minOverloadUs = 10_000_000;
 
-/** A backlog that grows has dips too, so only a fall by this share is progress. */
+/** Even a growing backlog has small dips, so only a drop by more than this fraction counts as progress. */
 const minBacklogFall = 0.1;
 
 export interface BacklogHooks {
   /** Whether the run has given up, or has begun its final reads. */
   isOver(): boolean;
-  /** A backlog has shrunk, or users have returned. */
+  /** Called when a backlog has shrunk, or more clients are subscribed again. */
   onProgress(): void;
 }
 
-/** Follows a count down from its peak. A count that only swings has a limited number of new lows. */
+/**
+ * Detects new lows of a count after its peak. An oscillating count soon stops reaching new lows, so it is not taken for
+ * progress.
+ */
 class Decline {
   readonly #minFall: number;
   #peak = 0;
@@ -95,13 +98,19 @@ export class BacklogWatch {
     }));
   }
 
-  /** Capacities begin with the workload. Before it, tutti logs all users in at once, which real users would not do. */
+  /**
+   * Capacity limits apply only from the start of the workload. Before that, tutti logs all users in at once, which real
+   * users would not do.
+   */
   onWorkloadStart(): void {
     for (const node of this.#context.simulator.nodes) node?.limitToCapacity();
     if (this.#watched.length > 0) this.#scheduleSample();
   }
 
-  /** The symptom with the program that has been overloaded for the longest time. Undefined if none is overloaded now. */
+  /**
+   * Attributes the symptom to the program that has been overloaded longest. Returns undefined if no program is
+   * overloaded now.
+   */
   explain(symptom: Symptom): Symptom | undefined {
     const { nowUs } = this.#context.simulator;
     const busyUsOf = ({ node }: Watched) => nowUs - (node.capacity?.busySinceUs(nowUs) ?? nowUs);
@@ -127,7 +136,7 @@ export class BacklogWatch {
   #sample(): void {
     const { simulator, checker } = this.#context;
     const atUs = simulator.nowUs;
-    // Each fault begins a new recovery.
+    // A fault restarts the recovery, so forget the earlier peaks.
     if (checker.messages.faults.faultFreeSinceUs > atUs - sampleIntervalUs) {
       this.#absences.reset();
       for (const { decline } of this.#watched) decline.reset();
@@ -147,7 +156,10 @@ export class BacklogWatch {
     if (hasImproved) this.#hooks.onProgress();
   }
 
-  /** Of the members that have ever reported a subscription. One room without it makes a client unsubscribed. */
+  /**
+   * Counts only members that have ever reported a subscription. A client is unsubscribed if it has lost the
+   * subscription of any room.
+   */
   #countClients(): Pick<BacklogSample, 'subscribed' | 'unsubscribed'> {
     const all = new Set<NodeId>();
     const away = new Set<NodeId>();
@@ -166,7 +178,7 @@ function lengthUsOf({ startUs, samples }: BusyPeriod): number {
   return (samples.at(-1)?.atUs ?? startUs) - startUs;
 }
 
-/** With the first and the last one. */
+/** Picks a few evenly spaced samples, including the first and the last. */
 function evenlySpaced(samples: readonly BacklogSample[]): readonly BacklogSample[] {
   if (samples.length <= maxReportedSamples) return samples;
   const step = (samples.length - 1) / (maxReportedSamples - 1);

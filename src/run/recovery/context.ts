@@ -1,4 +1,4 @@
-/** The parts of a run that probes and the final read need after the heal. */
+/** The objects that probe messages and final reads need to check that the system has recovered. */
 
 import type { Checker } from '../../checker/index.ts';
 import type { Guarantees, NodeId, RoomId } from '../../contract/index.ts';
@@ -8,7 +8,7 @@ import type { Replicas } from '../setup/create-checker.ts';
 import type { Requests } from '../workload/requests.ts';
 import { describeVoters } from './describe-voters.ts';
 
-/** How often a recovery and the final reads check what they wait for. */
+/** The polling interval of recoveries and final reads. */
 export const pollIntervalUs = 50_000;
 
 export interface RecoveryContext {
@@ -24,7 +24,10 @@ export interface RecoveryContext {
   readonly clients: readonly NodeId[];
 }
 
-/** Adds the time limit to `symptom`. The notes have the state of the room's replicas, and something that is still pending. */
+/**
+ * Describes a stall as `symptom` plus the time limit. The notes give the state of the room's replicas, and one item
+ * that is still pending.
+ */
 export function describeStall(
   { simulator, checker, replicas, heal }: Omit<RecoveryContext, 'requests'>,
   room: RoomId,

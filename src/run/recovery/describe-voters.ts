@@ -1,4 +1,4 @@
-/** Puts the state of the voters of a room into words, for the reason of a stuck run. */
+/** Describes the state of a room's voting replicas, to explain why a run is stuck. */
 import type { ClusterStatus, StallReason } from '../../checker/index.ts';
 import type { NodeId, RoomId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';

@@ -1,6 +1,6 @@
 /**
- * Reads rooms after the heal, page by page from their oldest message. Members read the rooms of a protocol, and those
- * that the fresh clients of the final reads cannot read.
+ * Reads the history of rooms at the end of a run, page by page from the oldest message. An existing member reads the
+ * room if the system is a protocol, or if the fresh clients could not read it.
  */
 import { itemAt } from '../../base/lists.ts';
 import type { Room } from '../../checker/index.ts';
@@ -32,7 +32,7 @@ export class FinalRead implements Property {
     return this.#awaited().length > 0;
   }
 
-  /** One member reads each room, except `readRooms`. */
+  /** Lets one member read each room that is not in `readRooms`. */
   start(stuckNodes: readonly NodeId[], readRooms: ReadonlySet<RoomId>): void {
     const { simulator, checker, guarantees, requests } = this.#context;
     this.#hasStarted = true;
@@ -46,13 +46,13 @@ export class FinalRead implements Property {
     for (const [index, { node, room }] of readers.entries()) this.#readFirstPage(node, room, first + index);
   }
 
-  /** Replaces an unanswered read of the room by this node. */
+  /** Starts a read of the room from its first page. It replaces any unanswered read of that room by this node. */
   read(node: NodeId, room: RoomId): void {
     this.#forget((read) => read.node === node && read.room === room);
     this.#readFirstPage(node, room, this.#nextRead++);
   }
 
-  /** The first position of the page that the node has yet to return. */
+  /** Returns the first position of the page that the node is currently reading, or undefined if no read is pending. */
   pendingPageOf(node: NodeId, room: RoomId): number | undefined {
     return [...this.#pending.values()].find((read) => read.node === node && read.room === room)?.from;
   }
@@ -62,7 +62,7 @@ export class FinalRead implements Property {
     return room !== undefined && this.#readingMembers(room).length > 0;
   }
 
-  /** Stops waiting. Describes an unanswered read, unless damage outside the model explains it. */
+  /** Stops waiting. Returns the symptom of an unanswered read, unless damage beyond the fault model explains it. */
   giveUp(): Symptom | undefined {
     const { simulator, requests, checker } = this.#context;
     const pending = new Set(this.#awaited());
@@ -112,7 +112,10 @@ export class FinalRead implements Property {
     this.crashed(node);
   }
 
-  /** A room that is closed, or that no operator's command has created, need not answer. Nor need a fresh client. */
+  /**
+   * Returns the pending reads that must be answered. Reads of a closed room, or of a room that was never created, are
+   * exempt. So are reads by fresh clients, which have their own timeouts.
+   */
   #awaited(): readonly number[] {
     const { simulator, checker } = this.#context;
     return [...this.#pending].flatMap(([read, { node, room }]) => {
@@ -129,7 +132,7 @@ export class FinalRead implements Property {
     return room.clients.filter(canRead);
   }
 
-  /** If the drawn client cannot read the room, the member with the next higher number does. */
+  /** Picks a random client to read the room. If that client cannot read it, picks the next member that can. */
   #drawMember(room: Readonly<Room>, stuckNodes: readonly NodeId[]) {
     const { simulator, clients } = this.#context;
     const working = this.#readingMembers(room).filter((node) => !stuckNodes.includes(node));

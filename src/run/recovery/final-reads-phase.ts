@@ -1,13 +1,14 @@
 /**
- * The steps of the final reads that read the claimed history of programs:
+ * Checks at the end of a run that real programs have kept the message history that they claim:
  *
- * 1. A fresh client for each instance of the servers that clients use.
- * 2. An unrestricted fresh client, for the rooms that no instance has given.
- * 3. With `final-reads.crash` and an acknowledged removal, all servers crash. The removed member must get no later probe.
- * 4. With `final-reads.crash`, all servers crash, and a further fresh client reads before any new message.
+ * 1. For each server instance that clients use, a fresh client reads from that instance only.
+ * 2. A fresh client that may use any instance reads the rooms that step 1 could not read.
+ * 3. With `final-reads.crash`, if the removal of a member was acknowledged, all servers crash. The removed member must
+ *    not receive the probe messages sent after the restart.
+ * 4. With `final-reads.crash`, all servers crash, and another fresh client reads before any new message is sent.
  *
- * Before these, `states.ts` compares the `state` of devices. A room that no fresh client can read is left to a member
- * that handles `read`. Step 4 then has no reader, and is omitted.
+ * Before these steps, `states.ts` compares the `state` of devices. A room that no fresh client can read is left to a
+ * member that handles `read`. Step 4 then has no reader, and is omitted.
  */
 import { defined } from '../../base/assert.ts';
 import type { Read } from '../../checker/index.ts';
@@ -26,7 +27,7 @@ import { compareStates } from './states.ts';
 
 const downtimeUs = 100_000;
 
-/** A removed member may get a probe later than all members. */
+/** An extra wait, because a probe message may leak to a removed member after all real members have received it. */
 const leakWaitUs = 1_000_000;
 
 export interface FinalReadsOptions extends RecoveryContext {
@@ -37,17 +38,20 @@ export interface FinalReadsOptions extends RecoveryContext {
   readonly maxVirtualUs: number;
 }
 
-/** Awaits a recovery, and records its failure. The ids of its probes begin with `label`. Returns whether it succeeded. */
+/**
+ * Waits for the system to recover, and returns whether it did. A failure is recorded. The ids of the probe messages
+ * begin with `label`.
+ */
 type Recover = (label: string) => Steps<boolean>;
 
 export class FinalReadsPhase {
   hasBegun = false;
-  /** The crash of step 4 is `unread` until a reader has read each room again. */
+  /** The state of the last crash of all servers. It is `unread` until a fresh client has read each room again. */
   crash: 'none' | 'unread' | 'read' = 'none';
-  /** The time of the first crash, in step 3 or 4. */
+  /** When the final reads first crashed all servers (step 3 or 4 above). */
   firstCrashUs = Number.POSITIVE_INFINITY;
   states: FinalReads['states'] = 'none';
-  /** Each instance that had a reader, and whether it was read in any room. */
+  /** For each server instance that a fresh client was assigned to, whether any room could be read from it. */
   readonly instances = new Map<NodeId, boolean>();
   readonly #context: FinalReadsOptions & ReaderContext;
   readonly #readRooms = new Set<RoomId>();
@@ -58,14 +62,14 @@ export class FinalReadsPhase {
     this.#context = { ...options, finalRead, awaitedHistory: (room) => this.#awaitedHistory(room) };
   }
 
-  /** The rooms that need no read by a member. */
+  /** The rooms that fresh clients have read, so that no member needs to read them. */
   get readRooms(): ReadonlySet<RoomId> {
     return this.#readRooms;
   }
 
   /**
-   * `awaitsMessages` is false if the run has given up on the messages that are still missing. Returns a symptom if
-   * the system does not return from the crash.
+   * `awaitsMessages` is false if the run has given up on the messages that are still missing. Returns a symptom if the
+   * system does not recover from the crash of all servers.
    */
   *run(awaitsMessages: boolean, recover: Recover): Steps<Symptom | undefined> {
     const { checker, hasFinalCrash, readBack } = this.#context;
@@ -117,7 +121,10 @@ export class FinalReadsPhase {
     }
   }
 
-  /** Even a server that forgot everything has the probes. A reader that gets nothing cannot read the history. */
+  /**
+   * An empty result is ignored. Even a server that lost its history has the recent probe messages, so a client that
+   * gets nothing at all is unable to read history.
+   */
   *#readUnrestricted(rooms: readonly RoomId[]): Steps {
     const reader = yield* this.#read(this.#takeReader(), rooms, 'once-begun');
     for (const read of rooms.flatMap((room) => reader.readOf(room) ?? [])) {
@@ -134,14 +141,18 @@ export class FinalReadsPhase {
     return reader;
   }
 
-  /** Clients run on, so the checker takes this crash for an ordinary fault. */
+  /**
+   * Crashes all servers and sends probe messages. Clients keep running, so the checker treats this crash as an ordinary
+   * fault.
+   */
   *#crashAndProbe(recover: Recover): Steps<Symptom | undefined> {
     const { simulator, maxVirtualUs } = this.#context;
     const notReady = yield* this.#restartServers();
     if (notReady !== undefined) return notReady;
     this.#awaitsMessages = yield* recover('probe-restart');
     if (!this.#awaitsMessages) return undefined;
-    // Nothing shows when a removed member has reconnected. Its backoff may be longer than that of the members.
+    // Wait for the removed member to reconnect. No event shows when it has, and its backoff may be longer than that of
+    // the members.
     yield* awaitQuietTime(simulator, maxVirtualUs);
     this.#awaitsMessages = yield* recover('probe-removal');
     yield leakWaitUs;
@@ -150,7 +161,8 @@ export class FinalReadsPhase {
 
   *#crashAndRead(): Steps<Symptom | undefined> {
     const { simulator, checker, heal } = this.#context;
-    // A probe may have been acknowledged during the reads, and members get nothing after the crash.
+    // First wait for pending deliveries. A probe message may have been acknowledged during the reads, and members
+    // receive nothing after the crash.
     const deadlineUs = simulator.nowUs + (this.#awaitsMessages ? heal.withinUs : 0);
     while (simulator.nowUs < deadlineUs && checker.pending() !== undefined) yield pollIntervalUs;
     this.crash = 'unread';
@@ -160,7 +172,10 @@ export class FinalReadsPhase {
     return notReady ?? (yield* this.#readAfterCrash());
   }
 
-  /** A client could send its copy of a lost message again. One that listens on a port is a part of the service. */
+  /**
+   * Freezes the clients, because they could hide a loss by resending the message. A client that listens on a port is
+   * part of the service, and keeps running.
+   */
   #freezeClients(): void {
     const { participants, nodeControl } = this.#context.simulator;
     for (const { id, spec } of participants) {
@@ -193,7 +208,10 @@ export class FinalReadsPhase {
     }
   }
 
-  /** Fresh clients have got these rooms before, so an empty history is now a lost one, unless the reader keeps failing. */
+  /**
+   * Fresh clients could read these rooms before the crash, so an empty history now means data loss, unless the client
+   * keeps failing.
+   */
   *#readAfterCrash(): Steps<Symptom | undefined> {
     const { simulator, checker, heal } = this.#context;
     const rooms = [...this.#readRooms];
@@ -234,7 +252,10 @@ export class FinalReadsPhase {
     return clients.some(({ id }) => instances.some((instance) => contacts.arePeers(id, instance)));
   }
 
-  /** A run that has given up does not wait again for a message that nobody got, once a later one has come. */
+  /**
+   * Returns the messages that a fresh client waits for. It leaves out messages that nobody received and that the run
+   * has given up on, except for the room's newest message.
+   */
   #awaitedHistory(room: RoomId): readonly MessageId[] {
     const { messages } = this.#context.checker;
     const history = messages.queries.committed(room);
@@ -248,7 +269,7 @@ export class FinalReadsPhase {
 
 const afterCrash = 'after the final crash of all servers';
 
-/** A program that has completed does not run. */
+/** A one-off job that has already completed is not running, and so is not crashed. */
 function isCrashable({ spec, state, retired }: SimNode): boolean {
   const isRunning = state === 'up' && spec.program?.isRunning === true;
   const isSpared = spec.role === 'client' || spec.isReliable === true || retired;

@@ -1,6 +1,7 @@
 /**
- * One final reader, from its boot until it has the history or has waited long enough. A program that handles `read` is
- * asked, and asked again while its answer is short. Of any other program, the deliveries count as the read.
+ * A client that starts at the end of a run to read the history. It runs until it has all messages, or times out. A
+ * program that handles `read` gets that request, which is repeated while the answer is incomplete. For any other
+ * program, the messages that it delivers count as its read.
  */
 import type { Read } from '../../checker/index.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
@@ -8,19 +9,29 @@ import type { FinalReader } from '../../simulator/index.ts';
 import type { RecoveryContext } from './context.ts';
 import type { FinalRead } from './final-read.ts';
 
-/** A reader waits this long for more: if it has all messages, and if it has none or lacks only older ones. */
+/**
+ * How long the client waits for further messages. The first time applies if it has all messages, the second if it has
+ * none or lacks only older ones.
+ */
 const duplicatesWaitUs = 2_000_000;
 const gapsWaitUs = 30_000_000;
 
-/** Before the first `read`, because a program may listen before it has connected, and after each short answer. */
+/**
+ * The delay after each incomplete answer. It also precedes the first `read`, because the program may not have connected
+ * yet.
+ */
 const askGapUs = 1_000_000;
 
-/** A `read` without an answer is repeated after this time, which doubles. */
+/** An unanswered `read` is repeated after this timeout, which doubles each time. */
 const firstTimeoutUs = 4_000_000;
 
 /**
- * `none`: the reader gives up after `gapsWaitUs`. `once-begun`: a history that has begun, and has not reached its newest
- * message, may only be slow, and gets `heal.within`. `always`: so does one that has not begun.
+ * How long the client waits for an incomplete history:
+ *
+ * - `none`: it gives up after `gapsWaitUs`.
+ * - `once-begun`: it waits for `heal.within` if some messages have arrived but not the newest, since loading may be
+ *   slow.
+ * - `always`: it also waits for `heal.within` if no message has arrived.
  */
 export type Patience = 'none' | 'once-begun' | 'always';
 
@@ -30,7 +41,7 @@ export interface ReaderContext extends RecoveryContext {
   awaitedHistory(room: RoomId): readonly MessageId[];
 }
 
-/** The reads of one room, for a program that handles `read`. */
+/** The state of the `read` requests for one room. */
 interface Asking {
   dueUs: number;
   timeoutUs: number;
@@ -56,7 +67,7 @@ export class FreshClient {
   #advancedUs: number;
   #isDone = false;
 
-  /** Boots the reader. It gets all of `heal.within` while `isContent` is false. */
+  /** Boots the client. While `isContent` returns false, the client waits for the full `heal.within`. */
   constructor(context: ReaderContext, { node, status }: FinalReader, rooms: readonly RoomId[], isContent = () => true) {
     this.#isContent = isContent;
     this.node = node;
@@ -87,14 +98,14 @@ export class FreshClient {
     return this.#status.handledRequests.has('read');
   }
 
-  /** Whether it is subscribed to the room, or has got an answer to `read`. */
+  /** Whether the client is running, and is subscribed to the room or has received an answer to `read`. */
   isServed(room: RoomId): boolean {
     const { subscribedRooms, isRunning } = this.#status;
     const hasAnswer = this.answersReads ? this.readOf(room) !== undefined : subscribedRooms.has(room);
     return hasAnswer && isRunning;
   }
 
-  /** Defined once the reader is done, unless it has not answered. */
+  /** Returns what the client has read in the room, or undefined if it has not answered yet. */
   readOf(room: RoomId): Read | undefined {
     return this.#context.checker.history.finalReadOf(this.node, room);
   }

@@ -1,4 +1,7 @@
-/** `heal.mode: quorum`: only a quorum of each shard is healed, and must work without the other replicas. */
+/**
+ * Implements `heal.mode: quorum`: faults end only for a quorum of each shard, which must work without the other
+ * replicas.
+ */
 import type { ClusterStatus } from '../../checker/index.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Simulator } from '../../simulator/index.ts';
@@ -6,7 +9,10 @@ import { uniformBelow } from '../../simulator/random/index.ts';
 import type { DamageTracker } from '../nemesis/damage-tracker.ts';
 import type { Replicas } from '../setup/create-checker.ts';
 
-/** Healthy replicas outside the quorum crash, so that no node can depend on them. The others stay broken. */
+/**
+ * Crashes the healthy replicas outside the quorum, so that no node can depend on them. Faulty replicas outside it stay
+ * faulty.
+ */
 export function retireOutsideQuorum(simulator: Simulator, replicas: Replicas): void {
   const options = { simulator, ...replicas };
   for (const id of excludedFromQuorum(options)) {
@@ -16,8 +22,9 @@ export function retireOutsideQuorum(simulator: Simulator, replicas: Replicas): v
 }
 
 /**
- * A replica outside the quorum may stay leader while it cannot reach a part of the quorum. No protocol with a stable
- * leader repairs that, so the replica is crashed. The voters may change after the heal, so call this repeatedly.
+ * A replica outside the quorum may stay leader although it cannot reach some members of the quorum. No protocol with a
+ * stable leader recovers from that, so this function crashes the replica. Call it repeatedly, because the voters may
+ * change during the recovery.
  */
 export function crashPartlyCutOff({ nodes, nodeControl }: Simulator, { status }: Replicas): void {
   for (const node of nodes) {
@@ -32,16 +39,17 @@ export interface HealQuorumOptions {
 }
 
 /**
- * In quorum mode, heal leaves out all replicas of a shard except a quorum, so that the shard must work without them.
- * (TigerBeetle's simulator does the same, but lets healthy replicas outside the quorum run on.) Nodes that are not
- * replicas are always healed. So is a replica that the quorum needs: a leader that no election replaces, or one with an
- * intact disk if others are damaged.
+ * Chooses the replicas that do not recover in quorum mode: all replicas of a shard except a quorum. (TigerBeetle's
+ * simulator does the same, but lets healthy replicas outside the quorum keep running.) Nodes that are not replicas
+ * always recover. So does a replica that the quorum needs: a fixed leader, or a replica with an intact disk if others
+ * are damaged.
  *
- * Returns the excluded replicas in order of node id, without those already retired; none if no quorum is left.
+ * Returns the excluded replicas in order of node id, without those already retired. A shard that has no quorum left
+ * excludes none.
  *
  * The ids of the random choices are `heal quorum of SHARD without`, `… without 2` and so on, one for each excluded
- * node. If the quorum needs the drawn node, the next one by node id is taken. Without a seed or a recorded choice, it
- * is the first unhealthy replica, else the last healthy one.
+ * node. If the quorum needs the chosen node, the next one by node id is taken. Without a seed or a recorded choice, the
+ * default is the first unhealthy replica, or else the last healthy one.
  */
 export function excludedFromQuorum(options: HealQuorumOptions): readonly NodeId[] {
   const replicas = options.simulator.nodes.filter((node) => node?.spec.role === 'replica');

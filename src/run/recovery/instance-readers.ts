@@ -1,6 +1,7 @@
 /**
- * Reads the history from each instance of one server, side by side. An instance that answers must have the history. But a reader
- * that the other instances have refused may lack messages for that reason alone, and its instance then counts as not read.
+ * Reads the history from all instances of one server in parallel, with one fresh client confined to each instance. An
+ * instance that answers must have the history. But a client may lack messages only because its connections to the other
+ * instances were refused, and its instance then counts as not read.
  */
 import { defined } from '../../base/assert.ts';
 import type { Read } from '../../checker/index.ts';
@@ -8,7 +9,10 @@ import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import type { Confinement, FinalReader, ReadBack } from '../../simulator/index.ts';
 import { FreshClient, type ReaderContext } from './fresh-client.ts';
 
-/** A client that picks its server at random has almost surely hit its own instance after this many refusals per instance. */
+/**
+ * A client that picks a random server has almost surely tried its assigned instance after this many refused connections
+ * per instance.
+ */
 const refusalsPerInstance = 10;
 
 interface ConfinedReader {
@@ -28,7 +32,10 @@ export class InstanceReaders {
   /** The instances that no reader has connected to. */
   readonly #free: Set<NodeId>;
 
-  /** Boots one reader per instance. A client may derive its server from its name, so a lost instance has a reader too. */
+  /**
+   * Boots one client per instance, even for permanently failed instances, because a client may derive its server from
+   * its own name.
+   */
   constructor(
     context: ReaderContext & { readonly readBack: ReadBack },
     instances: readonly NodeId[],
@@ -50,7 +57,7 @@ export class InstanceReaders {
 
   poll(): void {
     const maxRefusals = refusalsPerInstance * this.#readers.length;
-    // Instances that divide a room are all short, and a long wait would not change that.
+    // If a room is sharded across the instances, every read is incomplete, and waiting longer would not help.
     const areAllShort = this.#readers.every(({ reader }) => !reader.hasWholeRoom);
     const mayBeDivided = areAllShort && this.#context.guarantees.history === 'all';
     for (const confined of this.#readers) {
@@ -64,14 +71,19 @@ export class InstanceReaders {
     }
   }
 
-  /** Whether the reader's instance serves the room, and gives nothing of it, although another reader gets messages. */
+  /**
+   * Whether this client's instance serves the room but has returned no message, although another client has received
+   * some.
+   */
   #isWithheld(room: RoomId, { reader, confinement }: ConfinedReader): boolean {
     if (reader.hasReceivedIn(room) || confinement.hasSoughtOthers) return false;
     if (!reader.isServed(room)) return false;
     return this.#readers.some((other) => other.reader.hasReceivedIn(room));
   }
 
-  /** The reads of the room that speak for their instances. Call this when all readers are done. */
+  /**
+   * Returns the reads of the room that reliably show what their instance stores. Call this when all clients are done.
+   */
   readsOf(room: RoomId): readonly Read[] {
     const answers = this.#readers.flatMap(({ reader, confinement }): Answer[] => {
       const read = reader.readOf(room);
@@ -89,13 +101,14 @@ export class InstanceReaders {
   }
 
   /**
-   * A refusal may be the only reason for a short read:
+   * Whether a read shows what its instance stores. A read may be incomplete only because tutti refused a connection to
+   * another instance:
    *
    * 1. chat1 stores m1, and chat2 stores m2. Each client merges the streams of both.
-   * 2. The reader of chat1 gets m1, and chat2 refuses it. The reader of chat2 gets only m2.
-   * 3. No instance has the whole room, so neither is read.
+   * 2. The client confined to chat1 gets m1, and cannot connect to chat2. The client of chat2 gets only m2.
+   * 3. No instance has the whole room, so neither counts as read.
    *
-   * An instance may also keep only the newest messages, and redirect its reader for the older ones.
+   * An instance may also keep only the newest messages, and redirect its client for the older ones.
    */
   #speaksForInstance({ reader, confinement, read }: Answer, isWholeSomewhere: boolean): boolean {
     const { simulator, checker } = this.#context;

@@ -1,9 +1,9 @@
 /**
- * Finds a loop without progress: no fault is active, a message is expected, and the traffic far exceeds that of the run's
- * healthy times. `heal.within` would end such a run too, but its events could use up the run's limits first.
+ * Detects a livelock: no fault is active, a message is overdue, and the event rate is far above the run's healthy rate.
+ * The timeout `heal.within` would end such a run too, but the run could reach its event limit first.
  *
  * 1. Three idle servers have 200 events per second.
- * 2. A cut ends, and the leader sends a snapshot to the server that lags.
+ * 2. A partition ends, and the leader sends a snapshot to the server that lags.
  * 3. That server rejects the next entry, and gets the same snapshot again: 5,000 events per second.
  * 4. No client gets anything. After about 25 s, the run ends.
  */
@@ -20,21 +20,23 @@ const secondUs = 1_000_000;
 const healthyRateFactor = 2;
 
 /**
- * These events per second are never an excess. Three idle members of NATS have 200, and of etcd 600. One connection
- * with an endless exchange has 1,400. An early fault leaves no second of healthy workload to measure.
+ * Event rates up to these values, per second, never count as excess. Three idle members of NATS have 200, and of etcd
+ * 600. One connection with an endless exchange has 1,400. `unmeasured` applies if an early fault has left less than a
+ * second of healthy workload to measure.
  */
 const minRates = { measured: 500, unmeasured: 1_000 };
 
 /**
- * The excess events that end a run. A recovery may be busy before its first delivery: each node connects again, and
- * each server fetches each message. A run that has timed out anyway needs less evidence to name a loop as the cause.
+ * How many excess events prove a livelock. The threshold grows per node and per stored message, because a recovery may
+ * be busy before its first delivery: each node reconnects, and each server fetches each message. A run that has already
+ * timed out needs less evidence to name a livelock as the cause.
  */
 const excessEvents = { toEndRun: 100_000, toNameCause: 5_000, perNode: 500, perCopyOfMessage: 20 };
 
-/** A prime, so that the samples do not hit the same step of each round. */
+/** A prime, so that the samples do not always hit the same step of a periodic exchange. */
 const minSampleIntervalEvents = 499;
 
-/** A node takes part in the loop if it has this share of the events of the busiest one. */
+/** A node counts as part of the livelock if it has at least this fraction of the busiest node's events. */
 const minShareOfBusiest = 0.2;
 const maxNamedNodes = 3;
 
@@ -44,7 +46,7 @@ interface Timestamp {
 }
 
 export interface LoopHooks {
-  /** Whether the run waits for a message, an acknowledgement or a probe. */
+  /** Whether the run is waiting for a delivery, an acknowledgement or a probe message. */
   isExpected(): boolean;
   onLoop(symptom: Symptom): void;
 }
@@ -54,12 +56,17 @@ export class LoopWatch implements EventSampler {
   readonly #context: Pick<RecoveryContext, 'simulator' | 'checker'>;
   readonly #hooks: LoopHooks;
   readonly #serverCount: number;
-  /** The sum of the workload's intervals between two samples that had no fault, and no wait without progress. */
+  /** The total events and time of the workload's sampling intervals that had neither a fault nor a stall. */
   #healthy = { events: 0, us: 0 };
-  /** A boot is busier than the time after it, so it counts only until there is a second of healthy workload. */
+  /**
+   * The events and time of the startup. It is busier than normal operation, so it counts only until a second of healthy
+   * workload is measured.
+   */
   #startup = { events: 0, us: 0 };
   #lastSample: Timestamp = { event: 0, atUs: 0 };
-  /** Since then no fault was active, a message was expected, and nothing has made progress. */
+  /**
+   * The start of the current stall: the period without faults and without progress, in which a message was expected.
+   */
   #stallStart: Timestamp = { event: 0, atUs: 0 };
   /** How many samples since `#stallStart` were events of each node. */
   readonly #sampleCounts = new Map<NodeId, number>();
@@ -70,7 +77,7 @@ export class LoopWatch implements EventSampler {
     this.#context = context;
     this.#hooks = hooks;
     this.#serverCount = participants.filter(({ spec }) => spec.role !== 'client').length;
-    // A sample may visit each receiver.
+    // Sample less often in large runs, because each sample may iterate over all receivers.
     this.intervalEvents = minSampleIntervalEvents * Math.ceil(nodes.length / 100);
   }
 
@@ -99,14 +106,17 @@ export class LoopWatch implements EventSampler {
     else this.#addStalled(node);
   }
 
-  /** A flood is a loop in which virtual time hardly advances. */
+  /**
+   * Called if very many events occur while virtual time hardly advances. Reports a livelock if there is one, and
+   * returns whether there is.
+   */
   explainsFlood(): boolean {
     const loop = this.findCause();
     if (loop !== undefined) this.#hooks.onLoop(loop);
     return loop !== undefined;
   }
 
-  /** The loop behind a wait that has failed for another reason. */
+  /** Returns a livelock that explains why a wait has failed, if there is one. */
   findCause(): Symptom | undefined {
     return this.#findLoop(excessEvents.toNameCause);
   }
@@ -133,7 +143,7 @@ export class LoopWatch implements EventSampler {
 
   #addStalled(node: NodeId): void {
     const { simulator, checker } = this.#context;
-    // Node 0 stands for events of the run itself, such as the heal.
+    // Node 0 stands for events that belong to no node, such as the end of all faults.
     if (node !== 0) this.#sampleCounts.set(node, (this.#sampleCounts.get(node) ?? 0) + 1);
     const reconnectEvents = excessEvents.perNode * simulator.nodes.length;
     const catchUpEvents = excessEvents.perCopyOfMessage * this.#serverCount * checker.messages.messages.size;
@@ -163,7 +173,10 @@ export class LoopWatch implements EventSampler {
   }
 }
 
-/** A short burst counts as a whole second. */
+/**
+ * Returns events per second. A period shorter than a second counts as a full second, so that a burst does not inflate
+ * the rate.
+ */
 function rateOf({ events, us }: { readonly events: number; readonly us: number }): number {
   return Math.ceil((events * secondUs) / Math.max(secondUs, us));
 }

@@ -1,9 +1,9 @@
-/** Gives the message checker the evidence of persistence at the end of a run: the final reads by members. */
+/** Passes the final reads of room members to the message checker, as evidence of persistence. */
 import type { RunHistory } from '../../checker/index.ts';
 import type { Simulator } from '../../simulator/index.ts';
 
 export function recordPersistence(simulator: Simulator, history: RunHistory): void {
-  // The final reads have chosen among the reads of fresh clients.
+  // Skip fresh clients: `FinalReadsPhase` has already added those of their reads that count.
   const freshClients = simulator.standbyNodes.map(({ id }) => id);
   for (const read of history.finalReads.values()) if (!freshClients.includes(read.node)) history.add(read);
 }

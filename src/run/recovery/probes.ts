@@ -1,6 +1,7 @@
 /**
- * Sends the probes. A system may lose or never acknowledge a message, so they repeat in numbered rounds, with a backoff,
- * until each sender has got one through, and each receiver has got one from another client.
+ * Sends probe messages, which test that each room works again. A system may lose a message or never acknowledge it, so
+ * probes are repeated in numbered rounds, with a backoff. They stop when each sender has got a probe through, and each
+ * receiver has received a probe from another client.
  */
 import { defined } from '../../base/assert.ts';
 import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
@@ -12,7 +13,7 @@ import { messageBody, usualBodyBytes } from '../workload/body.ts';
 import type { Requests } from '../workload/requests.ts';
 import { describeStall, type RecoveryContext } from './context.ts';
 
-/** Between the heal and the first probe, and between two probes of a room, so that they do not race. */
+/** The delay before the first probe message, and between two probes in a room, so that they do not race. */
 export const probeGapUs = 20_000;
 
 const firstBackoffUs = 1_000_000;
@@ -27,7 +28,7 @@ type ProbeContext = Omit<RecoveryContext, 'requests'> & { readonly requests: Pic
 interface ProbedRoom {
   readonly room: Readonly<Room>;
   readonly members: readonly Receiver[];
-  /** The members that have sent a message, or else one that can. */
+  /** The members that have sent a message before. If there are none, one member that is able to send. */
   readonly senders: ReadonlySet<Receiver>;
   readonly probers: readonly Receiver[];
   readonly probes: MessageRecord[];
@@ -41,18 +42,24 @@ interface Waiting {
   readonly probers: readonly Receiver[];
   readonly cannotSend: readonly Receiver[];
   readonly cannotReceive: readonly Receiver[];
-  /** Their probes get through, but they also need an acknowledgement. */
+  /** Members whose probe messages are delivered, but who are still waiting for a required acknowledgement. */
   readonly unacknowledged: readonly Receiver[];
 }
 
-/** The probes of programs have the usual size. A service that takes only shorter messages has not recovered. */
+/**
+ * For real programs, probe messages have the usual message size, because a service that accepts only shorter messages
+ * has not recovered.
+ */
 export function probeTextOf({ programs, workload }: Scenario): string {
   return programs === undefined ? 'still there?' : messageBody(0, Math.min(usualBodyBytes, workload.sizeBytes.max));
 }
 
-/** The latest probes that were delivered and have no outcome, of senders that have had an acknowledgement before. */
+/**
+ * Returns each sender's latest probe message if it was delivered but never answered. Skips senders that never got any
+ * acknowledgement.
+ */
 export function unansweredProbes({ checker, guarantees }: ProbeContext): readonly MessageRecord[] {
-  // Such guarantees promise no outcome for any message.
+  // If the guarantees allow missed messages, they do not promise an answer to the sender either.
   if (allowsMissedMessages(guarantees)) return [];
   const hadAcknowledgement = ({ room, sender }: MessageRecord) =>
     room.messages.some((message) => message.sender === sender && message.outcome === 'acknowledged');
@@ -71,7 +78,10 @@ export class Probes {
   #round = 0;
   #nextRoundUs = 0;
 
-  /** `label` begins the id of each probe. A delivery is not enough for the senders of the earlier probes `unanswered`. */
+  /**
+   * `label` is the prefix of each probe's id. The senders of the earlier `unanswered` probes need an acknowledgement,
+   * and not only a delivery.
+   */
   constructor(context: ProbeContext, label: string, unanswered: readonly MessageRecord[] = []) {
     this.#unanswered = unanswered;
     this.#label = label;
@@ -90,8 +100,9 @@ export class Probes {
   }
 
   /**
-   * Sends a round if one is due. `stalledUs` is the time without progress, and at `limitUs` the run is stuck. No round
-   * starts in the last quarter of that time, so that the last probes can arrive.
+   * Sends a round of probe messages if one is due. `stalledUs` is the time without progress, and the run counts as
+   * stuck when it reaches `limitUs`. No round starts in the last quarter of that time, so that the last probes can
+   * arrive.
    */
   send(stalledUs: number, limitUs: number): void {
     const { simulator } = this.#context;
@@ -107,19 +118,25 @@ export class Probes {
     }
   }
 
-  /** Without another sender, only a blocked one can show that the room works. Nothing waits for its probe. */
+  /**
+   * If all senders of a room are blocked, they send probes anyway, since nobody else can show that the room works. The
+   * recovery does not wait for these probes.
+   */
   #tryBlockedSenders(probed: ProbedRoom): void {
     if (probed.probers.length > 0) return;
     const blocked = new Set(this.#context.checker.messages.queries.blockedClients);
     for (const node of blocked) if (probed.room.senders.has(node)) this.#sendOne(probed, node, 1);
   }
 
-  /** Drops the probes that are due and not sent yet. */
+  /** Cancels the probe messages that are scheduled but not sent yet. */
   cancel(): void {
     this.#rooms = [];
   }
 
-  /** Ends the probing and returns what is stuck. Messages that a stuck client lacks may yet come: no violation. */
+  /**
+   * Stops probing, and returns the symptom of the first room that is stuck. Stuck clients are reported to the checker,
+   * so that their missing messages, which may still arrive, do not count as violations.
+   */
   giveUp(): Symptom | undefined {
     const { history, messages } = this.#context.checker;
     const rooms = this.#waiting();
@@ -127,9 +144,11 @@ export class Probes {
     this.cancel();
     for (const waiting of rooms) {
       const { probed, cannotSend, cannotReceive } = waiting;
-      // If the replicas are known and accept probes, nothing is left to wait for, and missing messages are violations.
+      // If the checker can see the replicas and they accept probes, waiting longer cannot help, so missing messages are
+      // violations.
       const mayRecover = messages.queries.hasFaults && this.#context.replicas === undefined;
-      // The ledger would otherwise show nothing for a receiver that expects no probe, such as an unsubscribed one.
+      // Mark receivers that expect no probe, such as unsubscribed ones, as stuck. Otherwise the delivery records would
+      // show no problem for them.
       const expectsNoProbe = (member: Receiver) =>
         !probed.probes.some((probe) => messages.queries.isAwaited(probe, member));
       const withoutProbe = this.#context.guarantees.to === 'one' ? [] : cannotReceive.filter(expectsNoProbe);
@@ -143,7 +162,8 @@ export class Probes {
 
   #plan(room: Readonly<Room>): ProbedRoom {
     const { checker } = this.#context;
-    // A fault may have lost a request to join, and only a declared receiver is known to repeat it.
+    // A fault may have dropped a client's join request. Only a client that declares itself a receiver is known to retry
+    // it.
     const mayBeOutside = (member: Receiver) =>
       !this.#isDeclaredReceiver(member) && checker.messages.queries.mayHaveLostJoin(member);
     const blocked = checker.messages.queries.blockedClients;
@@ -158,7 +178,10 @@ export class Probes {
     return { room, members, senders: new Set(senders), probers, probes: [], candidates: members };
   }
 
-  /** The service may not take messages from others than the stated senders. */
+  /**
+   * Chooses a member to send probes. Prefers those in `workload.senders`, because the service may reject messages from
+   * other clients.
+   */
   #substituteAmong(members: readonly Receiver[]): Receiver | undefined {
     const { senders, clients } = this.#context;
     const stated = typeof senders === 'string' ? [] : senders.map((number) => clients[number - 1]);
@@ -190,7 +213,7 @@ export class Probes {
     const isOutsideModel = this.#context.replicas?.damage.isExceeded === true;
     const mustWork = ({ node, state }: Receiver) =>
       state === 'member' && !(isOutsideModel && checker.isOutsideModel({ nodes: [node], room: room.name }));
-    // The only member of a room is its only receiver, so there a late echo counts as a delivery.
+    // The only member of a room is its only receiver, so a delayed echo of its own message counts as a delivery.
     const isAccepted = (probe: MessageRecord) =>
       probe.committedSeq !== never || (members.length === 1 && probe.hasLateEcho);
     const probers = probed.probers.filter(mustWork);
@@ -210,7 +233,9 @@ export class Probes {
     return ![earlier, ...probes].some(({ sender, outcome }) => sender === node && outcome === 'acknowledged');
   }
 
-  /** `working` are the probers that have got a probe through. */
+  /**
+   * Returns the members that still need to receive a probe. `working` are the senders that have got a probe through.
+   */
   #findCannotReceive(probed: ProbedRoom, working: readonly Receiver[]): readonly Receiver[] {
     const { to } = this.#context.guarantees;
     const { members, senders, probes } = probed;
@@ -221,7 +246,7 @@ export class Probes {
       return false;
     };
     const isAway = (member: Receiver) => to === 'connected' && isUnsubscribed(member);
-    // A connection may end at any time, so under `to: connected` nobody is done for good.
+    // Under `to: connected`, every member stays a candidate, because its connection may break again at any time.
     if (to !== 'connected') probed.candidates = probed.candidates.filter((member) => !hasGot(member, false));
     const sendersOnlyPublish = to !== 'members' && ![...senders].some((sender) => this.#isReceiver(sender));
     return probed.candidates.filter((member) => {

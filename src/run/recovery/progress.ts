@@ -7,15 +7,18 @@ import type { RecoveryContext } from './context.ts';
 import type { Probes } from './probes.ts';
 
 export class ProgressWatch implements Property {
-  /** Set while probes wait for members. Their retries then are no progress, unless fewer members are waiting. */
+  /**
+   * Set while some members have not passed the probe messages. Retried probes then count as progress only if fewer
+   * members are waiting.
+   */
   probes: Pick<Probes, 'isRetry' | 'waitingCount'> | undefined;
   readonly #context: Pick<RecoveryContext, 'simulator' | 'checker' | 'replicas'>;
   readonly #seen = new Set<string>();
   /** The largest disk size seen so far, keyed by the replica and the last slot of its log. */
   readonly #sizesBytes = new Map<string, number>();
   /**
-   * By shard, the last slot of the newest log when a node last reported something new. Only catching up to this slot is
-   * progress, because a log may grow forever in a livelock.
+   * For each shard, the end of the most advanced log at the time when a node last reported something new. Only catching
+   * up to this log position counts as progress, because a log may grow forever in a livelock.
    */
   #targetSlots: ReadonlyMap<number, LogSlot> = new Map();
   /** Whether a node has reported something new since the last poll. */
@@ -35,7 +38,7 @@ export class ProgressWatch implements Property {
     this.#fewestWaiting = Number.POSITIVE_INFINITY;
   }
 
-  /** The time of the latest progress, rounded up to a call of this method. */
+  /** Returns the time of the latest call of this method that saw progress. */
   poll(): number {
     const { simulator, checker, replicas } = this.#context;
     const hasDelivered = this.#pollDeliveries();
@@ -93,7 +96,10 @@ export class ProgressWatch implements Property {
     return hasProbed || now.workload > before.workload;
   }
 
-  /** Parts of a snapshot, and entries without messages, lead to no report. Only the disk shows them. */
+  /**
+   * Detects catching up by disk growth, because replicas report neither snapshot chunks nor log entries without
+   * messages.
+   */
   #isAnyCatchingUp(): boolean {
     const { simulator, replicas } = this.#context;
     let isAny = false;

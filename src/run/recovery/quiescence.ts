@@ -1,7 +1,7 @@
 /**
  * Checks that a system becomes quiescent once nothing is requested, pending or broken. First there must be a quiet
  * period, in which no server's disk grows and only heartbeats are sent. Then all timers stop, and the traffic must die
- * out. Only declared heartbeats may go on without a timer, as the token of a ring does.
+ * out. Only declared heartbeats may continue without a timer, as the token of a ring does.
  *
  * Not checked: disks of clients, and periodic work with an interval longer than the quiet period.
  */
@@ -12,7 +12,7 @@ import type { Simulator } from '../../simulator/index.ts';
 export interface Activity {
   readonly node: NodeId;
   readonly description: string;
-  /** How a protocol declares that the activity is intended. */
+  /** Advice for the report: how the protocol can declare that this write or packet is intended. */
   readonly remedy: string;
 }
 
@@ -24,7 +24,10 @@ const eventsDivisor = 25;
 const minEvents = 250;
 const maxEvents = 20_000;
 
-/** Without timers, only a disk operation can end a silence. This is longer than nearly all of them. */
+/**
+ * Once timers are stopped, only a pending disk operation can cause new traffic. Nearly all of them finish within this
+ * time.
+ */
 const finalSilenceUs = 100_000;
 
 /** Heartbeats that circulate must make this many hops without causing any other activity. */
@@ -32,9 +35,9 @@ const minHops = 250;
 
 export interface QuiescenceOptions {
   readonly simulator: Simulator;
-  /** The kinds of packets that count as heartbeats; undefined: every kind may be a heartbeat. */
+  /** The packet kinds that count as heartbeats. If undefined, every kind does. */
   readonly heartbeats: readonly string[] | undefined;
-  /** The kinds of packets that may go on when the timers have stopped. */
+  /** The packet kinds that may still be sent after the timers have stopped. */
   readonly timerlessHeartbeats: readonly string[];
   readonly maxQuietPeriodUs: number;
   /** The last index of a node's log. It grows even if compaction keeps the disk small. */
@@ -54,7 +57,7 @@ export class QuiescenceWatch {
   /** The heartbeats that were sent without a timer since the last activity. */
   #hops = 0;
   #lastHopUs = 0;
-  /** Each packet that is no heartbeat has arrived by this time. */
+  /** The time by which all packets other than heartbeats have arrived. */
   #lastOtherArrivalUs: number;
 
   constructor(options: QuiescenceOptions) {
@@ -72,7 +75,9 @@ export class QuiescenceWatch {
     simulator.watchPackets((from, to, { kind }) => this.#onPacket(from, to, kind));
   }
 
-  /** An activity since the last call, if there was one. */
+  /**
+   * Returns a disk write or packet since the last call that shows that the system is not quiescent, if there was one.
+   */
   poll(): Activity | undefined {
     const { simulator } = this.#options;
     this.#checkDisks();
@@ -85,7 +90,10 @@ export class QuiescenceWatch {
     return activity;
   }
 
-  /** Whether the quiet period is complete. Events between the start of the watch and the last activity lengthen it. */
+  /**
+   * Whether the quiet period is complete. The longer the system stayed active after the watch began, the more quiet
+   * events are required.
+   */
   get hasBeenIdleForOnePeriod(): boolean {
     const { nowUs, events } = this.#options.simulator;
     const { atUs, event } = this.#quietSince;

@@ -1,6 +1,7 @@
 /**
- * Lets programs run on after their last delivery, so that a late duplicate shows: a broker repeats a message when its
- * acknowledgement times out. Idle programs cost CPU time too, so events bound the wait.
+ * Keeps programs running after their last delivery, to catch late duplicates. For example, a broker redelivers a
+ * message when its acknowledgement times out. Idle programs cost CPU time too, so the wait is also limited by a number
+ * of events.
  */
 import type { Simulator } from '../../simulator/index.ts';
 import type { Steps } from '../steps.ts';
@@ -9,7 +10,7 @@ const minQuietUs = 2_000_000;
 const maxQuietUs = 120_000_000;
 const minPollIntervalUs = 100_000;
 
-/** The quiet time may add a tenth to the run's events, or `minEvents` if that is more. */
+/** The wait may add a tenth to the run's events, or `minEvents` if that is more. */
 const eventsDivisor = 10;
 const minEvents = 2_000;
 
@@ -18,7 +19,7 @@ export function* awaitQuietTime(simulator: Simulator, maxVirtualUs: number): Ste
   const startUs = simulator.nowUs;
   const timersUs = simulator.participants.flatMap(({ spec }) => [...(spec.program?.timersUs ?? [])]);
   const longestTimerUs = timersUs.reduce((a, b) => Math.max(a, b), simulator.longestTimerUs);
-  // The final read needs the rest of the run's time.
+  // Use at most a quarter of the remaining virtual time, because the final reads need the rest.
   const spareUs = (maxVirtualUs - startUs) / 4;
   const wantedUs = Math.floor(Math.min(Math.max(minQuietUs, 2 * longestTimerUs), maxQuietUs, spareUs));
   const lastEvent = simulator.events + Math.max(minEvents, simulator.events / eventsDivisor);

@@ -12,14 +12,14 @@ interface StallContext extends RecoveryContext {
 }
 
 export class Stall {
-  /** The probes of the recovery that is under way. */
+  /** The probe messages of the current recovery. */
   probes: Probes | undefined;
   readonly #context: StallContext;
   readonly #loops: LoopWatch;
   readonly #progress: ProgressWatch;
   #isObserving = false;
   #start = { atUs: 0, event: 0 };
-  /** The last poll before the heal that has seen a fault, and the number of faults by then. */
+  /** The time of the last poll that saw a fault, and the total number of faults at that time. */
   #lastFault = { atUs: 0, count: 0 };
 
   constructor(context: StallContext, loops: LoopWatch) {
@@ -36,7 +36,10 @@ export class Stall {
     return this.#context.simulator.events - this.#start.event;
   }
 
-  /** The part of `us` since the last fault. Only this time counts against the system. After the heal, it equals `us`. */
+  /**
+   * The time without progress since the last fault. Only this time counts towards a timeout. After the fault-injection
+   * phase, it equals `us`.
+   */
   get faultFreeUs(): number {
     return Math.min(this.us, this.#context.simulator.nowUs - this.#lastFault.atUs);
   }
@@ -45,7 +48,10 @@ export class Stall {
     return (this.probes?.waitingCount ?? 0) > 0;
   }
 
-  /** Begins a recovery. Reports that an earlier recovery has seen count as progress again. */
+  /**
+   * Begins a recovery. Events already seen in an earlier recovery, such as a client's reconnect, count as progress
+   * again.
+   */
   begin(): void {
     if (!this.#isObserving) this.#context.checker.addObserver(this.#progress);
     this.#isObserving = true;
@@ -68,7 +74,8 @@ export class Stall {
 
   #pollFaults(): void {
     const { simulator, checker, nemesis } = this.#context;
-    // Such a fault ends by itself. Random faults, and faults without a duration, may last until the heal.
+    // Restart the timeout while a fault with a duration is active, because it ends by itself. Random faults and faults
+    // without a duration do not restart it, because they may last for the whole fault-injection phase.
     if (nemesis.hasActiveFaults) this.restart();
     const count = [...simulator.counters.all.values()].reduce((sum, each) => sum + each, 0);
     const hasFault = count > this.#lastFault.count || checker.messages.faults.faultFreeSinceUs > simulator.nowUs;

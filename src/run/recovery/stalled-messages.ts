@@ -1,10 +1,11 @@
 /**
- * Decides when probes no longer wait for pending messages, and finds the messages that only a probe has released. A
- * probe that overtakes a message proves its loss at once. But new traffic can also hide a lost wake-up:
+ * Decides when to stop waiting for pending messages and send probe messages, and detects stalled messages: those that
+ * arrive only because a probe follows them. A probe that overtakes a message proves its loss at once. But new traffic
+ * can also hide a lost wake-up:
  *
  * 1. A server stores m1, and forgets to notify its clients.
  * 2. An early probe makes the server read its backlog, and m1 arrives. A slow retry of m1 would look the same.
- * 3. A control run repeats the run, and holds these probes back for all of `heal.within`.
+ * 3. A control run repeats the run, but delays these probes for the full `heal.within`.
  * 4. m1 does not arrive in that time, so m1 is stalled.
  */
 import { assert, defined } from '../../base/assert.ts';
@@ -16,20 +17,26 @@ import { explainStalledMessage, type StalledMessage, type StuckReason } from '..
 import type { RecoveryContext } from './context.ts';
 import type { LoopWatch } from './loops.ts';
 
-/** Programs get their probes after this time without progress. Most retries come sooner, and so need no control run. */
+/**
+ * Real programs get probe messages after this time without progress. Most retries arrive sooner, so no rerun is needed
+ * to rule out a stall.
+ */
 export const briefDrainUs = 5_000_000;
 
-/** Each of them costs a diagnosis. */
+/** Limits how many overdue messages are explained, because each explanation runs the diagnosis. */
 const maxStalledMessages = 100;
 
 export interface StalledMessageOptions extends RecoveryContext {
   readonly diagnosis: Diagnosis;
   readonly readBack: ReadBack;
-  /** Only in a control run: the time of the early probes that it holds back. It ends once that wait is decided. */
+  /**
+   * Set only in a control run: when the original run sent its early probe messages. The control run delays them, and
+   * ends once the pending messages have arrived or timed out.
+   */
   readonly controlsFromUs: number | undefined;
 }
 
-/** The moment from which probes no longer waited for the messages `awaitedIds`. */
+/** The point at which probe messages were sent although the messages `awaitedIds` were still pending. */
 interface EarlyProbes {
   readonly event: number;
   readonly atUs: number;
@@ -39,11 +46,11 @@ interface EarlyProbes {
 export class StalledMessageWatch {
   readonly #options: StalledMessageOptions;
   readonly #loops: LoopWatch;
-  /** Of the waits that `reset` has closed. */
+  /** The stalled messages of earlier waits, saved by `reset`. */
   readonly #earlier: StuckReason[] = [];
   /** The messages that have not arrived within `heal.within`, before the next probes. */
   #overdue: readonly StalledMessage[] = [];
-  /** Also of those beyond `maxStalledMessages`. */
+  /** The ids of all overdue messages, including those beyond `maxStalledMessages`. */
   #overdueIds: ReadonlySet<MessageId> = new Set();
   #earlyProbes: EarlyProbes | undefined;
 
@@ -52,12 +59,15 @@ export class StalledMessageWatch {
     this.#loops = loops;
   }
 
-  /** Of each earlier wait, the first stalled message. */
+  /** The first stalled message of each earlier wait. */
   get earlier(): readonly StuckReason[] {
     return this.#earlier;
   }
 
-  /** An overdue message counts only if a probe has released it. If it never arrives, the checker reports it as missing. */
+  /**
+   * The first overdue message that arrived after a probe was sent. A message that never arrives is reported by the
+   * checker as missing instead.
+   */
   get latest(): StuckReason | undefined {
     return this.#overdue.find(({ messageId }) => !this.#isMissing(messageId))?.stuck;
   }
@@ -71,13 +81,18 @@ export class StalledMessageWatch {
     return this.hasTimedOut || this.#earlyProbes !== undefined;
   }
 
-  /** The time of the early probes, if they may have released a stalled message. */
+  /**
+   * When probe messages were sent early, if a pending message arrived after them and so may have been stalled.
+   * Otherwise undefined.
+   */
   get doubtfulProbesUs(): number | undefined {
     const hasReleased = this.#earlyProbes?.awaitedIds.some((messageId) => !this.#isMissing(messageId));
     return hasReleased ? this.#earlyProbes?.atUs : undefined;
   }
 
-  /** Whether this is a control run, and has come to the wait that it decides. */
+  /**
+   * Whether this is a control run that has reached the time at which the original run sent its early probe messages.
+   */
   get isControlling(): boolean {
     const { simulator, controlsFromUs = Number.POSITIVE_INFINITY } = this.#options;
     return simulator.nowUs >= controlsFromUs;
@@ -87,7 +102,10 @@ export class StalledMessageWatch {
     return this.#overdueIds.has(messageId);
   }
 
-  /** Ends the wait if it is time for probes, and returns whether it is. Early probes need `isImpatient`. */
+  /**
+   * Ends the wait for pending messages if it is time to send probes, and returns whether it did. The wait ends before
+   * `heal.within` only if `isImpatient` is true.
+   */
   endWaitFor(awaited: readonly AwaitedMessage[], stalledUs: number, isImpatient: boolean): boolean {
     const { simulator, heal, guarantees, readBack } = this.#options;
     assert(!this.hasEndedWait, 'a wait ends once');
@@ -100,9 +118,9 @@ export class StalledMessageWatch {
       if (this.isControlling) simulator.stop();
       return true;
     }
-    // Without an order, or before its acknowledgement, a message may be overtaken.
+    // Overtaking proves a loss only if the system guarantees an order, and the message has been acknowledged.
     const canProveLoss = guarantees.order.length > 0 && itemAt(awaited, 0).check !== 'unresolved';
-    // After a stalled message, early probes would probably need a control run, which costs more than the wait.
+    // Once a message has stalled, early probes would probably require a control run, which costs more than waiting.
     const waitsInFull = this.isControlling || this.#earlier.length > 0;
     const probesEarly = readBack.finalReaders().length > 0 && !waitsInFull;
     if (!isImpatient || !probesEarly || !canProveLoss) return false;
@@ -111,7 +129,7 @@ export class StalledMessageWatch {
     return true;
   }
 
-  /** The run goes on, and may wait for other messages. */
+  /** Saves the result of the current wait, so that the run can continue and wait for other messages. */
   reset(): void {
     const { latest } = this;
     if (latest !== undefined) this.#earlier.push(latest);
@@ -121,8 +139,9 @@ export class StalledMessageWatch {
   }
 
   /**
-   * Takes the messages for which a control run has waited in vain: for all of `heal.within`, or until it was `stuck` in a
-   * loop. Both runs are equal until the early probes, so a timeline can follow a stalled message until then.
+   * Copies the overdue messages from the control run, which waited for them for the full `heal.within`, or until it was
+   * `stuck` in a livelock or overload. Both runs are identical until the early probes, so this run's timeline is valid
+   * for a stalled message until then.
    */
   adopt(control: StalledMessageWatch, stuck: StuckReason | undefined): void {
     const { event, atUs } = defined(this.#earlyProbes, 'the early probes');
@@ -133,7 +152,7 @@ export class StalledMessageWatch {
       messageId,
       stuck: {
         ...stuck,
-        notes: [...stuck.notes, 'only a control run waited that long: this run sent its next message sooner'],
+        notes: [...stuck.notes, 'that wait was measured in a rerun: this run sent its next message sooner'],
         details: { ...stuck.details, stalledMessage: { messageId, event, atUs } },
         noticed: { event, atUs },
       },

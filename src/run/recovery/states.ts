@@ -1,6 +1,7 @@
 /**
- * The step of the final reads that compares `state`. It comes before any fresh client, whose login may change that state. If new
- * devices get no history, the devices of one user are compared with each other.
+ * Checks at the end of a run that the devices of each user report the same `state`. This precedes the other fresh
+ * clients, whose logins may change that state. Each device is compared with a new device of the same user, or with the
+ * user's first device if new devices get no history.
  */
 import { itemAt } from '../../base/lists.ts';
 import type { NodeId, RoomId } from '../../contract/index.ts';
@@ -24,7 +25,7 @@ export function* compareStates(context: Context): Steps<FinalReads['states']> {
   const { messages } = checker;
   const users = readBack.newDevices().filter((user) => pairsOf(user, user.node, context).length > 0);
   if (users.length === 0) return 'none';
-  // A wrong or missing message may be the reason for any difference.
+  // Skip the comparison if a message is wrong or missing, because that could explain any difference.
   if (messages.hasViolation || messages.queries.hasDeclaredLosses || checker.pending() !== undefined) return 'skipped';
   const hasHistory = guarantees.history !== 'none';
   const pairsByUser = users.map((user) => pairsOf(user, hasHistory ? user.node : itemAt(user.devices, 0), context));
@@ -48,7 +49,10 @@ export function* compareStates(context: Context): Steps<FinalReads['states']> {
   return pairs.length > 0 ? 'compared' : 'skipped';
 }
 
-/** For each device that has reported a state of a room, and is its member. A new device has the rooms of the first. */
+/**
+ * Pairs `peer` with each device that is a member of a room and has reported its state. Only the rooms of the user's
+ * first device count, because a new device gets those.
+ */
 function pairsOf({ devices }: NewDevice, peer: NodeId, { checker: { messages } }: Context): readonly Pair[] {
   const rooms = [...messages.rooms.values()].filter((room) => room.receiverOf(itemAt(devices, 0))?.state === 'member');
   return rooms.flatMap((room) =>

@@ -1,4 +1,7 @@
-/** A fault of a phase. It goes on until it has met traffic, and until the phase of its `through` has ended. */
+/**
+ * A fault in a script phase. It is extended until it has affected traffic, and until the phase named by its `through`
+ * has ended.
+ */
 import { itemAt } from '../../base/lists.ts';
 import { kindOf } from '../../faults/index.ts';
 import type { FaultRule } from '../../scenario/index.ts';
@@ -13,7 +16,7 @@ export class ScriptFault {
   readonly #startUs: number;
   readonly #isExtended: boolean;
 
-  /** `index` is that of its rule in the scenario. Its phase begins now. */
+  /** Call this when the fault's phase begins. `index` is the index of its rule in the scenario's `faults`. */
   constructor(context: ScriptContext, index: number) {
     const { scenario, nemesis, simulator } = context;
     const rule = itemAt(scenario.faults, index);
@@ -36,20 +39,26 @@ export class ScriptFault {
     return this.#context.nemesis.injectedFaults.findLast(({ fault }) => ruleName(fault) === this.#label)?.atUs ?? 0;
   }
 
-  /** What this phase must still wait for, as the object of "waited for". */
+  /**
+   * Describes what the phase must still wait for because of this fault, to follow the words "waited for". Undefined if
+   * nothing.
+   */
   awaitedIn(phase: number): string | undefined {
     if (!this.#isRequired) return undefined;
     if (!this.#isInjected) return `the ${this.#rule.timing.kind === 'after' ? 'trigger' : 'target'} of ${this.#label}`;
     return phase < this.lastPhase || this.#hasEffect ? undefined : `traffic that meets ${this.#label}`;
   }
 
-  /** Whether `limits.absence` has ended the fault before its last phase, or before it has met traffic. */
+  /** Whether `limits.absence` ended the fault before its last phase was over, or before it had affected any traffic. */
   get isCutShort(): boolean {
     const mustGoOn = this.#rule.through !== undefined || !this.#hasEffect;
     return this.#isRequired && this.#isExtended && mustGoOn && !this.#context.nemesis.extensions.isKept(this.#label);
   }
 
-  /** The time after which its trigger no longer counts. Undefined without such a limit, and after the injection. */
+  /**
+   * The time after which the fault can no longer be triggered. Undefined if there is no such limit, or the fault is
+   * already injected.
+   */
   get deadlineUs(): number | undefined {
     const { timing } = this.#rule;
     if (!this.#isRequired || this.#isInjected || timing.kind !== 'after') return undefined;
@@ -60,12 +69,12 @@ export class ScriptFault {
     if (this.#rule.through === undefined && this.#hasEffect) this.#context.nemesis.extensions.release(this.#label);
   }
 
-  /** Its traffic is about to be sent again. */
+  /** Re-arms the fault if it has not been injected yet. Called before the phase repeats its messages. */
   retry(): void {
     if (this.#isRequired && !this.#isInjected) this.#context.nemesis.retry(this.#index);
   }
 
-  /** The fault ends at its own length, or now. */
+  /** Stops extending the fault. It ends after its configured duration, or now if that has passed. */
   finish(): void {
     if (this.#rule.timing.kind === 'every') this.#context.nemesis.stopRule(this.#index);
     this.#context.nemesis.extensions.release(this.#label);

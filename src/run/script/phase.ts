@@ -9,35 +9,38 @@ import type { ScriptContext } from './context.ts';
 import type { ScriptFault } from './fault.ts';
 import { backoff, Traffic, type TrafficRecord } from './traffic.ts';
 
-/** A missing delivery is a matter for the checker. It must not keep the rest of the script from running. */
+/**
+ * Stop waiting for deliveries after this time, so that the rest of the script still runs. The checker reports missing
+ * messages.
+ */
 const deliveryPatienceUs = 10_000_000;
 
-/** How often the phase sends further messages for a fault that has met none. */
+/** How often the phase sends further messages if a fault has not affected any traffic yet. */
 const maxRepeats = 3;
 
 export type PhaseState =
   | { readonly name: 'ended' }
-  /** Its event has not come, and the script goes on. */
+  /** The awaited event did not occur within the phase's `patience`, and the script continues without it. */
   | { readonly name: 'out-of-patience' }
   | { readonly name: 'waiting'; readonly nextPollUs: number }
   | { readonly name: 'timed-out'; readonly waitedFor: string };
 
 export class Phase {
   readonly traffic: Traffic;
-  /** The time by which its entries have begun, and its shortest length has passed. */
+  /** The time by which the phase's timed operations and faults have begun, and its minimum duration has passed. */
   readonly earliestEndUs: number;
   readonly #context: ScriptContext;
   readonly #plan: PlannedPhase;
   readonly #faults: readonly ScriptFault[];
   readonly #record: TrafficRecord;
   readonly #patienceUs: number;
-  /** The latest time at which the script itself was the reason for the wait. */
+  /** The last time at which the phase was waiting for its own requests or faults, and not for the system. */
   #busyUs: number;
   #isBusy = true;
   #deliveries = { count: 0, atUs: 0 };
   #repeats = { count: 0, atUs: 0 };
 
-  /** Begins the phase. `faults` are its own, and those of earlier phases that last through it. */
+  /** Begins the phase. `faults` includes the faults of earlier phases that last through this phase. */
   constructor(context: ScriptContext, plan: PlannedPhase, faults: readonly ScriptFault[], record: TrafficRecord) {
     const { simulator, nemesis, watch, scenario, nodeId } = context;
     const { until, patienceUs = scenario.heal.withinUs } = plan;
@@ -76,7 +79,7 @@ export class Phase {
     const awaited = ofFault ?? this.#awaitedEvent;
     if (awaited === undefined) return !mayGoOn && this.#awaitsDeliveries ? this.#waiting() : { name: 'ended' };
     if (mayGoOn && ofFault === undefined) return { name: 'out-of-patience' };
-    // The last third of the run's time is kept for its end.
+    // Reserve the last third of the virtual time limit for the final recovery and reads.
     const isLate = nowUs * 3 > scenario.limits.virtualUs * 2;
     if (isLate) return timedOut(`${awaited}, within \`limits.virtual\``);
     if (isHopeless || stalledUs >= scenario.heal.withinUs) return timedOut(`${awaited}${this.#rejections}`);
@@ -95,7 +98,10 @@ export class Phase {
     if (count !== this.#deliveries.count) this.#deliveries = { count, atUs: nowUs };
   }
 
-  /** Answers, faults and connections cause polls of their own. The others become rarer with the wait. */
+  /**
+   * Chooses the time of the next poll, at growing intervals. Answers, faults and new connections trigger an immediate
+   * poll anyway.
+   */
   #waiting(): PhaseState {
     const { simulator, watch } = this.#context;
     const { nowUs } = simulator;
@@ -105,7 +111,10 @@ export class Phase {
     return { name: 'waiting', nextPollUs: Math.max(nowUs + 1, Math.min(nowUs + intervalUs, nextTurnUs)) };
   }
 
-  /** Gives faults without effect further traffic, once the earlier traffic is over. False if that is of no use. */
+  /**
+   * Sends further messages for faults that have had no effect, once the earlier requests are answered. Returns false if
+   * waiting longer is pointless.
+   */
   #helpFaults(): boolean {
     const { nowUs } = this.#context.simulator;
     const deadlinesUs = this.#faults.flatMap(({ deadlineUs }) => deadlineUs ?? []);

@@ -1,4 +1,7 @@
-/** Runs the phases of one test in turn. A script that reaches its end has had its effect. */
+/**
+ * Runs the phases of one test's script in order. If the script reaches its end, the test has exercised what it was
+ * meant to.
+ */
 import { assert } from '../../base/assert.ts';
 import type { ScriptPlace } from '../../scenario/types.ts';
 import type { PlannedPhase, PlannedTest } from '../setup/planned-tests.ts';
@@ -14,15 +17,15 @@ export interface PhaseStart {
 
 export class ScriptRun {
   readonly phaseStarts: PhaseStart[] = [];
-  /** The numbers of the phases that have ended without their event. */
+  /** The numbers of the phases that stopped waiting for their event because their `patience` ran out. */
   readonly phasesOutOfPatience: number[] = [];
-  /** What a phase has waited for in vain. The later phases have not run. */
+  /** The event that a phase was waiting for when it timed out. If this is set, the later phases have not run. */
   #timeout: string | undefined;
   readonly #context: ScriptContext;
   readonly #planned: PlannedTest;
   readonly #record: TrafficRecord = { latestIds: new Set(), acknowledgedChanges: new Set() };
   readonly #phases: Phase[] = [];
-  /** Those whose last phase has not ended. */
+  /** The faults whose last phase has not ended yet. */
   #faults: readonly ScriptFault[] = [];
   /** Undefined between two phases. */
   #current: { readonly phase: Phase; nextPollUs: number } | undefined;
@@ -33,12 +36,15 @@ export class ScriptRun {
     this.#planned = planned;
   }
 
-  /** The time by which all entries of the phases so far have begun. */
+  /** The time by which all timed operations and faults of the phases so far have begun. */
   get lastStartUs(): number {
     return Math.max(0, ...this.#phases.flatMap(({ earliestEndUs, traffic }) => [earliestEndUs, traffic.endUs + 1]));
   }
 
-  /** Undefined if the script has had its effect. A command may fail after the script's end, so the caller counts them. */
+  /**
+   * Returns what the script waited for in vain, or undefined if it succeeded. The caller counts `failedCommands`,
+   * because an operator command may fail after the script has ended.
+   */
   waitedFor(failedCommands: number): string | undefined {
     const strict = this.#planned.phases.filter(
       ({ isTimetable, patienceUs }) => !isTimetable && patienceUs === undefined,
@@ -50,10 +56,13 @@ export class ScriptRun {
     return this.#timeout ?? (haveAllFailed ? 'a command that succeeds' : undefined);
   }
 
-  /** Calls `onEnd` after the last operation, or at a timeout. Faults may then still run to their own length. */
+  /**
+   * Calls `onEnd` after the last operation, or at a timeout. Faults may still be active then, until their duration has
+   * passed.
+   */
   start(onEnd: () => void): void {
     const { simulator, watch, nemesis } = this.#context;
-    // The event may come from inside a handler.
+    // Poll in the next microsecond, because the notification may come from inside an event handler.
     const wake = () => this.#pollBy(simulator.nowUs + 1);
     this.#onEnd = () => {
       for (const rule of this.#planned.phases.flatMap(({ awaitedRules }) => awaitedRules)) nemesis.stopRule(rule);
@@ -108,7 +117,8 @@ export class ScriptRun {
     const isOver = ({ lastPhase }: ScriptFault) => lastPhase === this.#phases.length;
     for (const fault of this.#faults.filter(isOver)) fault.finish();
     this.#faults = this.#faults.filter((fault) => !isOver(fault));
-    // After a backoff, the rate limit would reject the next message too.
+    // If the phase had to back off, keep its gap before the next phase. Otherwise the system's rate limit would reject
+    // the next message too.
     const gapUs = traffic.isIdle && traffic.acknowledgedCount >= traffic.messageCount ? traffic.gapUs : 0;
     simulator.schedule(simulator.nowUs + Math.max(1, gapUs), () => this.#beginNext());
   }

@@ -1,6 +1,7 @@
 /**
- * The operations of one phase. They follow their timetable, whatever the system answers. If the phase needs a request
- * and that one fails, the rest goes one at a time, with a gap that adapts to the system's rate limit.
+ * Issues the operations of one script phase. They follow their timetable, without waiting for answers. If a request
+ * that the phase needs fails, the remaining requests are sent one at a time, with a gap that adapts to the system's
+ * rate limit.
  */
 import { defined } from '../../base/assert.ts';
 import {
@@ -14,31 +15,34 @@ import {
 import type { PlannedOperation } from '../../scenario/index.ts';
 import type { ScriptContext } from './context.ts';
 
-/** A failure multiplies the gap by the factor, and each second success in a row divides it. */
+/** A failure multiplies the gap between requests by `factor`. Two successes in a row divide it by `factor`. */
 export const backoff = { firstUs: 500_000, factor: 4 };
 
-/** A request without an answer has failed after this time, unless the guarantees still require one. */
+/** An unanswered request counts as failed after this time, unless the guarantees still require an answer. */
 const lostAfterUs = 15_000_000;
 
 interface Request {
   readonly planned: PlannedOperation;
   readonly id: MessageId;
   readonly sentUs: number;
-  /** False if its client was down, or its message does not exist. */
+  /** False if the client was down, or the message to edit or delete does not exist. */
   readonly isPerformed: boolean;
 }
 
 export interface TrafficOptions {
-  /** Times count from now. */
+  /** The times are relative to the start of the phase. */
   readonly timetable: readonly PlannedOperation[];
   readonly retriesMessages: boolean;
-  /** A change is retried only until the script has one of its kind acknowledged. */
+  /**
+   * Whether to retry a failed edit, delete or kick. Retries stop once the script has had one operation of that kind
+   * acknowledged.
+   */
   readonly retriesChanges: boolean;
   readonly maxGapUs: number;
   readonly record: TrafficRecord;
 }
 
-/** What all phases of a script have done. */
+/** The state that all phases of a script share. */
 export interface TrafficRecord {
   /** The requests of the latest phase that has any. */
   latestIds: ReadonlySet<MessageId>;
@@ -47,12 +51,12 @@ export interface TrafficRecord {
 
 export class Traffic {
   readonly messageCount: number;
-  /** Of a message or a change. */
+  /** Whether any message, edit, delete or kick of this phase was acknowledged. */
   hasAcknowledgement = false;
   rejectedCount = 0;
   /** The time of the latest request or acknowledgement. */
   progressUs: number;
-  /** 0 until a needed request fails. */
+  /** The current backoff between requests. It is 0 until a request that the phase needs has failed. */
   gapUs = 0;
   readonly #context: ScriptContext;
   readonly #options: TrafficOptions;
@@ -91,7 +95,7 @@ export class Traffic {
     return this.#startUs + (this.#timetable.at(-1)?.atUs ?? 0);
   }
 
-  /** Whether a request has yet to be made. The system is not to blame for that wait. */
+  /** Whether a request has yet to be sent. The phase is then waiting for the script, and not for the system. */
   get isWaitingToSend(): boolean {
     return this.#dueCount < this.#timetable.length || this.nextTurnUs !== undefined;
   }
@@ -109,13 +113,16 @@ export class Traffic {
     return this.gapUs > this.#options.maxGapUs;
   }
 
-  /** A kind of change that this phase has, and of which the script has none acknowledged. */
+  /**
+   * An operation (edit, delete or kick) that this phase uses, and that the system has not acknowledged yet in this
+   * script.
+   */
   get unacknowledgedChange(): ChangeKind | undefined {
     const isUsed = (kind: ChangeKind) => this.#timetable.some(({ operation }) => operation.kind === kind);
     return changeKinds.find((kind) => this.#needsChange(kind) && isUsed(kind));
   }
 
-  /** Takes the new answers, and makes the next request if its turn has come. */
+  /** Processes new answers, and sends the next queued request if its backoff has passed. */
   advance(): void {
     this.#takeAnswers();
     const { nextTurnUs } = this;
@@ -123,20 +130,23 @@ export class Traffic {
     this.#perform(defined(this.#queue.shift(), 'a request whose turn has come'));
   }
 
-  /** Each sender sends its last message once more, for a fault that has met no traffic. */
+  /**
+   * Lets each sender send its last message once more, so that a fault that has had no effect yet gets traffic to
+   * affect.
+   */
   repeat(): void {
     const lastOfEach = new Map(this.#timetable.filter(isMessage).map((planned) => [planned.node, planned]));
     this.#retriesMessages = true;
     for (const planned of lastOfEach.values()) this.#perform(planned);
   }
 
-  /** The phase has ended. The rest of its timetable goes on. */
+  /** Called when the phase has ended. The remaining operations of its timetable are still issued. */
   stopRetries(): void {
     this.#retriesMessages = false;
     this.#queue = [];
   }
 
-  /** The script has timed out. */
+  /** Drops the remaining operations of the timetable. Called when the script has timed out. */
   cancel(): void {
     this.#dueCount = this.#timetable.length;
   }
@@ -180,7 +190,7 @@ export class Traffic {
     const needed = failed.filter((planned) => this.#isNeeded(planned));
     if (needed.length === 0) return;
     this.#queue = [...new Set([...needed.flatMap((planned) => this.#withMessage(planned)), ...this.#queue])];
-    // The failures of one burst count once.
+    // Increase the backoff only once for a burst of failures.
     const { nowUs } = this.#context.simulator;
     if (nowUs >= this.#nextTurnUs && (this.gapUs === 0 || open.length === 0))
       this.gapUs = Math.max(backoff.firstUs, this.gapUs * backoff.factor);
@@ -188,7 +198,7 @@ export class Traffic {
     this.#nextTurnUs = nowUs + this.gapUs;
   }
 
-  /** A message is deleted at most once, so the retry of a change begins with a new message. */
+  /** A message can be deleted only once, so the retry of an edit or delete first sends a new message to apply it to. */
   #withMessage(planned: PlannedOperation): readonly PlannedOperation[] {
     const { operation } = planned;
     if (operation.kind !== 'edit' && operation.kind !== 'delete') return [planned];
@@ -223,7 +233,10 @@ export class Traffic {
     return checker.history.pendingMessages().awaited.every(({ messageId }) => messageId !== id);
   }
 
-  /** Before the first run, `chaos` cannot know which clients send. If none does, the run reports that mistake. */
+  /**
+   * Whether a message is planned for a client that cannot send. The test plan cannot know this before the first run, so
+   * such messages are dropped. If no client can send, they are kept, so that the run reports the mistake.
+   */
   #isForConsumer(planned: PlannedOperation): boolean {
     const { simulator, clients } = this.#context;
     const canSend = (client: NodeId) => simulator.node(client).handles('broadcast');
@@ -247,7 +260,7 @@ function isAboutMessage({ operation: { kind } }: PlannedOperation): boolean {
   return kind === 'broadcast' || kind === 'edit' || kind === 'delete';
 }
 
-/** Undefined unless it is a message or a change. */
+/** Returns the id of a message, edit, delete or kick, and undefined for other operations. */
 function idOf(operation: Operation): MessageId | undefined {
   if (operation.kind === 'broadcast') return operation.message.id;
   return isChangeOperation(operation) ? operation.request : undefined;

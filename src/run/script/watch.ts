@@ -1,18 +1,27 @@
-/** Follows the events for which scripts wait: answers to their requests, and new connections. One serves a whole run. */
+/**
+ * Watches the events that test scripts wait for: answers to their requests, and new connections. All tests of a run
+ * share one instance.
+ */
 import type { Checker } from '../../checker/index.ts';
 import type { MessageId, NodeId, Outcome } from '../../contract/index.ts';
 import type { Simulator } from '../../simulator/index.ts';
 
-/** Before the first acknowledgement, a round trip counts as the default. */
+/** The round-trip time that is assumed before the first acknowledgement, and its upper bound. */
 const tripsUs = { default: 10_000, max: 1_000_000 };
 
-/** A kernel sends its other packets also for old connections, and without a process. */
+/**
+ * Only these packets indicate a new connection. A kernel also sends other packets for old connections, even if the
+ * process is gone.
+ */
 const openingKinds = ['syn', 'syn-ack', 'udp'];
 
 export class ScriptWatch {
   /** Called at each answer, and when an awaited node connects. */
   onEvent = () => {};
-  /** By awaited node, when it has last opened or accepted a connection; -1 at first. For a protocol, any packet counts. */
+  /**
+   * For each awaited node, when it last opened or accepted a connection, or -1. For a protocol's node, sending any
+   * packet counts.
+   */
   readonly connectedUs = new Map<NodeId, number>();
   readonly #simulator: Simulator;
   /** The times at which the unanswered requests were made. */
@@ -41,7 +50,10 @@ export class ScriptWatch {
     });
   }
 
-  /** The shortest time from a request to its acknowledgement so far. A minimum leaves out logins, queues and faults. */
+  /**
+   * The shortest time so far from a request to its acknowledgement. Taking the minimum excludes delays from logins,
+   * queues and faults.
+   */
   get tripUs(): number {
     return Math.min(this.#shortestUs ?? tripsUs.default, tripsUs.max);
   }
@@ -50,7 +62,9 @@ export class ScriptWatch {
     this.#openUs.set(id, this.#simulator.nowUs);
   }
 
-  /** A delivery counts as `acknowledged`, unless it is a local echo. Undefined while the request is open. */
+  /**
+   * Returns undefined while the request is unanswered. A delivery counts as `acknowledged`, unless it is a local echo.
+   */
   answerTo(id: MessageId): Outcome | undefined {
     return this.#answers.get(id);
   }
@@ -59,7 +73,7 @@ export class ScriptWatch {
     const sentUs = this.#openUs.get(id);
     if (sentUs === undefined) return;
     const elapsedUs = this.#simulator.nowUs - sentUs;
-    // A client that acknowledges at once has not asked anyone. The first delivery then shows the round trip.
+    // An instant acknowledgement is local to the client, so measure the round trip by the first delivery instead.
     const isLocal = outcome === 'acknowledged' && elapsedUs === 0;
     if (outcome === 'acknowledged' && !isLocal) this.#shortestUs = Math.min(elapsedUs, this.#shortestUs ?? elapsedUs);
     if (outcome !== 'unknown' && !isLocal) this.#openUs.delete(id);

@@ -1,6 +1,6 @@
 /**
- * Runs the `setup` of a client program. It may not be repeatable, so no fault begins once it has begun, and it waits
- * until the servers have recovered from an earlier one. Its failure is never a finding.
+ * Runs the `setup` function of a client program. A setup may not be repeatable, so no new fault begins while it runs,
+ * and it waits until the servers have recovered from earlier faults. A failed setup is never reported as a finding.
  */
 import { formatDuration } from '../../scenario/index.ts';
 import { type ClientSetup, OutOfResources, type Simulator } from '../../simulator/index.ts';
@@ -8,7 +8,10 @@ import { SetupError } from './layout.ts';
 
 const pollIntervalUs = 10_000;
 
-/** Computing takes no virtual time, but a service may limit the rate of registrations. */
+/**
+ * The time limit grows per user, because a service may rate-limit registrations. Computation itself takes no virtual
+ * time.
+ */
 const limit = { baseUs: 60_000_000, perUserUs: 1_000_000 };
 
 /** After a fault, a server that is ready may still hold dead connections, which only a request reveals. */
@@ -37,7 +40,10 @@ export function runClientSetup(simulator: Simulator, setup: ClientSetup, done: (
   simulator.schedule(beginUs, attempt);
 }
 
-/** tutti cannot tell a broken service from a setup that stumbles over its own earlier attempt. */
+/**
+ * After a fault, the run is only inconclusive: tutti cannot distinguish a broken service from a setup that conflicts
+ * with its own earlier attempt.
+ */
 function errorOf(program: string, problem: string, followsFault: boolean): Error {
   const text = `the setup of the program ${program} ${problem}`;
   if (followsFault) {

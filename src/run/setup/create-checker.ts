@@ -1,4 +1,7 @@
-/** Sets up the checker of a run, and protects the run from errors in the protocol's properties and disk readers. */
+/**
+ * Creates the checker of a run. It also wraps the protocol's own invariant checks and disk parsers (`Property` and
+ * `DiskReader`), so that their exceptions cannot abort the run.
+ */
 
 import { getOrCreate } from '../../base/maps.ts';
 import { Checker, type CheckerOptions, ClusterStatus } from '../../checker/index.ts';
@@ -26,7 +29,7 @@ export function observationsOf({ observes = [] }: SystemUnderTest): ReadonlySet<
   return new Set([...requiredObservations, ...observes]);
 }
 
-/** What a run knows about a protocol's replicas. Programs have none. */
+/** The tracked state of a protocol's replicas. Runs of real programs do not have it. */
 export interface Replicas {
   readonly status: ClusterStatus;
   readonly damage: DamageTracker;
@@ -36,7 +39,7 @@ export interface Replicas {
 export interface CheckerWithReaders {
   readonly checker: Checker;
   readonly replicas: Replicas | undefined;
-  /** By node id. They must get each durable change of their disk. */
+  /** The protocol's disk parsers, by node id. Each must be notified of every durable change to its node's disk. */
   readonly diskReaders: readonly (DiskReader | undefined)[];
 }
 
@@ -122,12 +125,12 @@ function otherUsersOf({ nodes }: Layout): ReadonlyMap<NodeId, readonly NodeId[]>
   return users;
 }
 
-/** Milliseconds of CPU time for making a property. */
+/** The CPU time limit for creating a user-defined property. */
 const timeLimitMs = 10_000;
 
 /**
- * Protects a run from a user's property. An error while the property is made is a setup error. A later error is a
- * contract violation, and the property gets no more events.
+ * Wraps a user-defined property (an invariant check). An exception during its creation is a setup error. A later
+ * exception is reported as a contract violation, and the property then gets no more events.
  */
 function safePropertyFactory(
   factory: PropertyFactory,
@@ -149,18 +152,21 @@ function safePropertyFactory(
 function createProperty(factory: PropertyFactory, context: PropertyContext): Property {
   const property = callOrThrow(factory.name, () => factory.create(context));
   if (typeof property === 'object' && property !== null) return property;
-  throw new SetupError(`the property ${factory.name} cannot be made: create gives ${String(property)}`);
+  throw new SetupError(`the property ${factory.name} cannot be created: create() returns ${String(property)}`);
 }
 
 function callOrThrow<Answer>(name: string, call: () => Answer): Answer {
   try {
     return callUserCodeOrThrow(call, timeLimitMs);
   } catch (error) {
-    throw error instanceof UserCodeError ? SetupError.of(`the property ${name} cannot be made`, error) : error;
+    throw error instanceof UserCodeError ? SetupError.of(`the property ${name} cannot be created`, error) : error;
   }
 }
 
-/** The proxy has exactly the methods of the property, because the checker asks which events it listens to. */
+/**
+ * The proxy exposes exactly the methods of the wrapped property, because the checker looks at them to decide which
+ * events to pass.
+ */
 function safeProperty(
   name: string,
   property: Property,

@@ -1,4 +1,4 @@
-/** Guards and checks the disk readers of a protocol. */
+/** Wraps and verifies a protocol's disk readers: the user code that parses a node's durable files for the checker. */
 
 import { getOrCreate } from '../../base/maps.ts';
 import type {
@@ -55,7 +55,7 @@ export class SafeDiskReader implements DiskReader {
     return Array.isArray(contents) ? contents : this.#safeContents(contents);
   }
 
-  /** An iterator may throw late. */
+  /** A lazy iterator may throw during the iteration, after `contents` has returned. */
   *#safeContents(contents: Iterable<DurableMessage>): Iterable<DurableMessage> {
     try {
       yield* contents;
@@ -88,7 +88,7 @@ export class SafeDiskReader implements DiskReader {
 export interface DiskReaderCheckOptions {
   readonly layout: Layout;
   readonly simulator: Simulator;
-  /** By node id; they got every durable change during the run. */
+  /** The readers that were notified of every durable change during the run, by node id. */
   readonly diskReaders: readonly (DiskReader | undefined)[];
   /** Every message that a client sent. */
   readonly messages: readonly { readonly room: RoomId; readonly messageId: MessageId }[];
@@ -98,11 +98,11 @@ export interface DiskReaderCheckOptions {
 }
 
 /**
- * Checks disk readers when a run is over. A reader that got every sync one by one must give the same answers as a new
- * reader that gets the whole disk at once, and `holds` must be true for the slot of every message in `contents`. A
- * mistake that both readers make is left to the check of the guarantee `persisted`.
+ * Verifies the disk readers at the end of a run. A reader that was updated after each sync must give the same answers
+ * as a new reader that gets the whole disk at once. Also, `holds` must be true for the log position of every message in
+ * `contents`. If both readers make the same mistake, only the check of the guarantee `persisted` can find it.
  *
- * Reports the first wrong or missing answer of each reader as `misread`. Returns whether all are correct.
+ * Reports the first wrong or missing answer of each reader as `misread`. Returns whether all readers are correct.
  */
 export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
   let areCorrect = true;
@@ -110,7 +110,7 @@ export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
   for (const [index, spec] of layout.nodes.entries()) {
     const id = index + 1;
     const incremental = diskReaders[id];
-    // The reader of a wiped disk keeps its old answers.
+    // Skip a wiped disk, because its reader keeps the answers from before the wipe.
     if (incremental === undefined || simulator.node(id).disk.isWiped) continue;
     const report = (violation: ContractViolation) => {
       areCorrect = false;
@@ -158,7 +158,7 @@ function firstMismatch(
     const { room, messageId, slot } = durable;
     getOrCreate(held, room, () => new Set()).add(messageId);
     if (!incremental.holds(slot) || !rebuilt.holds(slot))
-      return `lists ${messageId} at ${slotText(slot)}, but does not hold that slot`;
+      return `lists ${messageId} at ${slotText(slot)} in contents(), but returns false from holds() for that slot`;
     const voters = incremental.votersAt(slot);
     const rebuiltVoters = rebuilt.votersAt(slot);
     if (!areSameSets(voters, rebuiltVoters)) {
@@ -176,8 +176,8 @@ function firstMismatch(
     const isHeld = held.get(room)?.has(messageId) ?? false;
     if (isHeld !== (slot !== undefined)) {
       return isHeld
-        ? `lists ${messageId}, but has no slot for it`
-        : `has a slot for ${messageId}, ${slotText(slot)}, but does not list it`;
+        ? `lists ${messageId} in contents(), but returns no slot for it from slotOf()`
+        : `returns ${slotText(slot)} from slotOf() for ${messageId}, but does not list it in contents()`;
     }
   }
   return undefined;

@@ -42,7 +42,7 @@ export function nodeNamesOf({ scenario, system }: ScenarioWithSystem): readonly 
   return buildNodeLayout(system, topologyOf(scenario, system)).nodes.map(({ name }) => name);
 }
 
-/** The name of the node whose process runs this user. Any other name stands for itself. */
+/** Returns the name of the node whose process runs this virtual user. Any other name is returned unchanged. */
 export function machineNameOf(name: string, { scenario, system }: ScenarioWithSystem): string {
   const topology = topologyOf(scenario, system);
   const { nodes } = buildNodeLayout(system, topology, scenario.limits.handlerMs, namedMachinesOf(scenario));

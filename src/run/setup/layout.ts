@@ -18,14 +18,14 @@ import { faultName, ruleName, type Schedule, type TimedOperation } from '../../s
 import { ruleIdsOf, ScheduledFaults } from '../nemesis/nemesis.ts';
 
 /**
- * A scenario and a protocol do not fit each other, or a protocol cannot be run. `path` is a key path in the scenario
- * file. `where` is a source location in the protocol's code; it is also appended to the message.
+ * The scenario and the system under test do not fit each other, or the system cannot be run. `path` is a key path in
+ * the scenario file. `where` is a source location in the user's code; it is also appended to the message.
  */
 export class SetupError extends Error {
   override readonly name = 'SetupError';
   readonly path: readonly (string | number)[];
   readonly where: string | undefined;
-  /** Of a page: a PNG as base64. */
+  /** A screenshot as a base64 PNG, if the error occurred in a web page. */
   readonly screenshot: string | undefined;
 
   constructor(message: string, path: readonly (string | number)[] = [], where?: string, screenshot?: string) {
@@ -41,12 +41,12 @@ export class SetupError extends Error {
   }
 }
 
-/** The nodes of a system for one topology, checked. */
+/** The validated list of a system's nodes for one topology. */
 export interface Layout extends Required<SystemLayout> {
   /** By node: the initial files and the disk reader, if the system has them. */
   readonly initialFiles: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly readers: readonly (DiskReader | undefined)[];
-  /** In order of client numbers, without final readers. */
+  /** In order of client numbers, excluding the fresh clients of the final reads. */
   readonly clients: readonly NodeId[];
   nodeId(name: string): NodeId | undefined;
   /** Contract violations while the system's code loaded, or while it listed its nodes. */
@@ -78,7 +78,8 @@ const emptyLayout: Omit<Layout, 'contractViolations'> = {
 };
 
 /**
- * If the system broke its contract, the layout has no nodes. `timeLimitMs` is the limit of CPU time.
+ * Gets the list of nodes from the system, and validates it. If the system's code violated tutti's API contract, the
+ * layout has no nodes. `timeLimitMs` limits the CPU time.
  *
  * @throws SetupError when the system rejects the topology, or the layout is invalid.
  */
@@ -127,9 +128,10 @@ export function checkMembership({ workload, operations }: Scenario, { name, hasF
 }
 
 /**
- * The names that faults and regions use for machines. So `stop-reading: c500` hits one user, although a fault of a
- * machine hits all its users. Only a storm names too many users for that. A disconnect hits one user even if it
- * names an instance, because no socket of an SDK shows its user.
+ * Returns the names that faults and regions refer to. Virtual users with these names get their own machine, so that
+ * `stop-reading: c500` hits one user and not all users of a shared machine. The targets of a `storm` are left out,
+ * because there are too many. A client named in a `disconnect` runs alone, because tutti cannot see which of an SDK's
+ * sockets belongs to which user.
  */
 export function namedMachinesOf({ faults, network }: Scenario): NeededMachines {
   const namesOf = (targets: readonly Target[]) => targets.flatMap((each) => (each.kind === 'named' ? each.names : []));
@@ -164,10 +166,10 @@ export function checkNodeNames(scenario: Scenario, layout: Layout): void {
 }
 
 /**
- * An operator's command must go to a node whose role has it. Commands that no role has are reported when the scenario
- * is parsed.
+ * Checks that each operator command goes to a node whose role supports it. Commands that no role supports are reported
+ * when the scenario is parsed.
  *
- * @throws SetupError for the first command that does not.
+ * @throws SetupError for the first command that goes to the wrong role.
  */
 export function checkCommands({ operations }: Scenario, layout: Layout, { commands = {} }: SystemUnderTest): void {
   const rolesWith = (name: string) => roles.filter((role) => commands[role]?.map(commandName).includes(name));
@@ -190,7 +192,7 @@ function requireNode(layout: Layout, name: string, path: readonly (string | numb
   throw new SetupError(`there is no node "${name}"; nodes are ${listed}`, path);
 }
 
-/** Asks the system for its nodes, their initial files and their disk readers. */
+/** Calls the system's code to get its nodes, their initial files and their disk readers. */
 function callLayout(system: SystemUnderTest, topology: Topology, timeLimitMs: number, needMachines?: NeededMachines) {
   try {
     return callUserCode(() => {
@@ -247,7 +249,8 @@ export function callUserCodeOrThrow<Value>(code: () => Value, timeLimitMs: numbe
 }
 
 /**
- * The nodes of each region. A region has the nodes that it names, and those of its roles that no region names.
+ * Assigns nodes to regions. A region gets the nodes that it lists by name. It also gets the nodes of the roles that it
+ * lists, unless some region lists them by name.
  *
  * @throws SetupError for an unknown name, or a node in two regions.
  */
@@ -299,7 +302,7 @@ export class ScheduleError extends SetupError {
   }
 }
 
-/** In order of time. @throws ScheduleError for an unknown node. */
+/** Replaces node names with ids, and sorts the operations by time. @throws ScheduleError for an unknown node. */
 export function resolveOperations(
   scheduled: NonNullable<Schedule['operations']>,
   layout: Pick<Layout, 'nodeId'>,

@@ -1,4 +1,4 @@
-/** Collects the phases of each test from the lists of a scenario. */
+/** Groups the scenario's flat lists of phases, operations and faults by test and phase. */
 import {
   type FaultRule,
   type PhasePlan,
@@ -15,15 +15,18 @@ export interface PlannedTest {
 }
 
 export interface PlannedPhase extends Pick<PhasePlan, 'until' | 'patienceUs'> {
-  /** From 1. */
+  /** The number of the phase within its test, counting from 1. */
   readonly number: number;
-  /** It stands for a test without `phases`, and so waits for no event. */
+  /** Whether this is the implicit single phase of a test without `phases`. Such a phase waits for no event. */
   readonly isTimetable: boolean;
   readonly operations: readonly PlannedOperation[];
   /** Indices into the scenario's `faults`: the rules that it starts, and those whose effect it waits for. */
   readonly rules: readonly number[];
   readonly awaitedRules: readonly number[];
-  /** The phase ends after all these times, which count from its start. */
+  /**
+   * The phase does not end before any of these times. Each is `us` plus `trips` round trips after the start of the
+   * phase.
+   */
   readonly starts: readonly { readonly us: number; readonly trips: number }[];
 }
 

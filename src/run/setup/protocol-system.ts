@@ -6,16 +6,16 @@ import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
 
 /** The file that a protocol came from. */
 export interface ProtocolModule {
-  /** Evaluates its modules again. Otherwise their variables carry state from run to run. */
+  /** Evaluates the protocol's modules again, so that module-level variables do not carry state from run to run. */
   readonly reloadProtocol?: (() => Protocol) | undefined;
   /** Calls of banned APIs, such as `Math.random`, while it was loaded. */
   readonly contractViolations?: readonly ContractViolation[];
 }
 
-/** A run takes milliseconds, in the calling thread. */
+/** A protocol's run takes only milliseconds, and executes in the calling thread. */
 const cost: RunCost = { timeoutMs: undefined, keepsTrace: false, needsCodeCache: false };
 
-/** CPU time for instantiating a protocol. */
+/** The CPU time limit for instantiating a protocol. */
 const timeLimitMs = 10_000;
 
 /** Limits `isolateProcesses`, whose cost is quadratic: each process builds the whole layout again when it boots. */

@@ -1,4 +1,7 @@
-/** Decides what precedes the first event of a run: its layout, its operations, and the end of its chaos phase. */
+/**
+ * Prepares a run before its first event: lists the nodes, plans the operations, and sets the end of the fault-injection
+ * phase.
+ */
 
 import type { NodeId, Topology } from '../../contract/index.ts';
 import { longestFaultUs } from '../../faults/index.ts';
@@ -31,11 +34,11 @@ export interface RunSetup {
   readonly nameOf: (id: NodeId) => string;
   readonly decisions: Decisions;
   readonly translate: IdTranslation | undefined;
-  /** Without those of tests. */
+  /** The planned operations, excluding those that test scripts issue. */
   readonly operations: readonly TimedOperation[];
-  /** Tests may put off the heal beyond this time. */
+  /** The planned end of the fault-injection phase. Tests may extend the phase beyond this time. */
   readonly chaosEndUs: number;
-  /** Empty if the schedule lists the operations, because it then has those of the tests too. */
+  /** Empty if the schedule lists the operations, because that list already includes the operations of the tests. */
   readonly tests: readonly PlannedTest[];
 }
 
@@ -59,7 +62,7 @@ export function setUpRun(
   const { scenario, schedule } = options;
   // A scenario with the key `chaos` is a template, from which each seed generates a scenario that can run.
   if (scenario.chaos !== undefined) {
-    throw new SetupError('`chaos` needs a seed that draws the scenario: use simulate() or explore() with seeds', [
+    throw new SetupError('`chaos` needs a seed to generate the scenario: use simulate() or explore() with seeds', [
       'chaos',
     ]);
   }
@@ -92,7 +95,8 @@ export function setUpRun(
       : resolveOperations(schedule.operations, layout);
   const faults = scenario.faults.filter(({ test }) => test === undefined);
   const tests = schedule.operations === undefined ? plannedTestsOf(scenario) : [];
-  // A heal in the same microsecond would come first, and cancel a fault that takes no time.
+  // Allow at least 1 µs for each fault. If the fault-injection phase ended in the same microsecond, it would cancel an
+  // instantaneous fault.
   const lastsUs = (rule: FaultRule) => Math.max(1, longestFaultUs(rule, layout.nodes));
   const endUs = schedule.healAtUs ?? chaosEndOf(planned, faults, lastsUs);
   checkFaultCounts(scenario.faults, endUs);
@@ -112,7 +116,9 @@ export function setUpRun(
   };
 }
 
-/** The chaos ends after the last operation, and after each fault with a fixed time or window has ended. */
+/**
+ * The fault-injection phase ends after the last operation, and after each fault with a fixed time or window has ended.
+ */
 function chaosEndOf(
   operations: readonly TimedOperation[],
   faults: readonly FaultRule[],
@@ -128,10 +134,10 @@ function chaosEndOf(
   return endUs;
 }
 
-/** A fault that happens more often than this would fill the run. */
+/** A rule that injects more faults than this would dominate the run's events. */
 const maxFaultsPerRule = 100_000;
 
-/** @throws SetupError for a fault that is repeated without end. */
+/** @throws SetupError if a repeating rule would inject more than `maxFaultsPerRule` faults. */
 function checkFaultCounts(faults: readonly FaultRule[], endUs: number): void {
   for (const [rule, { timing }] of faults.entries()) {
     if (timing.kind !== 'every') continue;

@@ -10,30 +10,30 @@ import type { Symptom } from '../stuck.ts';
 
 const pollIntervalUs = 10_000;
 
-/** A client that only consumes may never show its login, so the workload then begins without it. */
+/** A client that only consumes may never report a login, so the workload begins anyway after this time. */
 const loginLimitUs = 30_000_000;
 
 export function hasStartup(simulator: Simulator): boolean {
   return [waitingNodes, uncheckedNodes, clientsLoggingIn].some((nodesOf) => nodesOf(simulator).length > 0);
 }
 
-/** The nodes that cannot start yet. */
+/** Returns the nodes that cannot start yet, because a dependency (`after`) is not met. */
 function waitingNodes({ participants, nodeControl }: Simulator): readonly SimNode[] {
   return participants.filter(({ id }) => nodeControl.unmetDependenciesOf(id).length > 0);
 }
 
-/** Such a node starts during the logins. */
+/** Whether all unmet dependencies of the node are clients. Such a node starts later, while the clients log in. */
 function waitsOnlyForClients({ nodeControl }: Simulator, { id }: SimNode): boolean {
   const unmet = nodeControl.unmetDependenciesOf(id);
   return unmet.length > 0 && unmet.every(({ node }) => node.spec.role === 'client');
 }
 
-/** The nodes whose own check has not passed. */
+/** Returns the nodes whose `ready` check has not passed yet. */
 function uncheckedNodes({ participants }: Simulator): readonly SimNode[] {
   return participants.filter(({ retired, spec: { program } }) => !retired && program?.readyCheck && !program.isReady);
 }
 
-/** Without the clients that have exited and do not start again. */
+/** Returns the clients that have not logged in yet, except those that have exited and will not restart. */
 function clientsLoggingIn({ participants }: Simulator): readonly SimNode[] {
   return participants.filter(
     ({ state, spec: { role, program } }) =>
@@ -41,12 +41,17 @@ function clientsLoggingIn({ participants }: Simulator): readonly SimNode[] {
   );
 }
 
-/** The grace period of a deploy is the only fault that lasts beyond the heal. */
+/**
+ * Waits for graceful shutdowns. The grace period of a deploy is the only fault that outlasts the fault-injection phase.
+ */
 export function* awaitShutdowns(simulator: Simulator): Steps {
   while (simulator.participants.some(({ isTerminating }) => isTerminating)) yield pollIntervalUs;
 }
 
-/** Also calls `done` if a setup is due. It gets a `symptom` if a client waits in vain for another one. */
+/**
+ * Calls `done` when the clients have logged in, the wait has timed out, or a client's `setup` must run first. `done`
+ * gets a `symptom` if a node still cannot start because it depends on a client.
+ */
 export function awaitLogins(
   simulator: Simulator,
   setup: ClientSetup | undefined,
@@ -73,8 +78,8 @@ export function awaitLogins(
 }
 
 /**
- * Waits until all waiting nodes have started and all checks have passed. Returns a symptom after `limitUs`, or after a
- * crash loop.
+ * Waits until all waiting nodes have started and all `ready` checks have passed. Returns a symptom if that takes longer
+ * than `limitUs`, or if a program is in a crash loop.
  */
 export function* awaitStartup(simulator: Simulator, diagnosis: Diagnosis, limitUs: number): Steps<Symptom | undefined> {
   const startUs = simulator.nowUs;
@@ -94,7 +99,7 @@ export function* awaitStartup(simulator: Simulator, diagnosis: Diagnosis, limitU
   }
 }
 
-/** Names the end of a chain of waiting programs. */
+/** Finds the program that blocks the startup: one that is awaited, but does not itself wait for another program. */
 function findNotReady(simulator: Simulator, limitUs: number): Symptom | undefined {
   const waiting = waitingNodes(simulator);
   const awaited = [
@@ -105,7 +110,7 @@ function findNotReady(simulator: Simulator, limitUs: number): Symptom | undefine
     ),
     ...uncheckedNodes(simulator).map((node) => ({ node, condition: 'ready', effect: '' })),
   ]
-    // A server may be the reason why a client cannot log in.
+    // Blame servers first, because a server may be the reason why a client cannot log in.
     .toSorted((one, other) => Number(one.node.spec.role === 'client') - Number(other.node.spec.role === 'client'))
     .find(({ node }) => !waiting.includes(node));
   if (awaited === undefined) return undefined;

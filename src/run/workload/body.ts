@@ -1,6 +1,6 @@
 /**
- * The text of generated messages. It ends with no white space, and no line begins with a space: many services trim.
- * Its only line break is LF, because server-sent events and forms rewrite CR.
+ * Generates the text of messages. It never ends with white space and no line begins with a space, because many services
+ * trim text. Its only line break is LF, because server-sent events and forms rewrite CR.
  */
 
 import { itemAt } from '../../base/lists.ts';
@@ -36,14 +36,15 @@ export const unusualCharacters: readonly { readonly name: string; readonly patte
   { name: 'four-byte characters', pattern: /[\u{10000}-\u{10ffff}]/gu },
 ];
 
-/** The size of most bodies in the plan. */
+/** The size of most message bodies in the test plan. */
 export const usualBodyBytes = 40;
 
 /** Words of exactly `sizeBytes` bytes in UTF-8. The text depends only on the arguments, not on the seed. */
 export function messageBody(number: number, sizeBytes: number, alphabet: WorkloadPlan['alphabet'] = 'ascii'): string {
   const words = vocabularies[alphabet];
   const isHarsh = alphabet === 'punctuation' || alphabet === 'multiline';
-  // Even a short body has a quote or a line break. A third of the bodies of one size are equal.
+  // With these alphabets, even a short body starts with a quote or a line break, and a third of the bodies of each size
+  // are identical.
   let hash = mix32(isHarsh && number % 3 === 0 ? 0 : number);
   let word = itemAt(words, isHarsh ? 0 : (hash >>> 0) % words.length);
   let body = '';

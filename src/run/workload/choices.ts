@@ -29,13 +29,13 @@ export class WorkloadChoices {
     return Math.min(Math.max(0, value), range.max);
   }
 
-  /** A share in parts per million. */
+  /** Chooses a fraction in parts per million. */
   fractionPpm(decision: Decision, defaultPpm: number): number {
     const value = this.#decisions.decide(decision, defaultPpm, (word) => uniformBelow(word, wholePpm + 1));
     return Math.min(Math.max(0, value), wholePpm);
   }
 
-  /** A client's number, from 1. Default: each in turn. */
+  /** Chooses a client number, counting from 1. Without a seed, clients take turns. */
   client(decision: Decision, nth: number): number {
     return this.#decisions.decide(
       decision,
@@ -64,7 +64,10 @@ export class WorkloadChoices {
     );
   }
 
-  /** A room's number, from 1. Default: the first. Half of the draws are the first room, the others any room. */
+  /**
+   * Chooses a room number, counting from 1. Half of the draws give the first room, and the rest any room. Without a
+   * seed, it is the first room.
+   */
   room(decision: Decision): number {
     return this.#decisions.decide(decision, 1, (word) =>
       Math.max(1, uniformBelow(word, 2 * this.#rooms) - this.#rooms + 1),
@@ -112,8 +115,8 @@ export class Membership {
   }
 
   /**
-   * The first member from `wanted` upwards, wrapping around, among `allowed` (default: all). So a choice changes as
-   * little as possible when memberships change.
+   * Returns the first member with a number from `wanted` upwards, wrapping around. Only clients in `allowed` count, if
+   * it is given. This keeps a choice as stable as possible when memberships change.
    */
   firstMemberFrom(room: RoomId, wanted: number, allowed?: ReadonlySet<number>): number | undefined {
     const members = this.#members.get(room);

@@ -42,8 +42,8 @@ interface WorkloadSoFar {
 }
 
 /**
- * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and leaves. Tests make
- * their own.
+ * Returns all operations in order of time, except those of test scripts. At equal times, the order is: operations
+ * listed in the scenario, broadcasts, reads, joins and leaves.
  *
  * Ids: `c3-17` is broadcast 17, sent by c3. `c3-join-2` or `c3-leave-2` is the second change of membership. Operations
  * that the scenario lists have `c3-s1`, `c3-join-s2` and `c3-edit-s3`.
@@ -72,7 +72,7 @@ export function planWorkload(options: WorkloadOptions): readonly TimedOperation[
   return operations;
 }
 
-/** Broadcasts follow each other. The other operations are spread over the same time. */
+/** Broadcasts are separated by random gaps. Reads, joins and leaves are spread over the same period. */
 function generatedIntents(options: WorkloadOptions, lastScriptedUs: number): readonly Intent[] {
   const { plan } = options;
   const choices = new WorkloadChoices({

@@ -3,7 +3,10 @@ import type { ChangeOperation, MessageId, NodeId, Operation } from '../../contra
 import type { Simulator } from '../../simulator/index.ts';
 import type { TimedOperation } from '../../simulator/random/index.ts';
 
-/** The clients of the user who has this client. The first has the user's name. Empty if the run has no such client. */
+/**
+ * Returns all clients (devices) of the user that this client belongs to. The first has the user's name. Empty if the
+ * run has no such client.
+ */
 type DevicesOf = (client: string) => readonly NodeId[];
 
 const pausePollUs = 10_000;
@@ -15,9 +18,12 @@ export class Requests {
   readonly performed: TimedOperation[] = [];
   readonly #simulator: Simulator;
   readonly #devicesOf: DevicesOf;
-  /** The messages that were sent, unless their deletion was requested. A crash or shrinking may take a message away. */
+  /**
+   * The messages that can be edited or deleted: sent, and not deleted yet. A planned message may never be sent, because
+   * of a crash or shrinking.
+   */
   readonly #changeable = new Set<MessageId>();
-  /** By node, the commands that wait for the end of its pause. */
+  /** For each paused node, the operator commands that wait until it resumes. */
   readonly #waitingCommands = new Map<NodeId, Operation[]>();
 
   constructor(simulator: Simulator, devicesOf: DevicesOf) {
@@ -37,7 +43,10 @@ export class Requests {
     return true;
   }
 
-  /** A command waits for a paused node. If it were dropped, a drained server would stay out of service for good. */
+  /**
+   * Queues an operator command while its node is paused. If the command were dropped, a drained server might never
+   * return to service.
+   */
   #pass(node: NodeId, operation: Operation): boolean {
     if (operation.kind === 'kick') return this.#kick(node, operation);
     const waiting = this.#waitingCommands.get(node);
@@ -64,7 +73,7 @@ export class Requests {
     return state === 'paused' && !retired;
   }
 
-  /** Each device of the member must learn of the kick. Its next login would otherwise join the room again. */
+  /** Notifies every device of the kicked member, because a device would otherwise rejoin the room at its next login. */
   #kick(node: NodeId, kick: Extract<ChangeOperation, { kind: 'kick' }>): boolean {
     const simulator = this.#simulator;
     const { room, request } = kick;

@@ -18,14 +18,17 @@ interface ScriptedOptions {
 export class ScriptedOperations {
   readonly #options: ScriptedOptions;
   readonly #counts = new Map<string, number>();
-  /** The latest message of each test and name. */
+  /** The latest message for each combination of test and message name. Edits and deletes refer to messages by name. */
   readonly #named = new Map<string, { readonly room: RoomId; readonly messageId: MessageId }>();
 
   constructor(options: ScriptedOptions) {
     this.#options = options;
   }
 
-  /** Each call gives a new id, also for the same entry. Undefined for a change of a message that was not sent. */
+  /**
+   * Each call assigns a new id, even for the same planned operation. Returns undefined for an edit or delete of a
+   * message that was not sent.
+   */
   create(planned: PlannedOperation): Operation | undefined {
     const { node, operation, test } = planned;
     switch (operation.kind) {
@@ -33,7 +36,8 @@ export class ScriptedOperations {
         const { room, text, sizeBytes, alphabet = this.#options.alphabet } = operation;
         const messageId = this.#nextId(node, planned);
         if (operation.name !== undefined) this.#named.set(`${test} ${operation.name}`, { room, messageId });
-        // A body depends on the name of its test, and not on its place in the run.
+        // Derive the body from the test's name and not from its position, so that it is the same in every run with this
+        // test.
         const key = test === undefined ? messageId : this.#next(`${test} ${node} ${sizeBytes} ${alphabet} `);
         const body = sizeBytes === undefined ? text : messageBody(hashText(key), sizeBytes, alphabet);
         return { kind: 'broadcast', room, message: makeMessage(messageId, body) };
@@ -74,7 +78,10 @@ export class ScriptedOperations {
   }
 }
 
-/** One entry for each message of a series, in order of time. Their `atUs` includes the round trips of `tripUs` each. */
+/**
+ * Expands each series of messages into single entries, sorted by time. Delays given in round trips are added to `atUs`,
+ * at `tripUs` each.
+ */
 export function timetableOf(entries: readonly PlannedOperation[], tripUs = 0): readonly PlannedOperation[] {
   const singles = entries.flatMap((planned) => {
     const { atUs, trips = 0, operation } = planned;

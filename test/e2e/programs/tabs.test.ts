@@ -61,5 +61,7 @@ it('a crash of the client ends its fault', () => {
 });
 
 it.each(['plain1', 'server'])('%s is no page', (name) => {
-  expect(() => run([{ at: '1s', reload: name }])).toThrow(`reload needs a client of definePage, and ${name} is none`);
+  expect(() => run([{ at: '1s', reload: name }])).toThrow(
+    `reload needs a browser client (definePage), but ${name} is not one`,
+  );
 });

@@ -266,7 +266,7 @@ describe('a stuck run', () => {
       'liveness/stalled',
       expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages; the wait ended only/),
     ]);
-    expect(reasonOf(run)).toContain('only a control run waited that long');
+    expect(reasonOf(run)).toContain('that wait was measured in a rerun');
     expect(run.timeline.find(({ mark }) => mark === 'violation')?.text).toContain('got c1-3');
   });
 

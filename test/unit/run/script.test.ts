@@ -132,7 +132,11 @@ describe('a phase', () => {
   });
 
   it.each([
-    { paused: 'server', isGenerated: false, notes: ['phase 2 of test ran out of `patience` before its event'] },
+    {
+      paused: 'server',
+      isGenerated: false,
+      notes: ['phase 2 of test ran out of `patience` before its `until` condition was met'],
+    },
     { paused: 'server', isGenerated: true, notes: [] },
     { paused: 'c2', isGenerated: false, notes: [] },
   ])('gets a note if it is written and runs out of patience: %j', ({ paused, isGenerated, notes }) => {

@@ -55,7 +55,7 @@ describe("a user's property", () => {
   ])('causes a setup error if its creation %s', (_, create) => {
     expect(() => runWith({ create })).toThrow(SetupError);
     expect(() => runWith({ create })).toThrow(
-      /^the property mine cannot be made: (?:it (?:throws|calls) |create gives )/,
+      /^the property mine cannot be created: (?:it (?:throws|calls) |create\(\) returns )/,
     );
   });
 
@@ -71,7 +71,9 @@ describe("a user's property", () => {
       where,
       message: expect.stringMatching(/throws RangeError: nothing here \(test\/unit/),
     });
-    expect(() => runWith({ skippedChecks: missing })).toThrow('the property mine cannot be made: it throws RangeError');
+    expect(() => runWith({ skippedChecks: missing })).toThrow(
+      'the property mine cannot be created: it throws RangeError',
+    );
   });
 
   it.each([

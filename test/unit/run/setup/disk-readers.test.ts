@@ -117,7 +117,7 @@ describe('a disk reader', () => {
     });
     expect(violationsWith(boastful)).toContainEqual(
       expect.stringMatching(
-        /^contract\/misread: chat1 has a disk reader that has a slot for .*, but does not list it$/,
+        /^contract\/misread: chat1 has a disk reader that returns .* from slotOf\(\) for .*, but does not list it in contents\(\)$/,
       ),
     );
   });
@@ -125,7 +125,9 @@ describe('a disk reader', () => {
   it('must return a slot for each message that it lists', () => {
     const findings = violationsWith(() => ({ slotOf: () => undefined }));
     expect(findings).toContainEqual(
-      expect.stringMatching(/^contract\/misread: chat1 has a disk reader that lists .*, but has no slot for it$/),
+      expect.stringMatching(
+        /^contract\/misread: chat1 has a disk reader that lists .* in contents\(\), but returns no slot for it from slotOf\(\)$/,
+      ),
     );
   });
 
