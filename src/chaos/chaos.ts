@@ -1,4 +1,7 @@
-/** The two stages of a scenario under `chaos`: before its first run, and with the profile that this run has measured. */
+/**
+ * Generates the test plan and the random runs for a scenario with the key `chaos`. Planning has two stages: a first run
+ * measures the system (its links, timers and costs), and the full plan is built from that system profile.
+ */
 
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
@@ -22,7 +25,7 @@ import { programOf } from './steps.ts';
 
 export class Chaos {
   readonly #input: ChaosInput;
-  /** The scenario with the topology of the plan's first run. */
+  /** The user's scenario with the small topology that the test plan's first run uses. */
   readonly #scenario: Scenario;
   readonly #builders = new WeakMap<Profile, ScenarioBuilder>();
 
@@ -32,18 +35,22 @@ export class Chaos {
   }
 
   /**
-   * This plan has only the first run, which measures the profile. It takes every client for a sender,
-   * unless an `earlier` run has shown which ones are.
+   * Returns a test plan that contains only the first run, which measures the system profile. The plan assumes that
+   * every client can send messages, unless the profile of an `earlier` run shows which clients can.
    *
    * @throws SetupError if the scenario does not fit its protocol, or its limits allow no test.
    */
   firstPlan(earlier?: Profile): Plan {
     const plan = this.plan(this.#guess(earlier), []);
-    if (plan.entries.length === 0) throw new SetupError('these limits are too small for the plan of chaos', ['limits']);
+    if (plan.entries.length === 0)
+      throw new SetupError('these limits are too small for any test that `chaos` generates', ['limits']);
     return plan;
   }
 
-  /** Whether the first run has used the wrong clients, so that it must be made again with what it has measured. */
+  /**
+   * Whether the first run guessed wrong about which clients send and which ones faults should hit. If so, that run must
+   * be repeated with the `measured` profile.
+   */
   hasGuessedWrong(measured: Profile): boolean {
     const guessed = this.#builderOf(this.#guess()).system;
     const real = this.#builderOf(measured).system;
@@ -70,7 +77,7 @@ export class Chaos {
         isReliable: spec.isReliable ?? false,
       }));
     const guess = guessProfile(nodes);
-    // The rooms have a run of their own.
+    // A separate run tests several rooms, so the first run keeps the scenario's rooms.
     const known = earlier?.nodes.map((node) => ({ ...node, takesAnyRoom: false }));
     return { ...guess, nodes: known ?? guess.nodes };
   }
@@ -79,13 +86,14 @@ export class Chaos {
     return getOrCreate(this.#builders, profile, () => new ScenarioBuilder(this.#input, this.#scenario, profile));
   }
 
-  /** With a `selection` of names, only those tests follow the runs that measure the profile. */
+  /** Builds the test plan. If `selection` is given, the profiling runs are followed only by the tests that it names. */
   plan(profile: Profile, selection?: readonly string[]): Plan {
     return new Plan(this.#builderOf(profile), selection);
   }
 
   /**
-   * The random run of a seed. A protocol has a strategy of its own, and needs no `profile`.
+   * Generates the random scenario for a seed. Only scenarios with `programs` need `profile`, because a protocol's
+   * random run does its own profiling.
    *
    * @throws SetupError if the scenario does not fit its protocol.
    */

@@ -1,4 +1,4 @@
-/** Reads what the tested code declares: its commands, its rare branches and its settings. */
+/** Reads what the code under test declares: operator commands, rare branches (`sometimes`) and settings. */
 import { getOrCreate } from '../base/maps.ts';
 import type { Declared } from './generators/system.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
@@ -16,7 +16,10 @@ export function declaredOf(input: ChaosInput): Declared {
   }));
 }
 
-/** Each setting that the scenario does not state gets its smallest value, unless the protocol then refuses the cluster. */
+/**
+ * Lowers each protocol setting that the scenario leaves unset to its minimum. A setting keeps its default if the
+ * protocol rejects the cluster with the lower value.
+ */
 function smallSettingsOf(input: ChaosInput): Declared['smallSettings'] {
   const { settings = {} } = input.system;
   let small: Declared['smallSettings'] = {};

@@ -6,7 +6,7 @@ import type { ScenarioFragment } from './random-stream.ts';
 export interface ChaosInput extends Pick<RunOptions, 'scenario' | 'system' | 'onProgress'> {
   /** The scenario file as data. */
   readonly data: ScenarioFragment;
-  /** Undefined if the data is no valid scenario. */
+  /** Parses scenario data. Returns undefined if the data is not a valid scenario. */
   parse(data: ScenarioFragment): Scenario | undefined;
 }
 
@@ -15,8 +15,8 @@ export function isStated(data: ScenarioFragment, section: string, key: string): 
 }
 
 /**
- * Merges generated values (`drawn`) into those that the user wrote (`stated`). Stated keys win. Drawn entries are
- * appended to a stated list, unless that list is empty.
+ * Merges generated values (`drawn`) into those that the user wrote (`stated`). The user's keys take precedence.
+ * Generated list entries are appended to the user's list, unless the user has written an empty list.
  */
 export function withDrawn(stated: ScenarioFragment, drawn: ScenarioFragment): ScenarioFragment {
   const merged = { ...stated };

@@ -1,4 +1,4 @@
-/** Reads the profile from the trace of the plan's first run. Each value comes from one test of that run. */
+/** Derives the system profile (nodes, links, timers and costs) from the trace of the test plan's first run. */
 
 import { itemAt } from '../base/lists.ts';
 import type { MessageId } from '../contract/index.ts';
@@ -19,10 +19,10 @@ type Trace = readonly TraceEntry[];
 const secondUs = 1_000_000;
 const defaults = guessProfile([]);
 
-/** The start of a process costs as much CPU time as this many events, in addition to its own. */
+/** Starting a process costs as much CPU time as this many simulator events, on top of the events that it causes. */
 const startEvents = 400;
 
-/** The CPU time of an event of a protocol and of a program, and of a system call. These are rough estimates. */
+/** Rough estimates of the CPU time for one protocol event, one program event and one system call. */
 const costsUs = { protocolEvent: 20, programEvent: 400, systemCall: 60 };
 
 const allCrash = kindAt(crashes, whenIdle);
@@ -30,7 +30,9 @@ const allCrash = kindAt(crashes, whenIdle);
 const maxTimers = 40;
 const maxUsersOfList = 3;
 
-/** A page has one room, and shows a message without asking tutti. */
+/**
+ * Requests that browser clients do not support. A page stays in one room, and tutti cannot hold back its deliveries.
+ */
 const notForPages = ['join', 'leave', 'hold'];
 
 interface TracedRun {
@@ -38,7 +40,10 @@ interface TracedRun {
   readonly details: RunDetails;
 }
 
-/** `further` runs have the tests that the first has not reached. All runs need `keepsTrace`. */
+/**
+ * Measures the system profile. If the `first` run ended early, the `further` runs contain its remaining tests. Every
+ * run must have been made with `keepsTrace`.
+ */
 export function measureProfile(first: RunDetails, further: readonly RunDetails[]): Profile {
   const { times, scenario, events, systemCallCount, longestTimerUs } = first;
   const runs = [first, ...further].map(withoutFilesOfBrowsers);
@@ -104,26 +109,32 @@ function sampledStepsOf(
   };
 }
 
-/** A later run of the plan's first job, and its own profile. Both are missing if the run has no result. */
+/** A profiling run that tries large messages or several rooms. Both fields are undefined if the run has no result. */
 interface Trial {
   readonly result?: RunResult | undefined;
   readonly profile?: Profile | undefined;
 }
 
-/** Adds what the trial of the tests `names` has shown: whether rooms work, or else the largest delivered size. */
+/**
+ * Updates the profile with the result of the run of the tests `names`. That run shows either whether the service
+ * supports several rooms, or the largest message size that it delivers.
+ */
 export function withTrial(profile: Profile, names: readonly string[], trial: Trial): Profile {
   if (names.includes(similarRooms.name)) return withTriedRooms(profile, trial.result);
   return { ...profile, maxBytes: trial.profile?.maxBytes ?? profile.maxBytes };
 }
 
-/** A service that ignores rooms, or lacks them, would fail each later run. */
+/** Records whether the service keeps rooms apart. If it does not, using two rooms would make every later run fail. */
 function withTriedRooms(profile: Profile, trial: RunResult | undefined): Profile {
   const isAboutRooms = ({ kind }: RunResult['findings'][number]) => kind === 'unexpected' || kind === 'stuck';
   const hasWorked = trial !== undefined && trial.deliveries > 0 && trial.verdict !== 'inconclusive';
   return { ...profile, keepsRoomsApart: hasWorked && !trial.findings.some(isAboutRooms) };
 }
 
-/** All machines are profiled. Of further users, only the first senders and members are, since instances may be neither. */
+/**
+ * Returns a predicate for the nodes to profile. It accepts every node with its own machine. Of the virtual users, it
+ * accepts only the first few senders and room members, which are needed if no program instance is a sender or a member.
+ */
 export function profiledNodesOf({
   workload,
   topology,
@@ -137,7 +148,7 @@ export function profiledNodesOf({
   return ({ name, runsOn }) => runsOn === undefined || names.has(name);
 }
 
-/** A further user has no machine for a fault to hit. */
+/** A virtual user (`runsOn`) never counts as a peer, because it has no machine of its own for a fault to hit. */
 export function isDeclaredPeer({ isPeer, runsOn }: Pick<RunNode, 'isPeer' | 'runsOn'>): boolean {
   return isPeer === true && runsOn === undefined;
 }
@@ -150,7 +161,10 @@ function hasBrowser({ program }: RunNode): boolean {
   return program?.handledRequests.has('tab') ?? false;
 }
 
-/** A browser keeps writing its caches and databases. These events are no steps, and get no numbers. */
+/**
+ * Removes the disk events of browsers from the trace, and renumbers the rest. A browser constantly writes its caches
+ * and databases, and those writes are not useful injection points.
+ */
 function withoutFilesOfBrowsers(details: RunDetails): TracedRun {
   const trace = traceOf(details).entries;
   const machines = participantsOf(details);
@@ -165,12 +179,12 @@ function withoutFilesOfBrowsers(details: RunDetails): TracedRun {
   return { trace: kept, details };
 }
 
-/** Success makes a job `isReady`. */
+/** Whether the node is a one-off job, such as a migration, that has exited successfully and so counts as ready. */
 function isFinishedJob({ role, program }: RunNode): boolean {
   return role === 'server' && program?.isReady === true && !program.isRunning;
 }
 
-/** `messages` is the part of the trace with single messages. */
+/** `messages` is the trace of the test `single-messages`. */
 function profileOfNode(node: RunNode, trace: Trace, messages: Trace): Omit<ProfiledNode, 'isPeer'> {
   const { id, name, program, isReliable = false } = node;
   const has = (what: string, kind: string, entries = trace) =>
@@ -189,7 +203,7 @@ function profileOfNode(node: RunNode, trace: Trace, messages: Trace): Omit<Profi
   };
 }
 
-/** The part of the trace for each test of this kind. */
+/** Returns one slice of the trace for each test whose name begins with `kind`. */
 function tracesOf(kind: string, { trace, details }: TracedRun): readonly Trace[] {
   const { tests } = details;
   const { recoveryEndUs = Number.POSITIVE_INFINITY } = details.times;
@@ -219,7 +233,7 @@ function isProbe({ what, detail }: TraceEntry): boolean {
   return what === 'operation' && detail.kind === 'broadcast' && detail.isProbe === true;
 }
 
-/** The message that is acknowledged or delivered. */
+/** Returns the id of the message that this trace entry acknowledges or delivers, if any. */
 function answeredIdOf({ what, name, detail }: TraceEntry): MessageId | undefined {
   if (what !== 'observe') return undefined;
   if (name === 'outcome') return detail[2] === 'acknowledged' ? detail[1] : undefined;
@@ -235,10 +249,13 @@ function withoutProbes(entries: Trace): Trace {
   return firstProbe < 0 ? entries : entries.slice(0, firstProbe);
 }
 
-/** A server may write a message only after it has acknowledged it, so the path goes on for this time. */
+/** A server may write a message to disk after acknowledging it, so a message's trace includes this much extra time. */
 const afterAnswerUs = 3_000;
 
-/** All that happens from the sending of a message until it has arrived everywhere. `place` -1 is the last message. */
+/**
+ * Returns the trace entries from the sending of a message until its last delivery or acknowledgement. `place` selects
+ * the message: -1 is the test's last message, and -2 the one before.
+ */
 function pathOf(test: Trace, place: number): Trace {
   const entries = withoutProbes(test);
   const sending = entries.filter((entry) => sentIdOf(entry) !== undefined).at(place);
@@ -259,7 +276,10 @@ function idleEventsPerSecond(test: Trace): number {
 interface CatchUp {
   /** The client's events, from its first packet until it has caught up. */
   readonly entries: Trace;
-  /** Its own events in the last half second offline, scaled to a second. Other nodes may still handle messages. */
+  /**
+   * The client's events per second while offline, measured in its last half second offline. Other nodes are not
+   * counted, because they may still be handling messages.
+   */
   readonly offlineEvents: number;
 }
 
@@ -271,13 +291,16 @@ function catchUpOf(test: Trace): CatchUp {
   const entries = own.slice(firstPacket, own.findLastIndex((entry) => answeredIdOf(entry) !== undefined) + 1);
   const offline = test.filter(({ atUs }) => atUs >= onlineUs - secondUs / 2 && atUs < onlineUs);
   return {
-    // A client that expects nothing has caught up when it has subscribed.
+    // If the client gets no message after it reconnects, use all its events from its first packet on.
     entries: entries.length > 0 || firstPacket < 0 ? entries : own.slice(firstPacket),
     offlineEvents: 2 * new Set(offline.filter((entry) => entry.node === node).map(({ event }) => event)).size,
   };
 }
 
-/** From the first boot until a message that was sent after the crash is answered. */
+/**
+ * Returns the trace from the first boot after the crash until a message sent after the crash is acknowledged or
+ * delivered.
+ */
 function recoveryOf(test: Trace): Trace {
   const afterCrash = test.slice(test.findIndex(({ what }) => what === 'crash'));
   const sent = new Set(afterCrash.flatMap((entry) => sentIdOf(entry) ?? []));
@@ -298,7 +321,10 @@ function linksOf(trace: Trace, nodes: readonly RunNode[]): Profile['links'] {
   return [...links.values()];
 }
 
-/** People write multiples of 50 ms. Other durations come from jitter, or are the rest of a longer timer. */
+/**
+ * Selects the timer durations that look configured, roundest first. Configured values are usually multiples of 50 ms,
+ * whereas other durations come from jitter or are the remainder of a longer timer.
+ */
 function roundestOf(durationsUs: readonly number[]): readonly number[] {
   const digits = (us: number) => String(us).replace(/0+$/, '').length;
   const round = [...new Set(durationsUs)].filter((us) => us > 0 && us % 50_000 === 0);

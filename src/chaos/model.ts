@@ -1,6 +1,6 @@
 /**
- * Keeps generated faults within the scenario's `model`. A run enforces the model too, but only by skipping a fault, and
- * a search must not spend its runs on faults that never happen.
+ * Keeps generated faults within the scenario's fault model (`model`). The simulator also enforces the model, by
+ * skipping faults that violate it, but a search should not waste runs on faults that never happen.
  */
 import { itemAt } from '../base/lists.ts';
 import { type CommandSpec, roles } from '../contract/index.ts';
@@ -13,23 +13,26 @@ import { crashVerbs, type EventData, endOfFault, type Nodes, type Script, type T
 
 const deployVerbs: readonly string[] = ['deploy', 'upgrade'];
 
-/** A process may answer these errors by exiting, and is then restarted. */
+/** A process may react to these disk errors by exiting, and is then restarted. */
 const diskErrorVerbs: readonly string[] = ['failing-syncs', 'failing-writes', 'disk-full'];
 
-/** The nodes that faults can hit: all but the final readers, and the users in the process of another client. */
+/**
+ * Returns the nodes that faults can hit. This excludes virtual users, which share another client's process, and the
+ * fresh clients that only read the history at the end of a run.
+ */
 export function machinesOf({ scenario, system }: Pick<ChaosInput, 'scenario' | 'system'>): readonly SimNodeSpec[] {
   const { nodes, finalReaders } = buildNodeLayout(system, topologyOf(scenario, system));
   return nodes.filter(({ runsOn }, index) => runsOn === undefined && !finalReaders.includes(index + 1));
 }
 
-/** The fewest peers of a cluster whose size the scenario leaves open. A number of faulty ones is a minority of them. */
+/** The minimum number of peers if the scenario does not set one: at least 3, and 2f + 1 for `faulty: f`. */
 export function minPeersOf({ faulty }: ModelPlan): number {
   return typeof faulty === 'number' ? Math.max(3, 2 * faulty + 1) : 3;
 }
 
 /**
- * A command that names replicas may make a crashed minority the only voters. Under crash-stop they never return, so
- * `chaos` does not give such commands.
+ * Under the crash-stop model, removes the operator commands that take a list of replicas. Such a command could make
+ * crashed replicas the only voters, and they would never return.
  */
 export function withCommandsOfModel(input: ChaosInput): ChaosInput {
   const { scenario, system } = input;
@@ -40,7 +43,7 @@ export function withCommandsOfModel(input: ChaosInput): ChaosInput {
   return { ...input, system: { ...system, commands } };
 }
 
-/** Whether a random run of a protocol may draw this fault, which has its name from the catalogue. */
+/** Whether the fault model allows this fault in a protocol's random run. `fault` is a name from the fault catalogue. */
 export function isInModel(fault: string, { links, failures, faulty }: ModelPlan): boolean {
   switch (fault) {
     case 'drop':
@@ -54,13 +57,14 @@ export function isInModel(fault: string, { links, failures, faulty }: ModelPlan)
     case 'power-loss':
     case 'wipe':
       return failures !== 'none';
-    // `heal.mode: quorum` stops a minority, also while other replicas recover.
+    // `heal.mode: quorum` stops a minority of replicas while others may still be recovering, which could exceed a limit
+    // on faulty nodes.
     case 'retire':
       return failures !== 'none' && faulty === 'all';
-    // A damaged replica beside one that never returns may leave no intact majority.
+    // Under crash-stop, one damaged replica plus one crashed replica may leave no intact majority.
     case 'rot':
       return failures !== 'crash-stop';
-    // Any number of processes may exit at such an error, and are then restarted.
+    // A disk error may make any number of processes exit and restart, so the model must allow that.
     case 'failed-sync':
     case 'disk-full':
       return failures === 'crash-recovery' && faulty === 'all';
@@ -77,7 +81,7 @@ export class AllowedFailures {
   readonly #nodes: readonly { readonly spec: NamedSpec }[];
   readonly #minCorrectPeers: number;
 
-  /** Under crash-stop, `minCorrectPeers` never crash. It takes two to test agreement. */
+  /** Under crash-stop, at least `minCorrectPeers` peers never crash. The default is 2, because agreement needs two. */
   constructor(model: ModelPlan, specs: readonly NamedSpec[], minCorrectPeers = 2) {
     this.#minCorrectPeers = minCorrectPeers;
     this.#model = model;
@@ -95,14 +99,14 @@ export class AllowedFailures {
     return mayFail(down, this.#nodes, faulty);
   }
 
-  /** As many of these nodes as may be down at once. Earlier ones are preferred. */
+  /** Returns as many of these nodes as may be down at once, preferring those early in the list. */
   mostOf(names: readonly string[]): readonly string[] {
     const chosen: string[] = [];
     for (const name of names) if (this.allows([...chosen, name])) chosen.push(name);
     return chosen;
   }
 
-  /** Whether each fault of the script can happen. */
+  /** Whether the fault model allows every fault in the test script, including those that overlap. */
   allowsScript(script: Script): boolean {
     const { failures, faulty } = this.#model;
     const mayRestart = failures === 'crash-recovery';
@@ -126,7 +130,10 @@ export class AllowedFailures {
   }
 }
 
-/** `it` is one of several nodes, and a deploy stops one at a time. In the worst case, that node is not `down` yet. */
+/**
+ * Returns the nodes that a fault takes down. A deploy, or a fault with the target `it`, takes down only one node at a
+ * time. For those, assume the worst case: a node that is not `down` yet.
+ */
 function victimsOf({ fault: { verb, target }, trigger }: TimedFault, down: readonly string[]): readonly string[] {
   const isOfEvent = target === 'it' && trigger !== undefined;
   const names = [isOfEvent ? placeOf(trigger.event) : target].flat().filter((name) => typeof name === 'string');

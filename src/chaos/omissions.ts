@@ -1,6 +1,7 @@
 /**
- * Names the tests that the profile or a limit has taken from a plan, so that a pass does not seem to cover them. Faults
- * that `chaos` or `model` exclude are the user's choice, and are not listed.
+ * Lists the tests that were shortened or dropped because of the system's measured costs or the scenario's limits, so
+ * that a passing search does not appear to cover them. Faults that `chaos` or `model` exclude are the user's choice,
+ * and are not listed.
  */
 
 import { maxInstances } from './generators/subjects.ts';
@@ -18,7 +19,7 @@ export function omissionsOf(builder: ScenarioBuilder): readonly string[] {
     ...omittedRooms(system),
     ...omittedSteps(system),
     ...omittedInstances(system),
-    ...(system.pages.length > 0 ? ['pages get fewer smoke tests, and no test waits for their timers'] : []),
+    ...(system.pages.length > 0 ? ['browser clients get fewer smoke tests, and no test waits for their timers'] : []),
     ...beyondLimits(builder),
   ];
 }
@@ -26,12 +27,12 @@ export function omissionsOf(builder: ScenarioBuilder): readonly string[] {
 function omittedSizes(system: System): readonly string[] {
   const { maxBytes } = system.profile;
   const wantedBytes = largestTriedBytes(system);
-  return maxBytes < wantedBytes ? [`later large messages have ${maxBytes} bytes, not ${wantedBytes}`] : [];
+  return maxBytes < wantedBytes ? [`the large messages of later tests have ${maxBytes} bytes, not ${wantedBytes}`] : [];
 }
 
 function omittedRooms({ rooms, stated, isQueue, takesAnyRoom, profile }: System): readonly string[] {
   if (rooms.length > 1 || stated.rooms || isQueue) return [];
-  if (!takesAnyRoom) return ['no second room: tutti cannot choose the rooms of these clients'];
+  if (!takesAnyRoom) return ['no second room: these clients do not subscribe to rooms that tutti chooses'];
   return profile.keepsRoomsApart ? [] : ['no second room: no run has shown that the service keeps rooms apart'];
 }
 
@@ -46,15 +47,17 @@ function omittedSteps({ profile }: System): readonly string[] {
     .filter(({ count, total }) => count < total)
     .map(({ name, count, total }) => `${count} of ${total} in ${name}`);
   return [
-    ...(messageSteps.length === 0 ? ['no faults at the steps of a message: the first run has shown none'] : []),
-    ...(samples.length > 0 ? [`steps are sampled: ${samples.join(', ')}`] : []),
+    ...(messageSteps.length === 0
+      ? ['no faults at the steps of a message: the first run showed no sends or disk calls for it']
+      : []),
+    ...(samples.length > 0 ? [`faults hit only a sample of the sends and disk calls: ${samples.join(', ')}`] : []),
   ];
 }
 
 function omittedInstances(system: System): readonly string[] {
   const programs = new Set([...system.servers, ...system.peers].map(({ program }) => program));
   const large = [...programs].filter((program) => system.instancesOf(program).length > maxInstances);
-  return large.length === 0 ? [] : [`only ${maxInstances} instances of ${large.join(', ')} have tests of their own`];
+  return large.length === 0 ? [] : [`only ${maxInstances} instances of ${large.join(', ')} are tested individually`];
 }
 
 function beyondLimits(builder: ScenarioBuilder): readonly string[] {

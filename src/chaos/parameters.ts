@@ -1,6 +1,7 @@
 /**
- * The durations and counts from which tests build their scripts. The plan takes them from fixed ladders, and the
- * profile's costs only choose the rung. So a small change of the tested code changes few scripts. A random run draws its own.
+ * The durations and counts from which tests are built. The test plan picks them from short lists of fixed values,
+ * according to the system's measured costs. So a small change to the code under test rarely changes a test. Random runs
+ * draw their own values.
  */
 import { usualBodyBytes } from '../run/index.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
@@ -10,35 +11,35 @@ import type { RandomStream } from './random-stream.ts';
 import type { ScriptOptions } from './script.ts';
 
 export interface Parameters extends Omit<ScriptOptions, 'limits' | 'model' | 'pages'> {
-  /** An ordinary outage. */
+  /** The duration of an ordinary outage. */
   readonly outageUs: number;
   /** An outage that outlasts a few retries and an election, but not the usual timeouts of requests. */
   readonly shortUs: number;
-  /** An outage of one instance, after which the others have taken over. */
+  /** An outage of one instance that is long enough for the other instances to take over. */
   readonly failoverUs: number;
   /** An outage that outlasts timeouts, heartbeats and a failover. */
   readonly longUs: number;
-  /** The longest absence that a run can afford. */
+  /** The longest outage whose CPU cost is still acceptable. */
   readonly extremeUs: number;
-  /** The messages of each sender in a short series. */
+  /** The number of messages per sender in a short series. */
   readonly count: number;
-  /** The messages that a receiver must catch up on, to exceed a page. */
+  /** The number of messages that a receiver must catch up on, chosen to exceed one page of a paginated catch-up. */
   readonly backlog: number;
-  /** A large body that the service is known to deliver. */
+  /** A large message size that the service is known to deliver. */
   readonly largeBytes: number;
-  /** As many short messages as cost so many events of a cheap system. */
+  /** Returns how many short messages fit into a budget of `events` simulator events. Expensive events count extra. */
   messagesFor(events: number): number;
 }
 
 const secondUs = 1_000_000;
 
-/** The cost of a long outage, and of an extreme one, in events. */
+/** The budgets for a long outage and for an extremely long one, in simulator events. */
 const longEvents = 2_500;
 const extremeEvents = 12_000;
 
 /**
- * Programs fail over within seconds, and protocols much faster. The timeouts of a page are unknown, and often 30 s. Few
- * ordinary timeouts exceed two minutes.
+ * Bounds for the duration of a long outage. Programs fail over within seconds, and protocols much faster. The timeouts
+ * of a browser client cannot be measured, and are often 30 s. Few ordinary timeouts exceed two minutes.
  */
 const minLongUs = { pages: 35 * secondUs, programs: 15 * secondUs, protocol: 2 * secondUs };
 const maxLongUs = 150 * secondUs;
@@ -47,10 +48,10 @@ const extremeLadderUs = [12_000 * secondUs, 4_000 * secondUs, 1_000 * secondUs];
 
 const fullSizes = { count: 3, backlog: 120 };
 
-/** Where an event takes more CPU time than this, tests get fewer messages. */
+/** If a simulator event takes more CPU time than this, tests send fewer messages. */
 const cheapEventUs = 800;
 
-/** A system whose short message takes this much CPU time gets shorter series. */
+/** If a short message takes more CPU time than this, each series has fewer messages. */
 const dearMessageUs = 150_000;
 
 export function usualParameters(profile: Profile, { programs, limits }: Scenario): Parameters {
@@ -66,7 +67,7 @@ export function usualParameters(profile: Profile, { programs, limits }: Scenario
   return {
     pace: 1,
     sizeBytes: usualBodyBytes,
-    // Just after the round periods of retry timers, so that the next attempt takes a whole period.
+    // Ends just after a typical retry timer (such as 1 s) fires, so that the next retry is a full period away.
     outageUs: withinLimit(1_020_000),
     shortUs: withinLimit(programs ? 3_300_000 : secondUs),
     failoverUs: withinLimit(programs ? 10 * secondUs : secondUs),
@@ -85,7 +86,10 @@ function nearestPowerOfTwo(value: number): number {
   return power;
 }
 
-/** The sizes that the profile's costs have cut, as phrases for the report. The scenario's own limits are not among them. */
+/**
+ * Returns a report line for each duration or count that was reduced because the system is expensive to simulate.
+ * Reductions due to the scenario's own `limits` are not listed.
+ */
 export function shorteningsOf(system: Timed): readonly string[] {
   const { profile, scenario } = system;
   const { longUs, count, backlog } = usualParameters(profile, scenario);
@@ -97,8 +101,8 @@ export function shorteningsOf(system: Timed): readonly string[] {
     ...(backlog < fullSizes.backlog
       ? [`a backlog has ${backlog} messages, not ${fullSizes.backlog}, and other loads are smaller too`]
       : []),
-    ...(count < fullSizes.count ? [`a series has ${count} messages, not ${fullSizes.count}`] : []),
-    ...(outlivesTimers ? [] : [`no silence outlasts the timer of ${formatDuration(timerUs)}`]),
+    ...(count < fullSizes.count ? [`a short series has ${count} messages, not ${fullSizes.count}`] : []),
+    ...(outlivesTimers ? [] : [`no test stays idle long enough for the timer of ${formatDuration(timerUs)}`]),
   ];
 }
 
@@ -107,24 +111,27 @@ interface Timed {
   readonly scenario: Scenario;
 }
 
-/** More timers than these mostly belong to libraries that the messages never meet. */
+/** Tests use only this many of the system's timers. The rest mostly belong to libraries that never handle messages. */
 const maxTimers = 4;
 
-/** The measured timers whose wait costs at most so many events, the roundest first. */
+/** Returns the system's timer durations that cost at most `maxEvents` simulator events to wait for, roundest first. */
 function timersWithin(maxEvents: number, { profile, scenario }: Timed): readonly number[] {
   const isAffordable = (us: number) => (us / secondUs) * profile.events.idleSecond <= maxEvents;
   return profile.timersUs.filter((us) => us >= secondUs / 2 && us <= scenario.limits.absenceUs && isAffordable(us));
 }
 
-/** The timers for which a test may wait many times. */
+/** Returns the timer durations that are cheap enough for a test to wait for them many times. */
 export function affordableTimers(system: Timed): readonly number[] {
   return timersWithin(500, system).slice(0, maxTimers);
 }
 
-/** The CPU time that the longest silence may take. The estimate is high, because it counts a client's retries. */
+/**
+ * The CPU budget for the longest idle period. Its cost is overestimated, because the estimate includes the retries of
+ * an offline client.
+ */
 const maxSilenceCostUs = 40_000_000;
 
-/** 0 without such a timer. */
+/** Returns the longest timer duration that a test can afford to wait for once, or 0 if there is none. */
 export function longestAffordableTimerUs(system: Timed): number {
   return Math.max(0, ...timersWithin(maxSilenceCostUs / system.profile.eventCostUs, system));
 }
@@ -132,8 +139,9 @@ export function longestAffordableTimerUs(system: Timed): number {
 const retriesUs = [secondUs / 2, 1.5 * secondUs, 3.5 * secondUs, 7.5 * secondUs];
 
 /**
- * The lengths of a condition below the long one. They end just after the first failed retries of a backoff
- * that doubles, and just after each timer. Of lengths that are close, the longest stands for all.
+ * Returns the durations at which to test a lasting fault, in ascending order. Each ends just after one of the first
+ * retries of an exponential backoff, or just after one of the system's timers. Of similar durations, only the longest
+ * is kept.
  */
 export function ladderOf(system: Timed): readonly number[] {
   const waitsUs = [...retriesUs, ...timersWithin(1_500, system).slice(0, 2 * maxTimers)];

@@ -1,6 +1,7 @@
 /**
- * The plan: the smoke tests, and then the steps and pairs, in groups that share a run. Random runs alternate with the groups
- * after the smoke tests. The plan depends only on the scenario and the profile.
+ * The test plan: first the smoke tests, then the remaining single-fault tests (stage `steps`) and the two-fault tests
+ * (stage `pairs`). Tests are batched into groups that share a run. After the smoke tests, random runs alternate with
+ * these groups. The plan depends only on the scenario and the system profile.
  */
 
 import { defined } from '../base/assert.ts';
@@ -24,39 +25,42 @@ export const stages = ['smoke', 'steps', 'pairs'] as const;
 
 export type Stage = (typeof stages)[number];
 
-/** In a selection, this name means the random runs. */
+/** The name that selects the random runs, as in `--test random`. */
 export const randomStage = 'random';
 
-/** A test as reports know it. */
+/** The description of one test for reports. */
 export interface PlanEntry {
   /** Such as `crashes-when-idle/db2`. */
   readonly name: string;
-  /** Its row in the table. */
+  /** The test's row in the report's result table. */
   readonly row: string;
-  /** Its column in the table. Null for a test of several programs. */
+  /** The program that the test targets, which is its column in the result table. Null if it targets several. */
   readonly program: string | null;
   readonly stage: Stage;
   readonly hasFaults: boolean;
-  /** Further `users` take part. */
+  /** Whether virtual users take part in the test. */
   readonly hasVirtualUsers: boolean;
-  /** The number of its job, from 0. */
+  /** The zero-based index of the worker job that runs the test. */
   readonly job: number;
-  /** An estimate of its CPU time. */
+  /** An estimate of the test's CPU time. */
   readonly costUs: number;
 }
 
-/** The tests of one run, or else the number of a random run. Both numbers count from 0, and add to the first seed. */
+/**
+ * One unit of work: either the named tests that share a run, or one random run. `seedOffset` and `randomRun` count from
+ * 0, and are added to the search's first seed.
+ */
 export type PlanJob =
   | { readonly names: readonly string[]; readonly seedOffset: number }
   | { readonly randomRun: number };
 
-/** The rows of the table, in order. */
+/** The row names of the report's result table, in order. */
 export const rowNames: readonly string[] = [...traffic, ...causes, changes].map(({ name }) => name).concat(pairsRow);
 
-/** The row of the run that tries several rooms. */
+/** The result table's row for the test that tries several rooms. */
 export const roomsRow = similarRooms.name;
 
-/** All generators, by their part in a test. */
+/** All test generators, grouped by category. */
 export const generators: Readonly<Record<string, readonly PlanGenerator[]>> = {
   traffic,
   conditions,
@@ -64,15 +68,23 @@ export const generators: Readonly<Record<string, readonly PlanGenerator[]>> = {
   'injection points': injectionPoints,
 };
 
-/** The boot and the final reads cost as much as so many restarts of all servers. */
+/** The fixed cost of a run (booting, and reading the history at the end), measured in restarts of all servers. */
 const restartsPerRun = 4;
 
-/** Longer runs save boots and final reads. But they report later, replay more slowly, and occupy fewer workers. */
+/**
+ * How tests are batched into runs. Longer runs spread the fixed cost of a run over more tests. But they report later,
+ * replay more slowly, and keep fewer workers busy.
+ */
 interface Grouping {
   readonly maxSize: number;
-  /** The tests of each group may cost so many boots and final reads. The last number holds for all further groups. */
+  /**
+   * The cost limit of the first, second, … group, in multiples of a run's fixed cost. The last number applies to all
+   * later groups.
+   */
   readonly costsInRuns: readonly number[];
-  /** A test that has to end a run joins the latest run whose end is free, even a full one. */
+  /**
+   * Whether a test that must be last in its run joins the latest group that has no such test yet, even a full group.
+   */
   readonly fillsEnds: boolean;
 }
 
@@ -82,31 +94,40 @@ const groupings = {
   pages: { maxSize: 12, costsInRuns: [2, 3, 3, 4, 4, 5, 6], fillsEnds: false },
 } satisfies Record<string, Grouping>;
 
-/** The CPU time of a search without a stated budget. */
+/** The CPU time of a search if the user sets no budget. */
 const defaultBudgetUs = 300_000_000;
 
-/** The events of an average random run of a protocol, with its own profiling run. */
+/** The cost of a protocol's average random run in simulator events, including its profiling run. */
 const protocolRandomRunCost = 10_000;
 
-/** After the smoke tests, so many of each four jobs are random runs. Those of a protocol find more than its steps and pairs. */
+/**
+ * After the smoke tests, this many of every four jobs are random runs. For a protocol, random runs find more bugs than
+ * the remaining named tests.
+ */
 const randomJobsOfFour = { programs: 1, protocol: 3 };
 
 export class Plan {
-  /** In the order in which they run. */
+  /** All tests, in the order in which they run. */
   readonly entries: readonly PlanEntry[];
-  /** The first job has the run that measures the profile, and those that try unstated sizes and several rooms. */
+  /**
+   * The test names for each run of the first job: the profiling run, and the runs that try large messages and several
+   * rooms.
+   */
   readonly profilingGroups: readonly (readonly string[])[];
-  /** The smoke tests, and as many further jobs as the default budget buys. A small plan ends earlier, after its last test. */
+  /**
+   * The number of jobs in a default search: all smoke tests, and as many more jobs as fit into the default budget. A
+   * small plan ends earlier, after its last test.
+   */
   readonly defaultJobCount: number;
-  /** The names of the further smoke tests that the plan would have, if `limits.virtual` and `limits.events` allowed them. */
+  /** The names of the smoke tests that were dropped because they exceed `limits.virtual` or `limits.events`. */
   readonly smokeBeyondLimits: readonly string[];
   readonly #builder: ScenarioBuilder;
   readonly #tests: ReadonlyMap<string, Test>;
-  /** Random runs follow without end, unless the selection leaves them out. */
+  /** The planned jobs. Unlimited random runs follow them, unless the user's selection excludes random runs. */
   readonly #jobs: readonly PlanJob[];
   readonly #hasRandomRuns: boolean;
 
-  /** A `selection` has names of tests or stages. It chooses among the tests after those of the first job. */
+  /** `selection` lists the names of the tests or stages to run. The profiling job always runs, whatever is selected. */
   constructor(builder: ScenarioBuilder, selection?: readonly string[]) {
     const profiling = profilingGroupsOf(builder);
     const { smoke, rest, stageOf } = laterGroupsOf(builder, profiling.flat(), selection);
@@ -119,7 +140,7 @@ export class Plan {
     const groups = [profiling.flat(), ...smoke, ...withGaps(rest, share)];
     let randomRuns = 0;
     this.#jobs = groups.map((group, job) =>
-      // A selection that fits one run gets the first seed, as in `tutti run`.
+      // The first job after profiling uses the first seed, so a selection that fits into one run matches `tutti run`.
       group === undefined ? { randomRun: randomRuns++ } : { names: namesOf(group), seedOffset: Math.max(0, job - 1) },
     );
     this.profilingGroups = profiling.map(namesOf);
@@ -153,7 +174,7 @@ export class Plan {
       .filter((part) => part.generators.length > 0);
   }
 
-  /** Each part of the whole plan that is shortened or left out. */
+  /** One report line for each part of the test plan that was shortened or left out. */
   get omissions(): readonly string[] {
     return omissionsOf(this.#builder);
   }
@@ -192,8 +213,8 @@ export class Plan {
   }
 
   /**
-   * The tests that inject the same fault into the same nodes, each at one step. `name` may come from the plan of
-   * other code, with other steps.
+   * Returns the tests that inject the same fault into the same nodes as the test `name`, each triggered by a different
+   * send, receive or disk call. `name` need not be in this plan: it may come from another version of the code.
    */
   stepsLike(name: string): readonly string[] {
     const isAtStep = (test: Test) => this.#builder.scriptOf(test).faults.some(({ trigger }) => trigger);
@@ -225,15 +246,18 @@ export class Plan {
   }
 }
 
-/** The boot and the final reads, in events. */
+/** The fixed cost of a run (booting, and reading the history at the end), in simulator events. */
 function runCostOf(profile: Profile): number {
   return restartsPerRun * profile.events.restart + browserStartsOf(profile);
 }
 
-/** The most random runs of a search that has nothing else, and no stated budget. */
+/** The maximum number of random runs if the user selects only random runs and sets no budget. */
 const defaultRandomRuns = 100;
 
-/** Whether a name from the user means this test: its stage, or its name, where each part may end at a slash. */
+/**
+ * Whether a name that the user has given selects this test. It must be the test's stage, or a prefix of the test's name
+ * that ends at a slash. For a pair, each side of the `+` is matched separately.
+ */
 export function isMeant({ name, stage }: Pick<PlanEntry, 'name' | 'stage'>, given: string): boolean {
   const parts = name.split('+');
   const givenParts = given.split('+');
@@ -241,7 +265,7 @@ export function isMeant({ name, stage }: Pick<PlanEntry, 'name' | 'stage'>, give
   return given === stage || (parts.length === givenParts.length && parts.every(begins));
 }
 
-/** A name has the form `kind/subject/variant`, perhaps with `+changes` or the number of a further seed. */
+/** Removes the variant and the seed number (`#2`) from a test name of the form `kind/subject/variant`. */
 function withoutVariant(name: string): string {
   return name.replace(/#\d+/, '').replace(/^([^/+]+\/[^+]+)\/[^/+]+/, '$1/');
 }
@@ -252,7 +276,10 @@ function namesOf(group: Group): readonly string[] {
   return group.map(({ name }) => name);
 }
 
-/** A service may hang on a large message. So stated sizes come last in the first run, and others run alone. */
+/**
+ * Returns the tests of each profiling run. A service may hang on a large message. So large messages come last in the
+ * first run if the scenario sets their size, and get a separate run if it does not.
+ */
 function profilingGroupsOf(builder: ScenarioBuilder): readonly Group[] {
   const { system } = builder;
   const ofEachProgram = injectionsOf(reconnects, system).filter(({ subject }) => subject.program !== undefined);
@@ -265,10 +292,11 @@ function profilingGroupsOf(builder: ScenarioBuilder): readonly Group[] {
     ...testsAt(ofAllServers, whenIdle, system),
   ];
   const rooms = trafficTests(similarRooms, system);
-  // A probe needs no acknowledgement, so only further messages show that the restarted servers work fully.
+  // Send ordinary messages again after the crash. A probe message needs no acknowledgement, so probes alone do not show
+  // that the restarted servers work fully.
   const again = trafficTests(singleMessages, system).map((each) => ({ ...each, name: `${each.name}#2` }));
   const groups = system.stated.size ? [[...first, ...again, ...sizes], rooms] : [[...first, ...again], sizes, rooms];
-  // A crash for good would end the run, and has no restart to measure.
+  // Skip a test with a permanent crash: it would end the run, and there would be no restart to measure.
   const isUsable = (test: Test) =>
     builder.isWithinModel(test) && builder.isWithinLimits(test) && builder.scriptOf(test).placeInRun !== 'last';
   return groups.map((group) => group.filter(isUsable)).filter(({ length }) => length > 0);
@@ -285,7 +313,8 @@ function laterGroupsOf(builder: ScenarioBuilder, profiling: Group, selection: re
   const stageOf = ({ name, row }: Test): Stage => (taken.has(name) ? 'smoke' : row === pairsRow ? 'pairs' : 'steps');
   const isWanted = (test: Test) =>
     selection?.some((given) => isMeant({ name: test.name, stage: stageOf(test) }, given)) ?? true;
-  // The tests of any run of the plan must fit one run again, so that their names repeat it.
+  // If tests are selected by name, use the largest cost limit. Naming the tests of any one run of the full plan must
+  // put them into a single run again.
   const hasOnlyNames = selection?.every((given) => stages.every((stage) => stage !== given)) ?? false;
   const wantedGroupsOf = (all: Group, part: 'smoke' | 'rest') => {
     const grouping = groupingOf(part, builder);
@@ -295,16 +324,19 @@ function laterGroupsOf(builder: ScenarioBuilder, profiling: Group, selection: re
   return { smoke: wantedGroupsOf(smoke, 'smoke'), rest: wantedGroupsOf(rest, 'rest'), stageOf };
 }
 
-/** The smoke tests always run to their end, so their runs are long. Later runs take turns with random runs until the budget ends. */
+/**
+ * Smoke tests are batched into long runs, because all of them run in any case. Later tests get short runs, because they
+ * alternate with random runs until the budget is spent.
+ */
 function groupingOf(part: 'smoke' | 'rest', { system }: ScenarioBuilder): Grouping {
   if (system.pages.length > 0) return groupings.pages;
   const { history } = system.scenario.guarantees;
-  // The final reads would not cover the early tests of a long run.
+  // If the service keeps only a limited history, reading it at the end of a long run would not cover the early tests.
   const hasLimitedHistory = history !== 'all' && history !== 'none';
   return part === 'smoke' && !hasLimitedHistory ? groupings.long : groupings.short;
 }
 
-/** Of each four places, `gaps` are left for random runs. */
+/** Inserts `undefined` placeholders for random runs, so that they take `gaps` of every four positions. */
 function withGaps(groups: readonly Group[], gaps: number): readonly (Group | undefined)[] {
   const groupsInTurn = 4 - gaps;
   return groups.flatMap((group, index) =>
@@ -321,7 +353,9 @@ interface OpenGroup {
   hasEnd: boolean;
 }
 
-/** An earlier group that has room takes a test, unless the test would overtake this many groups. */
+/**
+ * A test may join only one of the last this many groups, so that it does not run much earlier than its priority says.
+ */
 const maxOvertakenGroups = 2;
 
 function groupsOf(
@@ -357,7 +391,7 @@ function groupsOf(
     group.virtualUs += script.endUs;
     group.hasEnd ||= script.placeInRun !== 'any';
   }
-  // An earlier fault would exempt the exit of a program, so tests without faults come first.
+  // Tests without faults come first, because after a fault the checker would tolerate a program's exit.
   const placeOf = (test: Test) => {
     const { placeInRun, faults } = builder.scriptOf(test);
     return placeInRun === 'last' ? 2 : Number(faults.length > 0);

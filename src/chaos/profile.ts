@@ -1,74 +1,94 @@
 /**
- * The profile: all that `chaos` knows about a system beyond its scenario. The plan's first run measures it. It is
- * plain data, so one profile serves all workers.
+ * The system profile: everything that `chaos` knows about a system beyond its scenario. The test plan's first run
+ * measures it. It is plain data, so it can be sent to all worker threads.
  */
 import type { EventData } from './script.ts';
 
 export interface ProfiledNode {
   readonly name: string;
-  /** For a protocol, the role of the node. */
+  /** The name of the node's program. For a protocol, the node's role. */
   readonly program: string;
   readonly isClient: boolean;
-  /** It is a client that talks to other clients, so it gets the faults of a server. */
+  /** Whether the node is a client that talks directly to other clients. Such a client gets the faults of a server. */
   readonly isPeer: boolean;
   readonly isReliable: boolean;
-  /** The kinds of requests that it listens for, such as `broadcast` and `join`. */
+  /** The request types that the node handles, such as `broadcast` and `join`. */
   readonly requests: readonly string[];
-  /** It is a client, and has delivered a message. */
+  /** Whether the node is a client that has delivered a message to its user. */
   readonly hasDelivered: boolean;
-  /** It is a `defineClient` with `receive`, or a client of a protocol. So it subscribes to any room that it is given. */
+  /**
+   * Whether the node subscribes to any room that it is given, as a `defineClient` with `receive` or a protocol's client
+   * does.
+   */
   readonly takesAnyRoom: boolean;
   readonly usesDisk: boolean;
-  /** It has synced a file during the workload. */
+  /** Whether the node has synced a file while it handled messages. */
   readonly syncs: boolean;
 }
 
-/** One event on the path of a message, in a reconnect or in a boot: the `nth` that matches `event`. */
+/**
+ * A send, receive or disk call that can trigger a fault during a message's delivery, a reconnect or a boot. It is
+ * identified as the `nth` event that matches `event`.
+ */
 export interface Step {
-  /** Unique for its program, such as `truncated-1` or `sent-data-to-db-2`. */
+  /** A name that is unique within the step's program, such as `truncated-1` or `sent-data-to-db-2`. */
   readonly label: string;
   /** The program at which the event happens. */
   readonly program: string;
   readonly event: EventData;
   readonly nth: number;
-  /** It is a send, and its handler sends more. */
+  /** Whether the step is a send that is followed by another send or disk call in the same handler. */
   readonly isInsideHandler: boolean;
-  /** It is a send after which the node has reached some of its receivers, but not all. */
+  /** Set if the step is a send after which the node has reached some of its receivers, but not all. */
   readonly isInFanOut?: true;
-  /** It is its program's first disk call of a kind, or comes before the last receiver of its widest fan-out. */
+  /**
+   * Set for the steps that the smoke tests cover: a program's first disk call of each type, and the send just before
+   * the last receiver of its widest fan-out.
+   */
   readonly isBasic?: true;
 }
 
 export interface Profile {
-  /** Those that a message uses most come first. Without final readers, and one-off jobs that have finished. */
+  /**
+   * Servers come first, ordered by their work per message, and then clients. Excludes finished one-off jobs, and the
+   * fresh clients that only read the history at the end of a run.
+   */
   readonly nodes: readonly ProfiledNode[];
   /** The pairs of nodes that have exchanged data. */
   readonly links: readonly (readonly [string, string])[];
   readonly messageSteps: readonly Step[];
-  /** The events at one client of each program, after it is online again. */
+  /** The steps of a reconnect, at one client of each program. */
   readonly reconnectSteps: readonly Step[];
-  /** Some of the disk calls of each server program before the workload. */
+  /** A sample of the disk calls that each server program makes during its first boot. */
   readonly bootSteps: readonly Step[];
-  /** The numbers of steps in the first run. The three lists have a sample of them. */
+  /** The total numbers of steps that profiling saw. The three lists above hold only a sample of them. */
   readonly stepTotals: { readonly message: number; readonly reconnect: number; readonly boot: number };
-  /** From a restart of all servers to the first new message that is acknowledged or delivered. Only deadlines use it. */
+  /**
+   * The time from a restart of all servers until a new message is acknowledged or delivered. Used only for deadlines.
+   */
   readonly restartUs: number;
-  /** The durations of the system's own timers, the roundest first. Those of pages are unknown. */
+  /** The durations of the system's own timers, roundest first. Timers of browser clients are not included. */
   readonly timersUs: readonly number[];
-  /** The largest body that was delivered, and that later tests can afford. */
+  /** The largest message body that was delivered, capped if the system has browser clients. */
   readonly maxBytes: number;
-  /** True once a run has shown that the service takes rooms of tutti's choice, and keeps them apart. */
+  /** True once a run has shown that the service accepts room names chosen by tutti, and keeps the rooms apart. */
   readonly keepsRoomsApart: boolean;
-  /** The CPU time of one event, with its system calls. It follows from counts, and never from a clock. */
+  /**
+   * The estimated CPU time of one simulator event, including its system calls. It is computed from counts rather than
+   * measured with a clock, so it is deterministic.
+   */
   readonly eventCostUs: number;
-  /** Costs in events of the simulator: of a short message, of a restart, and of a second in which nobody sends. */
+  /** Costs in simulator events: of one short message, of a restart, and of one idle second. */
   readonly events: { readonly message: number; readonly restart: number; readonly idleSecond: number };
 }
 
 /** Every service must accept a body of this size. */
 export const smallBytes = 200;
 
-/** The profile before the first run. That run keeps a value that it cannot measure. */
+/**
+ * Returns the profile to assume before the first run. Its values are also the defaults for what that run cannot
+ * measure.
+ */
 export function guessProfile(
   nodes: readonly Pick<ProfiledNode, 'name' | 'program' | 'isClient' | 'isPeer' | 'isReliable'>[],
 ): Profile {

@@ -1,7 +1,7 @@
 /**
- * A random run of programs draws the tests of the plan with random lengths, and overlaps them. It finds what needs
- * three faults, or luck. Each seed uses only a few kinds, because faults mask each other (swarm testing: Groce et al.,
- * ISSTA 2012).
+ * Generates a random run for a scenario with `programs`. It picks tests from the test plan, gives them random
+ * durations, and overlaps them, to find bugs that need three faults or rare timing. Each seed uses only a few test
+ * kinds, because faults mask each other (swarm testing: Groce et al., ISSTA 2012).
  */
 import { itemAt } from '../base/lists.ts';
 import type { Test } from './generators/combine.ts';
@@ -13,26 +13,29 @@ import { RandomStream, type ScenarioFragment } from './random-stream.ts';
 import type { GeneratedScenario, NamedScript, ScenarioBuilder } from './scenario-builder.ts';
 import type { Script, ScriptTime } from './script.ts';
 
-/** The CPU time of a run's tests: a small share of a search. */
+/** The CPU budget for the tests of one random run. It is a small share of a search's budget. */
 const maxCostUs = 3_000_000;
 
-/** Even a dear system gets tests that cost so many restarts. */
+/** The minimum budget for a system that is expensive to simulate, measured in restarts of all servers. */
 const minCostRestarts = 12;
 
 const maxTests = 8;
 const maxKinds = 4;
 const overlapPercent = 50;
 
-/** One fault may keep another from its effect, so a random run claims none, and goes on after this time. */
+/**
+ * One fault may prevent another from happening. So a random run requires none of its faults, and stops waiting for an
+ * event after this time.
+ */
 const patienceUs = 10_000_000;
 
 const crashPointPercent = 35;
 const maxCrashPoint = 40;
 
-/** The most events that the tests of one random run may cost. */
+/** The budget for the tests of one random run, in simulator events. */
 export function maxRandomRunCost({ system: { profile }, limits }: ScenarioBuilder): number {
   const affordable = Math.max(maxCostUs / profile.eventCostUs, minCostRestarts * profile.events.restart);
-  // The tests must be worth the start of the browsers.
+  // Starting browsers is expensive, so raise the budget by that cost to make the run worthwhile.
   return Math.min(affordable + browserStartsOf(profile), limits.events);
 }
 
@@ -57,7 +60,7 @@ export function drawProgramRun(builder: ScenarioBuilder, seed: string): Generate
   return builder.scenarioOf(scripts, environment);
 }
 
-/** The tests of a few kinds. Kinds that come early in the plan are more likely. */
+/** Draws a few test kinds, and returns the tests of each. Kinds that come early in the test plan are more likely. */
 function drawSwarm(random: RandomStream, builder: ScenarioBuilder, isFaultless: boolean): readonly (readonly Test[])[] {
   const maxCost = maxRandomRunCost(builder) / 2;
   const isOrdinary = (test: Test) => {
@@ -75,7 +78,7 @@ function drawSwarm(random: RandomStream, builder: ScenarioBuilder, isFaultless: 
   return ordinary.length === 0 ? [] : Array.from({ length: random.integer(2, maxKinds) }, drawKind);
 }
 
-/** One test, or two that overlap. One that ends the run happens only once. */
+/** Draws one test, or two that overlap. A test that must end the run is never chosen as the second. */
 function drawScript(random: RandomStream, builder: ScenarioBuilder, swarm: readonly (readonly Test[])[]): NamedScript {
   const { system, usual } = builder;
   const parameters = drawParameters(random, usual, system.profile);
@@ -95,7 +98,9 @@ function drawScript(random: RandomStream, builder: ScenarioBuilder, swarm: reado
   return { name: overlaps ? `${first.name} + ${second.name}` : first.name, script };
 }
 
-/** Adds the faults and messages of one phase of `other` to a random phase of `script`. Phases with faults come first. */
+/**
+ * Copies the faults and messages of one phase of `other` into a random phase of `script`. Prefers phases with faults.
+ */
 function addMainPhase(random: RandomStream, script: Script, other: Script): void {
   const drawPhase = ({ faults, operations }: Script) =>
     random.oneOf<ScriptTime | undefined>(faults.length > 0 ? faults : operations)?.phase ?? 1;
@@ -115,7 +120,10 @@ function addMainPhase(random: RandomStream, script: Script, other: Script): void
   }
 }
 
-/** A crash at a fixed time falls between two steps of its program. So some wait for a random send or disk call instead. */
+/**
+ * A crash at a fixed time rarely interrupts a program's work. So some crashes are changed to wait for a random send or
+ * disk call instead.
+ */
 function moveIntoSteps(random: RandomStream, { faults, operations }: Script): void {
   for (const [index, timed] of faults.entries()) {
     const { fault, trigger, phase } = timed;

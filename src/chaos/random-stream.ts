@@ -1,6 +1,7 @@
 /**
- * Random values for one part of a scenario. Each part has its own key, so a change in one part leaves the others as
- * they are. The code avoids `Math.log`, because JavaScript engines differ in the last digit of its result.
+ * A seeded random number generator for generating scenarios. Each scenario section gets its own stream (`fork`), so a
+ * change in one section does not affect the others. The code avoids `Math.log`, because JavaScript engines differ in
+ * the last digit of its result.
  */
 
 import { formatDuration, formatFraction } from '../scenario/index.ts';
@@ -53,12 +54,14 @@ export class RandomStream {
     );
   }
 
-  /** Such as `2.5%`. */
+  /**
+   * Draws a log-uniform fraction between bounds in parts per million, and formats it as a percentage such as `2.5%`.
+   */
   percentFromPpm(minPpm: number, maxPpm: number): string {
     return formatFraction(this.logUniform(minPpm, maxPpm));
   }
 
-  /** Such as `20ms..60ms`. The range begins between the bounds. */
+  /** Draws a duration range such as `20ms..60ms`. Its lower end lies between `minUs` and `maxUs`. */
   durations(minUs: number, maxUs: number): string {
     const fromUs = this.logUniform(minUs, maxUs);
     return `${duration(fromUs)}..${duration(fromUs * this.integer(2, 4))}`;
@@ -67,7 +70,7 @@ export class RandomStream {
 
 const stepsPerDoubling = 64;
 
-/** The binary logarithm in steps, linear between powers of two. */
+/** Approximates log2(value) × `stepsPerDoubling`, by interpolating linearly between powers of two. */
 function stepOf(value: number): number {
   const whole = Math.max(1, Math.floor(value));
   const exponent = whole.toString(2).length - 1;

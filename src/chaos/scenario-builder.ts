@@ -1,4 +1,4 @@
-/** Turns tests into scripts, estimates their cost, and writes scripts as the data of a scenario file. */
+/** Turns tests into scripts of timed operations and faults, estimates their cost, and writes them as scenario data. */
 import { getOrCreate } from '../base/maps.ts';
 import {
   allowedClasses,
@@ -34,10 +34,10 @@ export interface NamedScript {
   readonly script: Script;
 }
 
-/** So many bytes of a message take as much CPU time as one event. */
+/** This many bytes of a message cost as much CPU time as one simulator event. */
 const bytesPerEvent = 1_000;
 
-/** For each virtual user. */
+/** The cost of each virtual user's login and of each delivery to it, in simulator events. */
 const virtualUserEvents = { login: 10, delivery: 3 };
 
 /** A protocol's deadlines allow for many unlucky elections in a row, and for retries that have backed off. */
@@ -58,8 +58,8 @@ export function classesOf({ chaos = 'everything', programs }: Scenario): readonl
 type Rooms = readonly string[] | Readonly<Record<string, { readonly members: 'all' | readonly string[] }>>;
 
 /**
- * The data with the topology of the plan's runs. Unless the scenario states them, a protocol has a few clients, and
- * there is one room, or `rooms`. Of `users`, only a few take part.
+ * Returns the scenario data with the small topology that the test plan uses. Unless the scenario says otherwise, a
+ * protocol gets a few clients, and there is one room (or `rooms`, if given). Most virtual users are left out.
  */
 export function withSmallTopology(data: ScenarioFragment, scenario: Scenario, rooms?: Rooms): ScenarioFragment {
   const isNamed = scenario.operations.length + scenario.faults.length > 0 || isStated(data, 'workload', 'senders');
@@ -79,14 +79,14 @@ function withClients(data: ScenarioFragment, clients: number): ScenarioFragment 
   return { ...data, topology: { ...(data.topology as ScenarioFragment), clients } };
 }
 
-/** One client per instance, and all that the scenario names. */
+/** Returns the number of clients needed: one per program instance, or more if the scenario names a later client. */
 function fewClientsOf({ programs = [], operations, faults, network }: Scenario, data: ScenarioFragment): number {
   const lastClientIn = (value: unknown, key: string): number => {
     if (typeof value === 'number') return key === 'members' ? value : 0;
     if (typeof value === 'string') return [clientNumber(value, programs)].find(Number.isFinite) ?? 0;
     return Object.entries(value ?? {}).reduce((last, [name, part]) => Math.max(last, lastClientIn(part, name)), 0);
   };
-  // Parsed senders and members would list all users.
+  // Use the raw data, because the parsed lists of senders and members would contain every virtual user.
   const { workload, topology } = data;
   return Math.max(clientInstancesOf(programs), lastClientIn([operations, faults, workload, topology, network], ''));
 }
@@ -100,8 +100,8 @@ function hasOutsiders({ topology: { rooms, clients } }: Scenario): boolean {
 }
 
 /**
- * The rooms of the default world. Of three or more clients, one that only reads is outside the second room. Peers are
- * in every room.
+ * Returns the two rooms that most tests use. With three or more clients, one receive-only client is not a member of the
+ * second room. Peers are in both rooms.
  */
 function twoRooms(system: System): Rooms {
   const [first = 'general'] = system.rooms;
@@ -116,16 +116,16 @@ export class ScenarioBuilder {
   readonly usual: Parameters;
   /** The scenario that the user has written. */
   readonly #data: ScenarioFragment;
-  /** The same, with a small topology. */
+  /** The user's scenario, parsed and with a small topology. */
   readonly #scenario: Scenario;
-  /** Undefined if the rooms are stated, or if there is only one. */
+  /** The two rooms that tutti has chosen. Undefined if the scenario sets the rooms, or if tests use only one. */
   readonly #rooms: Rooms | undefined;
   readonly #scripts = new WeakMap<Test, Script>();
   #allKinds: readonly Kind[] | undefined;
   #kinds: readonly Kind[] | undefined;
 
   constructor(input: ChaosInput, scenario: Scenario, profile: Profile) {
-    // Tests need their messages, so an empty list of operations does not exclude them.
+    // Drop an empty `operations` list, because it would suppress the messages that the tests need.
     const { chaos: _, operations, ...others } = input.data;
     const data: ScenarioFragment = scenario.operations.length > 0 ? { ...others, operations } : others;
     const namesRooms = isStated(data, 'topology', 'rooms') || scenario.topology.rooms.length > 1;
@@ -156,7 +156,10 @@ export class ScenarioBuilder {
     this.#rooms = inTwoRooms && rooms;
   }
 
-  /** The most virtual time and events that the scripts of one run may need. The rest is for the boot and the final reads. */
+  /**
+   * The budgets of virtual time and simulator events for the tests of one run. The rest of the scenario's limits is
+   * reserved for booting, and for reading the history at the end.
+   */
   get limits(): { readonly virtualUs: number; readonly events: number } {
     const { virtualUs, events } = this.system.scenario.limits;
     return {
@@ -165,13 +168,13 @@ export class ScenarioBuilder {
     };
   }
 
-  /** Also with the tests that exceed `limits`. */
+  /** All test kinds that the fault model allows, including tests that exceed `limits`. */
   get allKinds(): readonly Kind[] {
     this.#allKinds ??= keepTests(kindsOf(this.system), (test) => this.isWithinModel(test));
     return this.#allKinds;
   }
 
-  /** All that the scenario allows. */
+  /** The test kinds that both the fault model and `limits` allow. */
   get kinds(): readonly Kind[] {
     this.#kinds ??= keepTests(this.allKinds, (test) => this.isWithinLimits(test));
     return this.#kinds;
@@ -192,7 +195,8 @@ export class ScenarioBuilder {
   isWithinLimits(test: Test): boolean {
     const { virtualUs, events } = this.limits;
     const script = this.scriptOf(test);
-    // The user has asked for virtual users. If they exceed the limit, their run says so.
+    // Never drop a test with virtual users for its cost, because the user has asked for them. If the test exceeds the
+    // event limit, its run reports that.
     return script.endUs <= virtualUs && (script.world.clients !== undefined || this.costOf(script) <= events);
   }
 
@@ -202,12 +206,15 @@ export class ScenarioBuilder {
     return new Script({ ...parameters, pages, model: scenario.model, limits: { ...scenario.limits, sizeBytes } });
   }
 
-  /** With the usual parameters. */
+  /** Returns the test's script with the default durations and counts. The result is cached. */
   scriptOf(test: Test): Script {
     return getOrCreate(this.#scripts, test, () => this.#write(test, this.newScript()));
   }
 
-  /** The script of a test that begins a run. It must meet clients that are connected. */
+  /**
+   * Returns the script for a test that is first in its run. It starts with warm-up messages, so that the clients are
+   * connected when the test begins.
+   */
   firstScriptOf(test: Test): Script {
     const { senders } = this.system;
     const { world, faults } = this.scriptOf(test);
@@ -216,7 +223,8 @@ export class ScenarioBuilder {
     const script = this.newScript();
     if (needsWarmUp) {
       script.talk(senders);
-      // The first messages have waited for logins and elections, so they do not show the length of a round trip.
+      // Send one more message to measure a round trip, because the first ones have also waited for logins and
+      // elections.
       script.talk(senders.slice(0, 1));
     }
     return this.#write(test, script);
@@ -227,7 +235,7 @@ export class ScenarioBuilder {
     return script;
   }
 
-  /** An estimate, in events. */
+  /** Estimates the script's CPU cost, in simulator events. */
   costOf(script: Script): number {
     const { events } = this.system.profile;
     const users = script.world.clients ?? 0;
@@ -245,7 +253,10 @@ export class ScenarioBuilder {
     );
   }
 
-  /** The starts and loads of pages, and their large messages. The profile has the cost of short messages. */
+  /**
+   * The additional cost of browser clients: starts, page loads and large messages. The system profile already includes
+   * the cost of short messages.
+   */
   #costOfPages({ faults, operations }: Script): number {
     const { pages, profile } = this.system;
     const usOfFault = ({ verb, target }: Fault) => {
@@ -261,7 +272,10 @@ export class ScenarioBuilder {
     return (faultsUs + (pages.length * pageCostsUs.kilobyte * bytes) / 1_000) / profile.eventCostUs;
   }
 
-  /** The scripts have equal worlds. Keys that the user has written take precedence over `environment`. */
+  /**
+   * Builds one scenario that runs these scripts in order. All scripts must need the same rooms, clients and settings
+   * (`world`). Keys that the user has written take precedence over `environment`.
+   */
   scenarioOf(scripts: readonly NamedScript[], environment: ScenarioFragment = {}): GeneratedScenario {
     const data = this.#data;
     const { scenario, stated, profile } = this.system;

@@ -1,6 +1,6 @@
 /**
- * The entries of a script as a scenario file has them. A failure file and `tutti plan --print`
- * hold this form. Nothing reads it back but the scenario's parser.
+ * Converts the phases, operations and faults of a test script to the format of a scenario file. Failure files and
+ * `tutti plan --print` use this format. Only the scenario parser reads it back.
  */
 import { formatDuration, formatFraction } from '../scenario/index.ts';
 import { startupTest } from '../values/timing.ts';

@@ -1,7 +1,7 @@
 /**
- * The phases, operations and faults of one test, and the world that they need. A script has no measured times: it
- * waits for events, and spaces its traffic in round trips. It keeps each value within the limits and
- * the model that the scenario states.
+ * A builder for the script of one test: its phases, operations and faults, and the setup that they need. A script
+ * contains no measured times. It waits for events instead, and spaces its messages in round trips. The builder keeps
+ * each value within the scenario's limits and fault model.
  */
 import { assert } from '../base/assert.ts';
 import { itemAt, lastOf } from '../base/lists.ts';
@@ -11,10 +11,10 @@ import type { Alphabet, PhaseEnd, Range } from '../scenario/index.ts';
 import { awaitsOwnMessages } from '../scenario/phases.ts';
 import type { DiskEventKind } from '../values/targets.ts';
 
-/** Names, or `it` for the node of the event that a fault waits for. */
+/** One or more node names, or `it` for the node on which the fault's trigger event happens. */
 export type Nodes = string | readonly string[];
 
-/** The value of a fault's key `after`. */
+/** The event that triggers a fault, in the format of a fault rule's `after` key. */
 export type EventData =
   | { readonly sent: string; readonly from: Nodes; readonly to: Nodes }
   | { readonly received: string; readonly from: Nodes; readonly to: Nodes }
@@ -29,7 +29,7 @@ export type Cut =
 
 type OfNodes<Verb, Keys = unknown> = { readonly verb: Verb; readonly target: Nodes } & Keys;
 
-/** `forUs` is the length of the fault, or the time until the restart. Infinite: the node never returns. */
+/** `forUs` is the fault's duration, or the time until the restart. If it is infinite, the node never returns. */
 type LastingFault = { readonly forUs: number } & (
   | OfNodes<'crash' | 'deploy' | 'upgrade' | 'power-loss' | 'posix-power-loss'>
   | OfNodes<'disconnect' | 'silent-disconnect' | 'storm' | 'stop-reading' | 'slow-handler'>
@@ -42,42 +42,45 @@ type LastingFault = { readonly forUs: number } & (
 
 export type Fault =
   | LastingFault
-  /** A negative step goes back. */
+  /** A negative `byUs` sets the clock back. */
   | OfNodes<'clock-step', { readonly byUs: number }>
   | OfNodes<'rot' | 'reload'>
   | { readonly verb: 'reset'; readonly target: Cut };
 
 export const crashVerbs: readonly Fault['verb'][] = ['crash', 'power-loss', 'posix-power-loss'];
 
-/** A fault waits for the `nth` such event, and then for `waitTrips` round trips. */
+/** A triggered fault starts `waitTrips` round trips after the `nth` occurrence of `event`. */
 export interface Trigger {
   readonly event: EventData;
   readonly nth: number;
   readonly waitTrips?: number;
 }
 
-/** A time within a phase: `atUs`, and so many round trips, after its start. */
+/** A time within a phase: `atUs` microseconds plus `trips` round trips after the phase starts. */
 export interface ScriptTime {
-  /** From 1. */
+  /** The phase's number, counted from 1. */
   readonly phase: number;
   readonly atUs: number;
   readonly trips: number;
 }
 
-/** Its time is its shortest length. */
+/** One phase of a test. `atUs` and `trips` give its minimum duration, and `until` is the event that ends it. */
 export interface ScriptPhase extends ScriptTime {
   readonly until?: PhaseEnd | undefined;
-  /** After this time without progress, the script goes on without the event. */
+  /** After this time without progress, the script stops waiting for `until` and continues. */
   readonly patienceUs?: number | undefined;
 }
 
 export interface TimedFault extends ScriptTime {
   readonly fault: Fault;
-  /** It lasts at least until the end of this phase. */
+  /** The fault lasts at least until the end of the phase with this number. */
   readonly through?: number | undefined;
-  /** Events count from `atUs`, or from the first boot. Without a window, the phase sends until one comes. */
+  /**
+   * The event that starts the fault. Events are counted from `atUs`, or from the first boot if `isInStartup`. Without
+   * `windowUs`, the phase keeps sending messages until the event happens.
+   */
   readonly trigger: (Trigger & { readonly windowUs?: number; readonly isInStartup?: true }) | undefined;
-  /** The test has had its effect also without this fault. */
+  /** Whether the test counts as carried out even if this fault never happens. */
   readonly isOptional: boolean;
 }
 
@@ -89,7 +92,7 @@ export interface Sender {
 export interface Broadcasts extends Sender, Required<Omit<Series, 'alphabet' | 'isLoad'>> {
   readonly kind: 'broadcast';
   readonly alphabet: Alphabet | undefined;
-  /** Of a single message that is changed later. */
+  /** Names a single message, so that a later edit or deletion can refer to it. */
   readonly name?: string;
 }
 
@@ -105,21 +108,23 @@ type Request =
 
 export type TimedOperation = ScriptTime & (Broadcasts | Request);
 
-/** The messages of each sender. By default they are short, and one round trip apart. */
+/** A series of messages from each sender. By default the messages are short, and one round trip apart. */
 export interface Series {
   readonly count?: number;
   readonly everyUs?: number;
   readonly everyTrips?: number;
   readonly sizeBytes?: number;
   readonly alphabet?: Alphabet | undefined;
-  /** The count is the point of the series, so a page types all of it if no plain client sends. */
+  /**
+   * The test depends on the number of messages, so the series is not shortened even if all senders are browser clients.
+   */
   readonly isLoad?: true;
 }
 
-/** The differences from the default world. Tests share a run only if their worlds are equal. */
+/** How a test's setup differs from the default setup. Tests can share a run only if these values are equal. */
 export interface World {
   readonly rooms?: readonly string[];
-  /** The number of `users` that take part. Default: one for each instance. */
+  /** The number of clients, including virtual users. Default: one per program instance. */
   readonly clients?: number;
   readonly settings?: Readonly<Record<string, number>>;
 }
@@ -128,31 +133,37 @@ export interface ScriptOptions {
   /** Multiplies each number of round trips. */
   readonly pace: number;
   readonly sizeBytes: number;
-  /** The clients that are pages. */
+  /** The names of the clients that run in a browser. */
   readonly pages: readonly string[];
   readonly model: Pick<Model, 'links' | 'failures'>;
   readonly limits: { readonly sizeBytes: Range; readonly absenceUs: number; readonly clockStepUs: number };
 }
 
-/** The shortest time that a link keeps its state. */
+/** The minimum duration of a fault, because a link cannot change its state more often. */
 const minFaultUs = 1_000;
 
-/** The messages that a page types in one series: beside a plain client, which sends the bulk, and without one. */
+/**
+ * The maximum number of messages that a browser client types in one series. It is lower if a non-browser client also
+ * sends, because that client can send the bulk.
+ */
 const maxSeriesOfPage = { besidePlain: 4, alone: 10 };
 
-/** After the last delivery, acknowledgements and writes may still be under way. */
+/** Round trips to wait after the last delivery, because acknowledgements and writes may still be in progress. */
 const settleTrips = 4;
 
 export class Script {
   operations: TimedOperation[] = [];
   readonly faults: TimedFault[] = [];
   world: World = {};
-  /** `last`: it changes the system for good, or makes all that follows dear. `alone`: it needs the run's first boot. */
+  /**
+   * Where the test may stand in a run. It must be `last` if it changes the system permanently or makes later tests
+   * expensive. It runs `alone` if it needs the run's first boot or tries messages that may be too large.
+   */
   placeInRun: 'any' | 'last' | 'alone' = 'any';
-  /** It tries sizes that the service need not take. */
+  /** Whether the test sends large messages that the service may reject. */
   triesSizes = false;
   #phases: ScriptPhase[] = [];
-  /** The time of the next entry. */
+  /** The script's current time, at which the next operation or fault is added. */
   #now: ScriptTime = { phase: 1, atUs: 0, trips: 0 };
   readonly #options: ScriptOptions;
   readonly #silentClients = new Set<string>();
@@ -188,7 +199,9 @@ export class Script {
     );
   }
 
-  /** When each phase would begin, and the last one would end, if the system answered at once. */
+  /**
+   * Returns the start time of each phase, followed by the end of the last, assuming that the system responds instantly.
+   */
   phaseStartsUs(): readonly number[] {
     const startsUs = [0];
     let faultsEndUs = 0;
@@ -219,7 +232,7 @@ export class Script {
     return this.operations.some(isOpen) || this.faults.some(isOpen);
   }
 
-  /** The wait is an absence of traffic, so the scenario may limit it. */
+  /** Advances the script's time by `us`, capped at the scenario's longest allowed pause (`limits.absence`). */
   wait(us: number): void {
     this.#now = { ...this.#now, atUs: this.#now.atUs + Math.ceil(Math.min(us, this.#options.limits.absenceUs)) };
   }
@@ -228,32 +241,35 @@ export class Script {
     this.#now = { ...this.#now, trips: this.#now.trips + trips * this.#options.pace };
   }
 
-  /** Ends the phase, once its faults have met traffic and this event has come. */
+  /**
+   * Closes the current phase. In a run, the phase ends once its faults have met traffic and the event `until` has
+   * happened.
+   */
   until(until: PhaseEnd | undefined, patienceUs?: number): void {
     this.#phases.push(this.#withPossibleEnd({ ...this.#now, until, patienceUs }));
     this.#now = { phase: this.#phases.length + 1, atUs: 0, trips: 0 };
   }
 
-  /** The next entry begins a phase. */
+  /** Starts a new phase, unless the current one is still empty. */
   nextPhase(): void {
     if (this.#hasOpenEntries || this.#now.atUs + this.#now.trips > 0) this.until(undefined);
   }
 
-  /** No fault need happen, and each phase goes on without its event after this time. */
+  /** Makes every fault optional, and lets each phase stop waiting for its end event after `patienceUs`. */
   relax(patienceUs: number): void {
     if (this.#hasOpenEntries) this.nextPhase();
     this.#phases = this.#phases.map((phase) => ({ ...phase, patienceUs: phase.patienceUs ?? patienceUs }));
     for (const [index, fault] of this.faults.entries()) this.faults[index] = { ...fault, isOptional: true };
   }
 
-  /** Begins a series of messages. It may go on after its phase. */
+  /** Starts a series of messages from each sender. The series may continue after the current phase has ended. */
   send(all: readonly Sender[], series: Series = {}): void {
     const senders = all.filter(({ client }) => !this.#silentClients.has(client));
     const { count: wanted = 1, everyUs = 0, everyTrips = series.everyUs === undefined ? 1 : 0, alphabet } = series;
     const sizeBytes = this.#sizeWithinLimits(series.sizeBytes);
     for (const sender of senders) {
       const count = Math.min(wanted, this.#maxCountOf(sender, senders, series));
-      // A shorter series takes the same time.
+      // If the series was shortened, space its messages further apart so that it takes the same time.
       const stretch = wanted / count;
       const spacing = {
         count,
@@ -264,7 +280,10 @@ export class Script {
     }
   }
 
-  /** The user of a page waits for each acknowledgement, so a faster series only gets fewer messages into its time. */
+  /**
+   * Limits the length of a series for a browser client. Its simulated user waits for each acknowledgement, so a series
+   * that is faster than one message per round trip is cut to the messages that fit into its duration.
+   */
   #maxCountOf(sender: Sender, senders: readonly Sender[], { count = 1, everyTrips = 1, isLoad }: Series): number {
     const isPage = ({ client }: Sender) => this.#options.pages.includes(client);
     if (!isPage(sender)) return Number.POSITIVE_INFINITY;
@@ -290,7 +309,7 @@ export class Script {
     return name;
   }
 
-  /** Whether the message is larger than usual, or has a hard text. */
+  /** Whether the message is larger than usual, or has special characters. */
   isSpecial({ sizeBytes, alphabet }: Pick<Broadcasts, 'sizeBytes' | 'alphabet'>): boolean {
     return sizeBytes > this.#sizeWithinLimits() || alphabet !== undefined;
   }
@@ -313,14 +332,19 @@ export class Script {
     this.waitTrips(settleTrips);
   }
 
-  /** The client sends no message in this script. A service need not answer one from outside the room. */
+  /**
+   * Removes the client's messages from this script, and ignores its later sends. Use this for a client that is outside
+   * the room at some point, because a service need not answer a non-member.
+   */
   silence(client: string): void {
     this.#silentClients.add(client);
     this.operations = this.operations.filter((each) => !isAboutMessage(each) || each.client !== client);
     this.#phases = this.#phases.map((phase) => this.#withPossibleEnd(phase));
   }
 
-  /** All senders of a phase may be silent. */
+  /**
+   * Removes a phase's wait for its own messages if it has none, which happens if `silence` has removed all its senders.
+   */
   #withPossibleEnd(phase: ScriptPhase): ScriptPhase {
     const isVoid = awaitsOwnMessages(phase.until) && this.operations.every((each) => each.phase !== phase.phase);
     return isVoid ? { ...phase, until: undefined } : phase;
@@ -337,7 +361,10 @@ export class Script {
     if (this.#isCrashStop(fault)) this.endRun();
   }
 
-  /** The faults of `begin` last at least until the end of the phases that `during` ends. */
+  /**
+   * Extends the faults that `begin` adds, so that they last at least until the end of the last phase that `during`
+   * closes.
+   */
   keep(begin: () => void, during: () => void): void {
     const first = this.faults.length;
     begin();
@@ -350,7 +377,7 @@ export class Script {
     }
   }
 
-  /** Begins a phase, in which the faults of `write` wait for the trigger. */
+  /** Starts a new phase. The faults that `write` adds start when the trigger event happens. */
   after(trigger: Trigger & { readonly windowUs?: number }, write: () => void): void {
     this.nextPhase();
     this.#trigger = trigger;
@@ -358,7 +385,7 @@ export class Script {
     this.#trigger = undefined;
   }
 
-  /** The faults of `write` wait for an event of the first boot. */
+  /** The faults that `write` adds are triggered by an event during the first boot. */
   inStartup(trigger: Trigger, write: () => void): void {
     this.placeInRun = 'alone';
     this.#trigger = { ...trigger, isInStartup: true };
@@ -366,7 +393,7 @@ export class Script {
     this.#trigger = undefined;
   }
 
-  /** The faults of `write` are no part of the test's effect. */
+  /** The faults that `write` adds are optional: the test counts as carried out even if they never happen. */
   optional(write: () => void): void {
     const wasOptional = this.#isOptional;
     this.#isOptional = true;
@@ -374,12 +401,15 @@ export class Script {
     this.#isOptional = wasOptional;
   }
 
-  /** No other test follows in the run. */
+  /** Makes this test the last one in its run. */
   endRun(): void {
     if (this.placeInRun === 'any') this.placeInRun = 'last';
   }
 
-  /** Entries that `write` begins at another time. It may wait, but not end a phase. The time of the script stays. */
+  /**
+   * Calls `write` with the script's time set to the given time, and restores the time afterwards. `write` may wait, but
+   * must not close a phase.
+   */
   at({ phase, atUs, trips }: ScriptTime, write: () => void): void {
     const now = this.#now;
     const phaseCount = this.#phases.length;
@@ -413,7 +443,7 @@ export class Script {
   }
 }
 
-/** Whether it sends, edits or deletes a message. */
+/** Whether the operation sends, edits or deletes a message. */
 export function isAboutMessage(operation: TimedOperation): operation is TimedOperation & { readonly client: string } {
   return operation.kind === 'broadcast' || operation.kind === 'edit' || operation.kind === 'delete';
 }
@@ -427,7 +457,7 @@ function endOfOperation(operation: TimedOperation): number {
   return operation.atUs + (operation.kind === 'broadcast' ? (operation.count - 1) * operation.everyUs : 0);
 }
 
-/** From the start of its phase, if its trigger comes at once. */
+/** Returns when the fault ends, measured from the start of its phase and assuming that its trigger fires at once. */
 export function endOfFault({ atUs, fault }: TimedFault): number {
   const lengthUs = 'forUs' in fault && Number.isFinite(fault.forUs) ? fault.forUs : 0;
   return atUs + lengthUs;

@@ -1,7 +1,7 @@
 /**
- * Reads the steps of a message, a reconnect or a boot from a part of a trace. A step is an effect of a process: a send,
- * or a disk call that changes something. For a client, the arrival of a packet is a step too. Each kind of event has
- * its own count, so a further query renames no write.
+ * Extracts from a trace the steps at which faults can be injected during a message's delivery, a reconnect or a boot. A
+ * step is a send, or a disk call that changes something. For a client, the arrival of a packet is a step too. Each
+ * event type is numbered separately, so an additional database query does not change the names of the write steps.
  */
 import { groupBy, itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
@@ -14,14 +14,16 @@ import type { EventData } from './script.ts';
 
 type Trace = readonly TraceEntry[];
 
-/** Of the events of one kind, the first and the last ones count. Those between are mostly a loop. */
+/**
+ * For each event type, only this many of the first and of the last events are kept. Those in between are mostly a loop.
+ */
 const stepsAtEachEnd = 2;
 const maxBootSteps = 6;
 
-/** Further fan-outs of a program are mostly those of its other instances. */
+/** The fan-outs to keep per program. Any others are mostly the same fan-out on another instance. */
 const maxFanOuts = 2;
 
-/** An event that a fault can wait for. `kind` is the label of its step, without the count. */
+/** An event that can trigger a fault. `kind` is the step's label without its number. */
 interface Effect {
   readonly kind: string;
   readonly event: EventData;
@@ -29,20 +31,21 @@ interface Effect {
 
 interface TracedStep {
   readonly entry: TraceEntry;
-  /** Equal for the steps that share a count. */
+  /** Identifies the event type. Steps with the same value are numbered together. */
   readonly series: string;
   readonly step: Step;
 }
 
-/** The steps that get faults, and the number from which they were chosen. */
+/** The steps at which faults are injected, and the total number of steps from which they were sampled. */
 interface StepSample {
   readonly steps: readonly Step[];
   readonly total: number;
 }
 
 /**
- * `path` has all events from the sending of a message until its arrival. `earlierPath` has those of another message, or
- * none. A step that the other message lacks is background traffic.
+ * Returns the steps of one message's delivery. `path` holds all events from its sending until its arrival.
+ * `earlierPath` holds the same for another message, or is empty. A step that the other message lacks is treated as
+ * background traffic, and is left out.
  */
 export function messageStepsOf(path: Trace, earlierPath: Trace, nodes: readonly RunNode[]): StepSample {
   const earlierCounts = new Map(stepsOf(earlierPath, nodes).map(({ series, step }) => [series, step.nth]));
@@ -74,18 +77,18 @@ export function bootStepsOf(entries: Trace, nodes: readonly RunNode[]): StepSamp
   return { steps: sample, total: steps.length };
 }
 
-/** Evenly spaced, and with the last step. */
+/** Returns up to `maxCount` evenly spaced steps, always including the last one. */
 export function sampleOf(steps: readonly Step[], maxCount: number): readonly Step[] {
   const shareOf = (count: number) => Math.floor((count * maxCount) / steps.length);
   return steps.filter((_, index) => shareOf(index + 1) > shareOf(index));
 }
 
-/** For a protocol, the role stands for the program. */
+/** Returns the name of the node's program. For a protocol's node, returns its role. */
 export function programOf({ program, role }: Pick<RunNode, 'program' | 'role'>): string {
   return program?.name ?? role;
 }
 
-/** Of programs, only datagrams and segments with data count. */
+/** Whether a packet carries application data. For programs, only UDP datagrams and TCP segments with data do. */
 export function hasPayload({ kind }: { readonly kind: string }, node: RunNode): boolean {
   return node.program === undefined || kind === 'data' || kind === 'udp';
 }
@@ -100,7 +103,8 @@ function stepsOf(entries: Trace, nodes: readonly RunNode[]): readonly TracedStep
     const nth = (counts.get(series) ?? 0) + 1;
     counts.set(series, nth);
     const step = { label: `${effect.kind}-${nth}`, program: programOf(node), event: effect.event, nth };
-    // A packet to the node itself is no step, but the fault that waits for a step counts it.
+    // A packet that a node sends to itself is not a step. It is still counted above, because a fault's trigger counts
+    // it too.
     return entry.other === entry.node ? [] : { entry, series, step };
   });
   return counted.map(({ entry, series, step }, index) => {
@@ -109,7 +113,10 @@ function stepsOf(entries: Trace, nodes: readonly RunNode[]): readonly TracedStep
   });
 }
 
-/** The event names all instances of a program, because the leader may be another one in a later run. */
+/**
+ * Converts a trace entry to a trigger event, if it can be one. The event matches all instances of the program, because
+ * a different instance may be the leader in a later run.
+ */
 function effectOf(entry: TraceEntry, node: RunNode, nodes: readonly RunNode[]): Effect | undefined {
   const instancesOf = (instance: RunNode) =>
     nodes.filter((each) => programOf(each) === programOf(instance)).map(({ name }) => name);
@@ -130,7 +137,10 @@ function effectOf(entry: TraceEntry, node: RunNode, nodes: readonly RunNode[]): 
   return { kind: `sent-${word}-to-${programOf(other)}`, event };
 }
 
-/** The sends of a program are its writes and datagrams, and not the segments of its kernel. */
+/**
+ * Returns the packet type if the entry is a send or receive that counts as a step. For a program, sends are its socket
+ * writes and datagrams, not the TCP segments that its kernel transmits.
+ */
 function packetKindOf({ what, name, detail }: TraceEntry, node: RunNode): string | undefined {
   if (what === 'socket') return name === 'write' ? 'data' : undefined;
   if (what === 'send') return node.program === undefined || detail.kind === 'udp' ? detail.kind : undefined;
@@ -144,14 +154,14 @@ function outerSteps(steps: readonly TracedStep[]): readonly TracedStep[] {
   return steps.filter((each) => each.step.nth <= stepsAtEachEnd || isLast(each));
 }
 
-/** A series of sends of one node to several others, during which the node receives nothing. */
+/** A series of sends from one node to several others, during which the node receives nothing. */
 interface FanOut {
-  /** The sends after which the node turns to a further receiver. Never empty. */
+  /** The sends that are followed by a send to a new receiver. Never empty. */
   readonly cuts: readonly TracedStep[];
   readonly last: TracedStep;
 }
 
-/** The widest ones come first. */
+/** Returns the fan-outs in a message's trace, starting with those that have the most receivers. */
 function fanOutsOf(path: Trace, steps: readonly TracedStep[], nodes: readonly RunNode[]): readonly FanOut[] {
   const sends = new Map(steps.filter(({ step }) => 'sent' in step.event).map((each) => [each.entry, each]));
   const fanOuts = nodes.flatMap((node) => {

@@ -1,7 +1,7 @@
 /**
- * Edits and deletions. They take the place of the messages of any other test, and so meet each condition, event and
- * injection point: a receiver is away, restarts, or loads its pages. Each message has one pattern, because a later change would
- * hide a missed one.
+ * Adds message edits and deletions to another test by substituting them for some of that test's messages. Edits and
+ * deletions are thus tested under each fault, for example while a receiver is offline, restarts, or loads its history.
+ * Each message gets only one pattern of changes, because a later change would hide that an earlier one was missed.
  */
 import { itemAt } from '../../base/lists.ts';
 import type { Broadcasts, MessageChange, Script, ScriptTime, TimedOperation } from '../script.ts';
@@ -11,18 +11,21 @@ import type { System } from './system.ts';
 
 export const changes: PlanGenerator = {
   name: 'changes',
-  seededBug: 'a catch-up has the new messages, and no edits or deletions of old ones',
+  seededBug: 'a catch-up returns new messages, but not edits or deletions of old ones',
   classes: [],
 };
 
 interface Pattern {
-  /** Defined for a message that all have got before the test: its changes at that time. */
+  /** If set, every receiver gets the message before the test starts, and these changes are also made before it. */
   readonly earlier?: readonly MessageChange[];
-  /** They follow each other at once. A new message comes just before them, so receivers may not have it yet. */
+  /**
+   * The changes made back to back during the test. Without `earlier`, the message itself is sent just before them, so
+   * receivers may not have it yet.
+   */
   readonly now: readonly MessageChange[];
 }
 
-/** Their number is prime, so that each sender gets each. */
+/** The number of patterns is prime, so that cycling through them gives every sender every pattern. */
 const patterns: readonly Pattern[] = [
   { earlier: [], now: ['edit'] },
   { earlier: [], now: ['delete'] },
@@ -33,13 +36,16 @@ const patterns: readonly Pattern[] = [
   { now: ['edit', 'delete'] },
 ];
 
-/** Each sender makes one of each kind before any fault. It shows that the change works, and must survive all that follows. */
+/**
+ * Senders make one edit and one deletion before any fault. These changes show that editing and deleting work at all,
+ * and they must survive every later fault.
+ */
 const firstPatterns: readonly Pattern[] = [
   { earlier: ['edit'], now: [] },
   { earlier: ['delete'], now: [] },
 ];
 
-/** A pattern takes about three requests, and all together may cost so many events. */
+/** A pattern takes about three requests. All patterns of a test together have a budget of `maxEvents` events. */
 const requestsPerPattern = 3;
 const maxEvents = 4_000;
 const minPatterns = patterns.length;
@@ -64,12 +70,12 @@ export function withChanges(test: Test): Test {
 }
 
 function patternsOf(client: string, all: readonly Pattern[], system: System): readonly Pattern[] {
-  // Further users have the program of the first instance that tutti has profiled.
+  // A virtual user is not in the system profile, so assume that it handles the same requests as the first client.
   const { requests = [] } = system.node(client) ?? system.clients[0] ?? {};
   return all.filter(({ earlier = [], now }) => [...earlier, ...now].every((kind) => requests.includes(kind)));
 }
 
-/** A draft shows which messages must exist before the test begins. */
+/** First writes the test into a throwaway script, to learn which messages must exist before the test begins. */
 function writeWithChanges(context: Context, test: Test): void {
   const { script, parameters, system } = context;
   const draft = script.draft();
@@ -80,7 +86,8 @@ function writeWithChanges(context: Context, test: Test): void {
   const firsts = [...slotsBySender.values()]
     .slice(0, maxFirstSenders)
     .flatMap((slot) => patternsOf(slot.client, firstPatterns, system).map((each) => [slot, each] as const));
-  // The first changes hit the newest messages, which even a short list has.
+  // Reverse the order, so that the first changes apply to the newest messages. Even a client that keeps only a short
+  // list still has those.
   const older = [...[...chosen].reverse(), ...firsts].filter(([, { earlier }]) => earlier !== undefined);
   const names = new Map<Slot, string>();
   for (const [slot, { earlier = [], now }] of older) {
@@ -97,7 +104,7 @@ function writeWithChanges(context: Context, test: Test): void {
   const moved = (slot: Slot) => ({ ...slot, phase: earlierPhases + slot.phase });
   const count = script.operations.length;
   test.write(context);
-  // A long series stays whole, so that the scenario stays short.
+  // Keep a long series as one operation, because listing each of its messages would bloat the scenario.
   const kept = script.operations.splice(count).filter((each) => each.kind !== 'broadcast' || each.count > maxPatterns);
   const unchanged = slots.filter((slot) => !chosen.has(slot) && slot.seriesCount <= maxPatterns);
   script.operations.push(...kept, ...unchanged.map(moved));
@@ -124,7 +131,10 @@ function slotsOf(operations: readonly TimedOperation[]): readonly Slot[] {
   return slots.sort((one, other) => one.phase - other.phase || one.atUs - other.atUs || one.trips - other.trips);
 }
 
-/** Evenly spread, and in order of time. The last message is often the one that a fault aims at, so it is always chosen. */
+/**
+ * Chooses the messages to change, evenly spread and in time order, and a pattern for each. The last message is always
+ * chosen, because the test's fault often targets it.
+ */
 function choosePatterns(slots: readonly Slot[], { script, parameters, system }: Context): ReadonlyMap<Slot, Pattern> {
   const able = slots.filter(({ client }) => patternsOf(client, patterns, system).length > 0);
   const affordable = Math.floor(parameters.messagesFor(maxEvents) / requestsPerPattern);
@@ -132,7 +142,8 @@ function choosePatterns(slots: readonly Slot[], { script, parameters, system }: 
   return new Map(
     Array.from({ length: count }, (_, nth) => {
       const slot = itemAt(able, Math.ceil(((nth + 1) * able.length) / count) - 1);
-      // A large or hard text is the point of its test, so it is sent, and changed while it is under way.
+      // A large message or one with special characters is what its test is about. So it is still sent during the test,
+      // and is changed while it is in flight.
       const fitting = patterns.filter(({ earlier }) => !script.isSpecial(slot) || earlier === undefined);
       const own = patternsOf(slot.client, fitting, system);
       return [slot, itemAt(own, (count - 1 - nth) % own.length)] as const;

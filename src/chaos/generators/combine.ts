@@ -1,6 +1,7 @@
 /**
- * Makes all tests of a system from the generators. Each condition and each event comes at each injection point, and each event
- * meets each condition on a common path (pairwise testing: Kuhn et al. 2004).
+ * Builds all tests for a system by combining the generators. Each condition (a lasting fault) and each event (such as a
+ * crash) is tested at each injection point. Each event is also paired with each condition on the same message path
+ * (pairwise testing: Kuhn et al. 2004).
  */
 import { conditions } from './conditions.ts';
 import {
@@ -20,12 +21,12 @@ import type { System } from './system.ts';
 export interface Test {
   /** Such as `crashes-when-idle/db2`, or `is-down/db+reconnects/client`. */
   readonly name: string;
-  /** Its row in the table: the name of its traffic, condition or event, or `pairs`. */
+  /** The test's row in the report's result table: the name of its traffic, condition or event generator, or `pairs`. */
   readonly row: string;
-  /** Its column in the table. Undefined for several programs. */
+  /** The program that the test targets, which is its column in the result table. Undefined if it targets several. */
   readonly program: string | undefined;
   readonly generators: readonly PlanGenerator[];
-  /** It hits a further instance of a program. */
+  /** Whether the test repeats another test on a different instance of the same program. */
   readonly isRepeat: boolean;
   readonly isAtBasicStep?: boolean | undefined;
   write(context: Context): void;
@@ -47,12 +48,12 @@ export function trafficTests(traffic: Traffic, system: System): readonly Test[] 
 
 export function injectionsOf(cause: Cause, system: System): readonly Injection[] {
   const subjects = system.allows(...cause.classes) ? cause.subjects(system) : [];
-  // A program of peers may be a subject twice: as a server, and as a client.
+  // A program whose instances are peers can be listed twice, as a server and as a client. Keep only the first.
   const distinct = subjects.filter((subject) => subject === subjects.find(({ label }) => label === subject.label));
   return distinct.map((subject) => ({ cause, subject }));
 }
 
-/** Traffic is the usual injection point, so names leave it out. */
+/** Returns a name such as `crashes-when-idle`. The default injection point, `in-traffic`, is left out of names. */
 export function kindAt(cause: Cause, point: InjectionPoint): string {
   return point === inTraffic ? cause.name : `${cause.name}-${point.name}`;
 }
@@ -83,15 +84,19 @@ function finish(context: Context, { cause, subject }: Injection): void {
   cause.expose(context, subject);
 }
 
-/** Further subjects of one pair of generators mostly repeat the first ones. */
+/** Limits the tests for one condition and one event, because more target combinations mostly repeat the first ones. */
 const maxPairsOfKind = 6;
 
-/** In each pair, the second injection begins while the first lasts, and outlasts it. One is a condition, and one an event. */
+/**
+ * Builds tests that overlap two faults, of which one is a lasting condition and the other an event. The second fault
+ * begins while the first is active, and ends after it.
+ */
 export function pairsOf(firsts: readonly Injection[], seconds: readonly Injection[], system: System): readonly Test[] {
   const all = named(firsts).flatMap((first, row) =>
     named(seconds).flatMap((second, column) => {
       if (!canMeet(first, second, system)) return [];
-      // One machine comes first, and further instances last. All others are in diagonal order.
+      // Pairs in which both faults have the same target come first, and pairs with a repeated instance come last. The
+      // rest are ordered by the sum of their two indexes.
       const isSame = first.subject.label === second.subject.label;
       const repeats = [first, second].filter(({ subject }) => subject.isRepeat).length;
       const place = isSame ? row - firsts.length : row + column;
@@ -99,7 +104,7 @@ export function pairsOf(firsts: readonly Injection[], seconds: readonly Injectio
       return { first, second, place: place + repeats * (firsts.length + seconds.length), placeOfEvent };
     }),
   );
-  // A condition piles up work at the busier node, so the event should hit that one.
+  // A condition queues up work at the busier node, so on a tie prefer the pair whose event hits that node.
   all.sort((one, other) => one.place - other.place || one.placeOfEvent - other.placeOfEvent);
   return all.slice(0, maxPairsOfKind).map(({ first, second }) => ({
     name: [first, second].map(({ cause, subject }) => nameOf(cause.name, subject.label)).join('+'),
@@ -111,7 +116,10 @@ export function pairsOf(firsts: readonly Injection[], seconds: readonly Injectio
   }));
 }
 
-/** A condition may hold back the event that finds the leader, so pairs name each instance. */
+/**
+ * Drops the "current leader" target in favour of named instances. The leader is recognized by its first disk write, and
+ * in a pair the condition may block that write.
+ */
 function named(injections: readonly Injection[]): readonly Injection[] {
   const standsForInstance = ({ subject }: Injection) =>
     injections.some((other) => other.subject.isRepeat && other.subject.label === subject.nodes.join());
@@ -119,7 +127,8 @@ function named(injections: readonly Injection[]): readonly Injection[] {
 }
 
 function canMeet(first: Injection, second: Injection, system: System): boolean {
-  // A user also acts on a page that is offline. But a page has only one fault of its tabs at a time.
+  // A tab action can overlap any other fault, because a user can also act on a page that is offline. But two tab
+  // actions cannot overlap on the same page.
   const ofTabs = [first, second].filter(({ cause }) => isOfTabs(cause));
   if (ofTabs.length === 2) return first.subject.label !== second.subject.label;
   if (ofTabs.length === 1) return haveCommonPath(first.subject, second.subject, system);
@@ -130,7 +139,7 @@ function canMeet(first: Injection, second: Injection, system: System): boolean {
   return !hasStoppedEnd && !overlapsStopped && haveCommonPath(first.subject, second.subject, system);
 }
 
-/** Both are on the path of a message, or they are neighbours. */
+/** Whether both fault targets are on the path of a message, or else share a node or a direct link. */
 function haveCommonPath(one: Subject, other: Subject, system: System): boolean {
   const carriesMessages = (name: string) =>
     system.profile.messageSteps.some(({ program }) => program === system.node(name)?.program);
@@ -147,17 +156,20 @@ function writePair(context: Context, first: Injection, second: Injection): void 
   script.talk(system.fewTalkers);
   if (isEventFirst) writeRecoveryInCondition(context, first, second);
   else writeEventInCondition(context, first, second);
-  // The end of the condition meets a burst.
+  // Send a burst of messages just as the condition ends.
   const burst = { count: parameters.count, everyTrips: 0.7 };
   script.later(-Math.min(script.now.atUs, burstLeadUs), () => script.send(system.fewTalkers, burst));
   finish(context, isEventFirst ? first : second);
 }
 
-/** The nodes of the event return with a backlog, into the condition. Ends with the condition. */
+/**
+ * The nodes that the event has hit come back with a backlog while the condition is active. Leaves the script's time at
+ * the end of the condition.
+ */
 function writeRecoveryInCondition(context: Context, event: Injection, condition: Injection): void {
   const { script, parameters, system } = context;
   const { count, shortUs } = parameters;
-  // Shorter than the round timers that clean up after a node.
+  // Keep the outage shorter than typical timers (such as 1 s) that clean up after a missing node.
   const outageUs = 0.6 * Math.min(event.cause.lengthUs(parameters), parameters.outageUs);
   event.cause.begin(context, event.subject, outageUs);
   if (outageUs > 0) script.later(outageUs / 10, () => script.spread(system.fewTalkers, 2, outageUs / 5));
@@ -171,7 +183,7 @@ function writeRecoveryInCondition(context: Context, event: Injection, condition:
   script.wait(lengthUs);
 }
 
-/** The event meets the work that the condition has piled up. Ends with the condition. */
+/** Injects the event while the condition has work queued up. Leaves the script's time at the end of the condition. */
 function writeEventInCondition(context: Context, condition: Injection, event: Injection): void {
   const { script, parameters, system } = context;
   const { count, shortUs } = parameters;

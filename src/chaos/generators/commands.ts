@@ -5,7 +5,10 @@ import type { CommandArguments } from '../script.ts';
 import type { Context } from './define.ts';
 import type { System } from './system.ts';
 
-/** Of a protocol, only commands that are declared as objects. One that follows another is never given alone. */
+/**
+ * Returns the operator commands that tests may send to a program. For a protocol, these are only the commands declared
+ * as objects, except follow-up commands (`followedBy`), which are never sent alone.
+ */
 export function commandsOf(program: string | undefined, system: System): readonly CommandSpec[] {
   const { programs } = system.scenario;
   if (programs !== undefined)

@@ -1,4 +1,4 @@
-/** Conditions: what is wrong for a while. The most productive ones come first. */
+/** Conditions: faults that last for a while, such as a server being down. Those that find the most bugs come first. */
 import type { Parameters } from '../parameters.ts';
 import type { ProfiledNode } from '../profile.ts';
 import type { Cause, Context } from './define.ts';
@@ -19,7 +19,10 @@ import type { System } from './system.ts';
 const long = ({ longUs }: Parameters) => longUs;
 const short = ({ shortUs }: Parameters) => shortUs;
 
-/** A client that is the only sender gets no messages while it has trouble. */
+/**
+ * Keeps only the fault targets that leave another client sending. If the fault hit the only sender, that client would
+ * have no messages to miss.
+ */
 function withPeers(subjects: readonly Subject[], { senders }: System): readonly Subject[] {
   return subjects.filter(({ nodes }) => senders.some(({ client }) => !nodes.includes(client)));
 }
@@ -28,15 +31,16 @@ function defineCondition<Name extends string>(condition: Omit<Cause<Name>, 'role
   return { ...condition, role: 'condition' };
 }
 
-/** A server needs another server to be split off from, and a peer needs a link. */
+/** A server can be partitioned only if there is another server, and a peer only if it has a link. */
 function canBeSplitOff({ name, isPeer }: ProfiledNode, { profile }: System): boolean {
   if (isPeer) return profile.links.some((ends) => ends.includes(name));
   return profile.nodes.filter(({ isClient }) => !isClient).length > 1;
 }
 
 /**
- * A server's clients still reach it, and a peer is alone. Reliable servers stay on the other side, although no fault may
- * name them.
+ * Partitions a server from the other servers, while its clients still reach it. A peer is isolated from all nodes.
+ * Servers marked `reliable` must end up on the other side too, but no fault may name them. So in that case the fault
+ * isolates the target together with the clients.
  */
 export function splitOff(
   { script, system }: Context,
@@ -59,7 +63,7 @@ export function splitOff(
 export const conditions = [
   defineCondition({
     name: 'is-down',
-    seededBug: 'a server gives up its back end after a few failed attempts',
+    seededBug: 'a server stops reconnecting to its back end after a few failed attempts',
     classes: [],
     stopsNodes: true,
     subjects(system) {
@@ -109,7 +113,7 @@ export const conditions = [
 
   defineCondition({
     name: 'disk-stalls',
-    seededBug: 'the server does not recognize a retry while the first write is under way',
+    seededBug: 'the server does not recognize a retry while the first write is in progress',
     classes: ['disk-errors'],
     onlyDelays: true,
     subjects: disks,
@@ -119,7 +123,7 @@ export const conditions = [
 
   defineCondition({
     name: 'link-stalls',
-    seededBug: 'a request that has timed out counts as rejected, and arrives after all',
+    seededBug: 'a timed-out request is reported as rejected, but still arrives',
     classes: ['network'],
     onlyDelays: true,
     subjects: undirectedLinks,
@@ -129,7 +133,7 @@ export const conditions = [
 
   defineCondition({
     name: 'link-is-cut',
-    seededBug: 'a connection attempt that gets no answer is never repeated',
+    seededBug: 'a connection attempt that gets no response is never retried',
     classes: ['network'],
     subjects: undirectedLinks,
     lengthUs: long,
@@ -138,7 +142,7 @@ export const conditions = [
 
   defineCondition({
     name: 'has-slow-links',
-    seededBug: 'a client repeats a slow request under a new key',
+    seededBug: 'a client retries a slow request with a new idempotency key',
     classes: ['network'],
     subjects: (system) => [...clients(system), ...servers(system)],
     lengthUs: short,
@@ -149,7 +153,7 @@ export const conditions = [
 
   defineCondition({
     name: 'link-fails-one-way',
-    seededBug: 'a request whose answer is lost counts as not done',
+    seededBug: 'a request whose response is lost is treated as not executed',
     classes: ['network'],
     subjects: directedLinks,
     lengthUs: long,
@@ -161,7 +165,7 @@ export const conditions = [
 
   defineCondition({
     name: 'is-silently-offline',
-    seededBug: "the end of a client's old connection ends its new session",
+    seededBug: "closing a client's old connection also ends its new session",
     classes: ['disconnects'],
     stopsNodes: true,
     subjects: (system) => (system.hasPrograms ? clients(system) : []),
@@ -171,7 +175,7 @@ export const conditions = [
 
   defineCondition({
     name: 'holds-a-message',
-    seededBug: 'a message whose handler is slow is handed over again',
+    seededBug: 'a message is redelivered because its handler is slow',
     classes: ['crashes'],
     subjects: (system) =>
       withPeers(
@@ -197,7 +201,7 @@ export const conditions = [
 
   defineCondition({
     name: 'is-slow',
-    seededBug: 'a server that falls behind drops the requests that have waited',
+    seededBug: 'a server that falls behind drops its queued requests',
     classes: ['clocks'],
     subjects: (system) => servers(system),
     lengthUs: short,
@@ -235,7 +239,8 @@ export const conditions = [
     classes: ['tabs'],
     stopsNodes: true,
     subjects: (system) => withPeers(pages(system), system),
-    // A hidden page costs little, and may first wait a minute for its user.
+    // Last twice as long, because a page may wait a minute before it reacts to being hidden. This costs little CPU
+    // time.
     lengthUs: ({ longUs }) => 2 * longUs,
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'hide-tab', target, forUs }),
   }),

@@ -1,6 +1,7 @@
 /**
- * The generators of which tests are made. A test is plain traffic, or an event or a condition at an injection point, or a
- * pair of an event and a condition. No generator knows a product, a bug, or another generator.
+ * The types of the generators from which tests are built. A test is one of: traffic without faults; a lasting condition
+ * or an event at an injection point; or a pair of a condition and an event. No generator is specific to a product or a
+ * known bug, or depends on another generator.
  */
 import type { FaultClass } from '../../scenario/index.ts';
 import type { Parameters } from '../parameters.ts';
@@ -10,27 +11,29 @@ import type { System } from './system.ts';
 
 export interface PlanGenerator<Name extends string = string> {
   readonly name: Name;
-  /** A mistake that the generator exposes. The systems of `test/seeded-bugs` have it under the generator's name. */
+  /** An example of a bug that the generator exposes. `test/seeded-bugs` implements it under the generator's name. */
   readonly seededBug: string;
-  /** The scenario's `chaos` must allow each of these. */
+  /** The fault classes that the generator needs. The scenario's `chaos` key must allow all of them. */
   readonly classes: readonly FaultClass[];
 }
 
-/** All that a generator needs to write its part of a script. */
+/** Everything that a generator needs to write its operations and faults into a test script. */
 export interface Context {
   readonly script: Script;
   readonly parameters: Parameters;
   readonly system: System;
 }
 
-/** One of the variants of a generator. Its label follows the name: `gaps-around-a-timer/30s`. It may be empty. */
+/**
+ * One variant of a generator. The label, which may be empty, is appended to the test name: `gaps-around-a-timer/30s`.
+ */
 export interface Variant {
   readonly label: string;
   readonly isAtBasicStep?: boolean;
 }
 
 export interface Traffic<Name extends string = string> extends PlanGenerator<Name> {
-  /** Empty if the generator does not apply. */
+  /** Returns an empty list if the generator does not apply to this system. */
   variants(system: System): readonly (Variant & { write(context: Context): void })[];
 }
 
@@ -50,27 +53,30 @@ export function defineTraffic<Name extends string, Own extends Variant>({
   };
 }
 
-/** A condition or an event. */
+/** A generator of a disturbance: a lasting condition (such as a stalled link) or an event (such as a crash). */
 export interface Cause<Name extends string = string> extends PlanGenerator<Name> {
-  /** A condition is wrong for a while. An event happens, and may be followed by a short outage. */
+  /** A condition lasts for a while. An event happens at one instant, and may be followed by a short outage. */
   readonly role: 'condition' | 'event';
-  /** Its nodes handle nothing while it lasts. */
+  /** The affected nodes process nothing while the fault lasts. */
   readonly stopsNodes?: true;
-  /** It can end a process between two sends of one handler. */
+  /** The fault can kill a process in the middle of a fan-out, between two sends of the same handler. */
   readonly cutsFanOuts?: true;
-  /** It holds up messages, and loses none. */
+  /** The fault delays messages but loses none. */
   readonly onlyDelays?: true;
-  /** It consists of requests, which cannot wait for a step. */
+  /** The event is a request such as a join, not a fault, so a send or a disk call cannot trigger it. */
   readonly isRequest?: true;
-  /** It changes the system for good, so it happens once, and last. */
+  /** The event changes the system permanently, so it happens only once, in the last test of a run. */
   readonly isFinal?: true;
-  /** Empty if the generator does not apply. */
+  /** Returns the nodes or links that the generator can hit, or an empty list if it does not apply to this system. */
   subjects(system: System): readonly Subject[];
   /** The usual length of the condition, or of the outage after the event. */
   lengthUs(parameters: Parameters): number;
-  /** Begins it at the time of the script, and leaves that time as it is. */
+  /** Starts the condition or event at the script's current time, without advancing that time. */
   begin(context: Context, subject: Subject, lengthUs: number): void;
-  /** Brings damage to light that memory or a healthy leader would hide. It follows the end of the script. */
+  /**
+   * Adds steps that reveal damage which a cache or a healthy leader would hide, for example a restart. They run at the
+   * end of the test, after its faults have ended.
+   */
   expose?(context: Context, subject: Subject): void;
 }
 
@@ -84,9 +90,9 @@ export interface Injection {
   readonly subject: Subject;
 }
 
-/** When an injection comes, and the traffic around it. */
+/** Decides when a fault is injected, and which traffic surrounds it. */
 export interface InjectionPoint<Name extends string = string> extends PlanGenerator<Name> {
-  /** Empty if the injection point does not exist for this injection. */
+  /** Returns an empty list if the fault cannot be injected at this point. */
   variants(injection: Injection, system: System): readonly (Variant & { write(context: Context): void })[];
 }
 
@@ -108,7 +114,7 @@ export function defineInjectionPoint<Name extends string, Own extends Variant>({
   };
 }
 
-/** The variants of a generator that has only one. */
+/** Returns a single unlabelled variant if the generator applies, and no variant if it does not. */
 export function onceIf(applies: boolean): readonly Variant[] {
   return applies ? [{ label: '' }] : [];
 }

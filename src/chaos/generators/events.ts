@@ -1,4 +1,7 @@
-/** Events: what happens to a node, a connection or a member. The most productive ones come first. */
+/**
+ * Events: one-time disturbances of a node, a connection or a room member, such as a crash or a reset. Those that find
+ * the most bugs come first.
+ */
 
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
@@ -40,13 +43,16 @@ function defineEvent<Name extends string>(event: Omit<Cause<Name>, 'role'>): Cau
   return { ...event, role: 'event' };
 }
 
-/** A client's connection is reset only if the client may also be disconnected. */
+/** Returns the links on which a connection may be reset. Client links also need the fault class `disconnects`. */
 function connections(links: readonly Subject[], system: System): readonly Subject[] {
   const allowed = links.filter(({ hasClient }) => !hasClient || system.allows('disconnects'));
   return system.hasPrograms ? allowed.map((link) => withBytesUnderWay(link, system)) : [];
 }
 
-/** Each instance in turn is split off, so that each may lead. A restart would cure a hang. */
+/**
+ * Forces failovers by partitioning each instance in turn, so that each may become the leader. It avoids restarts,
+ * because a restart would hide a hung process.
+ */
 export function forceFailovers(context: Context, program: string | undefined): void {
   const { script, system, parameters } = context;
   if (program === undefined || !system.isReplicated(program) || !system.allows('network')) return;
@@ -64,7 +70,10 @@ export function failoversUs(context: Context, program: string | undefined): numb
   return script.now.atUs;
 }
 
-/** The nodes of each claim that a server may be lost for good: its first ones, and then the others in turn. */
+/**
+ * Returns the groups of servers to kill permanently, according to `model.lost`. Each group is as large as the model
+ * allows, and each candidate server is the first member of one group.
+ */
 function losses(system: System): readonly Subject[] {
   const all = lossLimitsOf(system).flatMap(({ count, nodes }) => {
     const candidates = system.servers.filter(({ name }) => nodes.includes(name));
@@ -93,7 +102,10 @@ function upgrades(system: System): readonly Subject[] {
   });
 }
 
-/** For each client program, a client and a room with another sender, where `isMember` is as given. */
+/**
+ * For each client program, picks a client and a room in which another client sends. The client is a member of that room
+ * if `isMember` is true, and a non-member if it is false.
+ */
 function memberships(system: System, isMember: boolean): readonly (Subject & Sender)[] {
   const able = system.clients.filter(({ requests }) => requests.includes('join') && requests.includes('leave'));
   const all = able.toReversed().flatMap(({ name: client, program }) =>
@@ -116,7 +128,7 @@ function memberships(system: System, isMember: boolean): readonly (Subject & Sen
   return all.filter((each) => each === all.find(({ program }) => program === each.program));
 }
 
-/** The others talk while the membership changes, and after it. */
+/** Makes one client join or leave a room, while another client sends messages during and after each change. */
 function changeMembership(context: Context, subject: Subject, kinds: readonly ('join' | 'leave')[]): void {
   const { script, system, parameters } = context;
   const all = memberships(system, kinds[0] === 'leave').filter(({ program }) => program === subject.program);
@@ -134,7 +146,10 @@ function changeMembership(context: Context, subject: Subject, kinds: readonly ('
   });
 }
 
-/** The first client that can kick, and the last member of another user in one of its rooms. */
+/**
+ * Picks the first client that can kick, a room that it belongs to, and the member to remove from that room. That member
+ * is the last one that belongs to a different user.
+ */
 function removalOf(system: System): (Sender & { readonly member: string }) | undefined {
   const client = system.profile.nodes.find(({ requests }) => requests.includes('kick'))?.name;
   if (client === undefined) return undefined;
@@ -150,7 +165,7 @@ function removalOf(system: System): (Sender & { readonly member: string }) | und
   return removals[0];
 }
 
-/** The others talk after the removal, also once the member has connected again. */
+/** Removes a member from a room. The other members keep sending after the removal, and after that member reconnects. */
 const kicks = defineEvent({
   name: 'kicks',
   seededBug: 'the server checks membership only when a client subscribes',
@@ -184,7 +199,10 @@ const kicks = defineEvent({
   },
 });
 
-/** The new document must go on where the old one has stopped, with its cursor and the numbers of its messages. */
+/**
+ * Makes the page send a message after it has reloaded. The page must resume with its previous read position and message
+ * counter.
+ */
 function talkAfterwards({ script, system, parameters }: Context, { nodes }: Subject): void {
   script.wait(parameters.outageUs);
   script.talk(system.senders.filter(({ client }) => nodes.includes(client)));
@@ -202,7 +220,7 @@ export const reconnects = defineEvent({
   begin({ script }, { target, program }, forUs) {
     if (program === undefined) script.fault({ verb: 'storm', target, forUs });
     else {
-      // They leave a little apart, and return with different backlogs.
+      // The clients disconnect at slightly different times, and return with different backlogs.
       for (const [place, client] of [target].flat().entries())
         script.at({ ...script.now, trips: script.now.trips + place / 3 }, () =>
           script.fault({ verb: 'disconnect', target: client, forUs: (1 + place) * forUs }),
@@ -213,7 +231,7 @@ export const reconnects = defineEvent({
 
 export const crashes = defineEvent({
   name: 'crashes',
-  seededBug: 'a new process does not recognize the retry of a stored message',
+  seededBug: 'a restarted process does not recognize the retry of a stored message',
   classes: ['crashes'],
   cutsFanOuts: true,
   stopsNodes: true,
@@ -257,7 +275,7 @@ export const events = [
       });
     },
     lengthUs: noOutage,
-    // Each command runs twice, because the second finds the work of the first, finished or not.
+    // Each command runs twice, so that the second run meets the finished or unfinished work of the first.
     begin(context, { nodes, program }) {
       const { script, parameters, system } = context;
       const specs = commandsOf(program, system).flatMap((spec) => [spec, spec]);
@@ -276,7 +294,7 @@ export const events = [
 
   defineEvent({
     name: 'connection-is-reset',
-    seededBug: 'a server subscribes again, but does not fetch the message that was under way',
+    seededBug: 'a server resubscribes, but does not fetch the message that was in flight',
     classes: ['network'],
     subjects: (system) => connections(undirectedLinks(system), system),
     lengthUs: noOutage,
@@ -295,7 +313,7 @@ export const events = [
 
   defineEvent({
     name: 'restarts',
-    seededBug: 'a new process of a client reuses the numbers of its old messages',
+    seededBug: 'a restarted client reuses the sequence numbers of its old messages',
     classes: ['crashes'],
     cutsFanOuts: true,
     stopsNodes: true,
@@ -311,7 +329,8 @@ export const events = [
     subjects: (system) => servers(system, ({ syncs }) => syncs),
     lengthUs: outage,
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'failing-syncs', target, forUs }),
-    // The page cache hides the loss. A restart of a replica would cure a hang, and its peers have the messages anyway.
+    // The page cache hides the lost write until a power loss. Skip this for a replicated program: a restart would hide
+    // a hung replica, and the other replicas have the messages anyway.
     expose({ script, system, parameters }, { nodes, program = '' }) {
       if (!system.allows('power-loss') || system.isReplicated(program)) return;
       // The error may end the server, which then starts again. It may also reject all writes until its restart.
@@ -324,7 +343,7 @@ export const events = [
 
   defineEvent({
     name: 'one-end-is-reset',
-    seededBug: 'a server that only listens on a connection never notices that its peer has lost it',
+    seededBug: 'a server that only reads from a connection never notices that it is half-open',
     classes: ['network'],
     subjects: (system) => connections(directedLinks(system), system),
     lengthUs: noOutage,
@@ -332,7 +351,7 @@ export const events = [
       const [from, to] = endsOf(link);
       const reset = () => script.fault({ verb: 'reset', target: { from, to } });
       reset();
-      // Each reset takes another connection. The one that only listens may be any of them.
+      // Each reset hits a different connection. Reset several, because any of them may be the receive-only connection.
       for (let further = 1; further < maxConnectionsPerLink; further++) script.optional(reset);
     },
   }),
@@ -378,7 +397,7 @@ export const events = [
 
   defineEvent({
     name: 'leaves-and-returns',
-    seededBug: "one member's leave closes the room for all",
+    seededBug: 'the room closes for everyone when one member leaves',
     classes: [],
     isRequest: true,
     isFinal: true,
@@ -434,12 +453,12 @@ export const events = [
 
   defineEvent({
     name: 'disk-rots',
-    seededBug: 'a server takes a damaged record for the end of its log, and ignores the intact copy',
+    seededBug: 'a server mistakes a damaged record for the end of its log, and ignores the intact copy',
     classes: ['disk-errors', 'crashes'],
     isFinal: true,
     subjects: (system) => (system.scenario.model.damaged > 0 ? disks(system) : []),
     lengthUs: noOutage,
-    // The sectors of the last sync are spared, so the log must have others.
+    // Bit rot never hits the sectors of the last sync, so first fill the log with enough older data.
     begin({ script, system, parameters: { count, outageUs, largeBytes } }, { target }) {
       script.send(system.oneSender, { count: 2 * count, sizeBytes: Math.min(largeBytes, 1_000) });
       script.later(outageUs, () => script.fault({ verb: 'rot', target }));
@@ -457,7 +476,7 @@ export const events = [
     ...ofPage,
     stopsNodes: true,
     lengthUs: noOutage,
-    // The others talk throughout the load, which slow links stretch to seconds.
+    // Another client keeps sending while the page loads, which can take seconds on slow links.
     begin({ script, system, parameters: { count, shortUs } }, { target, nodes }) {
       const peer = system.senders.filter(({ client }) => !nodes.includes(client)).slice(-1);
       script.fault({ verb: 'reload', target });
@@ -469,7 +488,8 @@ export const events = [
     name: 'opens-a-second-tab',
     seededBug: 'two tabs of a user give their messages the same numbers',
     ...ofPage,
-    // The tab stays until it has loaded, also if a condition fails its first attempt. Then all talk.
+    // The second tab stays open long enough to load, even if an overlapping fault fails its first attempt. Then all
+    // senders send a message.
     begin({ script, system, parameters: { shortUs } }, { target }, lengthUs) {
       script.fault({ verb: 'second-tab', target, forUs: lengthUs + shortUs });
       script.later(lengthUs + shortUs / 2, () => script.send(system.senders));

@@ -1,4 +1,6 @@
-/** Injection points: when a condition or an event comes, and the traffic around it. The most productive ones come first. */
+/**
+ * Injection points: when a fault is injected, and which traffic surrounds it. Those that find the most bugs come first.
+ */
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { formatDuration } from '../../scenario/index.ts';
@@ -31,7 +33,7 @@ import {
 import { atStep, clientSubject } from './subjects.ts';
 import type { System } from './system.ts';
 
-/** The injection comes while messages are at each point of their path. Clients also send during it, and after it. */
+/** Injects the fault while messages are in flight at every stage of delivery. Clients also send during and after it. */
 function writeInTraffic(
   context: Context,
   injection: Injection,
@@ -46,7 +48,8 @@ function writeInTraffic(
   };
   if (atWork !== undefined)
     script.after(atWork.trigger, () => begin(context, { ...injection, subject: atWork.subject }, lengthUs));
-  // Each sender is at another point of the path, also if it waits for each acknowledgement.
+  // Stagger the senders, so that their messages are at different stages even if each sender waits for every
+  // acknowledgement.
   for (const [place, talker] of system.talkers.entries()) {
     if (place > 0) script.waitTrips(1 / system.talkers.length);
     script.send([talker], { count: count + 2, everyTrips: 0.4 });
@@ -71,7 +74,7 @@ export const inTraffic = defineInjectionPoint({
   write: (context, injection) => writeInTraffic(context, injection),
 });
 
-/** `senders` send early in the outage, and so give its nodes something to catch up on. */
+/** Starts the fault. `senders` send early in the outage, so that the affected nodes have messages to catch up on. */
 function beginWithMessages(context: Context, injection: Injection, senders: readonly Sender[]): void {
   const { script, parameters } = context;
   beginInTraffic(context, injection, injection.cause.lengthUs(parameters), () => {
@@ -84,10 +87,10 @@ export const whenIdle = defineInjectionPoint({
   name: 'when-idle',
   seededBug: 'the server writes an acknowledged message only with the next one',
   classes: [],
-  // Other faults need traffic to have an effect.
+  // Only faults that stop a node, and events on a link, have an effect on an idle system.
   variants: ({ cause, subject }) =>
     onceIf(cause.stopsNodes === true || (cause.role === 'event' && subject.peer !== undefined)),
-  // The injection comes after the last acknowledgement, so that no later sync or retry can hide a loss.
+  // The fault comes after the last acknowledgement, so that no later sync or retry can hide a loss.
   write(context, injection) {
     const { script, parameters, system } = context;
     script.talk(system.senders, { count: parameters.count });
@@ -96,12 +99,13 @@ export const whenIdle = defineInjectionPoint({
   },
 });
 
-/** The steps at which the injection may come. */
+/** Returns the steps (sends, receives and disk calls) that can trigger this fault. */
 function stepsOf(injection: Injection, steps: readonly Step[], system: System) {
   const { program, peer } = injection.subject;
   const isOfOneProgram = program !== undefined;
   const cutsFanOuts = injection.cause.cutsFanOuts && isOfOneProgram;
-  // Each send is a step of its link. For a node, the last send of a handler stands for all, except in a fan-out.
+  // A link fault is tried at every send. A node fault is tried only at the last send of each handler, except that a
+  // crash is also tried in the middle of a fan-out.
   const isDistinct = (step: Step) => !step.isInsideHandler || (step.isInFanOut && cutsFanOuts);
   return (peer === undefined ? steps.filter(isDistinct) : steps).flatMap((step) => {
     const subject = isRepeatable(injection) ? atStep(injection.subject, step, system) : undefined;
@@ -111,12 +115,13 @@ function stepsOf(injection: Injection, steps: readonly Step[], system: System) {
   });
 }
 
-/** A lock may rightly keep the second message from overtaking the first. */
+/** How long to wait for a second message to overtake the delayed one. A lock may legitimately prevent overtaking. */
 const overtakingPatienceUs = 2_000_000;
 
 /**
- * The injection waits for a step of what `send` begins. While a condition holds that step, all senders send. One that only
- * delays ends when their messages have arrived, before any timeout could hide the race.
+ * Calls `send`, and injects the fault when the resulting traffic reaches the step `trigger`. While a lasting fault
+ * blocks that step, all senders send a message. A fault that only delays ends as soon as those messages have arrived,
+ * before a timeout could hide the race.
  */
 function beginAtStep(
   context: Context,
@@ -151,8 +156,8 @@ function writeAtStep(context: Context, injection: Injection, step: Step): void {
 }
 
 /**
- * A flapping connection. The first injection leaves messages unacknowledged. Each later one comes a round trip further into the
- * login and the retransmissions, while the users go on sending.
+ * Simulates a flapping connection. The first fault leaves messages unacknowledged. Each later fault comes one round
+ * trip further into the login and the retransmissions, while the users keep sending.
  */
 function interruptRecoveries(context: Context, injection: Injection): void {
   const { script, parameters, system } = context;
@@ -165,7 +170,10 @@ function interruptRecoveries(context: Context, injection: Injection): void {
   }
 }
 
-/** The messages come early in the outage, so they grow old. No burst precedes them, which would exhaust a rate limit. */
+/**
+ * Sends messages early in the outage, so that they are old when it ends. No burst precedes them, because a burst could
+ * exhaust a rate limit.
+ */
 function writeWithOldMessages(context: Context, injection: Injection, lengthUs: number): void {
   const { script, system } = context;
   const peers = peersOf(injection, system.oneSender);
@@ -178,13 +186,16 @@ function writeWithOldMessages(context: Context, injection: Injection, lengthUs: 
 
 const aroundTimerUs = 3_000;
 
-/** For each outage of a sequence, whether messages are sent during it. */
+/** Returns all sequences of `length` outages, where messages are sent during an outage (`busy`) or not (`quiet`). */
 function sequencesOf(length: number): readonly (readonly ('quiet' | 'busy')[])[] {
   if (length === 0) return [[]];
   return sequencesOf(length - 1).flatMap((rest) => [['quiet', ...rest] as const, ['busy', ...rest] as const]);
 }
 
-/** A later injection finds what the recovery from an earlier one has rewritten, or has not saved. */
+/**
+ * Defines an injection point that repeats a fault `length` times. A later fault exposes data that the recovery from an
+ * earlier fault has rewritten or failed to save.
+ */
 function defineSequence<const Name extends string>(length: number, generator: { name: Name; seededBug: string }) {
   return defineInjectionPoint({
     ...generator,
@@ -197,13 +208,13 @@ function defineSequence<const Name extends string>(length: number, generator: { 
       const { script, parameters, system } = context;
       script.talk(system.senders, { count: parameters.count });
       for (const [round, outage] of outages.entries()) {
-        // Only the catch-up can advance a client's cursor, so a client that is hit does not send.
+        // The affected client does not send, so that only its catch-up can advance its read position.
         if (outage === 'busy') beginWithMessages(context, injection, peersOf(injection, system.fewTalkers));
         else begin(context, injection);
         if (round === outages.length - 1) return;
         if (injection.subject.hasClient) awaitReturn(context, injection);
         else script.until('healed');
-        // No event shows the end of a login, or of a server's work on its files.
+        // Wait a fixed time, because no event marks the end of a login or of a server's file recovery.
         script.wait(2 * parameters.outageUs);
         script.until('delivered');
       }
@@ -237,7 +248,7 @@ export const injectionPoints = [
       const { script, parameters, system } = context;
       const { count, outageUs } = parameters;
       const isCheap = injection.subject.hasClient || injection.cause.stopsNodes === undefined;
-      // Harm to others needs a narrow race, and so more rounds.
+      // One node's fault harms the other nodes only in a narrow race, so use more rounds if rounds are cheap.
       const rounds = count * (isCheap ? Math.min(4, 2 * injection.subject.nodes.length) : 1);
       for (let round = 0; round < rounds; round++) {
         script.send(round % 2 === 0 ? system.fewTalkers : system.senders, { count: count + 1, everyTrips: 0.5 });
@@ -254,16 +265,17 @@ export const injectionPoints = [
   }),
 
   defineInjectionPoint({
-    // A clog holds the handshake, so the time of the recovery is known whatever the retry timer is.
+    // A network stall (`clog`) holds back the reconnect handshake. The recovery then starts when the stall ends,
+    // whatever the client's retry timer is.
     name: 'before-a-burst',
-    seededBug: 'the server awaits a call between the history and the subscription',
+    seededBug: 'a message is lost between reading the history and subscribing',
     classes: ['network'],
     variants: (injection) =>
       onceIf(isRepeatableEvent(injection) && !!injection.cause.stopsNodes && !!injection.subject.program),
     write(context, injection) {
       const { script, parameters, system } = context;
       const { nodes } = injection.subject;
-      // The length of a catch-up is unknown, so each burst is twice as long as the one before.
+      // The duration of a catch-up is unknown, so each burst lasts twice as long as the previous one.
       for (let round = 0; round < parameters.count; round++) {
         begin(context, injection, 10_000);
         script.wait(10_000);
@@ -324,7 +336,7 @@ export const injectionPoints = [
   }),
 
   defineInjectionPoint({
-    // Nobody sends, so each sync is one of an election.
+    // No client sends during the failovers, so every disk sync belongs to an election.
     name: 'in-a-failover',
     seededBug: 'a server saves its new role in two writes',
     classes: ['network'],
@@ -348,7 +360,8 @@ export const injectionPoints = [
   }),
 
   defineInjectionPoint({
-    // The length of the command's work is unknown, so each round waits four times as long as the one before.
+    // The duration of the command is unknown, so each round waits four times as long as the previous one before the
+    // fault.
     name: 'during-a-command',
     seededBug: 'a compaction removes the old log before the new one is complete',
     classes: [],
@@ -364,7 +377,7 @@ export const injectionPoints = [
         script.send(system.oneSender, { count: 2 });
         script.waitTrips(2);
         giveCommand(context, itemAt(injection.subject.nodes, 0), spec, round);
-        // The last round leaves the command time to finish, and sends messages into its result.
+        // The last round gives the command time to finish, and sends messages that meet the state it leaves.
         if (round === 5) script.spread(system.senders, parameters.count, outageUs / 2);
         script.wait(round === 5 ? outageUs : 4 ** round * 1_000);
         begin(context, injection);
@@ -376,7 +389,7 @@ export const injectionPoints = [
 
   defineInjectionPoint({
     name: 'in-the-first-boot',
-    seededBug: 'the server takes a half-made data directory for a complete one',
+    seededBug: 'the server mistakes a half-initialized data directory for a complete one',
     classes: [],
     variants: (injection, system) =>
       isRepeatableEvent(injection) && !injection.subject.hasClient
@@ -407,7 +420,8 @@ export const injectionPoints = [
   }),
 
   defineInjectionPoint({
-    // A message may start the timer anywhere on its path.
+    // The system may start the timer at any stage of a message's delivery, so try just before and just after it
+    // expires.
     name: 'around-a-timer',
     seededBug: 'a timer cleans up after a client that has just returned',
     classes: [],
@@ -423,7 +437,7 @@ export const injectionPoints = [
       const aroundUs = timerUs + sign * aroundTimerUs;
       script.send(system.oneSender);
       script.wait(aroundUs);
-      // The outage ends around the timer too.
+      // The outage also lasts about as long as the timer.
       begin(context, injection, aroundUs);
       script.until('healed');
       script.talk(system.oneSender, { count: parameters.count });
@@ -431,9 +445,9 @@ export const injectionPoints = [
   }),
 
   defineInjectionPoint({
-    // Small settings, a backlog and failovers make the rare branches likely.
+    // Minimal protocol settings, a backlog and failovers make it likely that the code reaches its `sometimes` branches.
     name: 'at-a-rare-branch',
-    seededBug: 'a rare step empties both copies of a log before it writes them again',
+    seededBug: 'a rare code path empties both copies of a log before it rewrites them',
     classes: [],
     variants(injection, system) {
       const { nodes, hasClient } = injection.subject;
@@ -458,7 +472,7 @@ export const injectionPoints = [
 
   defineSequence(3, {
     name: 'three-times',
-    seededBug: 'a client never resets its count of attempts, and stops catching up',
+    seededBug: 'a client never resets its retry counter, and stops catching up',
   }),
 
   withMegabytes,

@@ -1,4 +1,4 @@
-/** What injection points need to know about an injection. */
+/** Helpers for injection points. An injection is a condition or an event, together with the nodes that it hits. */
 import type { Sender } from '../script.ts';
 import type { Context, Injection } from './define.ts';
 import type { Subject } from './subjects.ts';
@@ -11,7 +11,7 @@ export function begin(
   cause.begin(context, subject, lengthUs);
 }
 
-/** Whether the injection has a node or a link, and may come at any time and more than once. */
+/** Whether the fault targets a node or a link, and can be injected at any time and more than once. */
 export function isRepeatable({ cause, subject }: Injection): boolean {
   return !cause.isFinal && !cause.isRequest && subject.nodes.length > 0;
 }
@@ -28,33 +28,42 @@ export function isOfClients({ hasClient, peer }: Subject): boolean {
   return hasClient && peer === undefined;
 }
 
-/** The senders that the injection does not hit, if there are any. A link between peers needs the messages of its ends. */
+/**
+ * Returns the senders that the fault does not hit, or all senders if it hits every one. A fault on a link between peers
+ * also gets all senders, because that link may carry only the messages of its two ends.
+ */
 export function peersOf({ subject }: Injection, senders: readonly Sender[]): readonly Sender[] {
   if (subject.peer !== undefined && !subject.hasClient) return senders;
   const others = senders.filter(({ client }) => !subject.nodes.includes(client));
   return others.length > 0 ? others : senders;
 }
 
-/** A client that connects only when it sends would never end the wait for its connection. */
+/** Limits the wait for a reconnect, because a client that connects only when it sends would never reconnect. */
 export const reconnectPatienceUs = 5_000_000;
 
-/** Flow control or a lock may rightly block the others while a client has trouble. A rate limit may take a minute. */
+/**
+ * Limits the wait for other clients' acknowledgements while one client is faulty. Flow control or a lock may
+ * legitimately block them. The limit is long because a rate limit can also delay them.
+ */
 export const blockedPatienceUs = 35_000_000;
 
-/** Ends the phase when the injection is over, and its nodes are connected again. */
+/** Makes the script wait until the fault has ended and the affected nodes have reconnected. */
 export function awaitReturn({ script }: Context, { subject }: Injection): void {
   const nodes = subject.peer === undefined ? subject.nodes : [];
   if (nodes.length > 0) script.until({ reconnected: nodes }, reconnectPatienceUs);
   script.until('healed');
 }
 
-/** Whether the injection hits only clients, and others can send meanwhile. */
+/** Whether the fault hits only clients, and leaves at least one sender unaffected. */
 export function sparesSender(injection: Injection, senders: readonly Sender[]): boolean {
   const isSpared = ({ client }: Sender) => !injection.subject.nodes.includes(client);
   return isOfClients(injection.subject) && isRepeatable(injection) && senders.some(isSpared);
 }
 
-/** Begins the injection, and the traffic of `send`. Clients stay hit until they have something to catch up on. */
+/**
+ * Starts the fault and calls `send`. If the fault hits only clients and spares a sender, it lasts at least until the
+ * first acknowledgement, so that those clients have a message to catch up on.
+ */
 export function beginInTraffic(context: Context, injection: Injection, lengthUs: number, send: () => void): void {
   const { script, system } = context;
   const beginInjection = () => begin(context, injection, lengthUs);

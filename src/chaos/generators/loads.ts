@@ -15,15 +15,17 @@ import type { Subject } from './subjects.ts';
 import type { System } from './system.ts';
 
 interface Load {
-  /** The messages from each program of clients. */
+  /** The number of messages that each client program sends. */
   readonly count: number;
   readonly sizeBytes?: number;
-  /** The shortest length of a condition, which also lasts until the load is acknowledged. Default: an ordinary outage. */
+  /**
+   * The minimum duration of a lasting fault, which also continues until the load is acknowledged. Default: `outageUs`.
+   */
   readonly lengthUs?: number;
   readonly endsRun: boolean;
 }
 
-/** The load comes during a condition, or before an event. */
+/** Defines an injection point that sends a heavy load during a lasting fault, or before an event such as a crash. */
 function defineLoad<Name extends string>(
   generator: Pick<InjectionPoint<Name>, 'name' | 'seededBug'>,
   applies: (injection: Injection, system: System) => boolean,
@@ -39,7 +41,8 @@ function defineLoad<Name extends string>(
       const { endsRun, lengthUs = outageUs, ...load } = loadOf(context);
       const isLarge = load.sizeBytes !== undefined;
       const oneOfEach = peersOf(injection, system.oneSender);
-      // Buffers must fill before a timeout ends the connection, and a rate limit applies to each sender.
+      // Use all senders for large messages: buffers must fill before a timeout closes the connection, and each sender
+      // may be rate-limited.
       const peers = isLarge ? peersOf(injection, system.senders) : oneOfEach;
       if (endsRun) script.endRun();
       script.talk(peers);
@@ -54,10 +57,11 @@ function defineLoad<Name extends string>(
       }
       const isSpared = sparesSender(injection, peers);
       const sendLoad = () => {
-        // The other servers must first take over.
+        // In a replicated program, first give the other instances time to take over.
         script.wait(system.isReplicated(injection.subject.program ?? '') ? failoverUs : outageUs / 10);
         script.send(peers, series);
-        // A fault of a server may rightly block or reject the load. An absent client may not.
+        // A server fault may legitimately block or reject the load, so that wait has a timeout. An offline client must
+        // not block other senders, so that wait has none.
         if (!isSpared) script.until('acknowledged', shortUs);
         else
           script.until('acknowledged', injection.cause.classes.includes('disconnects') ? undefined : blockedPatienceUs);
@@ -69,30 +73,31 @@ function defineLoad<Name extends string>(
   });
 }
 
-/** A queue may limit its bytes, or the number of its messages. */
+/** Splits `totalBytes` into many messages, because a queue may limit either its bytes or its number of messages. */
 function loadOfBytes(totalBytes: number, { parameters: { largeBytes, messagesFor } }: Context) {
   const count = Math.min(Math.max(150, Math.ceil(totalBytes / largeBytes)), messagesFor(8_000));
   return { count, sizeBytes: Math.min(largeBytes, Math.ceil(totalBytes / count)), endsRun: true };
 }
 
 /**
- * In a long stall, a heartbeat ends the connection, and the catch-up hides the messages that were dropped. But only a
- * stall that outlasts a stated deadline shows that it delays the other clients.
+ * Returns how long to stall a receiver. The stall is short, because in a long one a heartbeat timeout closes the
+ * connection, and the catch-up then hides any dropped messages. If the scenario sets a delivery deadline, the stall
+ * outlasts that deadline, to show whether it delays the other clients.
  */
 function briefStallUs({ parameters: { shortUs, longUs }, system }: Context): number {
   const { hasDeliveryDeadline, deliveryUs } = system.scenario.deadlines;
   return hasDeliveryDeadline ? Math.min(longUs, shortUs + 2 * deliveryUs) : shortUs;
 }
 
-/** Other events do not depend on the amount of data. */
+/** Only lasting faults and events that stop a node are tested under load. Other events do not depend on data volume. */
 const takesLoad = (injection: Injection) =>
   isLastingCondition(injection) || (isRepeatable(injection) && !!injection.cause.stopsNodes);
 const takesExtremeLoad = (injection: Injection) => isLastingCondition(injection) && isOfClients(injection.subject);
 
-/** The writers of one test. More make it dearer by their square, because each also receives. */
+/** The maximum number of writers in one test. The cost grows quadratically, because each writer also receives. */
 const maxWriters = 48;
 
-/** The bytes that all users together get in one test. */
+/** The maximum number of bytes delivered to all users together in one test. */
 const maxFanOutBytes = 100_000_000;
 
 export const withABacklog = defineLoad(
@@ -102,7 +107,7 @@ export const withABacklog = defineLoad(
 );
 
 export const withMegabytes = defineLoad(
-  { name: 'with-megabytes', seededBug: 'a start reads only the first megabytes of the log' },
+  { name: 'with-megabytes', seededBug: 'at startup, the server reads only the first megabytes of its log' },
   (injection, { hasPrograms }) => takesLoad(injection) && (hasPrograms || isOfClients(injection.subject)),
   // The buffers of a busy connection grow to 3 MB.
   (context) => ({ ...loadOfBytes(3_600_000, context), lengthUs: briefStallUs(context) }),
@@ -122,7 +127,7 @@ export const withManyMegabytes = defineLoad(
 
 export const withManyWriters = defineInjectionPoint({
   name: 'with-many-writers',
-  seededBug: 'a full batch leaves out the rest of the queue, which counts as stored',
+  seededBug: 'when a batch is full, the rest of the queue is dropped but counts as stored',
   classes: [],
   variants: (injection, system) => onceIf(isRepeatable(injection) && writersOf(system).length > 1),
   write(context, injection) {
@@ -133,7 +138,8 @@ export const withManyWriters = defineInjectionPoint({
     if (needsVirtualUsers) script.world = { ...script.world, clients: writers.length };
     const series = { count: Math.ceil((20 * count) / writers.length), everyUs: 0 };
     const isCondition = injection.cause.role === 'condition';
-    // An event meets their requests, and their retries meet new ones. A condition lets them queue up.
+    // An event hits the writers' requests in flight, and their retries then mix with new requests. A lasting fault
+    // starts first, so that the requests queue up.
     if (!isCondition) {
       script.send(writers, series);
       script.until('first-acknowledged');
@@ -146,13 +152,14 @@ export const withManyWriters = defineInjectionPoint({
 });
 
 export const withVirtualUsers = defineInjectionPoint({
-  // Each message costs a delivery per user, so there are only a few.
+  // Sends only a few messages, because each one costs a delivery per virtual user.
   name: 'in-a-crowd',
-  seededBug: 'the server skips the catch-up of clients that exceed its limit of reconnects',
+  seededBug: 'the server skips the catch-up of clients that exceed its reconnect limit',
   classes: [],
   variants(injection, system) {
     const { cause, subject } = injection;
-    // One user's event is no harder among virtual users. One user's condition may hold up all others.
+    // Skip an event that hits one user, because more users do not make it harder. Keep a lasting fault of one user,
+    // because it may block all the others.
     const isOfOneUser = isOfClients(subject) && subject.program !== undefined;
     const matters = !subject.isRepeat && !(isOfOneUser && cause.role === 'event');
     return onceIf(system.virtualUserPrograms.length > 0 && isRepeatable(injection) && matters);
@@ -173,7 +180,10 @@ export const withVirtualUsers = defineInjectionPoint({
   },
 });
 
-/** `all-clients` then means all users but the senders. One client is a user who is no instance, and so gets a machine of its own. */
+/**
+ * Retargets a client fault for a run with virtual users. `all-clients` becomes all users except the senders. A fault on
+ * one client program hits that program's first virtual user, which then gets its own machine.
+ */
 function amongVirtualUsers(subject: Subject, system: System): Subject {
   if (!isOfClients(subject)) return subject;
   const programs = system.virtualUserPrograms.filter(({ isReliable }) => !isReliable);
@@ -184,7 +194,10 @@ function amongVirtualUsers(subject: Subject, system: System): Subject {
   return own === undefined ? subject : { ...subject, target: itemAt(own.clients, own.nodes.length) };
 }
 
-/** The clients that may send in the first room. Further `users` join them, unless the scenario says who is a member or sends. */
+/**
+ * Returns the clients that may send in the first room. Virtual users are added, unless the scenario lists the members
+ * or the senders.
+ */
 function writersOf(system: System): readonly Sender[] {
   const [first] = system.senders;
   if (first === undefined) return [];
@@ -196,7 +209,7 @@ function writersOf(system: System): readonly Sender[] {
   return Array.from({ length }, (_, index) => ({ client: system.clientName(index + 1), room: first.room }));
 }
 
-/** Each second sender moves to the second room if it may send there, so that a batch mixes rooms. */
+/** Moves every other sender to the second room, if it may send there, so that a server's batch mixes rooms. */
 function inBothRooms(senders: readonly Sender[], system: System): readonly Sender[] {
   const others = system.secondRoom.flatMap(({ room }) => system.allSendersIn(room));
   const moved = (sender: Sender) => others.find(({ client }) => client === sender.client) ?? sender;

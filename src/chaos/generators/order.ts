@@ -1,4 +1,6 @@
-/** Groups the tests of a system into kinds, and orders them by the table of `priorities.ts`. */
+/**
+ * Groups the tests that differ only in target or variant into kinds, and orders them by the table in `priorities.ts`.
+ */
 import { changes, hasChanges, withChanges } from './changes.ts';
 import { causes, injectionsOf, kindAt, pairsOf, type Test, testsAt, trafficTests } from './combine.ts';
 import { conditions } from './conditions.ts';
@@ -9,24 +11,27 @@ import { type Priority, priorities } from './priorities.ts';
 import type { System } from './system.ts';
 import { similarRooms, traffic } from './traffic.ts';
 
-/** A further test of a kind comes so many places later for each restart that the one before it costs. */
+/**
+ * Spreads out tests of the same kind: the next one moves back this many positions for each unit of the previous one's
+ * cost. The unit is one restart of all servers.
+ */
 const placesPerRestart = 2.5;
 
-/** Among the smoke tests, the test for a further program or seed comes so many places later. */
+/** In the smoke tests, the same test for the next program or the next seed comes this many positions later. */
 const placesPerRound = 12;
 
-/** Traffic without faults finds less than the first conditions and events. */
+/** Tests without faults find fewer bugs than the best fault tests, so their ranks start here. */
 const firstRankOfTraffic = 8;
 
 export interface Kind {
-  /** The name of its tests without their subjects: `crashes-when-idle`, `is-down+reconnects`. */
+  /** The test name without target and variant: `crashes-when-idle`, `is-down+reconnects`. */
   readonly name: string;
-  /** The lower, the earlier. */
+  /** Kinds with a lower rank run earlier. */
   readonly rank: number;
   readonly tests: readonly Test[];
 }
 
-/** All kinds that apply to the system. */
+/** Returns all tests that apply to the system, grouped by kind. */
 export function kindsOf(system: System): readonly Kind[] {
   const injections = new Map(causes.map((cause) => [cause, injectionsOf(cause, system)]));
   const plain = traffic.map((generator, place): Kind => {
@@ -52,18 +57,25 @@ export function kindsOf(system: System): readonly Kind[] {
   return [...plain, ...steps, ...pairs, ...changing].filter(({ tests }) => tests.length > 0);
 }
 
-/** Leaves out the kinds that have no test left. */
+/** Filters the tests of each kind, and drops the kinds that have no test left. */
 export function keepTests(kinds: readonly Kind[], isKept: (test: Test) => boolean): readonly Kind[] {
   return kinds.map((kind) => ({ ...kind, tests: kind.tests.filter(isKept) })).filter(({ tests }) => tests.length > 0);
 }
 
-/** The generators of pages come first, if they apply. They are listed last, so that the others keep their places. */
+/**
+ * Returns a generator's rank. The browser tab generators are ranked among themselves, so they come early if they apply.
+ * They are last in their list, so that they do not shift the ranks of the other generators.
+ */
 function placeOf(cause: Cause): number {
   const list: readonly Cause[] = cause.role === 'event' ? events : conditions;
   return 2 + (isOfTabs(cause) ? list.filter(isOfTabs) : list).indexOf(cause);
 }
 
-/** A request may take a sender out of its room, and other rooms would need messages of their own. */
+/**
+ * Whether a test kind gets a variant with edits and deletions. Tests of requests do not, because a leave or a kick may
+ * remove the sender from its room. Neither does the test of similar rooms, because each room would need its own earlier
+ * messages.
+ */
 function takesChanges({ name }: Kind): boolean {
   const isOfRequest = causes.some((cause) => cause.isRequest && cause.name === name);
   return !isOfRequest && name !== similarRooms.name;
@@ -73,7 +85,7 @@ function kindWithChanges({ name, rank, tests }: Kind): Kind {
   return { name: `${name}+${changes.name}`, rank, tests: tests.map(withChanges) };
 }
 
-/** Whether the smoke tests have the kind for each program. */
+/** Whether the smoke tests run this test kind against every program. */
 export function isBasic({ name }: Kind): boolean {
   return priorities.some((row) => row.kind === name && isForEachProgram(row));
 }
@@ -82,7 +94,10 @@ function isForEachProgram({ smoke }: Priority): boolean {
   return smoke === 'each-program' || smoke === 'basic-steps';
 }
 
-/** With pages, a message costs a hundred times as much. So the general rows add only basic kinds to the smoke tests, once. */
+/**
+ * Returns the priority table for this system. With browser clients, a message costs a hundred times as much CPU time.
+ * So of the general rows, only those that run against every program stay in the smoke tests, with a single seed.
+ */
 function prioritiesOf({ pages }: System): readonly Priority[] {
   if (pages.length === 0) return priorities.filter(({ needsPages }) => !needsPages);
   return priorities.map((row) => {
@@ -91,7 +106,7 @@ function prioritiesOf({ pages }: System): readonly Priority[] {
   });
 }
 
-/** The kinds that the rows name, in their order, each with its first row. */
+/** Maps each test kind that `rows` lists to its first row, in the order of the rows. */
 function listedIn(rows: readonly Priority[], kinds: readonly Kind[]): ReadonlyMap<Kind, Priority> {
   const listed = new Map<Kind, Priority>();
   for (const row of rows) {
@@ -124,14 +139,16 @@ function firstOf(tests: readonly Test[], smoke: Priority['smoke']): readonly Tes
   return ofFirstInstances.filter((each) => each === ofFirstInstances.find(({ program }) => program === each.program));
 }
 
-/** Copies of the test that hits the most programs. Their names end with `#2`, `#3` and so on. */
+/** Repeats the test that hits the most programs, to run it with other timing. The names end in `#2`, `#3` and so on. */
 function furtherSeedsOf(tests: readonly Test[], seeds: number): readonly Test[] {
   const widest = tests.find(({ program }) => program === undefined) ?? tests[0];
   if (widest === undefined) return [];
   return Array.from({ length: seeds - 1 }, (_, index) => ({ ...widest, name: `${widest.name}#${index + 2}` }));
 }
 
-/** `restartsOf` gives the cost of a test, as a number of restarts of all servers. */
+/**
+ * Orders the tests that follow the smoke tests. `restartsOf` gives a test's cost, measured in restarts of all servers.
+ */
 export function restOf(
   kinds: readonly Kind[],
   system: System,

@@ -1,6 +1,7 @@
 /**
- * The table that orders the plan. Its rows are chosen by hand, and checked with `npm run bugs`: a search does not learn.
- * Kinds that cost little or find much come early. A kind without a row follows by the places of its generators.
+ * The table that orders the test plan. Test kinds that are cheap or find many bugs come early. The order is fixed: it
+ * is chosen by hand and checked with `npm run bugs`. Kinds that are not listed come last, ordered by the ranks of their
+ * generators.
  */
 import type { conditions } from './conditions.ts';
 import type { events } from './events.ts';
@@ -17,21 +18,25 @@ type PairName = `${ConditionName}+${EventName}` | `${EventName}+${ConditionName}
 export interface Priority {
   readonly kind: SingleName | `${SingleName}+changes` | PairName;
   /**
-   * The smoke tests are the first so many tests of the kind, all of them, the first for each program, or those at the
-   * basic steps of each program (`Step.isBasic`). A row without `smoke` places its kind among the steps and pairs.
+   * Selects the tests of this kind that are smoke tests: the first N, all, the first for each program, or those at each
+   * program's most important steps (`Step.isBasic`). A row without `smoke` orders its kind among the tests that follow
+   * the smoke tests.
    */
   readonly smoke?: number | 'all' | 'each-program' | 'basic-steps';
-  /** The smoke tests are chosen only among the tests that hit a program of clients. */
+  /** Only tests that hit a client program can become smoke tests. */
   readonly of?: 'clients';
-  /** For races: one smoke test of the kind runs so many times, with other random timing. Default: 1. */
+  /** How often one smoke test of this kind runs, each time with different random timing, to find races. Default: 1. */
   readonly seeds?: number;
-  /** The row applies only to a system with pages. */
+  /** The row applies only if the system has browser clients. */
   readonly needsPages?: true;
 }
 
-/** Of two rows for one kind in the smoke tests, or after them, the first that applies counts. */
+/**
+ * A test kind may have several rows. The first applicable row with `smoke` counts, and so does the first without it.
+ */
 export const priorities: readonly Priority[] = [
-  // With pages, the mistakes lie in the client. In each pair, a message is pending when the user acts.
+  // With browser clients, most bugs are in the client. In each pair of faults, a message is still unacknowledged when
+  // the user acts.
   { kind: 'reloads', smoke: 'each-program', needsPages: true },
   { kind: 'link-fails-one-way+reloads', smoke: 1, needsPages: true },
   { kind: 'opens-a-second-tab', smoke: 'each-program', needsPages: true },
@@ -78,11 +83,11 @@ export const priorities: readonly Priority[] = [
   { kind: 'link-is-cut', smoke: 'each-program' },
   { kind: 'is-down', smoke: 'each-program' },
   { kind: 'crashes', smoke: 'each-program' },
-  // The first run has the first seed.
+  // The profiling run has already run this test once, so only the additional seeds are listed.
   { kind: 'crashes-when-idle', smoke: 0, seeds: 4 },
   { kind: 'restarts', smoke: 'each-program' },
   { kind: 'crashes-at-each-step', smoke: 'basic-steps' },
-  // Another client overtakes the one that is held.
+  // Lets another client's message overtake that of the paused client.
   { kind: 'is-paused-at-each-step', smoke: 'all', of: 'clients' },
   { kind: 'steady-traffic', smoke: 'each-program' },
   { kind: 'is-away-with-a-backlog', smoke: 1 },
@@ -139,11 +144,11 @@ export const priorities: readonly Priority[] = [
   { kind: 'clock-jumps-ahead', smoke: 'each-program' },
   { kind: 'a-crowd-is-present', smoke: 'each-program' },
   { kind: 'disk-rots', smoke: 'each-program' },
-  // An end that sends notices these two faults at once, so traffic would hide them.
+  // A node that sends notices these two faults at once, so they are tested without traffic.
   { kind: 'one-end-is-reset-when-idle', smoke: 'each-program' },
   { kind: 'is-silently-offline-when-idle', smoke: 'each-program' },
 
-  // The first steps and pairs.
+  // The first tests after the smoke tests.
   { kind: 'reconnects-in-a-reconnect' },
   { kind: 'loses-power-at-each-step' },
   { kind: 'is-away-with-a-thousand-messages' },

@@ -1,4 +1,4 @@
-/** The things that a condition or an event hits: a server, several servers, clients, or a link. Peers count as servers. */
+/** The targets of faults: a server, several servers, clients, or a link. Peer-to-peer clients count as servers. */
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { isPage } from '../pages.ts';
@@ -7,21 +7,26 @@ import type { Nodes, Trigger } from '../script.ts';
 import type { System } from './system.ts';
 
 export interface Subject {
-  /** Follows the name of the generator: `crashes/db2`. */
+  /** The target's part of the test name: `db2` in `crashes/db2`. */
   readonly label: string;
-  /** Its column in the table. Undefined for several programs. */
+  /** The target's program, which is its column in the result table. Undefined if the target spans several programs. */
   readonly program: string | undefined;
-  /** The nodes that it has, or may have. */
+  /** The names of the nodes that the fault hits, or may hit. */
   readonly nodes: readonly string[];
-  /** For a link, its first end. */
+  /** The nodes that the fault rule names. For a link, these are its first end. */
   readonly target: Nodes;
   /** The second end of a link. */
   readonly peer?: Nodes;
-  /** False for peers that are hit as servers. */
+  /** Whether the target includes a client. False for peers that are targeted as servers. */
   readonly hasClient: boolean;
-  /** A further instance of a program, or a further link between the same programs. */
+  /**
+   * Whether the target resembles an earlier one: another instance of a program, or another link between two programs.
+   */
   readonly isRepeat: boolean;
-  /** An event that shows it at work, counted from the start of traffic, and the subject for that event. */
+  /**
+   * Aims the fault at whichever node or connection is busy. `trigger` is the event that identifies it, counted from the
+   * start of traffic, and `subject` is the target to use once that event has happened.
+   */
   readonly atWork?: { readonly trigger: Trigger; readonly subject: Subject };
 }
 
@@ -38,7 +43,9 @@ function nodeSubject({ name, program, isClient, isPeer }: ProfiledNode, isRepeat
   return { label: name, program, nodes: [name], target: name, hasClient: isClient && !isPeer, isRepeat };
 }
 
-/** Whichever instance the trigger happens at. Outside traffic, the first instance stands for it. */
+/**
+ * Targets whichever instance the trigger event happens on. Tests that do not use the trigger hit the first instance.
+ */
 function instanceAtWork(instances: readonly ProfiledNode[], trigger: Trigger): Subject {
   const first = itemAt(instances, 0);
   const subject = { ...nodeSubject(first, false), label: first.program };
@@ -46,14 +53,18 @@ function instanceAtWork(instances: readonly ProfiledNode[], trigger: Trigger): S
 }
 
 /**
- * The leader differs from run to run. It is the first instance that writes when traffic begins; later, any instance may write
- * next. The fault then waits until messages are at each point of their path.
+ * Returns a trigger that identifies the leader, which differs from run to run. The leader is the first instance that
+ * writes to disk after traffic begins; later writes may come from any instance. The fault then waits one round trip, so
+ * that messages are in flight at every stage.
  */
 function leaderOf(instances: readonly string[]): Trigger {
   return { event: { wrote: instances }, nth: 1, waitTrips: 1 };
 }
 
-/** The first instances of each server program. The leader of a replicated one is a subject too, under the program's name. */
+/**
+ * Returns the first few instances of each server program as fault targets. A replicated program also gets a target for
+ * its current leader, labelled with the program's name.
+ */
 export function servers(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
   return programsOf([...system.servers, ...system.peers].filter(applies)).flatMap((instances) => {
     const { program, syncs } = itemAt(instances, 0);
@@ -76,12 +87,15 @@ function group(label: string, nodes: readonly ProfiledNode[], hasClient = false)
     : [];
 }
 
-/** Empty for a single server. */
+/** Returns one target for all servers, and one for all peers. A group with fewer than two nodes is left out. */
 export function allServers(system: System): readonly Subject[] {
   return [...group('all-servers', system.servers), ...group('all-peers', system.peers)];
 }
 
-/** As many servers, or peers, as the model lets fail at once. Empty if it allows all, or only one. */
+/**
+ * Targets as many servers, or peers, as the fault model lets fail at once. Returns no target if that is all of them or
+ * only one, because other targets cover those cases.
+ */
 export function mostServers({ servers, peers, failures }: System): readonly Subject[] {
   return [servers, peers].flatMap((all) => {
     const names = failures.mostOf(namesOf(all));
@@ -120,23 +134,28 @@ export function clientSubject(nodes: readonly ProfiledNode[]): Subject {
   return { label: program, program, nodes: namesOf(nodes), target: namesOf(nodes), hasClient: true, isRepeat: false };
 }
 
-/** Several clients of each program, because one client's trouble may harm another. */
+/** Returns one target per client program. Each has several clients, because one client's fault may harm another. */
 export function clients(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
   return victimsOf(system, applies).map(clientSubject);
 }
 
-/** The last client of each program. If there are three, it only reads. */
+/** Targets the last client of each program. If the program has three clients, that client only receives. */
 export function oneClient(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
   return victimsOf(system, applies).map((nodes) => clientSubject(nodes.slice(-1)));
 }
 
-/** One page of each program. It sends if any does, and the faults of clients and of their links hit it too. */
+/**
+ * Targets one browser client of each program, preferably one that sends. Client and link faults hit that client too.
+ */
 export function pages(system: System): readonly Subject[] {
   const sends = ({ name }: ProfiledNode) => system.senders.some(({ client }) => client === name);
   return victimsOf(system, isPage).map((nodes) => clientSubject([nodes.find(sends) ?? itemAt(nodes, 0)]));
 }
 
-/** The consumers of a work queue are part of the service. In traffic, the subject is one that has just got a job. */
+/**
+ * Targets the consumers of a work queue, which count as part of the service. Under traffic, the fault hits a consumer
+ * that has just received a job.
+ */
 export function workers(system: System): readonly Subject[] {
   const consumers = system.clients.filter(({ hasDelivered }) => system.isQueue && hasDelivered);
   const from = namesOf(system.profile.nodes.filter(({ isClient }) => !isClient));
@@ -146,14 +165,14 @@ export function workers(system: System): readonly Subject[] {
   });
 }
 
-/** In the order of their programs. */
+/** Returns all nodes that faults may hit, grouped by program. */
 function linkEndsOf(system: System): readonly ProfiledNode[] {
   return programsOf([...new Set([...system.servers, ...system.peers, ...system.clients])]).flat();
 }
 
 /**
- * Both directions of each link. A client may choose another server in each run, so its link leads to all instances. Of
- * the clients of a program, those of `clients` stand for all.
+ * Returns a target for each direction of each link. A client may connect to a different server instance in each run, so
+ * its link covers all instances. Each client program gets one link, with the clients that `clients()` selects.
  */
 export function directedLinks(system: System): readonly Subject[] {
   const victims = clients(system);
@@ -176,7 +195,7 @@ export function directedLinks(system: System): readonly Subject[] {
     };
     const first = endOf(from);
     const second = endOf(to);
-    // The later program is the column, so that the first links of all columns connect the whole system.
+    // Report the link under the later of its two programs. Then one link per program is enough to cover the system.
     const { program } = nodes.indexOf(from) < nodes.indexOf(to) ? to : from;
     const ends = { nodes: [...first.nodes, ...second.nodes], target: first.nodes, peer: second.nodes };
     const link = { label: `${first.label}/${second.label}`, program, ...ends, hasClient, isRepeat: place > 0 };
@@ -184,7 +203,10 @@ export function directedLinks(system: System): readonly Subject[] {
   });
 }
 
-/** The link between two followers may be idle. In traffic, the subject is one between the leader and any other instance. */
+/**
+ * Under traffic, targets the links between the leader and the other instances, because a link between two followers may
+ * be idle.
+ */
 function withLeader(link: Subject, system: System): Subject {
   const program = defined(link.program, 'the program of a link');
   const subject = { ...link, target: 'it', peer: program };
@@ -198,8 +220,8 @@ export function undirectedLinks(system: System): readonly Subject[] {
 }
 
 /**
- * In traffic, the subject is the connection on which one of the link's programs has just sent bytes to the other. A link
- * that no message takes may have no connection, so it counts as a repeat, and is no smoke test.
+ * Under traffic, targets the connection on which one end of the link has just sent data to the other. A link that
+ * carries no messages may have no connection at all, so it is marked `isRepeat`, which keeps it out of the smoke tests.
  */
 export function withBytesUnderWay(link: Subject, system: System): Subject {
   const aimed = system.profile.messageSteps.flatMap((step) => {
@@ -207,14 +229,14 @@ export function withBytesUnderWay(link: Subject, system: System): Subject {
     const subject = isOnConnection ? atStep(link, step, system) : undefined;
     return subject === undefined ? [] : { trigger: step, subject };
   });
-  // The last step carries the message to its receivers, and no sender retries it.
+  // Use the last send: it carries the message towards its receivers, and the original sender will not retry it.
   const atWork = aimed.at(-1);
   return atWork === undefined ? { ...link, isRepeat: true } : { ...link, atWork };
 }
 
 /**
- * The subject for a fault that waits for this step. Undefined if the step happens elsewhere. A step names all instances of
- * a program, so it needs no further instances as subjects.
+ * Returns the target for a fault that this step triggers, or undefined if the step does not happen on `subject`. A step
+ * matches all instances of its program, so repeated instances also return undefined.
  */
 export function atStep(subject: Subject, step: Step, system: System): Subject | undefined {
   const { target, peer, program, isRepeat } = subject;

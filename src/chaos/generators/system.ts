@@ -1,4 +1,7 @@
-/** The system as generators see it: who sends, who only reads, and which nodes faults may hit. */
+/**
+ * The system under test as the test generators see it: which clients send or only receive, and which nodes faults may
+ * hit.
+ */
 import { clientName, clientNumber, type FaultClass, type Scenario } from '../../scenario/index.ts';
 import type { ProgramPlan } from '../../scenario/types.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
@@ -7,18 +10,18 @@ import { isPage } from '../pages.ts';
 import type { Profile, ProfiledNode } from '../profile.ts';
 import type { Sender, World } from '../script.ts';
 
-/** The keys of the scenario that the user has written, and that tests must keep. */
+/** Which scenario keys the user has set. Generated tests must not override them. */
 export interface Stated {
-  /** The rooms, their members, or operations in them. */
+  /** Whether the scenario sets the rooms, or has its own operations, which may refer to rooms. */
   readonly rooms: boolean;
   readonly members: boolean;
   readonly size: boolean;
   readonly alphabet: boolean;
-  /** With all `users`. */
+  /** The scenario's total number of clients, including virtual users. */
   readonly clients: number;
 }
 
-/** What the tested code says about itself. */
+/** The operator commands, rare branches (`sometimes`) and settings that the code under test declares. */
 export interface Declared extends Pick<SystemUnderTest, 'commands'> {
   readonly sometimes: readonly string[];
   /** The smallest values of a protocol's settings that work together. */
@@ -31,14 +34,17 @@ interface SystemOptions {
   readonly stated: Stated;
   readonly declared: Declared;
   readonly failures: AllowedFailures;
-  /** The classes of faults that tests may use. */
+  /** The fault classes that tests may use. */
   readonly classes: readonly FaultClass[];
 }
 
-/** More senders make a test dearer, and find no more. */
+/** More senders make a test more expensive without finding more bugs. */
 const maxSendersPerProgram = 2;
 
-/** A fault may stop any peer, and the link between two peers may carry only their own messages. So several always send. */
+/**
+ * Several peers always send, because a fault may stop any one of them, and because a link between two peers may carry
+ * only their own messages.
+ */
 const maxSendingPeers = 3;
 
 export class System {
@@ -76,7 +82,7 @@ export class System {
     return this.scenario.programs !== undefined;
   }
 
-  /** The names of the clients that are pages. */
+  /** The names of the clients that run in a browser. */
   get pages(): readonly string[] {
     return this.profile.nodes.filter(isPage).map(({ name }) => name);
   }
@@ -85,7 +91,10 @@ export class System {
     return this.scenario.guarantees.to === 'one';
   }
 
-  /** Whether tutti may choose the rooms: the scenario names none, and each receiver subscribes to any room. A queue has one. */
+  /**
+   * Whether tutti may choose the room names: the scenario sets none, and every receiver subscribes to any room that it
+   * is given. Always false for a work queue, which has a single room.
+   */
   get takesAnyRoom(): boolean {
     const receivers = this.profile.nodes.filter(({ hasDelivered }) => hasDelivered);
     const isFree = !this.stated.rooms && !this.isQueue;
@@ -110,7 +119,10 @@ export class System {
     return [...this.senders, ...this.secondRoom];
   }
 
-  /** One sender in each of two rooms. A client whose send fails reconnects, which may cure it, so the others only read. */
+  /**
+   * One sender in each of two rooms, while the other clients only receive. A client whose send fails reconnects, and
+   * that could hide a broken subscription.
+   */
   get fewTalkers(): readonly Sender[] {
     return [...this.oneSender, ...this.secondRoom];
   }
@@ -119,7 +131,10 @@ export class System {
     return this.#firstOfEachProgram(this.allSendersIn(room), maxSendersPerProgram);
   }
 
-  /** If no client handles `broadcast`, all are senders, and the run reports the mistake. */
+  /**
+   * Returns the room's members that may send. If no client handles `broadcast` requests, every member counts as a
+   * sender, so that the run reports the missing handler.
+   */
   allSendersIn(room: string): readonly Sender[] {
     const { senders } = this.scenario.workload;
     const listed = typeof senders === 'string' ? undefined : senders.map((number) => this.clientName(number));
@@ -129,7 +144,7 @@ export class System {
     return members.map((client) => ({ client, room }));
   }
 
-  /** The servers that faults may hit. Those that a message uses most come first. */
+  /** The servers that faults may hit, starting with those that do the most work per message. */
   get servers(): readonly ProfiledNode[] {
     return this.profile.nodes.filter(({ isClient, isReliable }) => !isClient && !isReliable);
   }
@@ -168,7 +183,7 @@ export class System {
     return instances.some((one) => instances.some((other) => this.areLinked(one, other)));
   }
 
-  /** Of the profiled clients. */
+  /** Returns the room's members, limited to the clients in the system profile. */
   membersOf(room: string): readonly string[] {
     const { members = [] } = this.scenario.topology.rooms.find(({ name }) => name === room) ?? {};
     return members.map((number) => this.clientName(number)).filter((name) => this.node(name) !== undefined);

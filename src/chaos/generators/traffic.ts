@@ -7,12 +7,15 @@ import { type Context, defineTraffic, once, onceIf } from './define.ts';
 import type { System } from './system.ts';
 
 /**
- * The profile measures the cost of an idle system in this time before the last message of `single-messages`. It is no
- * multiple of a usual period, so a heartbeat meets at most one of the last two messages.
+ * The pause before the last message of the test `single-messages`. Profiling measures the cost of an idle system during
+ * this pause. It is not a multiple of any common timer period, so a heartbeat cannot coincide with both of the last two
+ * messages.
  */
 export const idleGapUs = 2_137_000;
 
-/** Delayed acknowledgements and writes of one message must not pass for steps of the next. */
+/**
+ * The pause after each message, so that profiling does not attribute its delayed ACKs and writes to the next message.
+ */
 const afterMessageUs = 250_000;
 
 export const singleMessages = defineTraffic({
@@ -30,13 +33,13 @@ export const singleMessages = defineTraffic({
   },
 });
 
-/** Just above common limits. */
+/** Message sizes in bytes, each just above a common size limit. */
 const largeSizes = [300, 1_100, 4_200, 8_300, 17_000, 66_000];
 const hugeSizes = [110_000, 270_000, 1_100_000, 4_300_000];
 
 export const largeMessages = defineTraffic({
   name: 'large-messages',
-  seededBug: 'the server cuts a message at 4 KiB',
+  seededBug: 'the server truncates a message at 4 KiB',
   variants: (system) => onceIf(maxBytesOf(system) > usualBodyBytes),
   write: (context) => sendSizes(context, largeSizes),
 });
@@ -45,12 +48,12 @@ function maxBytesOf({ stated, scenario }: System): number {
   return stated.size ? scenario.workload.sizeBytes.max : Number.POSITIVE_INFINITY;
 }
 
-/** The largest size that the first job tries. */
+/** The largest message size that the profiling runs try. */
 export function largestTriedBytes(system: System): number {
   return Math.min(Math.max(...largeSizes), maxBytesOf(system));
 }
 
-/** A shorter body has no room for a word of another alphabet. */
+/** A shorter message body is too small for a word with special characters. */
 const minTextBytes = 8;
 
 function takesOtherTexts(system: System): boolean {
@@ -60,12 +63,13 @@ function takesOtherTexts(system: System): boolean {
 const sizePatienceUs = 10_000_000;
 
 /**
- * The script lowers a size to the stated one, so the series ends there. A service must take each size that is stated.
- * Otherwise it may have a limit, and the first size is enough for an effect.
+ * Sends one message of each size, and stops at the scenario's maximum size. If the scenario sets a size, the service
+ * must accept every message. If not, the service may have a size limit, so only the smallest message must arrive.
  */
 function sendSizes({ script, system }: Context, sizes: readonly number[]): void {
   script.triesSizes = true;
-  // A client may retry an unstated size for ever. The checker exempts that, which would weaken other tests.
+  // A client may retry an oversized message forever. The checker tolerates that, which would weaken the checks of other
+  // tests in the same run.
   if (!system.stated.size) script.placeInRun = 'alone';
   for (const sizeBytes of sizes) {
     const isNeeded = system.stated.size || sizeBytes === sizes[0];
@@ -96,7 +100,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'all-send-at-once',
-    seededBug: 'a batch of concurrent messages goes to the room of the first',
+    seededBug: "a batch of concurrent messages goes to the first message's room",
     variants: once,
     write({ script, parameters, system }) {
       const senders = system.rooms.slice(0, 5).flatMap((room) => system.sendersIn(room));
@@ -110,7 +114,7 @@ export const traffic = [
     variants: (system) => onceIf(takesOtherTexts(system)),
     write({ script, parameters: { count, largeBytes }, system: { oneSender } }) {
       script.talk(oneSender, { count, alphabet: 'punctuation' });
-      // These need several segments, which may split a character.
+      // These messages span several TCP segments, so a segment boundary may split a character.
       script.talk(oneSender, { count, alphabet: 'punctuation', sizeBytes: Math.ceil(largeBytes / 2) });
       script.talk(oneSender, { count: 2 * count, everyUs: 0, alphabet: 'unicode', sizeBytes: largeBytes });
     },
@@ -118,7 +122,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'line-breaks',
-    seededBug: 'the server cuts a text at its first line break',
+    seededBug: 'the server truncates a text at its first line break',
     variants: (system) => onceIf(takesOtherTexts(system)),
     write: ({ script, parameters: { count }, system }) =>
       script.talk(system.oneSender, { count, alphabet: 'multiline' }),
@@ -134,9 +138,9 @@ export const traffic = [
   }),
 
   defineTraffic({
-    // A client that waits for each acknowledgement sends them back to back.
+    // Requests all messages at once. A client that waits for each acknowledgement sends them back to back instead.
     name: 'pipelined-sends',
-    seededBug: 'a client takes the answer of a rate limit for an acknowledgement',
+    seededBug: 'a client mistakes a rate-limit response for an acknowledgement',
     variants: once,
     write: ({ script, parameters, system }) =>
       script.talk(system.oneSender, { count: 20 * parameters.count, everyUs: 0 }),
@@ -147,7 +151,7 @@ export const traffic = [
     seededBug: 'a message that arrives while the server closes an idle connection is lost',
     variants: (system) => affordableTimers(system).map((timerUs) => ({ label: formatDuration(timerUs), timerUs })),
     write({ script, system: { oneSender } }, { timerUs }) {
-      // The timer may start anywhere on the path of a message.
+      // Vary the gap, because the system may start the timer at any stage of a message's delivery.
       for (let eighths = 0; eighths <= 9; eighths++) {
         script.send(oneSender);
         script.wait(timerUs);
@@ -168,7 +172,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'long-silence',
-    seededBug: 'the server drops an idle subscription, and keeps its connection',
+    seededBug: 'the server drops an idle subscription, but keeps the connection open',
     variants: once,
     write: (context) => keepSilent(context, context.parameters.longUs),
   }),
@@ -185,7 +189,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'outlives-each-timer',
-    seededBug: 'the refresh of a token drops the subscriptions of its connection',
+    seededBug: 'a token refresh drops the subscriptions of its connection',
     variants: once,
     write(context) {
       const { system, parameters } = context;

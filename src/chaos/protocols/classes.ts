@@ -1,6 +1,7 @@
 /**
- * Assigns classes of faults, such as `network` or `crashes`, to each seed of a protocol. Each round has a run without
- * faults, then each class alone. All other seeds get all classes at once: hard bugs need several.
+ * Assigns fault classes, such as `network` or `crashes`, to each seed of a protocol's random runs. In every 50 seeds,
+ * the first has no faults, and the next ones have one class each. The rest get all classes, because hard bugs need
+ * several.
  */
 import type { FaultClass } from '../../scenario/index.ts';
 import { hashText } from '../../simulator/random/index.ts';
@@ -8,14 +9,16 @@ import { hashText } from '../../simulator/random/index.ts';
 export interface SeedClasses {
   /** From mild to harsh. Empty for a run without faults. */
   readonly classes: readonly FaultClass[];
-  /** The number of earlier seeds with this class alone, or of earlier seeds at all. */
+  /**
+   * The number of earlier seeds with this class alone. For a seed with all classes, the number of all earlier seeds.
+   */
   readonly seedsBefore: number;
 }
 
 const seedsPerRound = 50;
 
 export function classesOfSeed(seed: string, allowed: readonly FaultClass[]): SeedClasses {
-  // A seed that is no positive number counts as its hash.
+  // If the seed is not a positive integer, use its hash.
   const index = /^[1-9]\d{0,14}$/.test(seed) ? Number(seed) - 1 : hashText(seed) >>> 0;
   const classes = [[], ...allowed.map((name) => [name])][index % seedsPerRound];
   return { classes: classes ?? allowed, seedsBefore: classes ? Math.floor(index / seedsPerRound) : index };

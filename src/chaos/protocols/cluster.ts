@@ -12,7 +12,7 @@ import type { Feature, SwarmConfig } from './swarm.ts';
 /** These features need elections, or a second copy of the data. */
 const replicatedFeatures: readonly Feature[] = ['epochs', 'short-terms', 'rot', 'lost-nodes'];
 
-/** A cluster that exercises the seed's swarm configuration. The cluster has only the parts that the protocol uses. */
+/** Draws a topology that suits the features enabled for this seed. It sets only the keys that the protocol uses. */
 export function drawTopology(
   random: RandomStream,
   { system: { topologyOptions, observes = [] }, scenario: { model } }: ChaosInput,
@@ -26,7 +26,8 @@ export function drawTopology(
   // A single replica makes runs cheap, and no other copy hides an error of its disk.
   const singlePercent = features.has('disk-errors') ? 60 : needsReplicas ? 0 : role === 'replica' ? 10 : 70;
   const canTruncate = uses('retention') && observes.includes('truncated');
-  // A number of faulty servers is a claim about the scenario's cluster, and may be too much for a smaller one.
+  // A numeric `faulty` is a claim about the scenario's cluster size, and may be too high for a smaller cluster. So the
+  // scenario's server counts are kept in that case.
   const drawsServers = typeof model.faulty !== 'number';
   return {
     ...(uses('shards') && { shards: isArgument('shard') || random.chance(5) ? 2 : 1 }),
@@ -63,7 +64,7 @@ export function drawSettings(
   return Object.fromEntries(entries);
 }
 
-/** Mostly below the default, because a short run fills only small windows, caches and files. */
+/** Draws a value that is usually below the default, because a short run fills only small windows, caches and files. */
 function drawValue(random: RandomStream, setting: Setting): number {
   // A setting may state a narrower range for generated scenarios (`chaos`).
   const { min, max } = setting.chaos ?? setting;

@@ -19,7 +19,9 @@ export function drawLatencies(random: RandomStream): ScenarioFragment {
 /** Between `ssd` and `hdd`, with a long tail. */
 const networkDisk = { p50: '300us', p90: '2ms', p99: '20ms', max: '100ms' };
 
-/** The latency of a write. A sync takes ten times as long: most are fast, and some take a second. */
+/**
+ * Write latencies of an overloaded disk. A sync takes ten times as long, so most syncs are fast and some take a second.
+ */
 const overloadedDisk = { p50: '200us', p90: '3ms', p99: '100ms', max: '200ms' };
 
 /** `stated` is the `network` section that the user wrote. */
@@ -40,7 +42,7 @@ export function drawNetwork(
   const loss = fractionOf('loss', 100, 150_000);
   const duplicate = fractionOf('late-packets', 40, 200_000);
   const reorder = fractionOf('late-packets', 60, 400_000);
-  // A straggler should arrive when its term, session or operation is over.
+  // Delay a late packet long enough that it arrives after its term, session or operation is over.
   const straggle = fractionOf('late-packets', 90, 400_000);
   const delay = `${duration(failoverUs / 20)}..${duration(random.logUniform(failoverUs / 2, failoverUs * 10))}`;
   return {
@@ -54,7 +56,7 @@ export function drawNetwork(
   };
 }
 
-/** Only the errors that every protocol must survive. */
+/** Draws the `disk` section. It uses only the disk errors that every protocol must survive. */
 export function drawDisk(random: RandomStream, { usesDisks }: Profile, { features }: SwarmConfig): ScenarioFragment {
   if (!usesDisks) return {};
   const errors = ['fail-read', 'fail-write', 'fail-sync'];

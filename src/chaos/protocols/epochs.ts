@@ -1,6 +1,7 @@
 /**
- * Blocks directed links and kinds of packets at random, each for an epoch of about one failover. Many such faults
- * overlap, so each node sees another part of an election. Each is a fault of its own, which shrinking can remove.
+ * Randomly blocks single link directions and packet types, each for about the duration of one failover (an epoch). Many
+ * of these faults overlap, so each node sees a different subset of an election's packets. Each block is a separate
+ * fault, so shrinking can remove them one by one.
  */
 import { around, duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { PacketRoute, Profile } from './profile.ts';
@@ -10,7 +11,7 @@ import type { TargetRole } from './swarm.ts';
 const maxEpochs = 100;
 const maxNodesOfRole = 5;
 
-/** `durationUs` is that of the workload. */
+/** Draws the fault rules that block links and packet types. `durationUs` is the duration of the workload. */
 export function drawEpochs(
   random: RandomStream,
   profile: Profile,
@@ -33,7 +34,7 @@ export function drawEpochs(
     const receivers = from === to ? countOf(to) - 1 : countOf(to);
     return block({ from, to }, faultsPerLink * countOf(from) * receivers);
   });
-  // On a FIFO link, no kind of packet can overtake another.
+  // Blocking a single packet type would let other packets overtake it, which a FIFO link forbids.
   if (scenario.model.links === 'fifo') return ofLinks;
   const faultsPerSender = random.oneOf([0.1, 0.3, 0.5]);
   const ofKinds = routes.map(({ kind, from, to }) => ({
@@ -43,7 +44,10 @@ export function drawEpochs(
   return [...ofLinks, ...ofKinds];
 }
 
-/** The packets among the nodes of the role. If there are none, their packets to and from other nodes. */
+/**
+ * Returns the packet types that nodes of this role exchange with each other. If there are none, returns those that they
+ * exchange with other roles.
+ */
 function routesOf({ routes }: Profile, role: TargetRole): readonly PacketRoute[] {
   const own = routes.filter(({ from, to }) => from === role || to === role);
   const inner = own.filter(({ from, to }) => from === to);

@@ -1,6 +1,6 @@
 /**
- * Draws a fault plan that the protocol claims to survive: rules for each feature that swarm testing has enabled for the
- * seed, and a few of any kind. Most bugs need a second fault before the protocol has recovered from the first.
+ * Draws fault rules that the protocol claims to survive: some for each feature that swarm testing has enabled for the
+ * seed, and a few arbitrary ones. Most bugs need a second fault before the protocol has recovered from the first.
  */
 import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
 import { fitToModel } from './model.ts';
@@ -8,7 +8,7 @@ import { type RuleContext, RuleGenerator, verbOf } from './rules.ts';
 import type { Feature } from './swarm.ts';
 import type { FrequentCommand } from './workload.ts';
 
-/** By feature, the rules that it adds. Most other features change only the workload or the environment. */
+/** The fault rules that each swarm feature adds. Most other features change only the workload or the environment. */
 const rulesOf: Partial<Record<Feature, (rules: RuleGenerator) => readonly ScenarioFragment[]>> = {
   restarts: (rules) => rules.restarts(),
   cuts: (rules) => rules.outages('cuts', 1.2),
@@ -32,6 +32,6 @@ export function drawFaults(random: RandomStream, context: RuleContext, commands:
   const count = Math.max(0, random.integer(1, 3) - featureRules.length - Math.min(1, interruptions.length));
   const others = Array.from({ length: count }, (_, nth) => generatorOf(`rule ${nth}`).any());
   const rules = [...featureRules, ...interruptions, ...others].filter(verbOf);
-  // `at-least: 0` allows that a generated fault never happens: it may find no target, or never be triggered.
+  // With `at-least: 0`, the run is valid even if a generated fault never happens, for lack of a target or a trigger.
   return fitToModel(random.fork('model'), rules, context).map((rule) => ({ ...rule, 'at-least': 0 }));
 }

@@ -1,4 +1,4 @@
-/** Fits the drawn fault rules of a protocol's random run to its model. */
+/** Adjusts the fault rules of a protocol's random run so that they stay within its fault model. */
 import { AllowedFailures } from '../model.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { Profile } from './profile.ts';
@@ -36,20 +36,29 @@ const memberOfGroup: ReadonlyMap<unknown, string> = new Map([
   ['nodes', 'node'],
 ]);
 
-/** A run skips the crash of a group that is too large. Crashes of single nodes add up to the limit. */
+/**
+ * Makes a crash rule hit one node instead of a group. The simulator would skip a group crash that exceeds the model's
+ * limit of faulty nodes, whereas single crashes can add up to that limit.
+ */
 function withOneVictim(rule: ScenarioFragment): ScenarioFragment {
   const verb = crashVerbOf(rule);
   return verb === undefined ? rule : { ...rule, [verb]: memberOfGroup.get(rule[verb]) ?? rule[verb] };
 }
 
-/** A plain client may crash even if no server may. One client must remain, so that something is delivered. */
+/**
+ * Returns how many nodes may crash permanently. It is at least 1, because a non-peer client may crash even if no server
+ * may. One client must survive, so that messages can still be delivered.
+ */
 function maxCrashesOf({ scenario, nodes }: Profile, hitsClients: boolean): number {
   const counted = nodes.filter(({ role, isPeer }) => role !== 'client' || isPeer).map(({ name }) => name);
   const allowed = new AllowedFailures(scenario.model, nodes, 1).mostOf(counted);
   return Math.max(1, hitsClients ? Math.min(allowed.length, scenario.topology.clients - 1) : allowed.length);
 }
 
-/** A rule that repeats would use up all crashes at the start of the run, so it gets random times up to `lastUs`. */
+/**
+ * Turns a crash rule into up to `count` permanent crashes. A periodic rule would use them all up at the start of the
+ * run, so it is replaced by crashes at random times up to `lastUs`.
+ */
 function permanentCrashes(
   random: RandomStream,
   { every, ...rule }: ScenarioFragment,

@@ -21,7 +21,7 @@ export interface Outage {
 }
 
 export interface OutageKind {
-  /** Its relative probability among all classes. */
+  /** The relative probability of this outage among the outages of all fault classes. */
   readonly weight: number;
   /** The target of the fault. `disk` is a server that writes files. */
   readonly hits: 'client' | 'server' | 'disk';
@@ -50,7 +50,7 @@ const oneWayPartition = ({ random, target, length }: Outage) => ({
   for: length,
 });
 
-/** A round trip on the grey link takes about as long as the timer. */
+/** Slows the target's links so that a round trip takes about as long as the timer `timerUs`. */
 const delay = ({ random, target, length, timerUs }: Outage) => ({
   grey: target,
   loss: random.oneOf(['0%', '0%', '20%']),
@@ -82,7 +82,7 @@ export const outageKinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = 
   ],
   // A protocol gets no signals.
   deploys: [],
-  // A protocol has no pages.
+  // A protocol has no browser clients.
   tabs: [],
   crashes: [
     { weight: 8, hits: 'server', restarts: true, rule: crash },

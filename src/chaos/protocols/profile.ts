@@ -15,13 +15,14 @@ export interface Profile {
   readonly protocol: SystemUnderTest;
   /** The cluster, without generated faults. */
   readonly scenario: Scenario;
-  /** A fixed leader is never replaced. */
+  /** The cluster's nodes. `isFixedLeader` marks a leader that the protocol never replaces. */
   readonly nodes: readonly Pick<SimNodeSpec, 'name' | 'role' | 'shard' | 'isFixedLeader' | 'isPeer'>[];
-  /** From a broadcast to its first delivery. A peer's delivery to itself does not count. */
+  /** The time from a broadcast to its first delivery. A peer's delivery to itself does not count. */
   readonly broadcastUs: number;
   /**
-   * From the crash of a server, or from its restart if no other took over, to the first delivery of a later message.
-   * If no server may crash, the protocol's longest timer. At least three times `broadcastUs`.
+   * The time from a server's crash to the first delivery of a later message. If no other server took over, it counts
+   * from the restart. If no server may crash, it is the protocol's longest timer. It is at least three times
+   * `broadcastUs`.
    */
   readonly failoverUs: number;
   /** False if no message was delivered, or none after the crash. Then `failoverUs` is a guess. */
@@ -29,14 +30,14 @@ export interface Profile {
   /** Mean time between two events. */
   readonly eventGapUs: number;
   readonly usesDisks: boolean;
-  /** Without the packets that a node sends to itself. */
+  /** The packet types that were seen, except packets that a node sends to itself. */
   readonly routes: readonly PacketRoute[];
 }
 
-/** `recovery` has the packets that only startup and recovery use. */
+/** When a packet type occurs: in normal `traffic`, or only during startup and `recovery`. */
 export type Phase = 'traffic' | 'recovery';
 
-/** A kind of packet, with the roles of its sender and its receiver. */
+/** A packet type, with the roles of its sender and its receiver. */
 export interface PacketRoute {
   readonly kind: string;
   readonly phase: Phase;
@@ -49,7 +50,7 @@ const broadcastGapUs = 250_000;
 /** Just before the fourth broadcast. */
 const cutAtUs = 4 * broadcastGapUs - 1_000;
 
-/** The replica must catch up, which may take packets of further kinds. */
+/** Makes one replica miss a broadcast, so that profiling also sees the packet types of a catch-up. */
 const missedBroadcast: FaultRule = {
   verb: 'partition',
   cut: { kind: 'one-way', from: { kind: 'leader', shard: 1 }, to: { kind: 'one', role: 'replica' } },
@@ -62,16 +63,19 @@ const missedBroadcast: FaultRule = {
 /** Just before the fifth broadcast. */
 const crashAtUs = 5 * broadcastGapUs - 1_000;
 
-/** Faults of links last a millisecond or more, so shorter scales make no sense. */
+/**
+ * A lower bound for `failoverUs`. Fault durations are fractions of that time, and a link fault must last at least 1 ms.
+ */
 const minFailoverUs = 20_000;
 
-/** Longer timers clean up, and detect no failure. */
+/** Timers longer than this are assumed to do cleanup rather than failure detection. */
 const maxTimerUs = 5_000_000;
 
 /** @throws SetupError if the protocol rejects the cluster. */
 export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
   const { system: protocol, scenario } = options;
-  // A leader that restarts at once may just continue. The others have to notice that it is gone.
+  // If the protocol elects leaders, keep the crashed leader down long enough to force a failover. After a quick restart
+  // it might simply continue.
   const downUs = scenario.topology.replicas > 1 && protocol.observes?.includes('becameLeader') ? 10_000_000 : 2_000;
   const profiling = new ProfilingRun();
   let running: Simulator | undefined;
@@ -138,9 +142,9 @@ class ProfilingRun {
   broadcastUs: number | undefined;
   failoverUs: number | undefined;
   usesDisks = false;
-  /** By kind of packet, the first sender and receiver. */
+  /** The first sender and receiver of each packet type. */
   readonly links = new Map<string, readonly [NodeId, NodeId]>();
-  /** The kinds of packets between the first delivery and the cut. */
+  /** The packet types of normal traffic: those seen between the first delivery and the partition. */
   readonly steadyKinds = new Set<string>();
   #crashedUs = Number.POSITIVE_INFINITY;
   readonly #broadcasts = new Map<MessageId, Pick<TraceEntry, 'atUs' | 'node'>>();

@@ -1,6 +1,6 @@
 /**
- * Draws single rules of a fault plan, mostly aimed at one role of nodes (`swarm.role`). Most times are multiples of the
- * profile's `failoverUs` or `broadcastUs`.
+ * Draws individual fault rules, mostly aimed at the nodes of one role (`swarm.role`). Most durations are multiples of
+ * the measured failover time (`failoverUs`) or broadcast latency (`broadcastUs`).
  */
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import { faultClasses } from '../../scenario/index.ts';
@@ -11,20 +11,20 @@ import type { Phase, Profile } from './profile.ts';
 import { type Feature, featureSpecs, type SwarmConfig, type TargetRole } from './swarm.ts';
 import type { FrequentCommand } from './workload.ts';
 
-/** The shortest time that a link keeps its state, with room for rounding. */
+/** The minimum duration of a link fault (1 ms), plus a margin for rounding. */
 const minLinkUs = 1_100;
 
-/** These peers have all the links of a cluster of five. */
+/** Slowing the links of four peers covers every link in a cluster of five. */
 const maxGreyPeers = 4;
 
-/** By role, the observations of a recovery. */
+/** For each node role, the events that a protocol reports when such a node recovers. */
 const recoveryObservations = {
   replica: ['becameLeader', 'restored'],
   gateway: ['connected'],
   client: ['connected', 'resumed'],
 } as const;
 
-/** Undefined if the rule has no fault. */
+/** Returns the rule's fault type, such as `crash`, or undefined if the rule has no fault. */
 export function verbOf(rule: ScenarioFragment): string | undefined {
   return Object.keys(rule).sort().find(classOfFault);
 }
@@ -44,7 +44,7 @@ export class RuleGenerator {
   readonly #role: TargetRole;
   readonly #durationUs: number;
   readonly #powerLossPercent: number;
-  /** Whether `leader` and `minority` mean anything. */
+  /** Whether there are several replicas, so that the targets `leader` and `minority` make sense. */
   readonly #isReplicated: boolean;
   /** Whether the rules aim at clients that talk to each other. Those get the faults of servers. */
   readonly #aimsAtPeers: boolean;
@@ -73,7 +73,10 @@ export class RuleGenerator {
     return { every: around(gapUs), ...this.#anyFault(false, gapUs / 3) };
   }
 
-  /** Mostly quick restarts, so that the new process meets the packets and the peers of the old one. */
+  /**
+   * Draws mostly quick restarts, so that the new process gets packets meant for the old one, from peers that have not
+   * noticed the crash.
+   */
   restarts(): readonly ScenarioFragment[] {
     const gapUs = this.#gapUs(this.#role === 'replica' ? 0.5 : 0.2, 2.5);
     const restart = this.#random.durations(gapUs / 300, gapUs / 6);
@@ -81,8 +84,8 @@ export class RuleGenerator {
   }
 
   /**
-   * Crashes before random sends and disk calls. The crashes of one rule follow each other, so the node that would pass on
-   * the work of the first victim may be the second.
+   * Draws crashes just before random sends and disk calls. One rule may crash several nodes in a row, so the second
+   * crash may hit the node that was about to take over the first victim's work.
    */
   crashPoints(): readonly ScenarioFragment[] {
     const random = this.#random;
@@ -98,7 +101,10 @@ export class RuleGenerator {
     }));
   }
 
-  /** One of the feature's faults, again and again. It lasts up to `maxGaps` times the gap between two of them. */
+  /**
+   * Draws a rule that repeats one of the feature's faults. Each lasts up to `maxGaps` times the interval between
+   * faults.
+   */
   outages(feature: Feature, maxGaps: number): readonly ScenarioFragment[] {
     const gapUs = this.#gapUs(0.4, 3);
     const length = around(Math.max(2 * minLinkUs, this.#random.logUniform((maxGaps * gapUs) / 4, maxGaps * gapUs)));
@@ -116,13 +122,13 @@ export class RuleGenerator {
     const { failoverUs, scenario, nodes } = this.#profile;
     const delay = `0s..${duration(this.#random.logUniform(failoverUs / 10, failoverUs / 2))}`;
     const length = duration(Math.max(1, Math.min(this.#durationUs, scenario.limits.virtualUs / 4)));
-    // The links within a grey group stay fast, so each peer needs a rule of its own.
+    // A `grey` fault does not slow the links among its own targets, so each peer needs a separate rule.
     const peers = nodes.filter(({ role }) => role === 'client').slice(0, maxGreyPeers);
     const targets = this.#aimsAtPeers ? peers.map(({ name }) => name) : [this.#allOfRole()];
     return targets.map((grey) => ({ at: '0s', grey, loss: '0%', delay, for: length }));
   }
 
-  /** Hits a node at a step of ordinary traffic, or of the recovery from another fault, such as an election. */
+  /** Draws a fault that is triggered by an event of normal traffic, or of a recovery (such as an election). */
   afterEvent(phase: Phase): ScenarioFragment {
     const random = this.#random;
     const { protocol, nodes, routes, usesDisks, failoverUs, broadcastUs } = this.#profile;
@@ -147,7 +153,7 @@ export class RuleGenerator {
       [usesDisks ? 2 : 0, { synced: this.#allOfRole() }],
       [1, { observed: random.oneOf(['broadcast', 'outcome', 'delivered']) }],
     ]);
-    // Other nodes must often survive the same step, or the recovery never gets further.
+    // Often restrict the trigger to one node. If every node failed at this step, the recovery would never get past it.
     const onlyNode = random.chance(60)
       ? random.oneOf(nodes.filter(({ role }) => role === this.#role))?.name
       : undefined;
@@ -165,8 +171,8 @@ export class RuleGenerator {
   }
 
   /**
-   * Injects a fault soon after commands, and leaves time to recover between faults. Replicas that a command
-   * names are mostly cut off from the others, if they are a `minority` of their shard.
+   * Draws faults that follow operator commands closely, with time to recover in between. If a command names a minority
+   * of a shard's replicas, the fault usually partitions them from the other replicas.
    */
   duringCommands(commands: readonly FrequentCommand[]): readonly ScenarioFragment[] {
     const random = this.#random;
@@ -194,7 +200,7 @@ export class RuleGenerator {
     return rules;
   }
 
-  /** Damage shows only when a file is read again, so rot comes with restarts. */
+  /** Draws bit rot together with restarts, because corruption shows only when a file is read again. */
   rot(): readonly ScenarioFragment[] {
     const gapUs = this.#gapUs(0.5, 3);
     const crash = this.#allows('crash') && { crash: this.#random.oneOf(['replica', 'majority', 'replicas']) };
@@ -209,8 +215,8 @@ export class RuleGenerator {
   }
 
   /**
-   * Each new leader is cut off soon, and leaves unfinished work: entries that only a minority has, and syncs in
-   * progress.
+   * Partitions each new leader soon after its election, so that it leaves unfinished work: entries that only a minority
+   * has, and syncs in progress.
    */
   shortTerms(): readonly ScenarioFragment[] {
     if (!this.#isReplicated) return this.epochs();
@@ -244,7 +250,7 @@ export class RuleGenerator {
     return wipe === 'client' && scenario.topology.clients < 2 ? [] : [{ at, wipe }];
   }
 
-  /** The time between two faults of a rule. `min` and `max` are in failover times. */
+  /** Draws the time between two faults of a rule. `min` and `max` are multiples of the failover time. */
   #gapUs(min: number, max: number): number {
     const { failoverUs } = this.#profile;
     return Math.max(this.#random.logUniform(min * failoverUs, max * failoverUs), this.#durationUs / 1_000);
@@ -255,7 +261,7 @@ export class RuleGenerator {
     return (losesPower && this.#allows('power-loss')) || !this.#allows('crash') ? 'power-loss' : 'crash';
   }
 
-  /** One of the faults whose class the scenario allows. Empty if there is none. */
+  /** Picks one of the faults that this seed allows. Returns an empty object if it allows none. */
   #oneFault(faults: readonly WeightedFault[]): ScenarioFragment {
     return this.#random.weighted(faults.filter(([, fault]) => this.#allows(verbOf(fault) ?? ''))) ?? {};
   }
@@ -271,7 +277,9 @@ export class RuleGenerator {
     return this.#profile.nodes.some((node) => node.role === role) ? `${role}s` : 'servers';
   }
 
-  /** `isAimed`: the fault hits the node of the event. Its duration is up to four times `scaleUs`. */
+  /**
+   * Draws any fault, lasting up to four times `scaleUs`. If `isAimed`, it hits the node on which the trigger happened.
+   */
   #anyFault(isAimed: boolean, scaleUs: number): ScenarioFragment {
     const short = this.#random.durations(scaleUs / 300, scaleUs);
     const long = this.#random.durations(Math.max(minLinkUs, scaleUs / 4), scaleUs);
@@ -280,7 +288,10 @@ export class RuleGenerator {
     return this.#oneFault(this.#faultsOnTarget(target, ({ restarts }) => (restarts ? short : long)));
   }
 
-  /** One fault of each kind that has a length. The faults of clients hit any client instead of the target. */
+  /**
+   * Returns one weighted fault for each outage type for which `lengthOf` gives a duration. Client faults hit a random
+   * client, and all other faults hit `server`.
+   */
   #faultsOnTarget(server: string, lengthOf: (kind: OutageKind) => string | false): readonly WeightedFault[] {
     const random = this.#random;
     const { usesDisks, failoverUs, scenario } = this.#profile;
@@ -297,7 +308,10 @@ export class RuleGenerator {
       });
   }
 
-  /** A single late link lets a reply overtake the message that has caused it. */
+  /**
+   * Draws the links to cut between peers. It favours single links, because one delayed link lets a reply overtake the
+   * message that caused it.
+   */
   #cutAmongPeers(target: string): ScenarioFragment {
     const peer = target === 'it' ? target : 'client';
     return this.#random.weighted<ScenarioFragment>([

@@ -16,7 +16,9 @@ import { measureProfile, type Profile } from './profile.ts';
 import { drawSwarmConfig, type SwarmConfig } from './swarm.ts';
 import { drawOperations, drawWorkload } from './workload.ts';
 
-/** @throws SetupError if the stated scenario does not fit the protocol. */
+/**
+ * Generates the scenario data for one random run. @throws SetupError if the user's scenario does not fit the protocol.
+ */
 export function drawProtocolRun(random: RandomStream, input: ChaosInput, classes: SeedClasses): ScenarioFragment {
   const swarm = drawSwarmConfig(random.fork('swarm'), input, classes, hasOnlyPeers(input));
   const { data, profile } = drawCluster(random, input, swarm);
@@ -40,14 +42,14 @@ export function drawProtocolRun(random: RandomStream, input: ChaosInput, classes
     operations,
     faults: drawFaults(random.fork('faults'), { profile, swarm, durationUs }, commands),
     deadlines: { response: within, delivery: within },
-    // Each replica that `quorum` mode does not heal counts as a `retire` fault.
+    // In `quorum` mode, some replicas stay down after the other faults have ended. Each counts as a `retire` fault.
     heal: { within, ...(healsOnlyQuorum && { mode: 'quorum' }) },
     limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
     'at-least': healsOnlyQuorum ? { retire: 0 } : {},
   });
 }
 
-/** By the data of a scenario, because a large layout is dear. */
+/** Caches `hasOnlyPeers` per scenario, because building the node list of a large cluster is expensive. */
 const knownPeerSystems = new WeakMap<ScenarioFragment, boolean>();
 
 function hasOnlyPeers(input: ChaosInput): boolean {
@@ -62,7 +64,9 @@ function survivesLostReplicas({ scenario }: Profile): boolean {
 const deadlineFailovers = 40;
 const minDeadlineUs = 20_000_000;
 
-/** Sizes and settings are drawn up to this many times until they fit. Then settings alone get as many tries. */
+/**
+ * The number of attempts to draw a valid topology and settings. After that, as many attempts draw only the settings.
+ */
 const attempts = 6;
 
 interface Cluster {
@@ -70,7 +74,10 @@ interface Cluster {
   readonly profile: Profile;
 }
 
-/** The protocol may reject sizes and settings, and the scenario may name nodes that a small cluster lacks. */
+/**
+ * Draws clusters until one is valid. The protocol may reject a topology or settings, and the scenario may name nodes
+ * that a small cluster lacks.
+ */
 function drawCluster(random: RandomStream, input: ChaosInput, swarm: SwarmConfig): Cluster {
   const { chaos: _, ...stated } = input.data;
   const { system: protocol } = input;
@@ -91,7 +98,7 @@ function drawCluster(random: RandomStream, input: ChaosInput, swarm: SwarmConfig
 const knownClusters = new WeakMap<ScenarioFragment, Map<string, Cluster>>();
 const maxKnownClusters = 200;
 
-/** Undefined if the cluster does not fit the scenario or the protocol. */
+/** Profiles the cluster. Returns undefined if the cluster does not fit the scenario or the protocol. */
 function tryCluster(data: ScenarioFragment, input: ChaosInput): Cluster | undefined {
   const known = knownClusters.get(input.data) ?? new Map<string, Cluster>();
   knownClusters.set(input.data, known);
@@ -112,7 +119,7 @@ export function hasNamedNodes({ scenario, system }: ChaosInput): boolean {
     nodesByRegionOf(scenario, layout);
     return true;
   } catch (error) {
-    // `path` names the scenario key at fault. If it is empty, the mistake is in the protocol.
+    // `path` names the scenario key that caused the error. If it is empty, the mistake is in the protocol.
     if (error instanceof SetupError && error.path.length > 0) return false;
     throw error;
   }

@@ -1,4 +1,7 @@
-/** The features of runs of protocols, and their sets. Each seed aims its features at one role of nodes. */
+/**
+ * Swarm testing for protocols: each seed enables only a few features, such as restarts or packet loss, and aims them at
+ * the nodes of one role.
+ */
 
 import { type CommandSpec, type ObservationName, roles } from '../../contract/index.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
@@ -11,25 +14,28 @@ import type { SeedClasses } from './classes.ts';
 export type TargetRole = (typeof roles)[number];
 
 interface FeatureSpec {
-  /** The percentage of seeds that get the feature in addition to their set. */
+  /** The percentage of seeds that get this feature in addition to their predefined feature set. */
   readonly extraPercent: number;
-  /** The seed must have the class of one of these faults. */
+  /** The feature is enabled only if the seed allows at least one of these faults. */
   readonly faults?: readonly string[];
-  /** The protocol must report this observation. */
+  /** The feature is enabled only if the protocol reports this event to the checker. */
   readonly observes?: ObservationName;
 }
 
-/** The first five are rare extras, because two of them seldom leave a cluster the time to accept a message. */
+/**
+ * The first five features are rarely added as extras, because two of them together seldom leave a cluster enough time
+ * to accept a message.
+ */
 const specs = {
   restarts: { extraPercent: 5, faults: ['crash', 'power-loss'] },
   cuts: { extraPercent: 6, faults: ['partition', 'clog', 'disconnect'] },
   stalls: { extraPercent: 6, faults: ['pause', 'disk-stall', 'stop-reading'] },
-  /** Directed links and kinds of packets are blocked, each for about one failover. */
+  /** Single link directions and packet types are blocked, each for about one failover time. */
   epochs: { extraPercent: 3, faults: ['partition'] },
   /** Each new leader is cut off soon after its election. */
   'short-terms': { extraPercent: 0, faults: ['partition'], observes: 'becameLeader' },
   clocks: { extraPercent: 4, faults: ['clock-step', 'clock-freeze'] },
-  /** A fault hits the recovery from another one. */
+  /** A second fault hits during the recovery from the first. */
   'second-fault': { extraPercent: 15 },
   /** Nodes crash before a send or a disk call, and so inside a handler. */
   'crash-points': { extraPercent: 20, faults: ['crash', 'power-loss'] },
@@ -40,7 +46,7 @@ const specs = {
   'disk-errors': { extraPercent: 0, faults: ['failed-sync'] },
   rot: { extraPercent: 8, faults: ['rot'] },
   'lost-nodes': { extraPercent: 4, faults: ['wipe'] },
-  /** Commands of operators, with faults that interrupt them. */
+  /** Operator commands, with faults that interrupt them. */
   commands: { extraPercent: 15 },
   reads: { extraPercent: 12, observes: 'readReturned' },
   membership: { extraPercent: 12, observes: 'memberJoined' },
@@ -56,7 +62,9 @@ const extraPercent = Object.fromEntries(
   Object.entries(specs).map(([name, spec]) => [name, spec.extraPercent]),
 ) as Record<Feature, number>;
 
-/** A set is skipped if its first feature is impossible. */
+/**
+ * The predefined feature sets for each role. A set is skipped if the seed or the protocol rules out its first feature.
+ */
 const sets: Readonly<Record<TargetRole | 'peer', readonly (readonly [Feature, ...Feature[]])[]>> = {
   replica: [
     ['short-terms'],
@@ -109,9 +117,9 @@ export interface SwarmConfig {
   readonly hasOnlyPeers: boolean;
   readonly role: TargetRole;
   readonly features: ReadonlySet<Feature>;
-  /** The commands that are given often. */
+  /** The operator commands that this seed sends often. */
   readonly commands: readonly CommandSpec[];
-  /** Whether the model and the classes of the seed have this fault, which has its name from the catalogue. */
+  /** Whether both the fault model and the seed's fault classes allow `fault`, a name from the fault catalogue. */
   allows(fault: string): boolean;
 }
 
@@ -158,7 +166,10 @@ function drawFeatures(
   return new Set([...(possible[turn % possible.length] ?? []), ...extras]);
 }
 
-/** One or two commands, mostly for the role. Commands with arguments are preferred, because they can conflict. */
+/**
+ * Draws one or two commands, preferably for nodes of `role`. Commands with arguments are also preferred, because they
+ * can conflict.
+ */
 function drawCommands(random: RandomStream, protocol: SystemUnderTest, role: TargetRole): readonly CommandSpec[] {
   const weighted = roles.flatMap((owner) =>
     commandsOf(protocol, owner).map((spec) => {

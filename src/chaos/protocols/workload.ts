@@ -1,6 +1,6 @@
 /**
- * Draws the requests of clients, and the commands of operators, as parts of a scenario file. Each seed makes a few
- * kinds of them frequent (swarm testing).
+ * Draws client requests and operator commands, as sections of a scenario file. Each seed makes a few request and
+ * command types frequent (swarm testing).
  */
 import { type CommandArgument, type CommandSpec, type ObservationName, roles } from '../../contract/index.ts';
 import { isStated } from '../input.ts';
@@ -27,7 +27,7 @@ export function drawWorkload(
     Math.max(3 * failoverUs, maxProfiledEvents * eventGapUs),
     scenario.limits.virtualUs / 4,
   );
-  // Among peers, one broadcast may take a packet on each link.
+  // Peers get fewer broadcasts, because each broadcast may send a packet on every link.
   const drawnBroadcasts = hasOnlyPeers ? random.logUniform(10, 50) : random.logUniform(30, 150);
   const broadcasts = isStated(data, 'workload', 'broadcasts') ? scenario.workload.broadcasts : drawnBroadcasts;
   const { min, max } = scenario.workload.everyUs;
@@ -59,16 +59,16 @@ export function drawWorkload(
 
 type TimedOperation = readonly [atUs: number, operation: ScenarioFragment];
 
-/** One of the commands that the seed gives often. */
+/** One occurrence of an operator command that this seed sends often. */
 export interface FrequentCommand {
   readonly atUs: number;
-  /** The replicas that it names, if they are at most half of their shard. */
+  /** The replicas that the command's argument names, if they are at most half of their shard. */
   readonly minority: readonly string[] | undefined;
 }
 
 /**
- * Draws operator commands: many of those in the swarm configuration, and rarely others. Each gets a random time and a
- * random node that supports it. `commandsOf` leaves out those that only follow another command.
+ * Draws operator commands: many of those that the swarm configuration selects, and rarely others. Each gets a random
+ * time, and a random node that supports it. A follow-up command (`followedBy`) is sent only after its predecessor.
  */
 export function drawOperations(
   random: RandomStream,
@@ -118,14 +118,14 @@ interface CommandContext {
   readonly profile: Profile;
 }
 
-/** The command, and a client that uses the room if the command creates one. */
+/** Returns the command as an operation. If it creates a room, a client also joins that room and sends to it. */
 function commandAt(atUs: number, spec: CommandSpec, context: CommandContext): TimedOperation[] {
   const { random, node, profile } = context;
   const values: Record<string, unknown> = {};
   const uses: TimedOperation[] = [];
   for (const name of Object.keys(spec.arguments ?? {}).sort()) {
     const kind = spec.arguments?.[name] as CommandArgument;
-    // By name, so that the following command gets the same value.
+    // Fork the random stream by the argument's name, so that the follow-up command gets the same value.
     values[name] = drawArgument(kind, { ...context, random: random.fork(name) });
     if (typeof kind !== 'function' || profile.scenario.topology.clients === 0) continue;
     uses.push([atUs + profile.failoverUs, { client: 'c1', join: values[name] }]);
@@ -160,8 +160,8 @@ function drawReplicas(context: CommandContext): readonly boolean[] {
   const { random } = context;
   const replicas = replicasOf(context);
   const chosen = random.oneOf(replicas);
-  // With bit rot, all replicas but one are named. Of an odd number, that leaves an even number of voters: half of them
-  // are no quorum, and a damaged copy matters most.
+  // With bit rot, name all replicas but one, which leaves an even number of voters. Half of them are then not a quorum,
+  // and that is when a damaged copy matters most.
   if (context.swarm.features.has('rot') && replicas.length > 1) return replicas.map((replica) => replica !== chosen);
   const percent = random.oneOf([0, 0, 40, 100, 100]);
   return replicas.map((replica) => random.chance(percent) || replica === chosen);

@@ -1,4 +1,7 @@
-/** Moves a fault of a scenario to each step of a message. The steps are those that the plan would choose. */
+/**
+ * Makes variations of a scenario in which one fault is triggered by each step (a send, receive or disk call) of a
+ * message's delivery. The steps are sampled in the same way as for the test plan.
+ */
 import { itemAt } from '../../base/lists.ts';
 import type { RunNode } from '../../run/index.ts';
 import type { FaultRule, Scenario } from '../../scenario/index.ts';
@@ -11,16 +14,16 @@ import { messageStepsOf, programOf, sampleOf } from '../steps.ts';
 
 const maxSteps = 8;
 
-/** A trigger counts events until this long after the message's usual arrival. */
+/** The fault's trigger stays armed until this long after the message would normally have arrived. */
 const slackUs = 1_000_000;
 
 const patienceUs = 10_000_000;
 
-/** A message of a run without the fault. */
+/** A message's trace, recorded in a run without the fault that is being moved. */
 export interface TracedMessage {
   readonly id: string;
   readonly place: ScriptPlace;
-  /** From the start of its place. */
+  /** When the message was sent, measured from the start of its test or phase (`place`). */
   readonly sentUs: number;
   /** All events from its sending until its arrival. */
   readonly path: readonly TraceEntry[];
@@ -34,7 +37,10 @@ export interface Move extends ScriptPlace {
   readonly fromUs: number;
   readonly untilUs: number;
   readonly through: number | undefined;
-  /** The rule has chosen one of several nodes, and now hits the one that takes the step. */
+  /**
+   * Whether the fault now hits the node that performs the step. This applies if the rule originally picked one of
+   * several nodes.
+   */
   readonly hitsNodeOfStep: boolean;
 }
 
@@ -51,7 +57,10 @@ export function atEachStep(scenario: Scenario, index: number, message: TracedMes
   return sampleOf(steps, maxSteps).map((trigger) => ({ index, trigger, ...place, ...window, through, hitsNodeOfStep }));
 }
 
-/** Once a fault has left its phase, the script may wait in vain, such as for a reconnect. It must then go on. */
+/**
+ * Gives each phase of the test a timeout. After a fault has moved to another phase, its old phase may wait for an event
+ * that never comes, such as a reconnect.
+ */
 export function withPatience(scenario: Scenario, test: string | undefined): Scenario {
   const phases = scenario.phases.map((phase) =>
     phase.test === test ? { ...phase, patienceUs: phase.patienceUs ?? patienceUs } : phase,
@@ -59,14 +68,16 @@ export function withPatience(scenario: Scenario, test: string | undefined): Scen
   return { ...scenario, phases };
 }
 
-/** The fault lasts through as many phases as before. */
+/** Returns the moved fault's last phase, so that the fault spans as many phases as before. */
 function lastPhaseOf({ phase = 1, through }: FaultRule, place: ScriptPlace, { phases }: Scenario): number | undefined {
   if (through === undefined || place.phase === undefined) return undefined;
   const count = phases.filter(({ test }) => test === place.test).length;
   return Math.min(count, place.phase + through - phase);
 }
 
-/** The names of the nodes that the rule may hit. Undefined if they depend on the run, or it hits fixed links. */
+/**
+ * Returns the names of the nodes that the rule may hit, or undefined if they depend on the run or it hits fixed links.
+ */
 function victimsOf(rule: FaultRule): readonly string[] | undefined {
   const followsTrigger = targetsOf(rule).some(([{ kind }]) => kind === 'it');
   const ownTarget = 'target' in rule ? rule.target : undefined;

@@ -1,6 +1,6 @@
 /**
- * Writes the result of a transform back into the data of its scenario, because a failure file holds that form. Entries
- * keep their order, and all keys that no transform changes. A key with the value undefined is absent.
+ * Writes a transformed scenario back into its raw data, because that is the form that a failure file stores. List
+ * entries keep their order and all their unchanged keys. A key with the value undefined counts as absent.
  */
 import { itemAt } from '../../base/lists.ts';
 import {

@@ -6,7 +6,10 @@ import { smallBytes } from '../profile.ts';
 
 const maxBytesOfSeries = 50_000_000;
 
-/** Each series of messages keeps its rate, and lasts longer. The faults keep their places in it. */
+/**
+ * Stretches the scenario by `factor`. Each series of messages keeps its rate and lasts longer, and the faults keep
+ * their relative positions in it.
+ */
 export function scale(scenario: Scenario, factor: number): Scenario {
   const { workload, phases, operations, faults, limits } = scenario;
   const longer = (us: number) => Math.max(us, Math.min(us * factor, limits.absenceUs));
@@ -24,17 +27,17 @@ export function scale(scenario: Scenario, factor: number): Scenario {
     faults: faults.map((rule) => ({
       ...withLength(rule, ({ min, max }) => ({ min: longer(min), max: longer(max) })),
       timing: later(rule.timing, factor),
-      // The delay after a trigger aims at one message.
+      // Do not scale the delay after a trigger event, because that delay is aimed at a single message.
       ...(rule.timing.kind !== 'after' && { trips: moreTrips(rule.trips) }),
     })),
   };
 }
 
-/** With a larger factor, a silence would exceed `limits.absence`. 1 if the scenario has nothing to scale. */
+/** Returns the largest scale factor at which no pause exceeds `limits.absence`, or 1 if there is nothing to scale. */
 export function maxFactorOf({ operations, faults, workload, limits }: Scenario): number {
   const hasSeries = operations.some(({ operation }) => operation.kind === 'broadcast' && operation.count !== undefined);
   if (!hasSeries && workload.broadcasts === 0 && faults.length === 0 && operations.length < 2) return 1;
-  // Generated messages fill the time between faults.
+  // If the workload generates messages, the gaps between faults are not pauses.
   const timedFaults = workload.broadcasts > 0 ? [] : faults.map((rule) => ({ ...rule, atUs: startOf(rule) }));
   const starts = [...operations, ...timedFaults].sort((one, other) => one.atUs - other.atUs);
   const gapsUs = groupBy(starts, ({ test, phase }) => `${test} ${phase}`).flatMap((own) =>
@@ -43,7 +46,10 @@ export function maxFactorOf({ operations, faults, workload, limits }: Scenario):
   return Math.floor(limits.absenceUs / gapsUs.reduce((max, us) => Math.max(max, us), 1));
 }
 
-/** A body of the usual size tries no limit, and stays. Undefined if no message grows. */
+/**
+ * Multiplies the sizes of large messages by `factor`. Ordinary messages keep their size, because they test no size
+ * limit. Returns undefined if no message grows.
+ */
 export function scaleSizes(scenario: Scenario, factor: number, maxBytes: number): Scenario | undefined {
   const operations = scenario.operations.map((planned) => {
     const { operation } = planned;
