@@ -1,6 +1,7 @@
 /**
- * Loads the base of a comparison from its checkout. The base supplies the programs or the protocol, with their settings.
- * The change supplies the script, the clients' numbers and the guarantees.
+ * Loads the baseline version for `--base` from its checkout. "The base" is that version, and "the change" is the
+ * version under test. The base supplies the programs or the protocol, with their settings. The change supplies the
+ * operations and faults, the number of clients, and the guarantees.
  */
 import { basename, dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -26,34 +27,39 @@ import { type ChosenProtocol, chooseProtocol, isProtocolFile, type PreparedScena
 type Data = PreparedScenario['data'];
 
 export interface Base {
-  /** The checkout, as the user has named it. */
+  /** The folder of the baseline checkout, as the user has given it. */
   readonly dir: string;
   /**
-   * The change's scenario on the base's programs or protocol, without `known`. If the written script does not fit the
-   * base, this has only `chaos` and the guarantees. So use it for the plan, and `scenarioOf` for runs.
+   * The scenario under test, applied to the baseline's programs or protocol, without the `known` findings. If its
+   * operations or faults do not fit the baseline, only `chaos` and the guarantees are kept. So use this field to build
+   * the test plan, and `scenarioOf` for runs.
    */
   readonly prepared: PreparedScenario;
-  /** From the change's name of a program to the base's. It has only the names that differ. */
+  /** Maps a program's name in the version under test to its name in the baseline. Holds only the names that differ. */
   readonly renames: ReadonlyMap<string, string>;
   /**
-   * A written or generated scenario of the change, on the base. Names of tests stay. `reason` says why it does not
-   * fit, as when a fault hits a program that the base lacks. A protocol's nodes are checked only by a run.
+   * Adapts a written or generated scenario to the baseline version, keeping the test names. Returns a `reason` if the
+   * scenario does not fit, for example if a fault hits a program that the baseline lacks. A protocol's node names are
+   * checked only when the scenario runs.
    */
   scenarioOf(data: Data): PreparedScenario | { readonly reason: string };
 }
 
 const systemKeys = ['compose', 'programs', 'protocol', 'mutant', 'settings'];
-/** The keys of `topology` that are to a protocol as `count` is to programs. */
+/** The `topology` keys that set the size of a protocol's cluster, as `count` does for programs. */
 const clusterKeys = ['shards', 'replicas', 'gateways'];
-/** They judge the change, and may use names that the base lacks. */
+/**
+ * These keys are dropped for the baseline. They describe the version under test, and may use names that the baseline
+ * lacks.
+ */
 const verdictKeys = ['known', 'expect', 'sometimes'];
-/** Without its script, a system would get the default workload, which needs clients. */
+/** Turns off the default workload. A scenario without operations would get that workload, which needs clients. */
 const noWorkload = 'workload.broadcasts=0';
 
 /**
- * `dir` is a built checkout. Builds its images, but makes no run.
+ * Loads the baseline from `dir`, a checkout that is installed and built. Builds its container images, but runs nothing.
  *
- * @throws InputError if the base is missing or invalid, or would run the code of the change.
+ * @throws InputError if the baseline is missing or invalid, or would run code from the version under test.
  */
 export function loadBase(dir: string, change: PreparedScenario): Base {
   const system = loadSystem(dir, change);
@@ -69,7 +75,7 @@ export function loadBase(dir: string, change: PreparedScenario): Base {
   return { dir, prepared: 'reason' in whole ? system : whole, renames: renamesOf(pairs).programs, scenarioOf };
 }
 
-/** The base without a script. */
+/** Loads the baseline's programs or protocol as a scenario without operations and faults. */
 function loadSystem(dir: string, change: PreparedScenario): PreparedScenario {
   try {
     const option = protocolOptionOf(change);
@@ -90,7 +96,9 @@ function loadSystem(dir: string, change: PreparedScenario): PreparedScenario {
   }
 }
 
-/** A scenario that was given as data has only a folder. */
+/**
+ * Returns the scenario's path. A scenario that was passed as data has no file, so it gets a made-up name in its folder.
+ */
 function fileOf({ scenarioFile, folder = '.' }: PreparedScenario): string {
   return scenarioFile ?? join(folder, 'scenario');
 }
@@ -104,21 +112,28 @@ function protocolOptionOf({ chosen, scenarioFile }: PreparedScenario): string | 
   return own === resolve(chosen.protocolSpecifier) ? undefined : chosen.protocolSpecifier;
 }
 
-/** A name, or an absolute path. */
+/** Returns the scenario's `protocol`: the name of a built-in protocol, or the absolute path of a file. */
 function protocolIn(source: SourceDocument, file: string): string | undefined {
   const stated: unknown = source.nodeAt(['protocol'])?.toJSON();
   if (typeof stated !== 'string') return undefined;
   return isProtocolFile(stated) ? resolve(dirname(file), stated) : stated;
 }
 
-/** Reads only the keys of the system, because the base's script or `known` may be those of an older tutti. */
+/**
+ * Loads the baseline's own scenario file. Reads only the keys that describe the system, because the other keys may have
+ * been written for an older version of tutti.
+ */
 function loadAsStated(change: PreparedScenario, checkouts: Checkouts, option: string | undefined): PreparedScenario {
   const file =
     (change.scenarioFile && formerFileOf(change.scenarioFile, checkouts)) ?? inBase(fileOf(change), checkouts);
   const source = sourceOfBase(change, file);
   const hasPrograms = source.has(['programs']) || source.has(['compose']);
   if (hasPrograms !== (change.scenario.programs !== undefined))
-    throw InputError.of(file, 'only one of the base and the change has programs', 'search without --base');
+    throw InputError.of(
+      file,
+      'one of the two compared versions runs programs, and the other a protocol',
+      'search without --base',
+    );
   source.inlineAliases();
   for (const key of source.keysAt([])) if (![...systemKeys, 'topology'].includes(key)) source.document.delete(key);
   for (const key of source.keysAt(['topology']))
@@ -130,17 +145,23 @@ function loadAsStated(change: PreparedScenario, checkouts: Checkouts, option: st
   return valid(prepare({ file, text: source, set: [noWorkload] }, chosen));
 }
 
-/** A scenario that is new in the change describes both sides, but `--set` applies only to the change. */
+/**
+ * Returns the baseline's scenario source. If the baseline lacks the file, the new scenario file is used for both
+ * versions. Values of `--set` must never reach the baseline.
+ */
 function sourceOfBase({ scenarioFile, data, sets }: PreparedScenario, file: string): SourceDocument {
   if (scenarioFile !== undefined) return sourceOf(kindOf(file) === 'file' ? file : scenarioFile);
   const keys = [...systemKeys, ...clusterKeys.map((key) => `topology.${key}`)];
   const setting = sets.find((each) => keys.some((key) => each.startsWith(key)));
   if (setting === undefined) return sourceOfData(data, file);
-  const message = `the scenario has no file, so the base would get ${setting} too`;
+  const message = `the scenario has no file, so --set ${setting} would apply to the base too`;
   throw InputError.of('--base', message, 'write the scenario into a file');
 }
 
-/** The base's file of a renamed or moved scenario. A wrong guess would compare other settings, so a doubt is an error. */
+/**
+ * If the scenario file was renamed or moved, returns its old path in the baseline. Throws if the match is ambiguous,
+ * because a wrong guess would compare different settings.
+ */
 function formerFileOf(scenarioFile: string, checkouts: Checkouts): string | undefined {
   const expected = inBase(scenarioFile, checkouts);
   if (kindOf(expected) === 'file') return undefined;
@@ -168,13 +189,17 @@ function sourceOf(file: string): SourceDocument {
   return source;
 }
 
-/** A protocol states its own claims, and those of the change count. */
+/** Loads the baseline's protocol, but with the guarantees and the fault model of the version under test. */
 function protocolOfBase(specifier: string, change: PreparedScenario): ChosenProtocol {
   if (isProtocolFile(specifier) && kindOf(specifier) !== 'file')
     throw InputError.of('--base', `the base has no protocol file ${specifier}`, checkoutRemedy);
   const chosen = chooseProtocol(specifier, '--base');
   if (chosen.contractViolations.length > 0)
-    throw InputError.of(specifier, 'the base makes a banned call while it is loaded', 'search without --base');
+    throw InputError.of(
+      specifier,
+      "the base's protocol calls a banned API while it is loaded",
+      'search without --base',
+    );
   const { guarantees = {}, model = {} } = change.system;
   return { ...chosen, protocol: { ...chosen.protocol, guarantees, model } };
 }
@@ -190,7 +215,10 @@ function valid(prepared: PreparedScenario | InvalidScenario): PreparedScenario {
   );
 }
 
-/** Values of `--set` that give the base the change's choice of who takes part, and of what may fail. */
+/**
+ * Returns `--set` values that give a baseline program the same `reliable` flag and the same numbers of clients, users
+ * and devices as in the version under test.
+ */
 function keysOfScript(ofChange: ProgramPlan, ofBase: ProgramPlan): readonly string[] {
   const { role, nodes, clients, users, devices = 1, isReliable } = ofChange;
   const settings = [`reliable=${isReliable}`];
@@ -202,7 +230,7 @@ function keysOfScript(ofChange: ProgramPlan, ofBase: ProgramPlan): readonly stri
   return settings.map((setting) => `programs.${ofBase.name}.${setting}`);
 }
 
-/** Values of `--set` that replace the tags which the change uses too. */
+/** Returns `--set` values that give the baseline its own image wherever both versions use the same image tag. */
 function ownImages(program: ProgramPlan, change: PreparedScenario): readonly string[] {
   const ofChange = change.scenario.programs?.flatMap(({ image, upgrade }) => [image, upgrade?.image]) ?? [];
   const images = { image: program.image, 'upgrade.image': program.upgrade?.image };
@@ -223,7 +251,7 @@ function checkDiffers(base: PreparedScenario, change: PreparedScenario, isOneChe
     systemOf(data).topology,
   ];
   if (!(isOneCheckout || isBuiltIn) || !isDeepStrictEqual(identityOf(base), identityOf(change))) return;
-  const cause = isBuiltIn ? `${protocol} comes with tutti` : 'this is the checkout of the change';
+  const cause = isBuiltIn ? `${protocol} comes with tutti` : 'this is the checkout under test';
   const remedy = 'name another checkout of your own code, or change a setting with --set or --mutant';
   throw InputError.of('--base', `${cause}, so both sides would run the same code with the same settings`, remedy);
 }
@@ -232,7 +260,10 @@ function systemOf(data: Data): Data {
   return { ...only(data, systemKeys), topology: only(sectionOf(data, 'topology'), clusterKeys) };
 }
 
-/** The base's stated values replace those of the change. The settings and sizes that `chaos` has drawn stay. */
+/**
+ * Replaces the programs or protocol in `data` with the baseline's. Settings and cluster sizes that `chaos` has drawn
+ * are kept, unless the baseline sets them.
+ */
 function withSystem(data: Data, change: PreparedScenario, base: PreparedScenario): Data {
   const script = { ...without(data, [...systemKeys, ...verdictKeys]), ...only(base.data, systemKeys) };
   if (base.scenario.programs !== undefined) return script;

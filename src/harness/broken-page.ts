@@ -1,6 +1,7 @@
 /**
- * A step of a page needs seconds to show that it does not work, and a fault may come first. A control run without that
- * fault then tells a wrong definition from a broken system.
+ * Distinguishes a mistake in the user's `definePage` from a bug in the system under test. A browser step takes seconds
+ * to time out, and a fault may be injected in that time. So the run is repeated without faults, to see whether the step
+ * still fails.
  */
 import { type RunDetails, type RunOptions, run, runWithDetails, SetupError } from '../run/index.ts';
 import { screensAt } from '../run/screens.ts';
@@ -8,20 +9,21 @@ import type { ParsedScenario } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
 
-/** @throws SetupError if a step has never worked, and fails without the written faults too. */
+/** @throws SetupError if a browser step has never succeeded, and also fails in a run without the scenario's faults. */
 export function rejectBrokenSteps(options: RunOptions, { pages, scenario, hasBrokenClient }: RunDetails): void {
   if (pages.length === 0 || scenario.faults.length === 0 || !hasBrokenClient) return;
   run({ ...options, scenario: { ...scenario, faults: [] }, schedule: scheduleOfSeed(scenario.seed) });
 }
 
-/** By system, the programs whose `open` has worked in a control run. */
+/** For each system, the browser programs whose `open` step is known to work after a reload. */
 const provenPrograms = new WeakMap<SystemUnderTest, ReadonlySet<string>>();
 
 /**
- * A run without faults calls `open` only for a user who is logged out. So this control run has one reload, before the
- * first message. `optionsWith` replaces the operations and faults of the scenario.
+ * Checks that a failed `open` step is not simply wrong for a user who is logged in. A run without faults calls `open`
+ * only for a user who is logged out, so this makes a run whose only fault is one reload. `optionsWith` replaces the
+ * scenario's operations and faults.
  *
- * @throws SetupError
+ * @throws SetupError if `open` fails in that run too.
  */
 export function rejectBrokenOpen(
   system: SystemUnderTest,

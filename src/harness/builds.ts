@@ -23,20 +23,27 @@ import { entryFilesOf, hashOfFile } from './fingerprint.ts';
 export interface Build {
   /** The hash of a binary, the digest of an image's configuration, or the version of the Node that runs tutti. */
   readonly id: string;
-  /** Whether the user builds it, so that another build may have a fix. */
+  /** Whether the user builds this binary or image, in which case a different build may contain a bug fix. */
   readonly isOwn: boolean;
-  /** Its published name: `v20.20.2` for Node, `redis@sha256:…` for an image, or Debian's `PACKAGE=VERSION`. */
+  /**
+   * Returns the published version: `v20.20.2` for Node, `redis@sha256:…` for an image, or Debian's `PACKAGE=VERSION`.
+   */
   release(): string | undefined;
-  /** The commands that install another release. That release comes from a failure file, which may be a stranger's. */
+  /**
+   * Returns the shell commands that install another version. `release` comes from a failure file, so it is untrusted.
+   */
   commandsToInstall(release: string): readonly string[];
 }
 
 export const nodeVersionPattern = /^v\d+\.\d+\.\d+$/;
-/** The name of the Node that runs tutti and the programs with `run`. */
+/** The display name for the Node.js that runs tutti itself, and the programs that have a `run` key. */
 export const ownNodeName = 'Node.js';
 const debianReleasePattern = /^[a-z\d][a-z\d+.-]*=\d[\w.+:~-]*$/;
 
-/** By name: each binary that a command names, a page's browser, each image, and Node. Libraries are left out. */
+/**
+ * Returns, by name, the binaries that the programs' commands name, the browser, the container images and Node.js.
+ * Shared libraries are not included.
+ */
 export function buildsOf(programs: readonly ProgramPlan[], folder: string): ReadonlyMap<string, Build> {
   const builds = new Map<string, Build>();
   for (const program of programs) {
@@ -64,7 +71,9 @@ export function idsOf(builds: ReadonlyMap<string, Build>): Record<string, string
   return Object.fromEntries([...builds].map(([name, { id }]) => [name, id]));
 }
 
-/** The distribution stands for the libraries and fonts. */
+/**
+ * Describes the distribution, kernel and CPU. The distribution's name is a proxy for the installed libraries and fonts.
+ */
 export function describeMachine(): string {
   const text = existsSync('/etc/os-release') ? readFileSync('/etc/os-release', 'utf8') : '';
   const distribution = /^PRETTY_NAME="?([^"\n]+)/m.exec(text)?.[1];
@@ -81,7 +90,7 @@ function binaryBuild(path: string, project: string): Build {
   return {
     id,
     isOwn,
-    // A file of the project never runs outside the sandbox.
+    // Finding the version may execute the binary, and a project's files must never run outside the sandbox.
     release: () => (contains(project, real) ? undefined : getOrCreate(releasesById, id, findRelease).name),
     commandsToInstall: (other) => (debianReleasePattern.test(other) ? [`sudo apt-get install ${other}`] : []),
   };

@@ -1,6 +1,7 @@
 /**
- * The two checkouts of a comparison: which paths correspond, and whether the base stands on its own. A base that ran
- * the change's code would have each new bug too, and so exempt it.
+ * Maps paths between the two checkouts that `--base` compares: the baseline (`base`) and the version under test
+ * (`change`). Also checks that the baseline uses no file of the other checkout. If it did, it would show every new bug
+ * too, and the bug would be dismissed as an old one.
  */
 import { type Dirent, existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
@@ -13,7 +14,9 @@ import { versionsOf } from '../scenario/programs.ts';
 import { entryFilesOf } from './fingerprint.ts';
 import { isProtocolFile, type PreparedScenario } from './prepare.ts';
 
-/** The real paths of two folders that correspond. They are equal if only options differ. */
+/**
+ * The real paths of corresponding folders in both checkouts. They are equal if the two sides differ only in options.
+ */
 export interface Checkouts {
   readonly change: string;
   readonly base: string;
@@ -22,10 +25,10 @@ export interface Checkouts {
 export const checkoutRemedy = 'check out the base, as with `git worktree add ../base main`, then install and build it';
 
 /**
- * `dir` corresponds to the working directory or to the root of the repository. `file` is the change's scenario or
- * protocol. If it lies in neither, `dir` corresponds to its folder.
+ * Finds the folder under test that corresponds to the baseline folder `dir`: the working directory or the repository
+ * root. `file` is the scenario or protocol under test. If it is in neither, its own folder is used.
  *
- * @throws InputError
+ * @throws InputError if `dir` does not exist, or has no counterpart of the file's folder.
  */
 export function findCheckouts(dir: string, file: string): Checkouts {
   if (kindOf(dir) !== 'folder') throw InputError.of('--base', `there is no folder ${dir}`, checkoutRemedy);
@@ -47,20 +50,20 @@ export function findCheckouts(dir: string, file: string): Checkouts {
   throw InputError.of('--base', `${dir} has no folder ${relative(cwd, folder)}`, remedy);
 }
 
-/** From two subfolders with the same path to the roots of their repositories. */
+/** If both folders have the same path within their repositories, returns the two repository roots instead. */
 function widened({ change, base }: Checkouts, repository: string | undefined): Checkouts {
   if (repository === undefined || !contains(repository, change)) return { change, base };
   const root = resolve(base, relative(change, repository));
   return relative(root, base) === relative(repository, change) ? { change: repository, base: root } : { change, base };
 }
 
-/** The absolute path of a file of the change in the base. A file outside the checkout serves both sides. */
+/** Returns the absolute path of the file's counterpart in the baseline. A file outside the checkout maps to itself. */
 export function inBase(file: string, { change, base }: Checkouts): string {
   const path = join(realpathSync(dirname(file)), basename(file));
   return contains(change, path) ? join(base, relative(change, path)) : path;
 }
 
-/** @throws InputError if the base lacks its packages, or uses a file of the change. */
+/** @throws InputError if the baseline's packages are not installed, or it uses a file of the version under test. */
 export function checkIsolation(base: PreparedScenario, checkouts: Checkouts): void {
   const { scenario, folder = '.', services, protocolSpecifier = '' } = base;
   const programs = (scenario.programs ?? []).flatMap(versionsOf);
@@ -76,7 +79,7 @@ export function checkIsolation(base: PreparedScenario, checkouts: Checkouts): vo
   };
   reject(
     [...modules, ...(services?.composeFiles ?? []), ...programs.flatMap((program) => pathsOf(program, folder))],
-    'in the base, name it by a relative path that stays in the checkout',
+    'in the base, refer to it by a relative path that stays inside the base checkout',
   );
   const packageFolders = [...new Set(modules.flatMap((file) => packageFolderOf(file) ?? []))];
   const projects = programs.flatMap((program) => (program.image ? [] : locate(program, folder).sourceRoot));
@@ -91,7 +94,9 @@ export function checkIsolation(base: PreparedScenario, checkouts: Checkouts): vo
   for (const file of modules) checkInstalled(file);
 }
 
-/** Either checkout may lie inside the other, so the nearest one owns a path. */
+/**
+ * Whether the path belongs to the version under test. One checkout may be inside the other, so the innermost decides.
+ */
 function isOfChange(path: string, { change, base }: Checkouts): boolean {
   if (!existsSync(path)) return false;
   return ancestorsOf(realpathSync(path)).find((folder) => folder === change || folder === base) === change;
@@ -113,11 +118,13 @@ function packageFolderOf(file: string): string | undefined {
   return parent && join(parent, 'node_modules');
 }
 
-/** The checkouts may share these, because they hold no code under test. */
+/** Paths that both checkouts may share, because they hold no code under test. */
 const sharedPath = /\/(\.git|\.env|node_modules\/tutti)$/;
 const installedPackage = /\/node_modules\/(@[^/]+\/)?[^@/][^/]*$/;
 
-/** A package may be a link, but its content is not searched. */
+/**
+ * Returns the symbolic links below `folder`. An installed package may itself be a link, but its files are not searched.
+ */
 function linksIn(folder: string, checkouts: Checkouts): readonly string[] {
   return entriesOf(folder).flatMap((entry) => {
     const path = join(folder, entry.name);
@@ -136,7 +143,10 @@ function entriesOf(folder: string): readonly Dirent[] {
   }
 }
 
-/** Where Node finds the packages of the file's project. It also looks in the folders around the checkout. */
+/**
+ * Returns the paths to which Node resolves the dependencies of the file's project. They may be outside the checkout,
+ * because Node also searches parent folders.
+ */
 function resolvedPackagesOf(file: string): readonly string[] {
   const root = nearestWith('package.json', ancestorsOf(file));
   if (root === undefined) return [];
@@ -151,7 +161,7 @@ function resolvedPackagesOf(file: string): readonly string[] {
     );
 }
 
-/** The YAML files of the base that the change lacks, except in packages and hidden folders. */
+/** Returns the YAML files that exist only in the baseline, ignoring `node_modules` and hidden folders. */
 export function removedYamlFiles(checkouts: Checkouts, folder = checkouts.base): readonly string[] {
   return entriesOf(folder).flatMap((entry) => {
     const path = join(folder, entry.name);
@@ -167,7 +177,7 @@ function dependenciesIn(manifest: string, section = 'dependencies'): readonly st
   try {
     return Object.keys(JSON.parse(text)[section] ?? {});
   } catch {
-    throw InputError.of(manifest, 'this file of the base is no JSON object', checkoutRemedy);
+    throw InputError.of(manifest, 'this file in the base checkout is not a JSON object', checkoutRemedy);
   }
 }
 

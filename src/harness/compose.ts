@@ -21,14 +21,17 @@ interface Reading {
 }
 
 /**
- * Paths start in `folder`, the folder of the scenario. Like an image, a project stays the same for the life of the
- * thread and of the workers that it starts.
+ * Reads the compose files and translates their services into programs. Paths are relative to `folder`, the scenario's
+ * folder. The parsed files are cached for the life of this thread and of the workers that it starts.
  */
 export function readCompose({ compose, counts }: ComposeRequest, folder: string): Translation | Issue {
   const inFolder = (path: string) => (isAbsolute(path) ? path : join(folder, path));
   const missing = [compose].flat().find((path) => kindOf(inFolder(path)) !== 'file');
   if (missing !== undefined) {
-    return { problem: `there is no file ${missing}`, remedy: `paths start in the folder of the scenario, ${folder}` };
+    return {
+      problem: `there is no file ${missing}`,
+      remedy: `paths are relative to the folder of the scenario, ${folder}`,
+    };
   }
   const stated = typeof compose === 'string' ? withOverride(inFolder(compose)) : compose.map(inFolder);
   const files = stated.map((file) => join(realpathSync(dirname(file)), basename(file)));
@@ -61,7 +64,9 @@ const overrideNames = ['compose', 'docker-compose'].flatMap((name) => [
   `${name}.override.yaml`,
 ]);
 
-/** The files of a plain `docker compose up`. With `--file`, Compose would drop the override silently. */
+/**
+ * Adds the override file that a plain `docker compose up` would use. With `--file`, Compose would silently ignore it.
+ */
 function withOverride(file: string): readonly string[] {
   if (!/^(docker-)?compose\.ya?ml$/.test(basename(file))) return [file];
   const override = overrideNames.map((name) => join(dirname(file), name)).find((path) => existsSync(path));
@@ -73,14 +78,15 @@ function read(files: readonly string[]): Reading | Issue {
   if (binary === undefined) {
     return {
       problem: 'compose needs Docker Compose, version 2 or newer, as `docker compose` or `docker-compose`',
-      remedy: 'install it: https://docs.docker.com/compose/install/linux/. It needs no running Docker',
+      remedy: 'install it: https://docs.docker.com/compose/install/linux/. The Docker daemon need not run',
     };
   }
   const compose = [...binary, ...files.flatMap((file) => ['--file', file])];
   let output = execute([...compose, ...config]);
   const variables = output.status === 0 ? variablesOfFiles(parseProject(output.stdout)) : [];
   if (variables.length > 0) {
-    // Compose prints only the names of these variables. An override makes it interpolate their values.
+    // For configs and secrets that come from environment variables, Compose prints only the variable names. An
+    // additional override file makes it print their values.
     const override = { 'x-variables': Object.fromEntries(variables.map((name) => [name, `\${${name}?}`])) };
     output = execute([...compose, '--file', '-', ...config], JSON.stringify(override));
   }
@@ -99,7 +105,10 @@ function read(files: readonly string[]): Reading | Issue {
   return { project: withBindMounts(parseProject(stdout), dirname(itemAt(files, 0))), envFiles, unsetVariables };
 }
 
-/** A volume that its driver binds to a folder becomes a bind mount. Compose may leave that path relative. */
+/**
+ * Turns volumes with the driver option `bind` into bind mounts. Compose may leave their paths relative, so resolve
+ * them.
+ */
 function withBindMounts(project: Project, folder: string): Project {
   const resolved = (mount: Mount): Mount => {
     const volume = mount.type === 'volume' ? project.volumes?.[mount.source ?? ''] : undefined;
@@ -116,7 +125,7 @@ function withBindMounts(project: Project, folder: string): Project {
   return { ...project, services: Object.fromEntries(services) };
 }
 
-/** Many projects ship their `.env` or their override only as an example, which each user must copy. */
+/** Returns a hint for each example file, such as `.env.example`, that the user has not yet copied to its real name. */
 function missingCopiesIn(folder: string): readonly string[] {
   return readdirSync(folder)
     .sort()
@@ -134,14 +143,14 @@ function variablesOfFiles({ configs = {}, secrets = {} }: Project): readonly str
   return [...Object.values(configs), ...Object.values(secrets)].flatMap(({ environment }) => environment ?? []);
 }
 
-/** An older Compose lacks the option, and reveals no paths. */
+/** Returns the paths of the services' `env_file` entries, or none if Compose is too old for `--no-env-resolution`. */
 function envFilesOf(compose: readonly string[]): readonly string[] {
   const { status, stdout } = execute([...compose, ...config, '--no-env-resolution']);
   const services = status === 0 ? Object.values(parseProject(stdout).services ?? {}) : [];
   return services.flatMap(({ env_file = [] }) => env_file.map((file) => (typeof file === 'string' ? file : file.path)));
 }
 
-/** A build from source may have no number, such as `dev`. */
+/** Whether this command is Compose 2 or newer. A version without a number, such as `dev`, is accepted. */
 function isSupported(compose: readonly string[]): boolean {
   const { status, stdout } = execute([...compose, 'version', '--short']);
   return status === 0 && !/^v?[01]\./.test(stdout);

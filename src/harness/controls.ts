@@ -1,4 +1,7 @@
-/** Makes the control runs that the judge asks for. Nothing runs until it asks. */
+/**
+ * Makes control runs on demand. A control run repeats a run without some fault classes, to show which classes a finding
+ * needs.
+ */
 
 import { isSameKey } from '../contract/finding-key.ts';
 import { type Control, type ControlResult, ControlRuns } from '../judge/control-runs.ts';
@@ -12,7 +15,10 @@ import { unlessAborted } from './deadline.ts';
 
 type JudgedRun = Pick<FinishedRun, 'result' | 'details'>;
 
-/** `options` are those of the finished run. `onControlRun` is called before each control run. */
+/**
+ * Returns an object that can repeat the finished run `ran` with fewer fault classes. `options` are the options of that
+ * run. `onControlRun` is called before each repetition.
+ */
 export function controlsOf(options: RunOptions, ran: JudgedRun, onControlRun?: () => void): ControlRuns {
   const { system, mutant, scenario, schedule, onProgress } = options;
   const { keepGoing } = ran.details;
@@ -38,12 +44,15 @@ export function controlsOf(options: RunOptions, ran: JudgedRun, onControlRun?: (
   });
 }
 
-/** Adds the waivers of `known` that need control runs. */
+/** Marks the findings that the scenario's `known` list accepts, where deciding that needs a run with fewer faults. */
 export function withKnownWaivers(result: RunResult, { known }: Scenario, controls: ControlRuns): RunResult {
   return known.length === 0 ? result : waive(result, (finding) => knownWaiver(known, finding, controls));
 }
 
-/** The same, for a run whose findings must survive an abort of its control runs. An untested waiver leaves a question. */
+/**
+ * Like `withKnownWaivers`, but keeps the findings if a deadline aborts the control runs. A finding that could not be
+ * checked is accepted for now, and the result records this as a reason for an inconclusive verdict.
+ */
 export function withWaiversUntilAbort(result: RunResult, { known }: Scenario, controls: ControlRuns): RunResult {
   const questions: OpenQuestion[] = [];
   const waived = waive(result, (finding) => {
@@ -80,7 +89,10 @@ function controlScheduleOf(schedule: Schedule, { classes, variation }: Control):
 
 const packetFaults = ['loss', 'duplicate', 'reorder', 'straggle', 'corrupt', 'copy 2 reorder', 'copy 2 corrupt'];
 
-/** An override injects a random fault even if the scenario's rate is 0. */
+/**
+ * Returns the fault class of a random decision, if it has one. The scenario alone does not show these faults, because a
+ * fixed decision can inject one even if the scenario's rate is 0.
+ */
 function classOfDecision(decision: Decision): FaultClass | undefined {
   switch (decision.about) {
     case 'packet':

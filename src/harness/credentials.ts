@@ -1,4 +1,7 @@
-/** Collects the values to mask: from environment files, from a compose project, and from the keys of programs. */
+/**
+ * Collects the secret values to mask in output: from `.env` files, from a compose project, and from the environment and
+ * commands of programs.
+ */
 
 import { readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
@@ -14,19 +17,25 @@ type Setting = readonly [name: string, value: string | undefined];
 type Sources = Partial<Pick<ParsedScenario, 'scenario' | 'services'>>;
 
 const credentialName = /(pass(w(or)?d|phrase)?|pwd?|secret|token|key|auth|credential|salt|cookie)s?(?![a-z])/i;
-/** `TOKEN_TTL` and `ROUTING_KEY` are no credentials. */
+/** Excludes names such as `TOKEN_TTL` and `ROUTING_KEY`, which are not credentials. */
 const harmlessName =
   /[._-](file|path|dir|ur[il]|host|user(name)?|name|method|type|mode|prefix|ttl|ms|timeout)$|(routing|stream|partition|cache|public).?key$/i;
 export const envFileName = /^\.env(\.|$)|\.env$|^\.dev\.vars$/;
-/** `--name value` of a command, and `name=value` of a command, a query or a connection string. */
+/** Matches `--name value` in a command, and `name=value` in a command, a query string or a connection string. */
 const innerSetting = /(?<![\w.-])(?:--([\w.-]+) +(?!-)|([\w.-]+)=)(?:"([^"]*)"|'([^']*)'|([^\s;&]+))/g;
-/** The data source names of Go have no scheme: `user:password@tcp(db)`. */
+/**
+ * Matches the password in a URL. The scheme is optional, because Go's data source names lack it:
+ * `user:password@tcp(db)`.
+ */
 const passwordInUrl = /(?::\/\/|^)[^\s:/]*:(?!\/\/)((?:(?!:\/\/)\S)+)@/g;
-/** Some settings begin with the user: `NEO4J_AUTH=neo4j/password`. */
+/** Some values begin with the user name: `NEO4J_AUTH=neo4j/password`. */
 const userBeforePassword = /^\w+[/:]/;
 const maxFileBytes = 1 << 20;
 
-/** Paths start in `folder`. Undefined with `--show-secrets`. */
+/**
+ * Returns a function that lists the secrets to mask, or undefined with `--show-secrets`. Paths are relative to
+ * `folder`.
+ */
 export function credentialFinder({ scenario, services }: Sources, folder: string): SystemUnderTest['findCredentials'] {
   if (showsSecrets()) return undefined;
   return (filesRead) => {
@@ -34,19 +43,20 @@ export function credentialFinder({ scenario, services }: Sources, folder: string
     const envFiles = [...filesRead].filter((file) => envFileName.test(basename(file)));
     const texts = ['.env', ...envFiles, ...(services?.secretFiles ?? [])].map((file) => textOf(resolve(folder, file)));
     const settings = [
-      // A shell and Compose keep a `#` within a value, whereas Node begins a comment there.
+      // Parse each file in two ways: a shell and Compose keep a `#` within a value, whereas Node begins a comment
+      // there.
       ...texts.flatMap((text) => [...Object.entries(parseEnv(text)), ...settingsIn(text)]),
       ...(services?.programs ?? []).flatMap((service) => [...service.settings()]),
       ...programs.flatMap(settingsOf),
     ];
-    // Many projects use their own name as a password.
+    // Never mask the name of a program or a room, although many projects also use such a name as a password.
     const names = [...programs, ...(scenario?.topology.rooms ?? [])].map(({ name }) => name);
     const values = [...settings.flatMap(credentialsIn), ...(services?.secretTexts() ?? [])];
     return [...new Set(values)].filter((value) => !names.includes(value));
   };
 }
 
-/** An error may quote a wrong value, a line of `.env`, or the output of `setup`. */
+/** Masks secrets in scenario errors, which may quote an invalid value, a line of `.env`, or the output of `setup`. */
 export function withMaskedErrors({ errors }: InvalidScenario, sources: Sources, folder: string): InvalidScenario {
   const find = credentialFinder(sources, folder);
   return {
@@ -82,7 +92,7 @@ function credentialsIn([name, value = '']: Setting): readonly string[] {
   return [...named, ...passwords, ...passwords.map(decodePercent), ...value.split(/[^\w+-]/).filter(looksRandom)];
 }
 
-/** Empty for a file that cannot be read. */
+/** Returns the file's text, or an empty string if the file is too large or cannot be read. */
 function textOf(path: string): string {
   try {
     const stats = statSync(path);

@@ -1,6 +1,6 @@
 /**
- * The end of some work in wall time: a fixed time, or an interrupt, whichever is first. Runs, shrinking and workers
- * poll a deadline. All deadlines that derive from one share its interrupt, also across threads.
+ * A wall-time deadline that also passes when it is interrupted. Runs, shrinking and workers poll it. All deadlines that
+ * derive from the same deadline share its interrupt flag, even across threads.
  */
 
 /** Monotonic, equal in all threads, and not replaced by the fake timers of a test. */
@@ -13,7 +13,10 @@ export class Deadline {
   /** One word of shared memory: 1 after an interrupt. */
   readonly interruptFlag: Int32Array;
 
-  /** Without an argument, only an interrupt ends the work. A thread passes the copy that it got in a message. */
+  /**
+   * Without an argument, the deadline passes only on an interrupt. A worker thread passes in the cloned deadline that
+   * it received in a message.
+   */
   constructor({
     atMs = Number.POSITIVE_INFINITY,
     interruptFlag = new Int32Array(new SharedArrayBuffer(4)),
@@ -38,22 +41,24 @@ export class Deadline {
     Atomics.store(this.interruptFlag, 0, 1);
   }
 
-  /** Unlike an interrupt, this affects no other deadline. */
+  /** Makes this deadline pass now. Unlike an interrupt, this affects no other deadline. */
   endNow(): void {
     this.atMs = nowMs();
   }
 
-  /** Ends `ms` from now, even if that is later than this deadline. */
+  /** Returns a deadline `ms` from now, even if that is later than this one. It shares the interrupt flag. */
   endingIn(ms: number): Deadline {
     return new Deadline({ ...this, atMs: nowMs() + ms });
   }
 
-  /** Ends `ms` from now, or with this deadline. */
+  /** Returns a deadline `ms` from now, or at the time of this one if that is earlier. It shares the interrupt flag. */
   within(ms = Number.POSITIVE_INFINITY): Deadline {
     return new Deadline({ ...this, atMs: Math.min(this.atMs, nowMs() + ms) });
   }
 
-  /** Ends a run from its `onProgress`. `unlessAborted` catches the exception. */
+  /**
+   * Throws if the deadline has passed. Call it from `onProgress` to abort a run. `unlessAborted` catches the exception.
+   */
   abortIfPassed(): void {
     if (this.hasPassed) throw new Aborted();
   }
@@ -61,7 +66,7 @@ export class Deadline {
 
 class Aborted extends Error {}
 
-/** Undefined if `abortIfPassed` has ended the action. */
+/** Returns the action's result, or undefined if `abortIfPassed` has aborted the action. */
 export function unlessAborted<Value>(action: () => Value): Value | undefined {
   try {
     return action();

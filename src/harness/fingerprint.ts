@@ -20,7 +20,7 @@ export function fingerprintOf(sources: readonly (readonly [name: string, text: s
   return hash.digest('hex').slice(0, 16);
 }
 
-/** For a protocol that comes with tutti: a hash of its folder, or of its file in the textbook. */
+/** Hashes the source code of a built-in protocol: its folder, or its single file in `protocols/textbook`. */
 export function builtInProtocolFingerprint(name: string): string {
   const ownFolder = new URL(`../protocols/${name}/`, import.meta.url);
   const hasFolder = existsSync(ownFolder);
@@ -31,7 +31,7 @@ export function builtInProtocolFingerprint(name: string): string {
   return fingerprintOf(files.map((file) => [file.slice(0, -3), readFileSync(new URL(file, folder), 'utf8')]));
 }
 
-/** For programs: a hash of their entry files and of the compose files. A run adds the files that it reads. */
+/** Hashes the programs' entry files and the compose files. The other files that a run reads are hashed separately. */
 export function programsFingerprint(programs: readonly ProgramPlan[], folder: string, services?: Translation): string {
   const entryFiles = programs.flatMap(versionsOf).flatMap((program) => entryFilesOf(program, folder));
   const hashes = fileHashes([...entryFiles, ...(services?.composeFiles ?? [])], folder, services);
@@ -39,9 +39,9 @@ export function programsFingerprint(programs: readonly ProgramPlan[], folder: st
 }
 
 /**
- * By the path from `folder`, eight hex digits for each file that exists. Secrets and files of variables are left out,
- * because a hash lets its reader test guesses of a password. So are the generated files of a virtual environment, which
- * name paths of the real machine.
+ * Returns a hash of eight hex digits for each existing file, keyed by its path relative to `folder`. Secret files and
+ * `.env` files are left out, because a hash would let anyone test password guesses. The generated files of a Python
+ * virtual environment are left out too, because they contain machine-specific paths.
  */
 export function fileHashes(files: Iterable<string>, folder: string, services?: Translation): Record<string, string> {
   const base = realpathSync(folder);
@@ -56,10 +56,10 @@ export function fileHashes(files: Iterable<string>, folder: string, services?: T
   );
 }
 
-/** No file name contains it. */
+/** Joins the names in a folder listing. No file name can contain a slash. */
 const nameSeparator = '/';
 
-/** By the path from `folder`, the names in each of the `paths` that is a folder. */
+/** Returns the entry names of each folder among `paths`, keyed by the folder's path relative to `folder`. */
 export function folderListings(paths: Iterable<string>, folder: string): Record<string, string> {
   const base = realpathSync(folder);
   const folders = [...paths].filter((path) => kindOf(path) === 'folder').map((path) => realpathSync(path));
@@ -74,7 +74,7 @@ export function namesOfListing(listing: string): readonly string[] {
   return listing === '' ? [] : listing.split(nameSeparator);
 }
 
-/** Whether a path from a failure file may be read. It gets the absolute path. */
+/** Decides whether an absolute path, which comes from an untrusted failure file, may be read. */
 type MayRead = (path: string) => boolean;
 
 /** The paths in `hashes` whose files have other content now, or are gone. */
@@ -109,7 +109,7 @@ export function changedEntries(
   });
 }
 
-/** Empty for a file that cannot be read. */
+/** Returns the file's SHA-256 in hex, or an empty string if the file cannot be read. */
 export function hashOfFile(path: string): string {
   try {
     return statSync(path).isFile() ? createHash('sha256').update(readFileSync(path)).digest('hex') : '';
@@ -118,7 +118,10 @@ export function hashOfFile(path: string): string {
   }
 }
 
-/** The main module, or the scripts and configuration files among the mounts and the arguments of the commands. */
+/**
+ * Returns a program's main module (`run`). For other programs, returns the mounted files and the files that command
+ * arguments name, such as scripts and configuration files.
+ */
 export function entryFilesOf(program: ProgramPlan, folder: string): readonly string[] {
   if (program.run !== undefined) return [resolve(folder, program.run)];
   const words = commandsOf(program).flatMap((command) => command.slice(1));

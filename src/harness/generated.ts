@@ -1,4 +1,6 @@
-/** Joins `chaos` with a prepared scenario: its plan, its profile, and the scenarios that it generates. */
+/**
+ * Connects `chaos` to a loaded scenario: profiles the system, builds the test plan, and parses the generated scenarios.
+ */
 
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
@@ -47,7 +49,10 @@ export function chaosOf(prepared: Source, onProgress?: OnProgress): Chaos {
   return new Chaos({ scenario, system, data, parse, onProgress: whileProfiling(onProgress) });
 }
 
-/** Known findings change no generated scenario. `chaos` caches by the identity of the data. */
+/**
+ * Removes the `known` findings, which must not affect generated scenarios. Returns the same object for the same input,
+ * because `chaos` caches by object identity.
+ */
 function withoutKnown(data: Source['data']): Source['data'] {
   return getOrCreate(inputs, data, () => {
     const { known: _, ...others } = data;
@@ -60,17 +65,18 @@ const inputs = new WeakMap<Source['data'], Source['data']>();
 export function withGenerated<Prepared extends Source>(prepared: Prepared, { data }: GeneratedScenario): Prepared {
   const parsed = parseChanged(prepared, data);
   if ('errors' in parsed)
-    throw new Error(`chaos made a wrong scenario of ${prepared.file}: ${parsed.errors[0]?.message}`);
+    throw new Error(`chaos generated an invalid scenario from ${prepared.file}: ${parsed.errors[0]?.message}`);
   // The generated data has no `known`, but its runs are judged with it.
   const scenario = { ...parsed.scenario, isDrawn: true as const, known: prepared.scenario.known };
   return { ...prepared, scenario, data: parsed.data, isGenerated: true };
 }
 
-/** By the data of a scenario. */
+/** Caches the system profile for each scenario's data. */
 const profiles = new WeakMap<object, Profile>();
 
 /**
- * Makes the plan's first job, unless this thread has made it before. A search gets the profile from its own first job.
+ * Measures the system profile by running the test plan's profiling runs, and caches it for this thread. A search does
+ * not need this, because its own first job measures the profile.
  *
  * @throws SetupError if the scenario does not fit its system.
  */
@@ -106,8 +112,9 @@ export function profileOf(prepared: Source, { onProgress, onNotice, onMilestone 
 }
 
 /**
- * A finding ends the first run early, and may be waived. It must not shrink the plan, so further runs measure the
- * tests that have not begun. Nobody judges those runs, because the search tries their tests again.
+ * Measures the system profile even if a finding has ended the first run early. That finding may be a known bug, which
+ * must not reduce the test plan, so additional runs measure the tests that did not start. Those runs get no verdict,
+ * because the search runs their tests again.
  */
 export function completeProfile(first: RunDetails, options: RunOptions): Profile {
   const { scenario } = options;
@@ -133,7 +140,7 @@ export function planOf(prepared: Source, hooks?: ProfilingHooks): Plan {
   return chaosOf(prepared).plan(profileOf(prepared, hooks));
 }
 
-/** In the order of the plan. @throws InputError if a name means no test. */
+/** Returns the tests that the `given` names select, in plan order. @throws InputError if a name matches no test. */
 export function testsMeant(given: readonly string[], plan: Plan): readonly string[] {
   if (given.includes(randomStage))
     throw InputError.of('--test', 'random runs have no names', 'use tutti explore, or tutti run --seed 7');
@@ -142,7 +149,7 @@ export function testsMeant(given: readonly string[], plan: Plan): readonly strin
   return plan.entries.filter((entry) => given.some((word) => isMeant(entry, word))).map(({ name }) => name);
 }
 
-/** For the first name that means no test of the plan. */
+/** Returns an error for the first name that matches no test in the plan, or undefined if all names match. */
 export function unknownTestError(given: readonly string[], { entries }: Plan): ScenarioError | undefined {
   const unknown = given.find((word) => word !== randomStage && !entries.some((entry) => isMeant(entry, word)));
   if (unknown === undefined) return undefined;
@@ -152,13 +159,16 @@ export function unknownTestError(given: readonly string[], { entries }: Plan): S
   return errorAt({ file: '--test', line: 0, column: 0 }, message, 'tutti plan lists the names');
 }
 
-/** Parses other data for the same system. */
+/** Parses modified scenario data, reusing the protocol or the compose services that are already loaded. */
 export function parseChanged({ file, system, chosen, services }: Source, data: unknown) {
   const options = { protocol: chosen?.protocol.name, readCompose: () => defined(services, 'the compose file') };
   return parseScenario(sourceOfData(data, file), file, knownNamesOf([...registry.values(), system]), options);
 }
 
-/** The heal of a profiling run is not the heal of the seed's run. */
+/**
+ * Reports a profiling run's progress with `isHealed: false`, so that the end of its faults is not mistaken for the end
+ * of the faults in the real run.
+ */
 function whileProfiling(onProgress: OnProgress): OnProgress {
   return onProgress && ((progress) => onProgress({ ...progress, isHealed: false }));
 }

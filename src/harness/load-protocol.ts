@@ -21,24 +21,24 @@ import { validateProtocol } from './validate-protocol.ts';
 
 /** A protocol file after its module has run. */
 export interface EvaluatedProtocol {
-  /** Undefined if the module threw after a banned call. `contractViolations` then has at least one item. */
+  /** Undefined if the module threw after calling a banned API. `contractViolations` then has at least one item. */
   readonly protocol: Protocol | undefined;
   /** Evaluates the modules again, which resets the state in their variables. */
   readonly reloadProtocol: () => Protocol;
   /** A hash of the module and its imports, without packages: 16 hex digits. */
   readonly fingerprint: string;
-  /** Banned calls by module code, even if it caught the exception. */
+  /** The calls of banned APIs, such as `Date.now`, that top-level module code made, even if it caught the exception. */
   readonly contractViolations: readonly ContractViolation[];
 }
 
-/** CPU time that module code may take. */
+/** The CPU time limit for a module's top-level code. */
 const defaultTimeLimitMs = 10_000;
 
 /**
- * Loads the protocol in a file. The path is relative to the current folder.
+ * Loads the protocol in a file. The path is relative to the working directory.
  *
- * @throws InputError if the file exports no valid protocol. If banned calls are the reason, they are
- * returned instead.
+ * @throws InputError if the file exports no valid protocol. If the cause is a call of a banned API, nothing is thrown,
+ * and the call is listed in `contractViolations`.
  */
 export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimitMs): EvaluatedProtocol {
   const path = resolve(file);
@@ -83,7 +83,7 @@ function readSource(path: string, displayPath: string): string {
   }
 }
 
-/** For CommonJS modules, the exports themselves. */
+/** Returns the module's default export. For a CommonJS module, returns the exports object itself. */
 function defaultExport(exports: ModuleExports, displayPath: string): unknown {
   if ('default' in exports) return exports.default;
   if (!Object.hasOwn(exports, '__esModule') && Object.keys(exports).length > 0) return exports;
@@ -105,7 +105,7 @@ function isNotFound(thrown: unknown): boolean {
   return thrown instanceof Error && 'code' in thrown && /MODULE_NOT_FOUND|ERR_PACKAGE_PATH/.test(String(thrown.code));
 }
 
-/** By name, including `default`. */
+/** A module's exports by name, including `default`. */
 type ModuleExports = Readonly<Record<string, unknown>>;
 
 /** `jiti` puts this before a module's first line, which shifts the columns of that line. */
@@ -121,7 +121,7 @@ export const jitiOptions = {
   debug: false,
 };
 
-/** Loaded on demand, because it is large. */
+/** Loads the TypeScript compiler `jiti` on demand, because it is large. */
 export function loadCompiler(): typeof import('jiti') {
   return requireModule('jiti');
 }
@@ -159,7 +159,7 @@ function createModuleEvaluator(path: string, source: string): ModuleEvaluator {
   };
 }
 
-/** Unguarded, because the compiler may make banned calls. */
+/** Compiles with the determinism guard turned off, because the compiler may call banned APIs such as `Date.now`. */
 function compile(source: TransformOptions, compiler: Jiti): TransformResult {
   return runUnguarded(() => {
     const file = source.filename ?? '';

@@ -29,8 +29,8 @@ function findOwnProtocol({ file, text }: ScenarioInput) {
 }
 
 /**
- * The text of a scenario file. A protocol file that is given instead of a scenario means `chaos: everything` with this
- * protocol.
+ * Returns the scenario text for a file. If the file is a protocol module instead of a scenario, returns a scenario that
+ * tests this protocol with `chaos: everything`.
  */
 export function scenarioTextOf(file: string, content: string): string {
   if (!isProtocolModule(file)) return content;

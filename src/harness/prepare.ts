@@ -66,7 +66,7 @@ export interface ChosenProtocol {
 }
 
 export interface ScenarioInput {
-  /** For error messages. */
+  /** The file name to show in error messages. */
   readonly file: string;
   readonly text: string;
   /** Values of `--set`: `key=value`. */
@@ -74,9 +74,9 @@ export interface ScenarioInput {
   readonly mutant?: string | undefined;
   /** The base folder for paths of programs. Default: the folder of `file`. */
   readonly folder?: string | undefined;
-  /** If the text comes from a failure file: the file of its scenario, if that is known. */
+  /** If `text` comes from a failure file, the path of the original scenario file, if that is known. */
   readonly scenarioFile?: string | undefined;
-  /** Whether the text may come from a failure file, which limits the access of its programs. */
+  /** Whether the text may come from a failure file. If so, the files and binaries that it can use are restricted. */
   readonly isUntrusted?: boolean | undefined;
 }
 
@@ -87,13 +87,13 @@ export interface PreparedScenario extends ParsedScenario {
   readonly scenarioFile: string | undefined;
   /** The base folder of the paths in the scenario. Undefined if it runs without files. */
   readonly folder: string | undefined;
-  /** By name, each binary and image that it runs. Reads the files. */
+  /** Returns each binary and container image that the scenario runs, by name. Reads the files to hash them. */
   binaries(): ReadonlyMap<string, Build>;
   readonly system: SystemUnderTest;
   /** Undefined if the scenario names its protocol, or has programs. */
   readonly chosen: ChosenProtocol | undefined;
   readonly mutant: string | undefined;
-  /** The values of `--set`. `data` has them already. */
+  /** The values of `--set`, which are already applied to `data`. */
   readonly sets: readonly string[];
   /** The value of `--protocol`. */
   readonly protocolSpecifier: string | undefined;
@@ -101,7 +101,7 @@ export interface PreparedScenario extends ParsedScenario {
   readonly fingerprint: string;
   /** A shorter time limit for handlers than the scenario's. It speeds up shrinking when a handler never returns. */
   readonly handlerMs?: number;
-  /** The key of the finding to report first, if a run has several. */
+  /** If a run has several findings, the one with this identity (its key) is reported first. */
   readonly leadingKey?: FindingKey | undefined;
   readonly leadingPlace?: FindingPlace;
   /** Whether `chaos` generated this scenario. */
@@ -109,10 +109,10 @@ export interface PreparedScenario extends ParsedScenario {
 }
 
 /**
- * Finds a protocol by name or loads it from a file. A word without dots and slashes is a name. `origin` is the place
- * of an unknown name, for its error.
+ * Finds a built-in protocol by name, or loads a protocol from a file. A specifier without dots and slashes is a name.
+ * `origin` is the option that the error for an unknown name refers to.
  *
- * @throws InputError if it does not exist or cannot be loaded.
+ * @throws InputError if the protocol does not exist or cannot be loaded.
  */
 export function chooseProtocol(protocolSpecifier: string, origin = '--protocol'): ChosenProtocol {
   const known = registry.get(protocolSpecifier);
@@ -130,7 +130,7 @@ export function isProtocolFile(protocolSpecifier: string): boolean {
   return /[./\\]/.test(protocolSpecifier);
 }
 
-/** Without `chosen`, the scenario names its protocol. */
+/** Parses the scenario and loads its protocol or programs. `chosen`, if given, replaces the scenario's own protocol. */
 export function prepare(
   input: Omit<ScenarioInput, 'text'> & { readonly text: string | SourceDocument },
   chosen?: ChosenProtocol,
@@ -142,7 +142,7 @@ export function prepare(
   const options = { protocol: chosen?.protocol.name, set: input.set, absolutePath: resolve(file), readCompose: reader };
   const namesAllowedInScenario = knownNamesOf(protocols.values());
   const parsed = parseScenario(input.text, file, namesAllowedInScenario, options);
-  // A stranger's file must not choose the `.env` that tutti reads.
+  // An untrusted failure file must not be able to choose which `.env` file tutti reads.
   const trustedFolder = () => (isUntrusted && !isTrustedPath(folder) ? '.' : folder);
   if ('errors' in parsed) return withMaskedErrors(parsed, {}, trustedFolder());
   const { scenario } = parsed;
@@ -216,14 +216,16 @@ function loadedPrograms(
   }
 }
 
-/** Files that do not exist or may not be used, and a protocol that was chosen for a scenario of programs. */
+/**
+ * Returns errors for program files that are missing or not allowed, and for `--protocol` on a scenario with programs.
+ */
 function programErrors(
   programs: readonly ProgramPlan[],
   { errorAt: errorAtPath, file, folder, isUntrusted }: ScenarioFile,
   chosen: ChosenProtocol | undefined,
 ): readonly ScenarioError[] {
   if (chosen !== undefined) {
-    const message = `${file} runs programs, and no protocol can replace them`;
+    const message = `${file} runs programs, so a protocol cannot be chosen for it`;
     return [errorAt({ file: '--protocol', line: 0, column: 0 }, message, 'leave the option out for this scenario')];
   }
   return programs.flatMap((program) => {
@@ -237,7 +239,9 @@ function programErrors(
   });
 }
 
-/** A copy with other scenario data, and these values of `--set`. Undefined if that is not a valid scenario. */
+/**
+ * Returns a copy with different scenario data and these `--set` values, or undefined if that is not a valid scenario.
+ */
 export function prepareWith(
   prepared: PreparedScenario,
   data: PreparedScenario['data'],
@@ -250,8 +254,8 @@ export function prepareWith(
 }
 
 /**
- * The scenario that a schedule runs in. With `chaos` it is the random run of the seed; any other scenario stays as it is.
- * A mutant gets the same scenario as its protocol.
+ * Returns the scenario to run for a schedule. A scenario with `chaos` is replaced by the random scenario for the
+ * schedule's seed, and any other scenario is returned unchanged. A mutant gets the same scenario as its protocol.
  *
  * @throws SetupError if the scenario does not fit its protocol.
  */
@@ -267,7 +271,9 @@ export function scenarioForSchedule(
   return withGenerated(prepared, chaosOf(prepared, onProgress).randomRun(seedOf(schedule) ?? scenario.seed, profile));
 }
 
-/** Makes runs report the finding with this key first. A run may have several; a saved failure names one. */
+/**
+ * Makes runs report the finding with this key first. A run may have several findings, but a failure file is about one.
+ */
 export function withLeadingKey(
   prepared: PreparedScenario,
   { key, ...leadingPlace }: { readonly key?: FindingKey } & FindingPlace = {},
@@ -275,10 +281,10 @@ export function withLeadingKey(
   return { ...prepared, leadingKey: key, leadingPlace };
 }
 
-/** The short time limit of a handler. Every run with a handler that never returns takes this long. */
+/** The shortened time limit for one call into the code under test. Every run with an infinite loop takes this long. */
 const handlerMs = 400;
 
-/** For many repetitions of a run in which a handler never returns. */
+/** Shortens the time limit for handlers, to speed up the many repetitions of a run in which a handler never returns. */
 export function withShortTimeLimit(prepared: PreparedScenario): PreparedScenario {
   return { ...prepared, handlerMs };
 }
@@ -312,7 +318,10 @@ function unknownProtocolError(protocolSpecifier: string, origin: string): Scenar
   );
 }
 
-/** Replaces a protocol whose module threw after a banned call. It has no nodes; the run reports that call. */
+/**
+ * Stands in for a protocol whose module threw after calling a banned API. It has no nodes, and the run reports the
+ * call.
+ */
 function placeholderProtocol(file: string): Protocol {
   const name = basename(file, extname(file))
     .toLowerCase()
@@ -352,28 +361,36 @@ function locateError(
 
 export interface ExtraRunOptions
   extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onProgress' | 'onNotice' | 'onMilestone'> {
-  /** Keeps the trace even if the system's runs do not. */
+  /** Keeps the trace even for a system whose runs do not keep one by default. */
   readonly keepsTrace?: boolean | undefined;
-  /** Leaves out the waivers that need control runs. `knownWaiver` can add them later, with the run's `controls`. */
+  /**
+   * Skips the extra runs that decide whether `known` accepts a finding. The caller can make them later, by passing the
+   * run's `controls` to `knownWaiver`.
+   */
   readonly defersControls?: boolean | undefined;
-  /** Called before each control run, and before each repetition of a long run for its trace. */
+  /**
+   * Called before each extra run: a control run with fewer faults, or a repetition of a long run to record its trace.
+   */
   readonly onControlRun?: (() => void) | undefined;
 }
 
 export interface ExecutedRun extends FinishedRun {
   /** With `chaos`, the generated scenario. */
   readonly prepared: PreparedScenario;
-  /** Has no timeline, and no explanations: `withExplanations` adds them. */
+  /** The result without a timeline and without explanations. `withTimeline` and `withExplanations` add them. */
   readonly result: RunResult;
-  /** Makes control runs on demand, with the same `onProgress`. */
+  /** Repeats the run with fewer fault classes on demand, using the same `onProgress`. */
   readonly controls: ControlRuns;
   /** Adds the timeline of the first finding in `result`, or in a reordered copy. May repeat the run for its trace. */
   withTimeline(result: RunResult): RunResult;
-  /** Only for the first run of a plan, which must keep its trace. */
+  /** Measures the system profile. Valid only for the test plan's first run, which must have kept its trace. */
   profile(): Profile;
 }
 
-/** The same programs and rooms with another script, on a sound network. */
+/**
+ * Returns run options for the same programs and rooms on a fault-free network, with the faults and workload of
+ * `script`.
+ */
 function controlOptionsOf(prepared: PreparedScenario, script: PreparedScenario['data']): RunOptions | undefined {
   const { compose, programs, topology, guarantees, 'start-date': date } = prepared.data;
   const control = prepareWith(prepared, { compose, programs, topology, guarantees, 'start-date': date, ...script });
@@ -381,7 +398,8 @@ function controlOptionsOf(prepared: PreparedScenario, script: PreparedScenario['
 }
 
 function notesOf({ ignored, system, isGenerated }: PreparedScenario, { details }: FinishedRun): readonly string[] {
-  // The plan sets a patience only where both outcomes count as tested.
+  // Do not report phases that timed out in a generated test. The test plan sets a timeout only where either outcome is
+  // a valid test.
   const ofPhases = isGenerated ? [] : details.patienceNotes;
   const ofTraffic = details.traffic === undefined ? [] : frequentTrafficLines(details.traffic);
   return [...ignored.map((name) => `${system.name} ignores ${name}`), ...ofPhases, ...ofTraffic];
@@ -393,7 +411,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   // Generating a scenario takes a profiling run, which may be long.
   const prepared = scenarioForSchedule(given, schedule, onProgress, onNotice);
   const options = { ...runOptionsOf(prepared, schedule), keepGoing, onProgress };
-  // A timeout of the repetition must cost only the timeline, and not the finding.
+  // If the deadline passes while the run is repeated for its trace, keep the finding and give up only the timeline.
   const superviseRepetition: RepetitionSupervisor = (repeat) =>
     unlessAborted(() => {
       extra.onControlRun?.();
@@ -405,7 +423,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     { tracer, keepsTrace, checkpoints: { every: 1 }, rejectsMisuse: true, superviseRepetition },
   );
   const { result, details } = finished;
-  // The first run of a plan has no faults.
+  // Generated scenarios do not need this check, because the test plan begins without faults.
   if (!prepared.isGenerated) rejectBrokenSteps(options, details);
   if (result.verdict !== 'passed')
     rejectBrokenOpen(prepared.system, details, (script) => controlOptionsOf(prepared, script));
@@ -434,7 +452,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   };
 }
 
-/** Undefined if the run now ends in another way. */
+/** Repeats the run to record its trace. Returns undefined if the repetition does not have the same first finding. */
 function traceOfRepetition(options: RunOptions, tracing: ExecutionOptions, original: RunResult): Trace | undefined {
   const { result, details } = runWithDetails(options, { ...tracing, keepsTrace: true });
   return isSameKey(firstKeyOf(result), firstKeyOf(original)) ? details.trace : undefined;

@@ -18,10 +18,13 @@ export function projectFolderOf(program: ProgramPlan, folder: string): string {
   return locate(program, folder).sourceRoot;
 }
 
-/** The first folder, file or binary of the program that is missing. `setup` may build the other binaries. */
+/**
+ * Returns the program's first missing folder, file or binary. If the program has a `setup` command, binaries that start
+ * with `./` are not checked, because `setup` may build them.
+ */
 export function missingPartOf(program: ProgramPlan, folder: string): MissingPart | undefined {
   const { run, exec, image, setup, ready, commands, cwd, mounts } = program;
-  const remedy = `paths start in the folder of the scenario, ${folder}`;
+  const remedy = `paths are relative to the folder of the scenario, ${folder}`;
   const directory = cwdOnRealMachine(program, folder);
   if (kindOf(directory) !== 'folder') return { key: 'cwd', message: `there is no folder ${cwd ?? folder}`, remedy };
   if (run !== undefined)
@@ -49,7 +52,7 @@ function missingBinary(key: MissingPart['key'], name: string, cwd: string): Miss
   if (!name.includes('/')) return { key, message: `${name} is not on the PATH`, remedy: installationRemedy(name) };
   if (kindOf(resolve(cwd, name)) === 'file')
     return { key, message: `${name} is not executable`, remedy: `chmod +x ${name}` };
-  return { key, message: noSuchFile(name, cwd), remedy: `paths start in the working directory, ${cwd}` };
+  return { key, message: noSuchFile(name, cwd), remedy: `paths are relative to the working directory, ${cwd}` };
 }
 
 function noSuchFile(file: string, folder: string): string {

@@ -1,6 +1,7 @@
 /**
- * Compiles a user's protocol and its imports to CommonJS, for a browser. The compiler is that of `load-protocol.ts`, so
- * both run the same code. Left out: imports with computed names.
+ * Compiles a user's protocol and its imports to CommonJS, to run in a browser. It uses the same compiler as
+ * `load-protocol.ts`, so the browser runs the same code as the simulator. Imports with computed names are not
+ * supported.
  */
 import { isBuiltin } from 'node:module';
 import { dirname, relative, resolve, sep } from 'node:path';
@@ -11,15 +12,17 @@ import { displayPath } from '../simulator/sandbox/stack-trace.ts';
 import { jitiOptions, loadCompiler, tuttiModules } from './load-protocol.ts';
 
 export interface ProtocolModule {
-  /** From the folder of the protocol's file. */
+  /** The module's path, relative to the folder of the protocol's main file. */
   readonly path: string;
-  /** It keeps the line numbers of the source. */
+  /** The compiled code, with the same line numbers as the source. */
   readonly code: string;
   /** Each imported name, with the index of its module. */
   readonly imports: readonly (readonly [string, number])[];
 }
 
-/** The protocol's own file comes first. @throws InputError if the user's code imports a module of Node. */
+/**
+ * Returns the compiled modules, main file first. @throws InputError if the user's code imports a built-in Node module.
+ */
 export function compileProtocol(protocolFile: string): readonly ProtocolModule[] {
   const files = [resolve(protocolFile)];
   const modules: ProtocolModule[] = [];
@@ -47,9 +50,13 @@ function compileModule(file: string, path: string) {
   });
   for (const [, name = ''] of code.matchAll(/\brequire\(["']([^"']+)["']\)/g)) {
     if (Object.hasOwn(tuttiModules, name)) continue;
-    // A package may only test whether it runs in Node.
+    // Packages are exempt, because a package may import a built-in module only to test whether it runs in Node.
     if (isBuiltin(name) && !path.includes('node_modules/'))
-      throw InputError.of(displayPath(file), `imports ${name}, which a browser lacks`, 'remove the import to play');
+      throw InputError.of(
+        displayPath(file),
+        `imports ${name}, which a browser lacks`,
+        'remove the import to run the protocol in a browser',
+      );
     const url = isBuiltin(name) ? undefined : jiti.esmResolve(name, { try: true });
     if (url?.startsWith('file:')) importedFiles.set(name, fileURLToPath(url));
   }

@@ -1,4 +1,4 @@
-/** Reads the scenario files beside the programs of a failure. */
+/** Reads the scenario files in a project folder, for the replay of a failure file. */
 import { join, resolve } from 'node:path';
 import { FileError } from '../files/file-error.ts';
 import { readFolder, readText } from '../files/read.ts';
@@ -7,7 +7,10 @@ import type { ComposeRequest } from '../scenario/compose/merge.ts';
 import { type ParsedScenario, parseScenario } from '../scenario/index.ts';
 import { readCompose } from './compose.ts';
 
-/** A replay needs no scenario file, so one that is invalid or cannot be read is left out. */
+/**
+ * Parses all scenario files in the folder. Invalid or unreadable files are skipped, because a replay works without
+ * them.
+ */
 export function scenariosIn(folder: string): readonly (ParsedScenario & { readonly file: string })[] {
   return orNothing(() => readFolder(folder))
     .filter((entry) => /\.ya?ml$/.test(entry.name) && (entry.isFile() || entry.isSymbolicLink()))

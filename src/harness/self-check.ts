@@ -12,7 +12,7 @@ import type { RunResult } from '../run/result.ts';
 
 export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'findings' | 'limit' | 'endedEarly'>;
 
-/** Executes the run of this result again. Undefined for a run that is not repeated. */
+/** Repeats the run and compares its hash (`digest`). Returns undefined if a resource limit prevents the comparison. */
 export function checkDeterminism(
   options: RunOptions,
   { seed, digest, findings, limit, endedEarly }: CheckedResult,
@@ -32,7 +32,9 @@ export function checkDeterminism(
   };
 }
 
-/** Undefined if a limit of wall time or memory has ended the run, which a busy machine can cause. */
+/**
+ * Runs again and returns the run's hash, or undefined if a wall-time or memory limit ended it, as on a busy machine.
+ */
 function digestOf(options: RunOptions, isolateProcesses: boolean): string | undefined {
   const { end, digest } = runUnjudged(options, { isolateProcesses });
   return end === 'resources' || end === 'event-timeout' ? undefined : digest;

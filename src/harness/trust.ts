@@ -1,7 +1,7 @@
 /**
- * A failure file may come from a stranger, so its content never chooses a project. The user chooses projects with the
- * working directory and with the paths on the command line. A failure file may use these projects, installed binaries,
- * and whatever the scenarios of these projects name.
+ * Restricts what a failure file can access, because it may come from an untrusted source. Only the user chooses project
+ * folders, through the working directory and the paths on the command line. A failure file may use the files of these
+ * projects, installed binaries, and whatever the projects' own scenario files name.
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
@@ -30,10 +30,10 @@ export interface Refusal {
   readonly remedy: string;
 }
 
-/** The accesses of the scenarios and protocols that the user has given to this thread. */
+/** The paths, binaries, addons and images that are allowed because the user's own scenarios and protocols use them. */
 const granted = new Set<string>();
 
-/** A real folder in each project that holds a failure file which the user has named. */
+/** The real paths of the projects that contain a failure file named by the user. */
 const chosenProjects = new Set<string>();
 
 export interface Trust {
@@ -54,7 +54,10 @@ function accessesOf(program: ProgramPlan, folder: string): readonly Access[] {
   return [...paths.map((name): Access => ({ kind: 'path', name })), ...namedBy(program, folder)];
 }
 
-/** The links and interpreters of binaries need no check: the user's files name these. */
+/**
+ * Returns the mounts, binaries, addons and images that a program names. The link targets and interpreters of binaries
+ * need no check, because they come from the user's own files.
+ */
 function namedBy(program: ProgramPlan, folder: string): readonly Access[] {
   const versions = versionsOf(program);
   const binaries = versions.flatMap((version) => [...binariesOf(version, realpathSync(folder)).values()]);
@@ -71,7 +74,7 @@ export function trustProgram(program: ProgramPlan, folder: string): void {
   for (const access of accessesOf(program, folder)) granted.add(keyOf(access));
 }
 
-/** For `inheritTrust` in another thread. */
+/** Returns what this thread trusts, to pass to `inheritTrust` in a worker thread. */
 export function currentTrust(): Trust {
   return { accesses: [...granted], projects: [...chosenProjects] };
 }
@@ -82,8 +85,8 @@ export function inheritTrust({ accesses, projects }: Trust): void {
 }
 
 /**
- * The user has named this failure file, and with it the project in which it lies. A folder of downloads is no project:
- * it has no package, no repository and no scenario.
+ * Trusts the project that contains a failure file which the user has named. A downloads folder does not count as a
+ * project, because it has no `package.json`, no `.git` and no scenario file.
  */
 export function trustProjectAround(failureFile: string): void {
   const start = dirname(failureFile);
@@ -108,25 +111,31 @@ export function isUsersFile(file: string): boolean {
   return ['.', ...chosenProjects].some(isOwn);
 }
 
-/** For a protocol, a compose file or the folder of a scenario. */
+/** Allows failure files to use this path: a protocol file, a compose file or a scenario's folder. */
 export function trustFile(file: string): void {
   granted.add(keyOf(fileAccess(file)));
 }
 
-/** Undefined if a failure file may run the program and its next version. Their `cwd` and `run` must exist. */
+/**
+ * Returns why a failure file may not run this program or its upgrade, or undefined if it may. The program's `cwd` and
+ * `run` paths must exist.
+ */
 export function refusalOfProgram(program: ProgramPlan, folder: string): Refusal | undefined {
   if (!isTrustedPath(folder)) return refusalOf(fileAccess(folder));
   const refused = accessesOf(program, folder).find((access) => !isAllowed(access) && !isNamedIn(folder, access));
   return refused && refusalOf(refused);
 }
 
-/** Undefined if a failure file may load the protocol. */
+/** Returns why a failure file may not load this protocol, or undefined if it may. */
 export function refusalOfProtocol(file: string): Refusal | undefined {
   const access = fileAccess(file);
   return isAllowed(access) ? undefined : refusalOf(access);
 }
 
-/** Undefined if a failure file may use the compose file. The user wrote that file, so it may name any other. */
+/**
+ * Returns why a failure file may not use this compose file, or undefined if it may. The user wrote an allowed compose
+ * file, so the paths inside it need no check.
+ */
 export function refusalOfCompose(path: string, folder: string): Refusal | undefined {
   if (!isTrustedPath(folder)) return refusalOf(fileAccess(folder));
   const access = fileAccess(resolve(folder, path));
@@ -142,12 +151,12 @@ function isAllowed(access: Access): boolean {
 }
 
 function isInChosenProject(realPath: string): boolean {
-  // tutti's own installation has the examples.
+  // tutti's own installation is trusted too, because it contains the examples.
   const folders = ['.', import.meta.dirname, ...chosenProjects];
   return folders.some((folder) => existsSync(folder) && isInProjectOf(folder, realPath));
 }
 
-/** Whether a scenario file in the folder names the access. The folder must be trusted. */
+/** Whether a scenario file in the folder names this path, binary, addon or image. The folder must be trusted. */
 function isNamedIn(folder: string, access: Access): boolean {
   const programs = scenariosIn(folder).flatMap(({ scenario }) => scenario.programs ?? []);
   return programs.some((program) => namedBy(program, folder).map(keyOf).includes(keyOf(access)));
@@ -157,7 +166,7 @@ function refusalOf({ kind, name }: Access): Refusal {
   const [reason, remedy] = {
     path: [
       `${name}, which is outside the project of the current folder, ${resolve()}`,
-      'run tutti in the project of the failure, or move the file there; the home folder is no project',
+      'run tutti in the project that failed, or move the file there; your home folder does not count as a project',
     ],
     binary: [
       `the binary ${name}, which is neither in the project nor on the PATH`,

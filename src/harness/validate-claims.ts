@@ -8,7 +8,7 @@ import { issueDetails } from '../values/fields.ts';
 import { formatHistory } from '../values/history.ts';
 import { didYouMean } from '../values/wording.ts';
 
-/** `keys` lead from the protocol to the wrong value. */
+/** An error in a protocol's definition. `keys` is the property path from the protocol object to the invalid value. */
 export interface ProtocolIssue {
   readonly problem: string;
   readonly remedy?: string | undefined;
@@ -36,7 +36,7 @@ function schemaIssue(member: string, schema: z.ZodType, value: unknown): Protoco
     const keys = [member, String(issue.path[0])];
     return { keys, problem: `\`${keys.join('.')}\`: ${issue.message}`, remedy };
   }
-  // The message of such an issue lists the allowed keys.
+  // For an unknown key, the schema's error message is the list of allowed keys.
   const problem = `unknown key "${unknownKey}" in \`${member}\`${didYouMean(unknownKey, issue.message.split(', '))}`;
   return { keys: [member, unknownKey], problem, remedy: `keys here are ${issue.message}` };
 }

@@ -36,7 +36,7 @@ const mutant = z.object({
   apply: callable,
 });
 
-/** Each description completes "must be". */
+/** Each description is inserted after "must be" in an error message. */
 const protocolSchema = z.object({
   name: name.describe('a name of lower-case letters, digits and hyphens'),
   summary: optional(line, 'one line of text'),
@@ -44,7 +44,7 @@ const protocolSchema = z.object({
   topologyOptions: optional(z.array(z.enum(topologyParts)), `a list of ${topologyParts.join(', ')}`),
   settings: optional(
     z.record(z.string(), setting),
-    'settings by name, each { summary, default, min, max, chaos? } with integers in order',
+    'settings by name, each { summary, default, min, max, chaos? } with integers and min <= default <= max',
   ),
   codec: optional(
     z.object({ encode: callable, decode: callable, key: callable.optional() }),
@@ -55,13 +55,13 @@ const protocolSchema = z.object({
   observes: optional(z.array(z.enum(observationNames)), `a list of observations (${observationNames.join(', ')})`),
   model: optional(z.object(), '{ links, failures, faulty, lost, damaged }'),
   guarantees: optional(z.object(), '{ delivery, order, uniform, to, persisted, history }'),
-  redundantFiles: optional(lines, 'a list of names of files'),
+  redundantFiles: optional(lines, 'a list of file names'),
   commands: optional(
     z.partialRecord(z.enum(roles), commands),
     `lists by role (${roles.join(', ')}) of names or { name, arguments?, followedBy? }, where an argument is a list of values, a function or one of ${commandArgumentKinds.join(', ')}`,
   ),
   positions: optional(z.enum(['consecutive', 'sparse']), 'consecutive or sparse'),
-  heartbeats: optional(lines, 'a list of kinds of packets'),
+  heartbeats: optional(lines, 'a list of packet kinds'),
   heartbeatsNeedTimers: optional(z.boolean(), 'true or false'),
   hasFixedMembers: optional(z.boolean(), 'true or false'),
   neverQuiescent: optional(z.boolean(), 'true or false'),
@@ -79,7 +79,7 @@ function optional(schema: z.ZodType, requirement: string): z.ZodType {
 
 /** `source` is the text of the file, for the line of an error. @throws InputError for the first wrong member. */
 export function validateProtocol(value: unknown, file: string, source = ''): Protocol {
-  // Not zod's copy: methods of the protocol may need their own `this`.
+  // Return the original object instead of zod's parsed copy, because the protocol's methods may rely on `this`.
   const protocol = value as Protocol;
   const issue = findIssueOfMembers(protocol) ?? findIssueOfClaims(protocol);
   if (issue === undefined) return protocol;
@@ -90,7 +90,8 @@ function findIssueOfMembers(protocol: Protocol): ProtocolIssue | undefined {
   const [issue] = protocolSchema.safeParse(protocol, { jitless: true }).error?.issues ?? [];
   if (issue === undefined) return findMisspelledMember(protocol);
   const member = issue.path[0] as keyof Protocol | undefined;
-  const useDefine = "write `export default defineProtocol({ … })`, from 'tutti/contract', with name and peer or layout";
+  const useDefine =
+    "write `export default defineProtocol({ … })`, from 'tutti/contract', with `name` and either `peer` or `layout`";
   if (member === undefined) {
     const problem = `the default export must be a protocol, but is ${describeValue(protocol)}`;
     return { keys: [], problem, remedy: useDefine };
@@ -111,7 +112,10 @@ function findMisspelledMember(protocol: Protocol): ProtocolIssue | undefined {
   return key === undefined ? undefined : { keys: [key], problem: `unknown member "${key}"${didYouMean(key, absent)}` };
 }
 
-/** Finds each key after the one before, as far as the source spells them out. Line 0 if it has none of them. */
+/**
+ * Locates a property path in the source text, by searching for each key after the previous one. Returns the position of
+ * the last key found, or line 0 if none is found.
+ */
 function positionOf(keys: readonly string[], source: string): { line: number; column: number } {
   const keysInSource = [...source.matchAll(/([\w$]+)['"]?\s*:/g)];
   let offset = -1;

@@ -8,7 +8,7 @@ import { Target } from './target.ts';
 import { errorReply, Workers } from './workers.ts';
 
 export interface InspectOptions {
-  /** 0 is any free one. */
+  /** The TCP port to listen on. 0 selects any free port. */
   readonly port: number;
   /** The name in the debugger's list of targets. */
   readonly title: string;
@@ -17,14 +17,18 @@ export interface InspectOptions {
   /** The nodes whose programs may stop at breakpoints. */
   readonly nodes: readonly string[];
   onListening(address: string, url: string): void;
-  /** Starts the thread of the run. It installs the hooks of a `RunLink` on this memory, and sends `ended` last. */
+  /**
+   * Starts the worker thread that executes the run. The worker must install the hooks of a `RunLink` on this shared
+   * memory, and send `ended` as its last message.
+   */
   startRun(memory: Int32Array): Worker;
 }
 
 /**
- * Returns the digest of the run, or undefined if it has none, as when a handler of the protocol never returns.
+ * Waits for a debugger, and executes the run under it. Returns the run's hash (its digest), or undefined if the run did
+ * not finish, for example because a protocol's handler never returned.
  *
- * @throws the error of `listen`, or that of the run.
+ * @throws any error from `listen` or from the run.
  */
 export async function inspect(options: InspectOptions): Promise<string | undefined> {
   const link = new RunLink();
@@ -87,10 +91,13 @@ async function run(target: Target, link: RunLink, { nodes, startRun }: InspectOp
 
 const checkMs = 100;
 
-/** Code is slower in a debugger, and the clock counts all threads. */
+/** Added to the time limit, because code is slower under a debugger and the measured CPU time includes all threads. */
 const extraMs = 2_000;
 
-/** Takes the place of the timeout of `node:vm`, which cannot stand still. A pause renews the whole limit. */
+/**
+ * Enforces the CPU time limit for handlers. This replaces the `node:vm` timeout, which would keep running at a
+ * breakpoint. Each pause in the debugger resets the limit.
+ */
 function watchTimeLimit(link: RunLink, onExceeded: () => void): NodeJS.Timeout {
   let batchCount = 0;
   let start = process.cpuUsage();

@@ -1,4 +1,4 @@
-/** Translates between positions in a file and in the code that runs for it. Lines and columns count from 0. */
+/** Translates positions between a source file and its compiled code. Lines and columns count from 0. */
 import { decode } from '@jridgewell/sourcemap-codec';
 import type { CompiledFile } from '../simulator/sandbox/debug-hooks.ts';
 
@@ -10,13 +10,16 @@ export interface Position {
 export interface Positions {
   /** False for a line that a compiler or a module loader has added. */
   hasSource(lineNumber: number): boolean;
-  /** The nearest position in the file. */
+  /** Returns the source position that is nearest to a position in the compiled code. */
   toSource(position: Position): Position;
-  /** The first code at or after a position in the file. Undefined if none follows. */
+  /** Returns the first compiled position at or after a source position, or undefined if no code follows. */
   toCode(position: Position): Position | undefined;
 }
 
-/** For a file that runs as it is. The wrapper of a CommonJS module has a line before it and one after it. */
+/**
+ * Positions for a file that runs without compilation. A CommonJS wrapper adds one line before the file and one after
+ * it.
+ */
 export function unchangedPositions(lineCount: number): Positions {
   const hasSource = (lineNumber: number) => lineNumber >= 0 && lineNumber < lineCount;
   return {

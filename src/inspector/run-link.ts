@@ -1,11 +1,12 @@
 /**
- * The link between the thread that executes the debugged run and the main thread, which serves the debugger. The run
- * never returns to its event loop, so it blocks for each answer, and shares its counters in memory.
+ * The channel between the worker thread that executes the debugged run and the main thread, which serves the debugger.
+ * The worker never returns to its event loop, so it blocks until each reply arrives, and shares its counters through
+ * shared memory.
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { CompiledFile, DebugHooks, ProgramThread } from '../simulator/sandbox/debug-hooks.ts';
 
-// Saved before the guard replaces it.
+// Saved before the determinism sandbox replaces `Atomics.wait`.
 const { wait } = Atomics;
 
 export type RunMessage =
@@ -16,7 +17,7 @@ export type RunMessage =
 
 const slots = { isAnswered: 0, pausedThreads: 1, wasPaused: 2, limitMs: 3, batchCount: 4 } as const;
 
-/** Each side has an instance, on the same memory. */
+/** The worker and the main thread each have an instance, backed by the same shared memory. */
 export class RunLink {
   readonly memory: Int32Array;
 
@@ -50,7 +51,10 @@ export class RunLink {
     Atomics.store(this.memory, slots.wasPaused, 1);
   }
 
-  /** Resets the flag, so a run has one caller: the watchdog of programs, or that of a protocol. */
+  /**
+   * Whether the debugger has paused since the last call. This resets the flag, so only one watchdog per run may call
+   * it.
+   */
   wasPaused(): boolean {
     return Atomics.exchange(this.memory, slots.wasPaused, 0) + Atomics.load(this.memory, slots.pausedThreads) > 0;
   }

@@ -1,6 +1,6 @@
 /**
- * The endpoint that Chrome and VS Code find, as that of `node --inspect`. A debugger can run any code, so the server
- * listens on loopback only, and its WebSocket has a secret path that no web page can read.
+ * The endpoint that Chrome and VS Code connect to, like that of `node --inspect`. A debugger can run any code, so the
+ * server listens on loopback only, and its WebSocket has a secret path that no web page can read.
  */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -11,14 +11,14 @@ import { type WebSocket, WebSocketServer } from 'ws';
 const loopback = '127.0.0.1';
 
 export interface InspectorServer {
-  /** `127.0.0.1:9229`. */
+  /** Host and port, such as `127.0.0.1:9229`. */
   readonly address: string;
   readonly url: string;
   /** Also disconnects all debuggers. */
   close(): void;
 }
 
-/** With DNS rebinding a web page reaches loopback, but under its own host name. */
+/** Checks the `Host` header. A web page can reach loopback through DNS rebinding, but only under its own host name. */
 function isLocal({ headers }: IncomingMessage): boolean {
   return /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/i.test(headers.host ?? '');
 }

@@ -1,4 +1,4 @@
-/** The files that the debugger sees. Each is one script, however many threads have loaded it and how often. */
+/** The source files that the debugger sees. Each file appears as one script, even if several threads have loaded it. */
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import type { CompiledFile } from '../simulator/sandbox/debug-hooks.ts';
@@ -29,14 +29,17 @@ export class Sources {
     return [...this.#files.values()];
   }
 
-  /** @throws Error, as V8 does. */
+  /** Returns the file with this script id. @throws Error with V8's message if there is none. */
   withId(scriptId: string): SourceFile {
     const file = this.all.find((each) => each.scriptId === scriptId);
     if (file === undefined) throw new Error(`No script for id: ${scriptId}`);
     return file;
   }
 
-  /** Announces a new file to the debugger. Undefined if the real disk lacks it, as for a file that a program wrote. */
+  /**
+   * Returns the file, and announces it to the debugger if it is new. Returns undefined if the file is not on the real
+   * disk, for example because a program wrote it to its simulated disk.
+   */
   open(path: string): SourceFile | undefined {
     const known = this.#files.get(path);
     if (known !== undefined) return known;
@@ -53,7 +56,7 @@ export class Sources {
     this.#compiled.set(file.path, file);
   }
 
-  /** For the latest compilation of the file. */
+  /** Returns the position mapping for the file's latest compilation. */
   positionsOf({ path, lineCount }: SourceFile): Positions {
     const compiled = this.#compiled.get(path);
     return compiled === undefined ? unchangedPositions(lineCount) : compiledPositions(compiled);
@@ -78,9 +81,9 @@ function scriptParsedOf({ scriptId, url, text, lineCount }: SourceFile): object 
     endColumn: text.length - text.lastIndexOf('\n') - 1,
     length: text.length,
     executionContextId: contextId,
-    // Without a hash, VS Code takes the file on disk for the script.
+    // Without a hash, VS Code assumes that the script is the file on disk.
     hash: '',
-    // The debugger itself follows the map of a file that the user has compiled.
+    // If the user has compiled the file, the debugger follows its source map by itself.
     sourceMapURL: [...text.matchAll(/^\/\/# sourceMappingURL=(\S+)/gm)].at(-1)?.[1] ?? '',
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The run as one debugger sees it: a single thread, whose scripts are the user's files. Only one real thread runs at a
- * time, so a pause in any of them stops the whole run. Left out: profiles, live edits and asynchronous stacks.
+ * Presents the run to a debugger as a single thread whose scripts are the user's files. Only one real thread runs at a
+ * time, so a pause in any thread stops the whole run. Profiling, live edits and async stack traces are not supported.
  */
 import { getOrCreate } from '../base/maps.ts';
 import type { ProgramThread } from '../simulator/sandbox/debug-hooks.ts';
@@ -12,18 +12,23 @@ export interface TargetOptions {
   /** The files to show before any has been loaded, so that the user can set breakpoints in them. */
   readonly files: readonly string[];
   notify(method: string, params: Fields): void;
-  /** The debugger has set its breakpoints. */
+  /** Called when the debugger has set its breakpoints. */
   onReady(): void;
   onPausedThreads(count: number): void;
 }
 
-/** Each thread gets the last request of each of these methods. */
+/**
+ * Methods that configure the debugger. The latest request for each is sent to every thread, including later threads.
+ */
 const settings = /^Debugger\.set(?:PauseOnExceptions|BreakpointsActive|SkipAllPauses|BlackboxPatterns)$/;
 const steps = /^Debugger\.(?:resume|step(?:Into|Over|Out))$/;
-/** Only for a paused thread. Code in any other thread could make a system call out of turn. */
+/**
+ * Methods that are sent only to a paused thread. Code evaluated in another thread could make a system call when it is
+ * not that thread's turn.
+ */
 const queries =
   /\.(?:evaluate\w*|callFunctionOn|getProperties|globalLexicalScopeNames|compileScript|set(?:Variable|Return)Value)$/;
-/** Debuggers send these when they attach, and some give up after an error. */
+/** Methods that get an empty success reply. Debuggers send them when they attach, and some give up after an error. */
 const ignored = /\.(?:enable|disable|set(?!ScriptSource)\w+|release\w+|discard\w+|removeBreakpoint)$/;
 
 const done: Reply = { result: {} };
@@ -34,10 +39,13 @@ export class Target {
   readonly #options: TargetOptions;
   readonly #threads = new Set<Thread>();
   readonly #breakpoints = new Map<string, Breakpoint>();
-  /** By breakpoint, the scripts for which the debugger knows its location. */
+  /** For each breakpoint, the ids of the scripts for which its location has been reported to the debugger. */
   readonly #resolved = new Map<Breakpoint, Set<string>>();
   readonly #settings = new Map<string, Fields>([['Debugger.setBlackboxPatterns', { patterns: [] }]]);
-  /** The debugger sees the first. There are several only if a request to pause has reached a waiting thread. */
+  /**
+   * The paused threads. The debugger sees only the first. There are several only if a pause request has also reached a
+   * waiting thread.
+   */
   readonly #pauses: { readonly thread: Thread; readonly params: Fields }[] = [];
   #breakpointCount = 0;
   #lastStep = 'Debugger.stepInto';
@@ -49,7 +57,7 @@ export class Target {
     this.sources = new Sources((params) => options.notify('Debugger.scriptParsed', params));
   }
 
-  /** The thread must not run the user's code until this has ended. */
+  /** Starts debugging a thread. The thread must not run the user's code until the returned promise has resolved. */
   async attach(session: WorkerSession, program: ProgramThread | undefined): Promise<void> {
     if (this.#state === 'detached') return;
     const thread = new Thread(session, this.sources, program);
@@ -66,13 +74,13 @@ export class Target {
       const hasBreakpoint = [...this.#breakpoints.values()].some(({ isIn }) => this.sources.all.some(isIn));
       this.#state = hasBreakpoint ? 'running' : 'pausing';
     }
-    // A program pauses before its first script, but a built-in protocol loads none.
+    // A program pauses before its first script. A built-in protocol loads no script, so request a pause explicitly.
     if (this.#state === 'pausing' && program === undefined) void session.request('Debugger.pause');
-    // Waits for the breakpoints in the scripts that the thread had loaded before.
+    // This request only waits until the breakpoints are set in the scripts that the thread had already loaded.
     await session.request('Runtime.getIsolateId');
   }
 
-  /** The run goes on without pauses. */
+  /** Stops debugging, and lets the run continue without pauses. */
   detach(): void {
     this.#state = 'detached';
     for (const { session } of this.#threads) void session.request('Debugger.disable');
@@ -191,7 +199,10 @@ export class Target {
     this.#options.onPausedThreads(this.#pauses.length);
   }
 
-  /** The requests that end a pause which the debugger must not see. Empty for any other pause. */
+  /**
+   * Returns the requests that skip a pause which the debugger must not see, or an empty list if it should see the
+   * pause.
+   */
   #requestsToSkip(thread: Thread, location: Location, { reason, hitBreakpoints = [], callFrames }: Fields): string[] {
     const resume = 'Debugger.resume';
     if (reason === 'instrumentation') return this.#state === 'pausing' ? ['Debugger.pause', resume] : [resume];
@@ -225,7 +236,9 @@ export class Target {
     this.#options.notify('Debugger.paused', pause.params);
   }
 
-  /** The protocol has no method for this, but V8 drops such a request when breakpoints are deactivated. */
+  /**
+   * The inspector protocol cannot cancel a pause request, but V8 drops the request when breakpoints are deactivated.
+   */
   #cancelRequestsToPause(): void {
     const method = 'Debugger.setBreakpointsActive';
     this.#state = 'running';

@@ -7,7 +7,7 @@ import type { Position, Positions } from './positions.ts';
 import type { SourceFile, Sources } from './sources.ts';
 import type { Fields, WorkerSession } from './workers.ts';
 
-/** As the debugger has set it. */
+/** A breakpoint as the debugger has requested it, with a position in the source file. */
 export interface Breakpoint {
   readonly breakpointId: string;
   readonly position: Position;
@@ -18,7 +18,7 @@ export interface Breakpoint {
 export type Location = Position & { readonly scriptId: string };
 
 export interface Script {
-  /** The id and the URL are those of the thread. */
+  /** The script's id and URL within its thread. The debugger sees those of `file` instead. */
   readonly scriptId: string;
   readonly url: string;
   readonly file: SourceFile;
@@ -30,9 +30,12 @@ const escapeRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/
 /** Node's inspector and `pathToFileURL` differ in the special characters that they encode. */
 const ownFolder = pathToFileURL(shippedPath('dist/')).href.replace(/(?:%\w\w|[^\w/:-])+/g, '[^/]+');
 
-/** The URLs that a step never enters and a stack never shows: Node, and tutti without its protocols. */
+/**
+ * Patterns for the scripts that stepping skips and stacks omit: Node's internals, and tutti except its built-in
+ * protocols.
+ */
 const hiddenInPrograms = ['^(?!file:)', `^${ownFolder}(?!protocols/)`];
-/** A protocol shares its thread with tutti's dependencies. */
+/** A protocol runs in the same thread as tutti's dependencies, so those are hidden too. */
 const hiddenInProtocols = [...hiddenInPrograms, '/node_modules/(?:jiti|seedrandom|yaml|zod)/'];
 
 export class Thread {
@@ -41,9 +44,9 @@ export class Thread {
   readonly program: ProgramThread | undefined;
   readonly hiddenUrls: readonly string[];
   readonly #sources: Sources;
-  /** By the thread's id. */
+  /** The scripts, keyed by their script id within this thread. */
   readonly #scripts = new Map<string, Script>();
-  /** The debugger's id of each breakpoint, by the thread's id. */
+  /** Maps each breakpoint's id within this thread to the id that the debugger knows. */
   readonly #breakpointIds = new Map<string, string>();
 
   constructor(session: WorkerSession, sources: Sources, program: ProgramThread | undefined) {
@@ -57,7 +60,7 @@ export class Thread {
     return [...this.#scripts.values()];
   }
 
-  /** Undefined for a script that the debugger does not see. */
+  /** Registers a script that the thread has loaded. Returns undefined if the script is hidden from the debugger. */
   addScript(scriptId: string, url: string): Script | undefined {
     if (this.hiddenUrls.some((pattern) => new RegExp(pattern).test(url))) return undefined;
     const path = this.#realPathOf(url);
@@ -73,7 +76,8 @@ export class Thread {
     const position = positions.toCode(breakpoint.position);
     if (position === undefined) return undefined;
     const { result } = await this.session.request('Debugger.setBreakpointByUrl', {
-      // V8 refuses two equal requests, but two breakpoints may lead to the same code.
+      // V8 rejects two identical requests, but two breakpoints may map to the same code. The id makes the pattern
+      // unique.
       urlRegex: `^(?:${escapeRegExp(url)}|breakpoint ${breakpoint.breakpointId})$`,
       ...position,
       condition: breakpoint.condition,
@@ -93,14 +97,17 @@ export class Thread {
     return this.#scripts.get(scriptId);
   }
 
-  /** The thread's location for one of the debugger. */
+  /** Translates a source location from the debugger to this thread's script and compiled position. */
   toCode({ scriptId, lineNumber, columnNumber = 0 }: Location): Location | undefined {
     const script = this.scripts.findLast(({ file }) => file.scriptId === scriptId);
     const position = script?.positions.toCode({ lineNumber, columnNumber });
     return script && position && { scriptId: script.scriptId, ...position };
   }
 
-  /** A copy of a message of the thread, with the debugger's ids and locations, and without hidden frames. */
+  /**
+   * Copies an inspector message from this thread, translating ids and locations for the debugger and dropping hidden
+   * frames.
+   */
   translate<Message>(message: Message): Message {
     return JSON.parse(JSON.stringify(message), (key, value) => {
       if (key === 'hitBreakpoints') return value.flatMap((id: string) => this.#breakpointIds.get(id) ?? []);
@@ -117,7 +124,7 @@ export class Thread {
   }
 
   #realPathOf(url: string): string | undefined {
-    // A program may name a script of `vm` as it likes.
+    // Accept only valid file URLs, because a program can give a `node:vm` script any name.
     if (!/^file:\/\/\/(?!.*%(?:2f|(?![\da-f]{2})))/i.test(url)) return undefined;
     if (this.program === undefined) return fileURLToPath(url);
     const { mountPoint, sourceRoot } = this.program;
