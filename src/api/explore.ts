@@ -1,4 +1,4 @@
-/** `explore()`: what `tutti explore` does, for a program or a test. It writes no files and prints nothing. */
+/** `explore()` is the library form of the command `tutti explore`. It writes no files and prints nothing. */
 
 import type { Failure } from '../failures/failure.ts';
 import { loadRegression, type Regression, regressionFilesOf } from '../failures/regressions.ts';
@@ -21,13 +21,19 @@ import {
 import { currentTimeLimit, timeToExploreMs } from './time-limit.ts';
 
 export interface ExploreOptions extends LoadOptions {
-  /** The name of a mutant of the protocol. */
+  /** The name of a mutant to run: a variant of the protocol with a known bug. */
   readonly mutant?: string | undefined;
-  /** A built checkout of the old code, like `--base`. Only new and worse findings then fail. Each has a `comparison`. */
+  /**
+   * The directory of a built checkout of the old code, like `--base`. The search then fails only for findings that are
+   * new or worse than in that checkout. The field `comparison` of a finding has the counts of both versions.
+   */
   readonly base?: string | undefined;
-  /** The number of runs for each scenario, like `--seeds`. A list gives exactly these seeds, and no plan. Default: as for the command. */
+  /**
+   * The number of runs for each scenario, like `--seeds`. A list runs exactly these seeds instead of the test plan. The
+   * default is the same as for `tutti explore`.
+   */
   readonly seeds?: number | readonly (string | number)[] | undefined;
-  /** Of the plan, only its first run and these tests, like `--test`. */
+  /** Runs only these tests of the test plan, like `--test`. The plan's first run is always made. */
   readonly tests?: readonly string[] | undefined;
   /**
    * Number of worker threads. Default: 0, which runs everything in this thread and lets timers fire between runs.
@@ -50,34 +56,37 @@ const optionNames: Readonly<Record<keyof ExploreOptions, true>> = {
   workers: true,
 };
 
-/** The results do not depend on the number of workers. */
+/** The result of `explore()`. It does not depend on the number of workers. */
 export interface Exploration extends Judgement {
   /** Whether the signal, or the timeout of the vitest test, ended the exploration before all runs were made. */
   readonly isInterrupted: boolean;
   /** The runs and the verdict of each scenario with at least one run, in the given order. */
   readonly batches: readonly Batch[];
-  /** One shrunk failure for each key without a waiver, as `tutti explore` writes them to files. `replay` takes each. */
+  /**
+   * One shrunk failure for each distinct finding that the scenario does not accept with `known` or `expect`. These are
+   * the failures that `tutti explore` writes to files. You can pass each to `replay`.
+   */
   readonly failures: readonly Failure[];
-  /** One for each scenario under `chaos`, unless its seeds were listed. */
+  /** The test plan of each scenario that has the key `chaos`. Empty if the option `seeds` is a list. */
   readonly plans: readonly ExploredPlan[];
-  /** Runs without a result, because they reached the timeout of a run, or their thread died. */
+  /** The runs that have no result because they timed out or their worker thread died. */
   readonly runsWithoutResult: readonly { readonly scenario: string; readonly seed: string; readonly why: string }[];
   /** @internal */
   readonly summary: ExplorationSummary;
 }
 
-/** The plan of a scenario, with the verdict of each test. */
+/** The test plan of a scenario, with the verdict of each test. */
 export interface ExploredPlan {
   readonly scenario: string;
-  /** A name is such as `crashes/server`. */
+  /** An example of a test's name is `crashes/server`. */
   readonly tests: readonly (Judgement & { readonly name: string })[];
 }
 
 /**
- * Runs the regressions and the plan or many seeds of each scenario, and shrinks the failures, as `tutti explore` does. With `tutti/vitest`,
- * it ends before the timeout of the test that calls it.
+ * Runs the regression tests of each scenario, then its test plan or many seeds, and shrinks the failures, as `tutti
+ * explore` does. If `tutti/vitest` is imported, it returns before the calling test times out.
  *
- * @throws InputError for a wrong scenario, protocol or option.
+ * @throws InputError for an invalid scenario, protocol or option.
  * @example
  * const { verdict, failures } = await explore('tutti.yaml', { seeds: 20 });
  */
@@ -105,7 +114,8 @@ export async function explore(
   signal?.addEventListener('abort', interrupt);
   try {
     const forMs = timeLimit && timeToExploreMs(timeLimit);
-    // vitest would end the test without a report. An aborted run sets `isInterrupted`, so it hides no failure.
+    // Runs must not continue past the time limit, because vitest would end the test without a report. Aborting a run
+    // sets `isInterrupted`, so a failure that the run would have found cannot turn into a pass.
     const settings = { ...driver.defaultOptions, seeds, tests, workers, forMs, deadline, finishesIfHealed: false };
     const plan = driver.withBase({ regressions, scenarios: planned }, options.base);
     const results = await driver.explore(plan, settings);
@@ -117,7 +127,7 @@ export async function explore(
   }
 }
 
-/** @throws InputError for a file that is no regression, or no longer fits its scenario. */
+/** @throws InputError if a file is not a regression test, or no longer fits its scenario. */
 function regressionsOf(
   planned: readonly ExploredScenario[],
   choices: Parameters<typeof loadRegression>[2],
@@ -141,7 +151,8 @@ function explorationOf(summary: ExplorationSummary): Exploration {
   const batches = summary.batches.map(({ batch }) => batch);
   const isInterrupted = ended === 'interrupted' || runsCutOff.length + runsNotStarted > 0;
   return {
-    // Unlike `--for`, the timeout of a test is no budget that the user has chosen.
+    // The user did not choose the test's timeout as a search budget, unlike `--for`. So a search that reaches this
+    // timeout is incomplete.
     ...merge(summary, { questions: ended === 'done' && isInterrupted ? [incomplete] : [] }),
     isInterrupted,
     batches,
@@ -168,7 +179,7 @@ function seedsOf(seeds: number | readonly (string | number)[]): number | readonl
   throw InputError.of('seeds', `expected a number or a list of seeds, found ${JSON.stringify(seeds)}`);
 }
 
-/** @throws InputError for a wrong number, or if a protocol cannot be sent to a worker thread. */
+/** @throws InputError if `workers` is invalid, or if a protocol cannot be sent to a worker thread. */
 function checkWorkers(workers: number, planned: readonly ExploredScenario[]): void {
   if (!Number.isSafeInteger(workers) || workers < 0) {
     throw InputError.of('workers', `expected a number of threads, or 0, found ${workers}`);
@@ -176,6 +187,6 @@ function checkWorkers(workers: number, planned: readonly ExploredScenario[]): vo
   // The fingerprint is empty for a protocol that was passed as a value.
   const value = planned.find(({ prepared }) => prepared.fingerprint === '');
   if (workers === 0 || value === undefined) return;
-  const message = `${value.prepared.protocolSpecifier} is a value, which cannot be sent to worker threads`;
-  throw InputError.of('protocol', message, 'give its file, or workers: 0');
+  const message = `${value.prepared.protocolSpecifier} was passed as an object, so it cannot be sent to worker threads`;
+  throw InputError.of('protocol', message, 'pass the path of its file, or set workers: 0');
 }

@@ -28,14 +28,14 @@ import type { Run } from './simulate.ts';
 import { currentTimeLimit } from './time-limit.ts';
 
 export interface FailureOptions {
-  /** Needed if the failure's protocol does not come with tutti. */
+  /** The protocol to run. Required if the failure was found with a protocol that was passed as an object. */
   readonly protocol?: ProtocolSource | undefined;
 }
 
 /**
  * Reads a failure file.
  *
- * @throws InputError if the file cannot be read or is no failure file.
+ * @throws InputError if the file cannot be read or is not a failure file.
  * @example
  * const { violation } = loadFailure('failures/lost.json');
  */
@@ -49,10 +49,10 @@ export function loadFailure(file: string | URL): Failure {
 }
 
 /**
- * Repeats the run of a failure. `isReproduced` tells whether it fails in the same way. If it passes after a change of the
- * code, its variations decide whether the bug is fixed.
+ * Repeats the run of a failure. `isReproduced` is true if the run fails in the same way. If the run passes after a code
+ * change, `replay` also runs variations of it (other seeds and harder scenarios) to decide whether the bug is fixed.
  *
- * @throws InputError if the protocol is missing, or scenario, protocol and recorded run no longer fit each other.
+ * @throws InputError if the protocol is missing, or if the scenario, protocol and recorded run no longer match.
  * @example
  * const { verdict, isReproduced } = replay('failures/lost.json');
  */
@@ -68,10 +68,10 @@ export function replay(failure: Failure | string | URL, options: FailureOptions 
 }
 
 /**
- * Reduces a failure to the faults and user actions that it needs. Takes tens of runs, by default at most 1,000.
- * With `tutti/vitest`, it ends at the timeout of the test that calls it.
+ * Reduces a failure to the faults and user actions that are needed to cause it. This usually takes tens of runs, and
+ * the default limit is 1,000. If `tutti/vitest` is imported, shrinking stops at the timeout of the calling test.
  *
- * @throws InputError as `replay` does, and if the run does not fail.
+ * @throws InputError in the same cases as `replay`, and if the run does not fail.
  * @example
  * const run = simulate('tutti.yaml', { seed: 7 });
  * if (run.verdict === 'failed') console.log(shrink(run, { runs: 300 }).counterexample);
@@ -89,13 +89,14 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
 }
 
 /**
- * Writes a failure file, and overwrites neither a regression nor another key. Creates the folder if necessary. Returns the path.
+ * Writes a failure file and returns its path. Creates the folder if necessary. If `preferredName` is taken by a
+ * regression test or by a different finding, a number is added to the name.
  *
  * @throws FileError
  */
 export function writeFailureFile(failure: Failure, folder: string, preferredName: string): string {
   const file = join(folder, availableFileName(folder, preferredName, failure));
-  // Only a failure of programs has a `folder`. A test runner starts in their project.
+  // `folder` is set only if the failure tests programs. A test runner's working directory is their project.
   if (failure.folder !== undefined) markOutputPath(file, [process.cwd()]);
   createFolder(folder);
   writeAtomically(file, [failureText(failure)]);
@@ -119,6 +120,6 @@ function protocolFor(protocol: ProtocolSource | undefined) {
   if (typeof protocol !== 'string' || registry.has(protocol) || isProtocolFile(protocol)) {
     return protocol === undefined ? undefined : resolveProtocol(protocol);
   }
-  const message = `${protocol} does not come with tutti`;
-  throw InputError.of('failure.protocol', message, 'pass its file or its value as an option: { protocol }');
+  const message = `${protocol} is not a built-in protocol`;
+  throw InputError.of('failure.protocol', message, 'pass its file or the protocol object as an option: { protocol }');
 }

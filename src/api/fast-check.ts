@@ -1,14 +1,15 @@
-/** Offers the scenarios of `chaos` to fast-check, so that a property can combine them with inputs of its own. */
+/** Provides randomized scenarios as a fast-check arbitrary, so that a property can combine them with other inputs. */
 import * as fc from 'fast-check';
 import { type LoadedScenario, type LoadOptions, loadScenario, type ScenarioSource } from './inputs.ts';
 
 const maxSeed = 999_999;
 
 /**
- * The scenario with one seed after another, for `simulate`. Without a key `chaos`, it gets `chaos: everything`. A
- * smaller seed is no simpler run, so fast-check does not shrink it. `toPass()` shrinks the run itself.
+ * Returns an arbitrary that generates the scenario with random seeds, ready for `simulate`. A scenario without the key
+ * `chaos` gets `chaos: everything`. fast-check does not shrink the seed, because a smaller seed does not give a simpler
+ * run. `toPass()` shrinks the run itself.
  *
- * @throws InputError for a wrong scenario, protocol or option.
+ * @throws InputError for an invalid scenario, protocol or option.
  * @example
  * fc.assert(fc.property(scenarios({ protocol: 'rooms' }), (scenario) => simulate(scenario).verdict !== 'failed'));
  */

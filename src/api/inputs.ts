@@ -1,4 +1,4 @@
-/** Scenarios, protocols and options as callers of the library pass them, and errors about them. */
+/** Loads and validates the scenarios, protocols and options that callers pass to the library. */
 import { fileURLToPath } from 'node:url';
 import type { Protocol } from '../contract/index.ts';
 import { FileError } from '../files/file-error.ts';
@@ -24,15 +24,18 @@ import type { ScenarioKeys } from './scenario-types.ts';
 export { InputError };
 
 /**
- * The content of a scenario file as an object. The compiler checks keys, types and units. Names, ranges and the keys
- * that exclude each other are checked when the scenario is loaded.
+ * The content of a scenario file as an object. The compiler checks keys, types and units. Names, ranges and mutually
+ * exclusive keys are checked when the scenario is loaded.
  */
 export interface ScenarioData extends Omit<ScenarioKeys, 'protocol'> {
   /** The protocol to run: a name, a file, or the protocol itself. The option `protocol` replaces it. */
   readonly protocol?: ProtocolSource;
 }
 
-/** A scenario: a path relative to the current folder, a text with several lines, data, or a loaded scenario. */
+/**
+ * A scenario: a file URL or a path relative to the current folder, YAML text (any string with a line break), an object,
+ * or a result of `loadScenario`.
+ */
 export type ScenarioSource = string | URL | ScenarioData | LoadedScenario;
 
 /**
@@ -48,13 +51,13 @@ export interface LoadOptions {
   readonly set?: readonly string[] | undefined;
 }
 
-/** A valid scenario. */
+/** A scenario that `loadScenario` has read and validated. */
 export class LoadedScenario {
   /** @internal */
   readonly scenario: Scenario;
   /** @internal */
   readonly input: ScenarioInput;
-  /** Private, or the compiler would take any object with a `protocol` for a loaded scenario. */
+  /** This field is private so that the compiler does not accept any object with a `protocol` as a loaded scenario. */
   readonly #protocol: ProtocolSource | undefined;
 
   /** @internal */
@@ -104,7 +107,7 @@ export function loadProtocol(file: string | URL): ChosenProtocol {
   }
 }
 
-/** @throws InputError if there is no such protocol. */
+/** @throws InputError if the protocol does not exist or is invalid. */
 export function resolveProtocol(protocol: ProtocolSource): ChosenProtocol {
   if (typeof protocol === 'string' || protocol instanceof URL) return loadProtocol(protocol);
   if (typeof protocol === 'object' && protocol !== null && 'protocolSpecifier' in protocol) return protocol;
@@ -115,17 +118,21 @@ export function resolveProtocol(protocol: ProtocolSource): ChosenProtocol {
 }
 
 interface PrepareOptions extends LoadOptions {
-  /** The name of a mutant of the protocol. */
+  /** The name of a mutant to run: a variant of the protocol with a known bug. */
   readonly mutant?: string | undefined;
 }
 
-/** `input` is for worker threads. @throws InputError for a wrong scenario, protocol or option. */
+/**
+ * The result includes the raw `input`, from which worker threads load the scenario again.
+ *
+ * @throws InputError for an invalid scenario, protocol or option.
+ */
 export function prepareScenario(
   scenario: ScenarioSource,
   options: PrepareOptions,
 ): PreparedScenario & { readonly input: ScenarioInput } {
   const { input: given, protocol } = combineInputs(scenario, options);
-  // A scenario's own protocol is the file that its `protocol:` names.
+  // If the caller passes no protocol, load the file that the scenario's `protocol:` key names.
   const { input, chosen } =
     protocol === undefined ? loadOwnProtocol(given) : { input: given, chosen: resolveProtocol(protocol) };
   const prepared = prepare(input, chosen);
@@ -144,7 +151,7 @@ export function withInputErrors<Value>(prepared: PreparedScenario, action: () =>
   }
 }
 
-/** @throws InputError for a wrong seed. */
+/** @throws InputError for an invalid seed. */
 export function parseSeed(option: string, seed: string | number): string {
   const problem = seedError(String(seed));
   if (problem !== undefined) throw InputError.of(option, problem);
@@ -161,7 +168,7 @@ export function readText(file: string | URL): Pick<ScenarioInput, 'file' | 'text
   }
 }
 
-/** New values of `set` come after those of a loaded scenario, so they win. */
+/** The caller's `set` values are applied after those of an already loaded scenario, so they take precedence. */
 function combineInputs(scenario: ScenarioSource, { protocol, set = [], mutant }: PrepareOptions) {
   if (!Array.isArray(set)) {
     throw InputError.of('set', `expected a list, found ${quoteValue(set)}`, "write it as set: ['network.loss=5%']");
@@ -174,7 +181,7 @@ function combineInputs(scenario: ScenarioSource, { protocol, set = [], mutant }:
   return { input: { ...input, set: [...(input.set ?? []), ...set], mutant }, protocol: protocol ?? scenario.protocol };
 }
 
-/** `protocol` is set if the scenario has a protocol that a text cannot hold. */
+/** `protocol` is set if the scenario gave its protocol as an object, which cannot be serialized as text. */
 type ScenarioText = Pick<ScenarioInput, 'file' | 'text'> & Pick<LoadOptions, 'protocol'>;
 
 function readScenarioData(data: ScenarioData): ScenarioText {
@@ -210,7 +217,7 @@ function withoutOptionDashes(error: ScenarioError): ScenarioError {
 export function rejectUnknownOptions<Options extends object>(
   functionName: string,
   options: Options,
-  /** A record, so that a missing name does not compile. */
+  /** The valid option names. This is a record so that the compiler reports a missing name. */
   known: Readonly<Record<keyof Options, true>>,
 ): void {
   if (typeof options !== 'object' || options === null) {

@@ -1,6 +1,6 @@
 /**
- * The filter between reports and the terminal. It escapes every control character except tutti's own colours. A
- * colour carries a random token up to this filter, so that no text from a file or a program can forge one.
+ * Sanitizes reports for the terminal by escaping every control character except tutti's own colour codes. Until this
+ * step, those codes contain a random token instead of ESC, so that text from a file or a program cannot forge them.
  */
 import { randomUUID } from 'node:crypto';
 import { escapeControls, escapeOutput } from '../base/escape.ts';
@@ -8,10 +8,10 @@ import type { Colors } from '../report/format.ts';
 
 const escapeByte = '\u001b';
 
-/** Stands for the ESC of a colour. */
+/** Replaces the ESC byte in tutti's own colour codes. */
 const colorToken = randomUUID();
 
-/** The results of these colours must go through `safeOutput`. */
+/** Returns colour functions that write the token instead of ESC. Their output must go through `safeOutput`. */
 export function withTokens(colors: Colors): Colors {
   const paint = (color: (text: string) => string) => (text: string) =>
     // chalk needs the real codes of nested colours.

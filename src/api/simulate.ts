@@ -16,13 +16,16 @@ import {
 } from './inputs.ts';
 
 export interface SimulateOptions extends LoadOptions {
-  /** Default: the scenario's own. */
+  /** The seed for all random choices of the run. Default: the scenario's `seed`. */
   readonly seed?: string | number | undefined;
   /** The random choices of the run as data, instead of a seed. */
   readonly schedule?: Schedule | undefined;
-  /** The name of a mutant of the protocol. */
+  /** The name of a mutant to run: a variant of the protocol with a known bug. */
   readonly mutant?: string | undefined;
-  /** Continues after a violation and collects all. Default: true for mutants and scenarios that expect a violation. */
+  /**
+   * Whether the run continues after a violation to collect all of them. Default: true for mutants and for scenarios
+   * that expect a violation.
+   */
   readonly keepGoing?: boolean | undefined;
 }
 
@@ -40,7 +43,10 @@ export interface Run extends RunResult {
   readonly schedule: Schedule;
   /** @internal */
   readonly prepared: PreparedScenario;
-  /** The failure as data. Undefined if the run did not fail. Runs the schedule again, up to the first violation. */
+  /**
+   * Returns the failure in a form that can be saved, replayed and shrunk, or undefined if the run did not fail. This
+   * executes the run again, up to its first violation.
+   */
   failure(): Failure | undefined;
 }
 
@@ -56,13 +62,14 @@ export function simulate(scenario: ScenarioSource, options: SimulateOptions = {}
   rejectUnknownOptions('simulate', options, optionNames);
   const { seed, schedule: givenSchedule, keepGoing } = options;
   if (seed !== undefined && givenSchedule !== undefined) {
-    throw InputError.of('seed', 'cannot go with a schedule, which replaces the seed', 'leave one of them out');
+    throw InputError.of('seed', 'cannot be combined with a schedule, which replaces the seed', 'leave one of them out');
   }
   const prepared = prepareScenario(scenario, options);
   const schedule =
     givenSchedule ?? scheduleOfSeed(seed === undefined ? prepared.scenario.seed : parseSeed('seed', seed));
   const result = withInputErrors(prepared, () => runPrepared(prepared, schedule, { keepGoing }));
   const run = { ...result, schedule, prepared, failure: () => failureOf(prepared, schedule, toolVersion) };
-  // It has the variables of the compose file, which a printed run or a failed assertion must not show.
+  // `prepared` contains the compose file's variables. Hide it so that a printed run or a failed assertion does not show
+  // them.
   return Object.defineProperty(run, 'prepared', { enumerable: false });
 }

@@ -1,4 +1,4 @@
-/** Reports as text for the API. Users print them, so they pass the same filter as the output of commands. */
+/** Formats reports as text for API users. Control characters are escaped, as in the output of the commands. */
 import type { Replay } from '../failures/replay.ts';
 import type { Colors } from '../report/format.ts';
 import {
@@ -10,7 +10,7 @@ import type { RunResult } from '../run/index.ts';
 import { safeOutput, withTokens } from './safe-output.ts';
 
 /**
- * One run: verdict, violations, and what it exercised. Without a final line end.
+ * Formats one run: its verdict, its violations, and what it exercised. The text has no trailing newline.
  *
  * @example
  * console.log(runText(simulate('tutti.yaml')));

@@ -1,6 +1,6 @@
 /**
- * The time that vitest gives the test that calls tutti. vitest ends a test at its timeout, and the report of a failure
- * that was found by then is lost. So `explore()` and `shrink()` stop earlier. `tutti/vitest` provides the limit.
+ * The timeout of the vitest test that calls tutti. When vitest ends a test at its timeout, the report of any failure
+ * found so far is lost. So `explore()` and `shrink()` stop earlier. `tutti/vitest` provides the limit.
  */
 import type { Deadline } from '../harness/deadline.ts';
 
@@ -22,7 +22,7 @@ export function provideTimeLimit(findTimeLimit: () => TimeLimit | undefined): vo
   provider = findTimeLimit;
 }
 
-/** Undefined outside of tests, and without `tutti/vitest`. */
+/** Returns undefined outside a test, or if `tutti/vitest` is not imported. */
 export function currentTimeLimit(): TimeLimit | undefined {
   return provider();
 }

@@ -22,11 +22,11 @@ import { counterexampleText, runText } from './texts.ts';
 import { currentTimeLimit, provideTimeLimit, type TimeLimit, timeToExploreMs } from './time-limit.ts';
 
 export interface PassOptions {
-  /** The most runs for shrinking the failure of `simulate()`. Default: 300; 0 does not shrink. */
+  /** The maximum number of runs for shrinking a failure of `simulate()`. Default: 300. 0 disables shrinking. */
   readonly shrinkRuns?: number;
   /** The folder for failure files, relative to the current one. Default: `failures`; `false` writes none. */
   readonly failureFolder?: string | false;
-  /** Accepts runs that are `inconclusive` only because they have tested too little, as when a fault has missed. */
+  /** Accepts runs that are `inconclusive` only because they tested too little, e.g. a fault was never injected. */
   readonly allowCoverageGaps?: boolean;
 }
 
@@ -35,11 +35,11 @@ export type RunOrExploration = Run | Exploration;
 declare module 'vitest' {
   interface Matchers<T> {
     /**
-     * The run, or every run of the exploration, has the verdict `passed`. If it is `inconclusive`, both `toPass` and
-     * `not.toPass` fail. `not.toPass` writes no file.
+     * Asserts that the run, or every run of the exploration, has the verdict `passed`. If the verdict is
+     * `inconclusive`, both `toPass` and `not.toPass` fail. `not.toPass` writes no failure file.
      *
-     * Give the test a timeout of a minute: `it(name, test, 60_000)`. To run many seeds and shrink a failure takes
-     * longer than the 5 seconds of vitest.
+     * Give the test a timeout of a minute: `it(name, test, 60_000)`. Running many seeds and shrinking a failure takes
+     * longer than vitest's default of 5 seconds.
      *
      * @example
      * expect(await explore('tutti.yaml', { seeds: 20 })).toPass({ failureFolder: false });
@@ -91,20 +91,21 @@ function reportPass(runs: readonly RunResult[]): void {
   });
 }
 
-/** The real clock, also in tests that replace it. */
+/** Captured at import, so that it reads the real clock even in tests with fake timers. */
 const { now } = Date;
 
 provideTimeLimit((): TimeLimit | undefined => {
   const test = TestRunner.getCurrentTest<RunnerTestCase | undefined>();
   const { startTime, retryCount, repeatCount } = test?.result ?? {};
-  // vitest does not know which concurrent test is the current one, and knows only the first start of a repeated test.
+  // vitest cannot identify the current test among concurrent ones. For a retried or repeated test, it reports only the
+  // start time of the first attempt.
   if (test === undefined || startTime === undefined || test.concurrent || retryCount || repeatCount) return undefined;
   const { timeout: timeoutMs } = test;
   if (timeoutMs <= 0) return undefined;
   return { timeoutMs, deadline: new Deadline().within(startTime + timeoutMs - now()) };
 });
 
-/** For messages, if the timeout of the test ended exploring or shrinking. */
+/** Returns a note for the assertion message if the test's timeout cut the exploration or the shrinking short. */
 function timeoutNote(received: RunOrExploration): string {
   const limit = currentTimeLimit();
   if (limit === undefined) return '';
@@ -116,7 +117,7 @@ function timeoutNote(received: RunOrExploration): string {
   return `
 
 stopped early, because vitest ends this test after ${limit.timeoutMs} ms
-for more time, write it(name, test, ${moreMs}), or set testTimeout in the config of vitest`;
+for more time, write it(name, test, ${moreMs}), or set testTimeout in the vitest config`;
 }
 
 function isRunOrExploration(received: unknown): received is RunOrExploration {
@@ -162,7 +163,7 @@ function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions
   if (failureFound === undefined) {
     return `${runText(run)}\n\nthe failure did not happen again: does the protocol keep state between runs, for example in a variable of its module?`;
   }
-  // `digest` is missing if a time limit ended the run. Shrinking would wait that long in every run.
+  // `digest` is missing if a wall-time limit ended the run. Every shrinking run would then wait for that limit too.
   const shouldShrink = shrinkRuns > 0 && failureFound.digest !== undefined;
   const failure = shouldShrink ? shrink(run, { runs: shrinkRuns }) : failureFound;
   const loadedProtocol = run.prepared.chosen;
@@ -172,7 +173,7 @@ function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions
     const file = writeFailureFile(failure, failureFolder, failureFileName(failure, fileNamePartsOf(run.prepared)));
     return counterexampleText(replayed, { file });
   } catch (error) {
-    // The report is worth more than the file.
+    // Return the report even though the failure file could not be written.
     return `${counterexampleText(replayed)}\n\nno file was written: ${(error as Error).message}`;
   }
 }

@@ -49,7 +49,7 @@ describe('explore()', () => {
     const talk = { summary: 'Two people talk.', protocol: countsRuns.name, topology: { clients: 2 } };
     const exploring = explore(talk, { protocol: countsRuns, seeds: 2, workers: 2 });
     await expect(exploring).rejects.toThrow(
-      'protocol: counts-runs is a value, which cannot be sent to worker threads\n  give its file, or workers: 0',
+      'protocol: counts-runs was passed as an object, so it cannot be sent to worker threads\n  pass the path of its file, or set workers: 0',
     );
     await expect(explore(talk, { protocol: countsRuns, workers: -1 })).rejects.toThrow('workers: expected a number');
   });

@@ -53,7 +53,7 @@ describe('replay()', () => {
     if (failure === undefined) throw new Error('a relay is no match for a lossy network');
     expect(failure).toMatchObject({ protocol: 'sound-relay', fingerprint: '' });
     expect(() => replay(failure)).toThrow(
-      'failure.protocol: sound-relay does not come with tutti\n  pass its file or its value as an option: { protocol }',
+      'failure.protocol: sound-relay is not a built-in protocol\n  pass its file or the protocol object as an option: { protocol }',
     );
     expect(replay(failure, { protocol: relay }).isReproduced).toBe(true);
     const loaded = loadProtocol('test/fixtures/protocols/sound-relay.ts');

@@ -136,7 +136,7 @@ describe('errors name the place of a wrong input', () => {
     [() => simulate(twoPeople, { set: ['network.los=5%'] }), /^set network\.los: unknown path/],
     [
       () => simulate(twoPeople, { seed: 1, schedule: scheduleOfSeed('2') }),
-      /^seed: cannot go with a schedule, which replaces the seed/,
+      /^seed: cannot be combined with a schedule, which replaces the seed/,
     ],
     [() => simulate(twoPeople, { seed: '' }), /^seed: expected a seed: any text of one line/],
     [
