@@ -12,31 +12,31 @@ import { asFound, type Failure } from './failure.ts';
 export interface Changes {
   /** Whether the code under test has changed since the file was written. */
   readonly isChanged: boolean;
-  /** The files that the recorded run has read, and that differ now. The paths start in the folder of the scenario. */
+  /** The files that the recorded run read and that have changed since. Paths are relative to the scenario's folder. */
   readonly changedFiles: readonly string[];
-  /** The changes in the folders that the recorded run has listed. */
+  /** The entries that were added to or removed from the folders that the recorded run listed. */
   readonly changedEntries: readonly ChangedEntry[];
   /** The values of `--set` that have changed the stored scenario. */
   readonly sets: readonly string[];
-  /** Whether the file's Linux programs ran on another architecture. Then no binary counts as changed. */
+  /** Whether the failure was recorded on another CPU architecture. If so, `changedBinaries` is empty. */
   readonly isOtherArchitecture: boolean;
-  /** Set if the file's Linux programs ran on another architecture, distribution, kernel or processor. */
+  /** Set if the failure's Linux programs were recorded on another architecture, distribution, kernel or CPU model. */
   readonly otherMachine: { readonly recorded: string; readonly current: string } | undefined;
-  /** The binaries and images that differ from those in the file. */
+  /** The binaries and images that differ from those recorded in the failure file. */
   readonly changedBinaries: readonly ChangedBinary[];
-  /** Whether the machine or an installed binary differs, and nothing that could be a fix. */
+  /** Whether only the machine or an installed binary differs, so that no change could be a fix of the bug. */
   readonly isOnlyEnvironment: boolean;
-  /** Set if the scenario file now differs from the stored scenario, which a replay uses. */
+  /** Set if the scenario file now differs from the copy in the failure file. A replay uses that copy. */
   readonly changedScenario: ChangedScenario | undefined;
 }
 
 export interface ChangedBinary {
   readonly name: string;
-  /** Whether the user builds it. */
+  /** Whether the user builds this binary, as opposed to installing it. */
   readonly isOwn: boolean;
   /** Whether `recorded` is a version of Node. */
   readonly isNode: boolean;
-  /** The releases, if they are known. */
+  /** The recorded and the current release of the binary, if known. */
   readonly recorded: string | undefined;
   readonly current: string | undefined;
   /** The commands that install the recorded release. */
@@ -49,10 +49,10 @@ export interface ChangedScenario {
   readonly sections: readonly string[];
 }
 
-/** The sections that describe the programs and their claims. `chaos` changes the other sections for each run. */
+/** The scenario sections that describe the programs and their guarantees. `chaos` rewrites other sections per run. */
 export const systemSections = ['compose', 'programs', 'start-date', 'guarantees', 'deadlines', 'heal'];
 
-/** `filesRead` are those of a new run of the failure, if there is one. */
+/** `filesRead` are the files that a new run of the failure has read, if such a run was made. */
 export function changesSinceRecording(
   failure: Failure,
   prepared: PreparedScenario,
@@ -66,7 +66,7 @@ export function changesSinceRecording(
     isOtherArchitecture,
     otherMachine: otherMachineOf(failure),
     changedBinaries: isOtherArchitecture ? [] : changedBinariesOf(failure, prepared),
-    // A regression runs with the current sections.
+    // A regression test always runs with the current scenario's sections, so its copy cannot be out of date.
     changedScenario: sets.length > 0 || failure.expect === 'passed' ? undefined : changedScenarioOf(failure, folder),
   };
   const isOtherEnvironment = changes.otherMachine !== undefined || changes.changedBinaries.length > 0;
@@ -75,9 +75,9 @@ export function changesSinceRecording(
 }
 
 /**
- * Files that have only appeared or disappeared do not count, because each checkout and package manager has its own.
- * Another machine builds other binaries and images from the same source, so only text files count there. Another
- * architecture also installs other npm packages.
+ * Whether the user has changed the code. Added and removed files do not count, because they vary between checkouts and
+ * package managers. On another machine only text files count, because the same source builds different binaries and
+ * images there. On another architecture npm packages do not count either, because npm installs different ones.
  */
 function hasOwnChange(changes: Omit<Changes, 'isOnlyEnvironment'>, folder = '.'): boolean {
   const fileAt = (path: string) => resolve(realpathSync(folder), path);
@@ -106,8 +106,9 @@ function hasOtherFingerprint({ fingerprint: recorded }: Failure, { fingerprint: 
 }
 
 /**
- * The paths come from the failure file, which must not make tutti read outside the project. A program may do that,
- * through a mount or a linked package. So such a path is compared only if the new run has read it too.
+ * The paths come from the failure file, which is untrusted and must not make tutti read outside the project. A program
+ * may legitimately read outside it, through a mount or a linked package. So a path outside the project is compared only
+ * if the new run has read it too.
  */
 function codeChangesOf(failure: Failure, prepared: PreparedScenario, filesRead: Iterable<string>) {
   const { folder } = prepared;
@@ -153,7 +154,10 @@ function changedBinariesOf(
   });
 }
 
-/** `folder` is that of the programs. Undefined if it has no scenario of the failure's name, or an unchanged one. */
+/**
+ * Looks in the programs' `folder` for a scenario with the failure's name. Returns undefined if there is none, or if it
+ * is unchanged.
+ */
 function changedScenarioOf(failure: Failure, folder: string | undefined): ChangedScenario | undefined {
   if (folder === undefined) return undefined;
   const stored = asFound(failure).scenario;

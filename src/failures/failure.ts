@@ -36,32 +36,34 @@ export interface Failure {
   readonly format: number;
   /** Name and version of tutti. */
   readonly toolVersion: string;
-  /** The data of the scenario file. */
+  /** The parsed content of the scenario file. */
   readonly scenario: Readonly<Record<string, unknown>>;
   /** The file that the scenario came from, if any. Relative to the folder where tutti ran. */
   readonly scenarioFile?: string;
   /** The value of `--protocol`. A path is relative to the folder where tutti ran. */
   readonly protocol?: string;
-  /** For programs: the folder of the scenario, where their paths start. Relative to the folder where tutti ran. */
+  /** For programs: the scenario's folder, which is the base of their paths. Relative to the folder where tutti ran. */
   readonly folder?: string;
   readonly mutant?: string;
   /** A hash of the protocol's code; empty for a protocol that was passed as a value. */
   readonly fingerprint: string;
-  /** For programs: a hash of each file of the user that the run has read. The paths start in `folder`. */
+  /** For programs: the hash of each of the user's files that the run read. Paths are relative to `folder`. */
   readonly files?: Readonly<Record<string, string>>;
-  /** The names in each folder of the user that the run has listed, separated by slashes. The paths start in `folder`. */
+  /**
+   * For each of the user's folders that the run listed, its entries joined by slashes. Paths are relative to `folder`.
+   */
   readonly folders?: Readonly<Record<string, string>>;
   /** For programs, by name: the first 16 hex digits of each binary's SHA-256, and the version of `Node.js`. */
   readonly binaries?: Readonly<Record<string, string>>;
-  /** For those `binaries` that have one: the version of Node, the pullable digest, or the Debian package. */
+  /** The release of each of the `binaries`, if known: a Node version, a pullable image digest, or a Debian package. */
   readonly releases?: Readonly<Record<string, string>>;
-  /** The distribution, the kernel and the processor, if a Linux program ran. */
+  /** The distribution, kernel version and CPU model, if a Linux program ran. */
   readonly machine?: string;
   /** `process.arch`, if a Linux program ran. */
   readonly architecture?: string;
-  /** Set if a client is a page, so that the run has screens. */
+  /** Set if a client is a web page in a browser, so that the run can produce screenshots. */
   readonly hasPages?: true;
-  /** The secrets and environment files that a replay reads. Their paths start in `folder`. */
+  /** The secret and environment files that a replay reads. Paths are relative to `folder`. */
   readonly secretFiles?: readonly string[];
   /** The number of instances of each service of the compose file, to recognize a renamed service. */
   readonly services?: Readonly<Record<string, number>>;
@@ -69,29 +71,32 @@ export interface Failure {
   readonly schedule: Schedule;
   /** The recorded finding. */
   readonly violation: Finding;
-  /** The fault classes that control runs have shown it to need; `any` if it needs none. Undefined if not tested. */
+  /**
+   * The fault classes without which the finding disappears, as shown by control runs. `any` means that it occurs
+   * without any fault. Undefined if this was not tested.
+   */
   readonly faults?: AcceptedFaults;
-  /** Number of nodes of each role. Undefined if the file does not have it. */
+  /** The number of nodes of each role. A failure file may omit it. */
   readonly cluster?: NodeCounts;
   /** The keys of the run's other findings, if it has any. */
   readonly otherKeys?: readonly FindingKey[];
-  /** The labels of the rules whose faults were injected, except those that repeat at random times. */
+  /** The labels of the fault rules that injected a fault, except rules that repeat at random times. */
   readonly injectedRules?: readonly string[];
-  /** Set if the run was to continue to its end after a violation, as with a mutant or a waiver. */
+  /** Set if the run was configured to continue after a violation, e.g. for a mutant or a scenario with `known`. */
   readonly keepGoing?: true;
-  /** The length of the run, if it went on after the violating event. */
+  /** The total number of events, if the run continued after the violating event. */
   readonly events?: number;
-  /** Undefined if a time limit ended the run. */
+  /** The hash that identifies the run. Undefined if a wall-time limit ended the run. */
   readonly digest?: string;
-  /** Set by shrinking: how the variations ended with the code that has the bug. */
+  /** Set by shrinking: how often the failure recurred with other seeds before any fix. A fix is compared with this. */
   readonly variations?: VariationCounts;
-  /** Set by shrinking: the other keys that the harder variations had with that code. */
+  /** Set by shrinking: the keys of other findings that harder variations of the scenario had before any fix. */
   readonly harderKeys?: readonly FindingKey[];
   /** Set by `tutti keep`: the verdict must be `passed`. The file is then a regression test. */
   readonly expect?: 'passed';
   /** Set by shrinking. */
   readonly counterexample?: Counterexample;
-  /** Set by shrinking: the failure as it was found. */
+  /** Set by shrinking: the original failure, before it was shrunk. */
   readonly found?: FailureAsFound;
   readonly checkpoints?: EncodedRunHashes;
 }
@@ -124,7 +129,10 @@ export function asFound(failure: Failure): Failure {
   return found === undefined ? failure : { ...rest, ...found };
 }
 
-/** Runs the schedule as far as its first violation needs. A known finding neither ends the run nor leads it. */
+/**
+ * Runs the schedule far enough to report its first violation. A finding that `known` accepts does not end the run, and
+ * is listed after any new finding.
+ */
 export function runToFailure(
   given: PreparedScenario,
   schedule: Schedule,
@@ -145,7 +153,7 @@ export function withUnwaivedFirst(result: RunResult, preferred?: FindingKey): Ru
   return { ...result, findings: withKeyFirst(result.findings, leading?.key, leading) };
 }
 
-/** Adds the tested classes, unless the failure's own run shows that it needs no fault. */
+/** Records which fault classes the finding needs, unless the failure's own run shows that it needs no fault. */
 export function withFaults(failure: Failure, faults: AcceptedFaults | undefined): Failure {
   if (faults === undefined || faults.length === 0 || failure.faults === 'any') return failure;
   // `checkpoints` stay the last key of the failure file.
@@ -153,12 +161,15 @@ export function withFaults(failure: Failure, faults: AcceptedFaults | undefined)
   return { ...fields, faults, ...(checkpoints && { checkpoints }) };
 }
 
-/** A smaller run that has only other fault classes shows another bug with this key, perhaps a known one. */
+/**
+ * Whether a smaller run had faults, but none of the classes that the original finding needs. It then shows a different
+ * bug with the same key, perhaps a known one.
+ */
 export function hasOtherCause({ faults }: Finding, needed: Failure['faults']): boolean {
   return typeof needed === 'object' && faults.length > 0 && !faults.some((faultClass) => needed.includes(faultClass));
 }
 
-/** Undefined if the run has no violation. */
+/** Runs the schedule and returns its failure, or undefined if the run has no violation. */
 export function failureOf(prepared: PreparedScenario, schedule: Schedule, toolVersion: string): Failure | undefined {
   return runToFailure(prepared, schedule, toolVersion).failure;
 }
@@ -238,7 +249,7 @@ export function serviceCountsOf({ programs }: Translation): Record<string, numbe
   return Object.fromEntries(programs.map(({ name, definition }) => [name, replicasOf(definition)]));
 }
 
-/** Makes absolute paths relative, so that the file fits other machines. */
+/** Makes an absolute path relative, so that the failure file also works on other machines. */
 export function relativeToFolder(path: string): string {
   return withForwardSlashes(isAbsolute(path) ? relative('.', path) : path);
 }
@@ -250,16 +261,19 @@ export interface CounterexampleElement {
   readonly description: string;
   /** Set for an operation that sends a message. */
   readonly isMessage?: true;
-  /** The result of the run without this element: a verdict or another key. Undefined if it was not tried. */
+  /** How the run ends without this element: a verdict, or the key of another finding. Undefined if not tried. */
   readonly resultWithout?: string;
 }
 
-/** The elements that remain after shrinking. */
+/** The faults, operations and random values (the elements) that remain after shrinking. */
 export interface Counterexample {
   readonly elements: readonly CounterexampleElement[];
-  /** The values without which the run passes: `a text with line breaks`. */
+  /** Descriptions of the extreme values that the failure needs, such as `a text with line breaks`. */
   readonly values?: readonly string[];
-  /** The number of elements, if a group of them counts as one. `sizeBeforeShrinking` counts in the same way. */
+  /**
+   * The number of elements when all `random` elements count as one, as they do in `sizeBeforeShrinking`. Omitted if it
+   * equals the length of `elements`.
+   */
   readonly size?: number;
   /** Number of elements before shrinking. */
   readonly sizeBeforeShrinking: number;
@@ -269,7 +283,7 @@ export interface Counterexample {
   readonly isMinimal: boolean;
 }
 
-/** The digest after each `every` events, cut to its first half (`a`): 32-bit words, low byte first, as base64. */
+/** Checkpoints of a run: the first 32 bits of its digest after every `every` events, little-endian, as base64. */
 export interface EncodedRunHashes {
   readonly every: number;
   readonly digests: string;
@@ -281,7 +295,7 @@ export function compressCheckpoints({ every, items: checkpoints }: Checkpoints):
   return { every, digests: bytes.toString('base64') };
 }
 
-/** The range of events in which two runs first differ. Undefined if they are equal as far as both go. */
+/** The range of events in which two runs first differ. Undefined if all their common checkpoints are equal. */
 export function firstDifference(one: EncodedRunHashes, other: EncodedRunHashes): DivergenceWindow | undefined {
   return findDivergence(expandCheckpoints(one), expandCheckpoints(other));
 }

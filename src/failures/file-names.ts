@@ -1,4 +1,7 @@
-/** Names failure files. A scenario has one file for each key, so a second search adds none for the same bug. */
+/**
+ * Names failure files. The name depends on the scenario and the finding's key, so a second search that finds the same
+ * bug does not add a file.
+ */
 
 import { join } from 'node:path';
 import { idOfKey, isSameKey } from '../contract/finding-key.ts';
@@ -13,11 +16,11 @@ export interface FileNameParts {
   /** The name of the protocol. */
   readonly protocol: string;
   readonly inputHash: string;
-  /** Names a run that must not replace the file of a search, such as a variation. */
+  /** A suffix for a run, such as a variation, whose file must not overwrite the file that a search wrote. */
   readonly run?: string;
 }
 
-/** Such as `power-loss-rooms-lost-0c9a1f.json`. The hash is of the key and the input. */
+/** Returns a name such as `power-loss-rooms-lost-0c9a1f.json`. The hash covers the finding's key and `inputHash`. */
 export function failureFileName(
   { scenario, violation, mutant }: Failure,
   { protocol, inputHash, run }: FileNameParts,
@@ -29,24 +32,24 @@ export function failureFileName(
     shortHash(`${inputHash} ${idOfKey(violation.key)}`),
     ...(run === undefined ? [] : [runInFileName(run)]),
   ];
-  // The parts may come from the file of a shard, and must not lead out of the folder.
+  // The parts may come from a CI shard's untrusted result file, so they must not form a path outside the folder.
   return `${parts.join('-')}.json`.replace(/[/\\\p{Cc}\p{Bidi_Control}]/gu, '_');
 }
 
-/** For the scenario as written, without what `chaos` generates for each seed. */
+/** Hashes the scenario as the user wrote it, without the faults and messages that `chaos` generates for each seed. */
 export function fileNamePartsOf({ system, data, protocolSpecifier }: PreparedScenario): FileNameParts {
   return { protocol: system.name, inputHash: inputHashOf(data, protocolSpecifier) };
 }
 
-/** Distinguishes scenarios of the same name that `--set` has changed, and protocol files. */
+/** Distinguishes scenarios that have the same name but different `--set` values or protocol files. */
 export function inputHashOf(data: Failure['scenario'], protocolSpecifier: string | undefined): string {
-  // A renewed start date must not add a second file for the same bug.
+  // Updating `start-date` or `known` must not add a second file for the same bug.
   const { known: _known, 'start-date': _date, ...scenario } = data;
   const protocol = protocolSpecifier === undefined ? null : relativeToFolder(protocolSpecifier);
   return shortHash(JSON.stringify([scenario, protocol]));
 }
 
-/** The name of the run if it can be part of a file name, else its hash. */
+/** Returns the run's name if it is safe in a file name, or else a hash of the name. */
 function runInFileName(run: string): string {
   const name = run.replaceAll('/', '-');
   return /^[a-z0-9-]{1,64}$/.test(name) ? name : shortHash(run);
@@ -57,7 +60,7 @@ function shortHash(text: string): string {
   return (hashText(text) >>> 8).toString(16).padStart(6, '0');
 }
 
-/** Tries `NAME.json`, `NAME-2.json` and so on. Returns the first name that is free, or whose file this one may replace. */
+/** Tries `NAME.json`, `NAME-2.json` and so on. Returns the first name that is free or that `failure` may overwrite. */
 export function availableFileName(folder: string, name: string, failure: Failure): string {
   for (let nth = 1; ; nth++) {
     const numbered = nth === 1 ? name : name.replace(/(\.json)?$/, `-${nth}$1`);
@@ -69,7 +72,7 @@ function mayWrite(file: string, failure: Failure): boolean {
   try {
     const text = readText(file);
     const existing = readFailure(text, file);
-    // Another version of tutti may be able to read the file.
+    // Keep a failure file that this version cannot read, because another version of tutti may be able to.
     return 'schedule' in existing ? mayReplace(existing, failure) : !isFailureText(text);
   } catch (error) {
     if (error instanceof FileError) return true;
@@ -77,14 +80,17 @@ function mayWrite(file: string, failure: Failure): boolean {
   }
 }
 
-/** A regression is a test, so only the same test replaces it. */
+/** A failure may overwrite a file with the same finding. A regression test is overwritten only by the same run. */
 function mayReplace(existing: Failure, failure: Failure): boolean {
   if (existing.expect !== failure.expect) return false;
   if (!isSameKey(existing.violation.key, failure.violation.key)) return false;
   return existing.expect === undefined || isSameRunAsFound(existing, failure);
 }
 
-/** Stays true when a failure is shrunk, and when a change of the code has no effect on its run. */
+/**
+ * Whether two failures come from the same original run. Shrinking does not change the answer, and neither does a code
+ * change that has no effect on the run.
+ */
 export function isSameRunAsFound(one: Failure, other: Failure): boolean {
   const identityOf = ({ digest, violation }: Failure) => digest ?? violation.description;
   return identityOf(asFound(one)) === identityOf(asFound(other));

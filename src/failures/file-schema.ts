@@ -30,7 +30,9 @@ const clusterSchema = z
   .partialRecord(z.enum([...roles, 'server']), countSchema)
   .describe('number of nodes of each role');
 const otherKeysSchema = z.array(findingKeySchema).describe("the keys of the run's other findings");
-const injectedRulesSchema = z.array(z.string()).describe('the faults that a variation must have too');
+const injectedRulesSchema = z
+  .array(z.string())
+  .describe('the fault rules that were injected; a variation must inject them too');
 const keepGoingSchema = z.literal(true).describe('the run continued to its end after the violation');
 const eventsSchema = countSchema.describe('length of the run, if it went on after the violating event');
 const digestSchema = z.string().describe('hash of the run: 16 hex digits');
@@ -47,15 +49,18 @@ const variationsSchema = z
     ({ tried, counted, others }) => counted <= tried && others.every(({ count }) => count <= tried),
     'more variations were counted than tried',
   )
-  .describe('how many variations had the finding, and each other one, before any fix');
+  .describe('how many variations had this finding, and each other finding, before any fix');
 
 export const failureSchema = z.strictObject({
   format: z.literal(failureFormat).describe('version of this format'),
   toolVersion: z.string().describe('name and version of tutti'),
   scenario: z.record(z.string(), z.unknown()).describe('the data of the scenario file'),
-  scenarioFile: z.string().optional().describe('the file of the scenario, seen from where tutti ran'),
+  scenarioFile: z.string().optional().describe('the file of the scenario, relative to the folder where tutti ran'),
   protocol: z.string().optional().describe('value of --protocol: a name or a file'),
-  folder: z.string().optional().describe('for programs: the folder of the scenario, seen from where tutti ran'),
+  folder: z
+    .string()
+    .optional()
+    .describe('for programs: the folder of the scenario, relative to the folder where tutti ran'),
   mutant: z.string().optional(),
   fingerprint: z.string().describe("hash of the protocol's code: 16 hex digits; empty if the protocol was not a file"),
   files: z.record(z.string(), z.string()).optional().describe('hash of each file of the project that the run has read'),
@@ -73,7 +78,7 @@ export const failureSchema = z.strictObject({
     .describe('version of Node, pullable digest or Debian package of these binaries'),
   machine: z.string().optional().describe('the distribution, kernel and processor on which Linux programs ran'),
   architecture: z.string().optional().describe('the processor on which Linux programs ran: x64 or arm64'),
-  hasPages: z.literal(true).optional().describe('a client is a page, so the run has screens'),
+  hasPages: z.literal(true).optional().describe('a client is a web page, so the run can produce screenshots'),
   secretFiles: z
     .array(z.string())
     .optional()
@@ -87,7 +92,7 @@ export const failureSchema = z.strictObject({
   faults: z
     .union([z.literal('any'), z.array(z.enum(faultClasses)).min(1)])
     .optional()
-    .describe('the fault classes that the finding was tested to need; any if it needs no fault'),
+    .describe('the fault classes without which the finding disappears; `any` if it occurs without faults'),
   otherKeys: otherKeysSchema.optional(),
   injectedRules: injectedRulesSchema.optional(),
   cluster: clusterSchema.optional(),

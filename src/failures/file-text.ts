@@ -39,7 +39,7 @@ function findingToJson(finding: Failure['violation']): object {
   return findingSchema.safeParse(JSON.parse(JSON.stringify(finding))).data ?? finding;
 }
 
-/** The failure in a file, or the mistake in it. Never throws. */
+/** Parses a failure file. Returns an error with its position if the text is invalid, and never throws. */
 export function readFailure(text: string, file: string): Failure | ScenarioError {
   const fileError = (message: string, remedy?: string) => errorAt({ file, line: 1, column: 1 }, message, remedy);
   let data: unknown;
@@ -56,7 +56,7 @@ export function readFailure(text: string, file: string): Failure | ScenarioError
   if (typeof format === 'number' && format !== failureFormat) {
     return fileError(
       `is of format ${format}, but this version of tutti reads format ${failureFormat}`,
-      format > failureFormat ? 'update tutti' : 'find the failure again',
+      format > failureFormat ? 'update tutti' : 'run tutti explore again to write a new failure file',
     );
   }
   const parsed = failureSchema.safeParse(data);
@@ -99,7 +99,7 @@ function failureFromJson(data: FileData): Failure {
   } as Failure;
 }
 
-/** The position is as exact as the message of `JSON.parse`. */
+/** Takes the error's position from the message of `JSON.parse`, which does not always include one. */
 function jsonSyntaxError(error: unknown, text: string, file: string): ScenarioError {
   const { message } = error as Error;
   const offset = Number(/position (\d+)/.exec(message)?.[1] ?? (/end of JSON/.test(message) ? text.length : 0));

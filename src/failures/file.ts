@@ -39,8 +39,8 @@ export interface FailureFile extends RunFile {
 }
 
 /**
- * Loads the scenario and the protocol of a failure. Fails if they no longer exist. `protocol` replaces the protocol
- * that the failure names, and `set` changes its scenario.
+ * Loads the scenario and the protocol of a failure, or returns errors if they no longer exist. `protocol` replaces the
+ * protocol that the failure names, and `set` overrides keys of its scenario.
  */
 export function prepareFailure(
   failureFile: RunFile,
@@ -65,7 +65,7 @@ export function prepareFailure(
   }
 }
 
-/** The error with its position in the file. Undefined if it concerns the protocol's code. */
+/** Adds the position in the failure file to the error. Returns undefined if the error concerns the protocol's code. */
 export function setupErrorIn({ file, text, failure }: RunFile, error: SetupError): ScenarioError | undefined {
   const path = error instanceof ScheduleError ? ['schedule', ...error.keyPath] : ['scenario', ...error.path];
   const remedy = failure.expect === 'passed' ? 'if this regression no longer fits your system, delete it' : undefined;
@@ -86,7 +86,10 @@ function protocolOfFailure(failureFile: RunFile): ChosenProtocol | undefined {
   ]);
 }
 
-/** Where the path of a failure's protocol starts. A regression takes that path from its scenario. */
+/**
+ * Finds the folder to which the protocol's `path` is relative. For a regression test, it first tries the scenario's
+ * folder, because the path comes from the scenario.
+ */
 export function findProtocolFolder({ file, failure }: RunFile, path: string): string | undefined {
   const scenarioFile = failure.expect === 'passed' ? findScenarioFile(failure, file) : undefined;
   if (scenarioFile !== undefined && existsSync(join(dirname(scenarioFile), path))) return dirname(scenarioFile);
@@ -114,7 +117,9 @@ function findProtocolFile(failureFile: RunFile, protocolSpecifier: string): Chos
   ]);
 }
 
-/** The base folder of the paths of a failure's programs, relative to the current folder. */
+/**
+ * Finds the folder to which the paths of a failure's programs are relative. The result is relative to the current one.
+ */
 export function findProgramsFolder(failure: RunSource, file: string): string | undefined {
   const { folder, scenario, scenarioFile, expect } = failure;
   if (folder === undefined) return undefined;
@@ -131,8 +136,8 @@ export function findProgramsFolder(failure: RunSource, file: string): string | u
 }
 
 /**
- * The file of a failure's scenario, relative to the current folder. Undefined if it is gone, or lies outside the user's
- * projects. A regression moves with its scenario, so it finds the scenario by its name alone.
+ * Finds the file of a failure's scenario, relative to the current folder. Returns undefined if the file is gone or lies
+ * outside the user's projects. A regression test is moved together with its scenario, so only the file name is used.
  */
 export function findScenarioFile({ scenarioFile, expect }: RunSource, file: string): string | undefined {
   if (scenarioFile === undefined) return undefined;
@@ -165,8 +170,9 @@ export function regressionFoldersOf(scenarioFile: string): readonly [string, str
 }
 
 /**
- * Paths in a failure file start in the folder where tutti ran. This looks for that folder above the file. The current
- * folder comes later, because it may be another project whose files have the same names.
+ * Paths in a failure file are relative to the folder where tutti ran. This finds that folder by looking for `path` in
+ * each ancestor of the file. The current folder is tried after those, because it may be another project whose files
+ * have the same names.
  */
 function findBaseFolder(file: string, path: string): string | undefined {
   const folders: string[] = [];
@@ -182,7 +188,7 @@ function errorInFailureFile(error: ScenarioError, { file, text }: RunFile): Scen
   return path === undefined ? error : errorAt(locationOfValue(text, file, path), error.message, error.remedy);
 }
 
-/** For the renames that tutti cannot follow, such as those of two servers at once. */
+/** Adds a hint for renames that tutti cannot detect itself, such as two servers being renamed at once. */
 export function withRenameHint(error: ScenarioError): ScenarioError {
   if (!/^there is no (program|server|client|file|folder) /.test(error.message)) return error;
   const hint = 'after a rename, replace the old name in this file, everywhere';

@@ -28,12 +28,12 @@ const waiverSchema = z.union([
 const sideSchema = z.strictObject({
   runs: countSchema,
   hits: countSchema.describe('the runs with the finding'),
-  messages: countSchema.describe('the most affected messages in one run'),
+  messages: countSchema.describe('the highest number of affected messages in one run'),
 });
 
 export const comparisonSchema = z
   .strictObject({ result: z.enum(comparisonResults), change: sideSchema, base: sideSchema })
-  .describe('with --base: the counts of both sides in one test');
+  .describe('with --base: how often the changed and the base version had the finding in one test');
 
 const differenceSchema = z
   .strictObject({
@@ -75,7 +75,7 @@ export const findingSchema = z.object({
   causedBy: z
     .strictObject({ key: findingKeySchema, isCertain: z.boolean() })
     .exactOptional()
-    .describe('set for a consequence'),
+    .describe('set if this finding is a consequence of another: the key of that cause'),
   event: countSchema.describe('number of the violating event, from 1'),
   atUs: countSchema.describe('virtual time'),
   nodes: z.array(countSchema).readonly().describe('ids of the nodes concerned'),
@@ -84,9 +84,12 @@ export const findingSchema = z.object({
   position: countSchema.exactOptional().describe('the sequence number of the message in its room'),
   messageId: z.string().exactOptional().describe('the message that the finding is about'),
   related: z.string().exactOptional().describe('the message that overtook or replaced it'),
-  exitCount: countSchema.exactOptional().describe('how often the program has exited so, if more than once'),
+  exitCount: countSchema.exactOptional().describe('how often the program exited in this way, if more than once'),
   affectedMessageIds: z.array(z.string()).readonly().exactOptional().describe('all messages with the same violation'),
-  isAboutProbes: z.boolean().exactOptional().describe('its messages are probes, and none of the workload'),
+  isAboutProbes: z
+    .boolean()
+    .exactOptional()
+    .describe('the affected messages are all probes, sent after the faults ended'),
   difference: differenceSchema.exactOptional(),
   where: z.string().exactOptional().describe('file:line:column in user code'),
   error: z.string().exactOptional().describe('the exception or failed assertion of user code'),

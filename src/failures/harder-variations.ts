@@ -1,6 +1,7 @@
 /**
- * A change may only narrow the window of a bug, or raise its limit. Other timing rarely shows that, so these variations
- * change the scenario: they move its faults to each step of a message, and raise its counts, lengths and sizes.
+ * An incomplete fix may only narrow the time window of a bug, or raise the threshold at which it occurs. Other seeds
+ * rarely reveal that, so these variations change the failure's scenario. They move its faults to each step on a
+ * message's path, and increase its message counts, durations and message sizes.
  */
 
 import { itemAt } from '../base/lists.ts';
@@ -19,7 +20,7 @@ import { isMapping } from '../values/fields.ts';
 import { type Failure, lastEventOf } from './failure.ts';
 
 export interface HarderScenario {
-  /** Such as `crash-server at a step of c1-s4`. */
+  /** Describes the variation, such as `crash-server at a step of c1-s4`. */
   readonly change: string;
   readonly prepared: PreparedScenario;
 }
@@ -28,14 +29,15 @@ const maxMovedRules = 3;
 const minFactor = 2;
 const maxFactor = 10;
 
-/** The factor keeps a larger run within about this many events. */
+/** The scale factor is chosen so that a scaled-up run has at most about this many events. */
 const maxEvents = 60_000;
 
 const maxUnstatedBytes = 5_000_000;
 
 /**
- * `prepared` is the scenario of the failure. `neededFaults` are the labels of the rules that shrinking has kept. `measure`
- * runs a scenario with the failure's schedule, and keeps the trace: the steps are those of the current code.
+ * `prepared` is the failure's scenario. `neededFaults` are the labels of the fault rules that shrinking has kept.
+ * `measure` runs a scenario with the failure's schedule and keeps the trace, so that a message's steps are taken from
+ * the current code.
  */
 export function* harderScenariosOf(
   failure: Failure,
@@ -43,7 +45,7 @@ export function* harderScenariosOf(
   prepared: PreparedScenario,
   measure: (prepared: PreparedScenario) => ExecutedRun,
 ): Iterable<HarderScenario> {
-  // Such a schedule ignores the times and the workload of its scenario.
+  // A schedule that lists its faults or operations ignores those of the scenario, so changing them has no effect.
   if (failure.schedule.faults !== undefined || failure.schedule.operations !== undefined) return;
   // The scenario may forbid a change, such as a fault after `limits.virtual`.
   const ifValid = (change: string, changedData: PreparedScenario['data']): readonly HarderScenario[] => {
@@ -53,7 +55,7 @@ export function* harderScenariosOf(
   const { data, scenario } = prepared;
   for (const { rule, index, label } of decidingRulesOf(failure, neededFaults, scenario)) {
     const patient = dataWithScript(data, withPatience(scenario, rule.test));
-    // With the same seed, a run with the fault equals this one up to that fault.
+    // With the same seed, the runs with and without the fault are identical up to the time of the fault.
     const withoutFault = prepareWith(prepared, dataWithoutFault(patient, index));
     const message = withoutFault && tracedMessageOf(measure(withoutFault).details, rule, failure);
     if (message === undefined) continue;
@@ -68,7 +70,10 @@ export function* harderScenariosOf(
   if (larger !== undefined) yield* ifValid('larger messages', dataWithScript(data, larger));
 }
 
-/** The latest single faults in the test of the finding. If shrinking has kept some of them, only those. */
+/**
+ * Chooses the rules to move: the last non-repeating faults that were injected in the finding's test. If shrinking has
+ * kept some of that test's faults, only those are considered.
+ */
 function decidingRulesOf(failure: Failure, neededFaults: readonly string[], { faults }: Scenario) {
   if (failure.faults === 'any') return [];
   const { violation, injectedRules = [] } = failure;
@@ -85,7 +90,7 @@ function decidingRulesOf(failure: Failure, neededFaults: readonly string[], { fa
 
 function tracedMessageOf(details: RunDetails, rule: FaultRule, failure: Failure): TracedMessage | undefined {
   const { workloadStartUs = 0, phaseStarts: starts } = details.times;
-  // This graph chooses faults, so a mask must not hide a message from it.
+  // Build the graph without masking secrets, because a mask could hide a message and so change the chosen faults.
   const graph = HopGraph.of({ ...traceOf(details), secrets: undefined });
   const workload: PhaseStart = { place: {}, startUs: workloadStartUs };
   const ofRule = starts.find(({ place }) => place.test === rule.test && place.phase === rule.phase);
@@ -97,7 +102,10 @@ function tracedMessageOf(details: RunDetails, rule: FaultRule, failure: Failure)
   return { id: path.message.id, place, sentUs: atUs - startUs, path: pathOf(path, graph), nodes };
 }
 
-/** The message of the finding, or else the one that is sent closest to this time. Probes come after all faults. */
+/**
+ * Returns the finding's message, or else the message sent closest to `atUs`. Probe messages are skipped because they
+ * are sent after all faults have ended.
+ */
 function messageNear(atUs: number, { violation }: Failure, graph: HopGraph): MessagePath | undefined {
   const distanceOf = ({ sentIndex }: MessagePath) => Math.abs(graph.timeOf(sentIndex) - atUs);
   const ordinary = [...graph.paths.values()].filter(({ isProbe, isEdit }) => !isProbe && !isEdit);
@@ -105,7 +113,7 @@ function messageNear(atUs: number, { violation }: Failure, graph: HopGraph): Mes
   return own ?? ordinary.sort((one, other) => distanceOf(one) - distanceOf(other))[0];
 }
 
-/** All events from the sending of the message to its acknowledgement and its last first delivery. */
+/** All events from the sending of the message until it is acknowledged and each receiver has delivered it once. */
 function pathOf({ message, sentIndex, deliveries: reports }: MessagePath, graph: HopGraph): readonly TraceEntry[] {
   const firstReports = new Map(reports.toReversed().map(({ node, index }) => [node, index]));
   const deliveries = [...firstReports].flatMap(([node, index]) => (graph.isFreshClient(node) ? [] : index));
@@ -114,7 +122,10 @@ function pathOf({ message, sentIndex, deliveries: reports }: MessagePath, graph:
   return graph.entries.slice(sentIndex, endIndex + 1);
 }
 
-/** A stated size is a limit. Otherwise the service need not answer a larger message, but must not lose it. */
+/**
+ * If the scenario sets `workload.size`, messages grow only up to that size. Otherwise they may exceed the original
+ * sizes: the service then need not accept them, but must not lose them.
+ */
 function withLargerMessages({ data, scenario }: PreparedScenario): Scenario | undefined {
   const { workload, operations } = scenario;
   const statesSize = isMapping(data.workload) && 'size' in data.workload;

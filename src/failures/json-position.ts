@@ -3,7 +3,7 @@
 import { type Node as JsonNode, parseTree } from 'jsonc-parser';
 import type { SourceLocation } from '../scenario/index.ts';
 
-/** From the root: keys of objects, indices of lists. */
+/** A path from the root of a JSON value: object keys and array indices. */
 export type JsonPath = readonly (string | number)[];
 
 /** The position of the value at a path, or of the nearest enclosing value that exists. The text must be valid JSON. */

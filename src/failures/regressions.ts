@@ -1,6 +1,7 @@
 /**
- * A regression is the failure file of a fixed bug. It lies in a folder `regressions` beside its scenario. It keeps its
- * own faults and messages, but takes the programs, their claims and the known findings from the scenario as it is now.
+ * A regression test is the failure file of a fixed bug, stored in a folder `regressions` beside its scenario. It keeps
+ * its own faults and messages, but takes the programs, their guarantees and the known findings from the current
+ * scenario file.
  */
 
 import { basename, dirname, join, resolve } from 'node:path';
@@ -40,8 +41,9 @@ export const regressionExpectation: { readonly expect: Expectation; readonly see
 };
 
 /**
- * The files of the regressions of a scenario. If the scenario of a regression has been renamed, every scenario of that
- * folder lists it, so that it is never skipped. A file that cannot be read is listed too, and gives its error later.
+ * Lists the regression files of a scenario. If a regression's own scenario has been renamed, the regression is listed
+ * for every scenario of that folder, so that it is never skipped. An invalid file is listed too, so that its error is
+ * reported when it is loaded.
  *
  * @throws FileError
  */
@@ -76,7 +78,7 @@ interface Choices {
   readonly chosen: ChosenProtocol | undefined;
 }
 
-/** Undefined if the regression does not apply: it runs only with its own protocol, and never with a mutant. */
+/** Returns undefined if the regression test does not apply, because a mutant or another protocol is being run. */
 export function loadRegression(
   text: string,
   file: string,
@@ -96,14 +98,14 @@ function hasProtocol(failureFile: FailureFile, chosen: ChosenProtocol): boolean 
   return resolve(findProtocolFolder(failureFile, protocol) ?? '.', protocol) === resolve(chosen.protocolSpecifier);
 }
 
-/** Fails for a failure without `expect: passed`, which is no regression. */
+/** Returns an error for a failure file without `expect: passed`, because such a file is not a regression test. */
 export function readRegression(text: string, file: string): FailureFile | ScenarioError {
   const failure = readFailure(text, file);
   if (!('schedule' in failure)) return failure;
   if (failure.expect === 'passed') return { file, text, failure };
   return errorAt(
     { file, line: 1, column: 1 },
-    'is the failure of a bug that is not marked as fixed, so it is no regression test',
+    'is the failure of a bug that is not marked as fixed, so it is not a regression test',
     `once the bug is fixed: tutti keep ${file}`,
   );
 }
@@ -114,10 +116,10 @@ export function prepareRegression(failureFile: FailureFile): Regression | Invali
 }
 
 /**
- * Updates a failure with `known`, new names and the limits of variations from its current scenario file. A regression
- * also gets the `systemSections` and the protocol's path.
+ * Updates a failure from its current scenario file: the `known` findings, renamed programs, and the limits for harder
+ * variations. A regression test also gets the `systemSections` and the protocol's path.
  *
- * `set` applies to the scenario file. If that file is gone, the failure stays as it is.
+ * `set` applies to the scenario file. If that file is gone, the failure is returned unchanged.
  *
  * @throws FileError; InputError if the scenario of a regression cannot be read, or had programs and is gone.
  */
@@ -161,16 +163,20 @@ export function withCurrentScenario(failureFile: FailureFile, set: readonly stri
   return isDeepStrictEqual(updated, failure) ? failureFile : { file, text: failureText(updated), failure: updated };
 }
 
-/** With its stored settings, a regression would pass even if the current ones bring its bug back. */
+/**
+ * Without its scenario, a regression test would run with its stored program settings. It would then pass even if the
+ * current settings bring the bug back.
+ */
 function rejectLostPrograms({ file, failure: { scenarioFile, folder } }: FailureFile): void {
   if (scenarioFile === undefined || folder === undefined) return;
-  const message = `its programs come from ${basename(scenarioFile)}, which is gone`;
-  throw InputError.of(file, message, 'write the new name of that scenario as `scenarioFile` in this file');
+  const message = `this regression test takes its programs from ${basename(scenarioFile)}, which no longer exists`;
+  throw InputError.of(file, message, 'if that scenario was renamed, set `scenarioFile` in this file to its new name');
 }
 
 /**
- * The sections with the two keys that bound harder variations. Their other keys may be generated for the failure's run.
- * The size would also change the messages of a generated workload.
+ * Copies `limits.absence` and `workload.size`, which bound the harder variations, from the current scenario. The other
+ * keys of these sections stay, because they may have been generated for the failure's run. The size is not copied for a
+ * generated workload, because it would change the messages.
  */
 function currentLimitsOf(stored: Failure['scenario'], current: Failure['scenario']): Failure['scenario'] {
   const sectionOf = (data: Failure['scenario'], key: string) => (data[key] ?? {}) as Failure['scenario'];
@@ -187,15 +193,15 @@ function currentLimitsOf(stored: Failure['scenario'], current: Failure['scenario
 }
 
 /**
- * Drops the hashes and checkpoints, which describe the code with the bug. A partly shrunk failure lists thousands of
- * decisions, so its regression uses the original run.
+ * Converts a failure to a regression test. Drops the hashes and checkpoints, which describe the code with the bug. If
+ * shrinking is unfinished, uses the original run, because a partly shrunk schedule lists thousands of decisions.
  */
 export function asRegression(given: Failure): Failure {
   const { files, folders, binaries, releases, machine, architecture, checkpoints, ...failure } = given.counterexample
     ?.isMinimal
     ? given
     : asFound(given);
-  // These paths show whether the function of the error still exists.
+  // Keep these paths so that a later run can check whether the function that threw the error still exists.
   const kept = filesOfError(given);
   return { ...failure, ...(kept.length > 0 && { files: Object.fromEntries(kept) }), expect: 'passed' };
 }

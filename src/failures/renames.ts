@@ -1,6 +1,6 @@
 /**
- * Brings a failure up to date after a program or an entry file got another name. The script, the schedule and the keys
- * change together, because a stale name would drop a fault or a finding, and the rename would look like a fix.
+ * Updates a failure after a program or an entry file was renamed. The scenario, the schedule and the findings' keys are
+ * all updated, because a stale name would drop a fault or a finding, and the rename would then look like a fix.
  */
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
@@ -20,7 +20,7 @@ import { type Failure, type FailureAsFound, serviceCountsOf } from './failure.ts
 
 type Data = Failure['scenario'];
 
-/** `current` is the data of the scenario file, which lies in `folder`. Invalid programs leave the failure as it is. */
+/** `current` is the content of the scenario file in `folder`. If its programs are invalid, nothing is renamed. */
 export function withCurrentNames(failure: Failure, current: Data, folder: string): Failure {
   const isRegression = failure.expect === 'passed';
   const services = servicesOf(current, folder);
@@ -35,7 +35,8 @@ export function withCurrentNames(failure: Failure, current: Data, folder: string
   const update = <Run extends FailureAsFound>(run: Run): Run => {
     const before = programsOf(run.scenario, failure.services);
     if (isRegression) return renameInRun(run, before, programs, renameKey);
-    // Unlike a regression, a failure keeps its own settings and counts, which may come from `--set` or from shrinking.
+    // Unlike a regression test, a failure keeps its own program settings and instance counts, because they may come
+    // from `--set` or from shrinking.
     const scenario = { ...run.scenario, programs: updatedPrograms(run.scenario, current, pairs, staleWords) };
     return renameInRun({ ...run, scenario }, before, programsOf(scenario, services), renameKey);
   };
@@ -50,7 +51,10 @@ export function withCurrentNames(failure: Failure, current: Data, folder: string
   };
 }
 
-/** With the old names, unchanged code repeats the run exactly. Changed code may connect to the new ones. */
+/**
+ * If the code is unchanged, the old names are kept, because they repeat the run exactly. Changed code may connect to
+ * the new names, and a renamed compose service exists only under its new name.
+ */
 function needsNewNames({ services = {}, files = {} }: Failure, oldNames: readonly string[], folder: string): boolean {
   if (oldNames.some((name) => Object.hasOwn(services, name))) return true;
   return oldNames.length > 0 && changedFiles(files, folder, isTrustedPath).length > 0;
@@ -63,7 +67,7 @@ function servicesOf(data: Data, folder: string): Failure['services'] {
   return 'problem' in translation ? undefined : serviceCountsOf(translation);
 }
 
-/** Only the names of a service's nodes matter here, so any image serves. Empty if the data is invalid. */
+/** Returns no programs if the data is invalid. Only node names matter here, so compose services get a dummy image. */
 function programsOf(data: Data, services: Failure['services'] = {}): readonly ProgramPlan[] {
   const programs = { ...mappingOf(data.programs) };
   for (const [name, count] of Object.entries(data.compose === undefined ? {} : services))
@@ -75,7 +79,10 @@ function mappingOf(value: unknown): Data {
   return isMapping(value) ? { ...value } : {};
 }
 
-/** The stored programs under their new names. Each value that mentions a stale word comes from the current scenario. */
+/**
+ * Returns the stored programs under their new names. A value that mentions an old program or file name (`staleWords`)
+ * is replaced by the value in the current scenario.
+ */
 function updatedPrograms(stored: Data, current: Data, pairs: readonly ProgramPair[], staleWords: readonly string[]) {
   const isStale = (value: unknown) => {
     const words = JSON.stringify(value).split(/[^\w.-]+/);
@@ -95,7 +102,10 @@ function updatedPrograms(stored: Data, current: Data, pairs: readonly ProgramPai
   return Object.fromEntries(entries);
 }
 
-/** A file that is gone from the command of a program is the file that now stands in its place. */
+/**
+ * Renames the program in a finding's key. If the key's file no longer exists, it is replaced by the file that now has
+ * the same position in the program's command line.
+ */
 function currentKeyOf(key: FindingKey, pairs: readonly ProgramPair[], folder: string): FindingKey {
   const pair = pairs.find(([{ name }]) => name === key.program);
   if (pair === undefined) return key;
@@ -134,7 +144,10 @@ function renameInRun<Run extends FailureAsFound>(
   };
 }
 
-/** Servers get their ids before clients, each in the order of their names. So a rename can change the ids of others. */
+/**
+ * Node ids are assigned to servers first and then to clients, each in name order. So renaming one program can change
+ * the ids of other nodes.
+ */
 function newNodeIds(before: readonly ProgramPlan[], now: readonly ProgramPlan[], renames: ReadonlyMap<string, string>) {
   const nodesOf = (programs: readonly ProgramPlan[]) =>
     ['server', 'client'].flatMap((role) => programs.flatMap((each) => (each.role === role ? each.nodes : [])));
@@ -150,13 +163,13 @@ function newNodeIds(before: readonly ProgramPlan[], now: readonly ProgramPlan[],
 /** The name of a TCP connection, such as `3.1`, begins with the id of the node that has opened it. */
 const nodeIdOfConnection = /\b\d+(?=\.\d+$)/;
 
-/** The nodes in the name of an event, such as `web receives data from c1 #7`. */
+/** Matches the node names in an event name such as `web receives data from c1 #7`. */
 const nodesOfEvent = /^\S+|(?<= (?:from|to|with) )\S+/g;
 
 interface NewNames {
   readonly nodes: ReadonlyMap<string, string>;
   readonly nodeIds: ReadonlyMap<string, string>;
-  /** By the old name of each fault rule. */
+  /** Maps the old name of each fault rule to its new id. */
   readonly rules: ReadonlyMap<string, RuleId>;
 }
 
@@ -189,15 +202,15 @@ function renameInSchedule(schedule: Schedule, { nodes, nodeIds, rules }: NewName
   return { ...schedule, overrides, ...(operations && { operations }), ...(faults && { faults }) };
 }
 
-/** The entries of `files` that may have the function of the recorded error. */
+/** The entries of `files` that may contain the function that threw the recorded error. */
 export function filesOfError({ files = {}, violation }: Failure): readonly (readonly [path: string, hash: string])[] {
   return Object.entries(files).filter(([path]) => basename(path) === violation.key.file);
 }
 
 /**
- * If the function or the file of the recorded error is gone, the same error in another place may be the same bug. Its
- * entry in `known` is then left out, because `known` never waives a failure's own finding. `paths` are those of
- * `filesOfError`, made absolute.
+ * If the function or file that threw the recorded error no longer exists, the same error in another place may be the
+ * same bug after a refactoring. This removes such errors from the scenario's `known` list, because `known` must never
+ * hide the bug that a failure tests. `paths` are the absolute paths of `filesOfError`.
  */
 export function withoutKnownSuccessors(current: Data, key: FindingKey, paths: readonly string[]): Data {
   const name = key.function?.split(/[. ]/).at(-1);

@@ -64,28 +64,37 @@ import {
   variationCount,
 } from './variations.ts';
 
-/** `passed`: the recorded finding is gone after a change, also from the variations, and no new one has come. */
+/**
+ * The result of a replay. The verdict is `passed` if a change has removed the recorded finding from the run and from
+ * its variations, and no new finding has appeared.
+ */
 export interface Replay extends Changes, Judgement {
-  /** Whether the run has the recorded finding. Its variations do not count here. */
+  /** Whether the replayed run itself has the recorded finding. Variations are not considered. */
   readonly hasRecordedFinding: boolean;
-  /** Whether it is also the recorded run. In another environment or with `--set`, the finding is enough. */
+  /**
+   * Whether the run has the recorded finding and is identical to the recorded run. In another environment or with
+   * `--set`, the same finding is enough.
+   */
   readonly isReproduced: boolean;
   /** Whether neither the run nor a variation has the recorded finding. */
   readonly isOtherFinding: boolean;
-  /** Whether the scenario's `known` accepts the recorded finding, or has its key if it is gone. That is no waiver here. */
+  /**
+   * Whether an entry of the scenario's `known` list matches the recorded finding, or its key if the finding is gone.
+   * This is only information: in a replay, `known` does not waive the recorded finding.
+   */
   readonly isKnown: boolean;
   readonly failure: Failure;
   /** The new run as a failure, if it has the recorded finding and differs only because of its environment. */
   readonly recordedAgain: Failure | undefined;
-  /** The result of the new run. The recorded finding comes first, or else one without a waiver. */
+  /** The result of the new run. Its first finding is the recorded one if present, or else one that is not waived. */
   readonly result: RunResult;
-  /** A copy of `result` for each further key, with that finding first and with its timeline. */
+  /** A copy of `result` for each other distinct finding, with that finding first and with its timeline. */
   readonly otherFindings: readonly RunResult[];
   /** The violation of the new run. */
   readonly violation: Finding | undefined;
   /** The events between which the runs first differ. Undefined if they are the same, or the file has no checkpoints. */
   readonly divergence: ReplayDivergence | undefined;
-  /** Undefined unless the recorded run passes after a change. */
+  /** The results of the variations. Set only if the recorded run passes after a change. */
   readonly variations: Variations | undefined;
   /** Decisions and faults in the file that this run never used. */
   readonly unusedDecisions: readonly string[];
@@ -93,11 +102,11 @@ export interface Replay extends Changes, Judgement {
 
 /** How the variations of a failure end with the current code. `Failure.variations` has the counts before the change. */
 export interface Variations extends VariationCounts {
-  /** Whether too few are known to have failed before, so that they may also pass by luck. */
+  /** Whether so few variations are known to have failed before the change that they may now pass by luck. */
   readonly isWeak: boolean;
-  /** For the first variation that does not count. */
+  /** Why the first inconclusive variation was not counted. Null if all were counted. */
   readonly whyNotCounted: string | null;
-  /** They run only if none of the others has the recorded finding. */
+  /** Variations with a harder scenario. They run only if no ordinary variation has the recorded finding. */
   readonly harder: readonly HarderVariation[];
   /** The first variation with the recorded finding, and the first with a new one. */
   readonly sameFinding: ExplainedFailure | undefined;
@@ -105,10 +114,10 @@ export interface Variations extends VariationCounts {
 }
 
 export interface HarderVariation {
-  /** Such as `10 times the messages and lengths`. */
+  /** Describes the variation, such as `10 times the messages and lengths`. */
   readonly change: string;
   readonly verdict: Verdict;
-  /** Null unless it is `inconclusive`. */
+  /** The reason for an `inconclusive` verdict. Null for other verdicts. */
   readonly whyNotCounted: string | null;
 }
 
@@ -125,14 +134,15 @@ export interface ReplayDivergence {
 /** If the run has several findings, the recorded one comes first. */
 export function replayOptionsOf(failure: Failure, prepared: PreparedScenario): RunOptions {
   const { schedule, violation } = failure;
-  // With its own code, a failure must repeat its digest, and so cannot go on for the sake of known findings.
+  // With unchanged code, a replay must reproduce the recorded digest. So it must stop where the recorded run stopped,
+  // even if the scenario now has known findings.
   const mayDiffer = () => failure.expect === 'passed' || prepared.sets.length > 0 || isCodeChanged(failure, prepared);
   const keepGoing = failure.keepGoing === true || (keepsGoing(failure, prepared) && mayDiffer());
   return { ...runOptionsOf(withLeadingKey(prepared, violation), schedule), keepGoing };
 }
 
 /**
- * Repeats only the recorded run; see `needsVariations`. `tracer` gets every event of the new run once.
+ * Repeats only the recorded run, without variations (see `needsVariations`). `tracer` gets each event of the run once.
  *
  * @throws SetupError if scenario, protocol and schedule no longer fit each other.
  */
@@ -166,7 +176,7 @@ export function replay(
   const checkpoints = compressCheckpoints(details.checkpoints);
   const isSameRun =
     failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;
-  // The place of the first difference matters only if the run was to be the same.
+  // Locate the first difference only if the run was expected to be identical to the recorded one.
   const changes = changesSinceRecording(failure, prepared, details.filesRead);
   const divergenceRange =
     isSameRun || sets.length > 0 || changes.isOtherArchitecture
@@ -202,7 +212,7 @@ export function replay(
   };
 }
 
-/** The variations of a shrunk failure still vary the run as it was found. */
+/** Records the replay as a new failure. It keeps `found`, so that variations still start from the unshrunk run. */
 function recordAgain(failure: Failure, prepared: PreparedScenario, run: FinishedRun): Failure {
   const { schedule, toolVersion, found, counterexample, variations } = failure;
   const recorded = defined(failureOfRun(prepared, schedule, toolVersion, run), 'the failure of the replay');
@@ -224,13 +234,16 @@ function isKnown(known: readonly KnownFinding[], key: FindingKey, { findings }: 
   return known.some(({ finding }) => isSameKey(finding, key));
 }
 
-/** Whether the recorded run has lost its finding after a change, so that variations must decide. */
+/** Whether the recorded finding has disappeared after a change, so that variations must show whether it is fixed. */
 export function needsVariations(replayed: Replay): boolean {
   const { failure } = replayed;
   return awaitsVariations(replayed) && (failure.expect === 'passed' || hasChange(failure, replayed));
 }
 
-/** Without a fingerprint, the code counts as changed. In another environment, variations search for the finding. */
+/**
+ * Code without a fingerprint counts as changed. So does another environment, so that variations look for the finding
+ * there.
+ */
 function hasChange({ fingerprint }: Failure, changes: Changes): boolean {
   return changes.isChanged || isOtherSetup(changes) || fingerprint === '';
 }
@@ -238,13 +251,18 @@ function hasChange({ fingerprint }: Failure, changes: Changes): boolean {
 /** The result of one variation. */
 export interface TriedVariation {
   readonly result: Judgement;
-  /** Only for a harder one. */
+  /** Describes a harder variation. Undefined for an ordinary one, which changes only the seed. */
   readonly change: string | undefined;
-  /** Set if it has failed: the recorded finding, or else a new one. */
+  /** Set if the variation failed: with the recorded finding if present, or else with a new one. */
   readonly found: ExplainedFailure | undefined;
 }
 
-/** Makes each run when it is asked for. The harder ones end at the first with the recorded finding. @throws SetupError */
+/**
+ * Runs the variations lazily, one per iteration. Harder variations run only until any variation has the recorded
+ * finding.
+ *
+ * @throws SetupError
+ */
 export function* tryVariations(
   { failure }: Replay,
   prepared: PreparedScenario,
@@ -276,7 +294,7 @@ function triedVariationOf(ran: VariationRun, failure: Failure, toolVersion: stri
   return { result: judgementOf(result), change, found: { failure: found, report } };
 }
 
-/** Decides the replay. */
+/** Computes the final verdict of the replay from the results of its variations. */
 export function withVariations(replayed: Replay, tried: readonly TriedVariation[], isInterrupted = false): Replay {
   const { failure } = replayed;
   const { key } = failure.violation;
@@ -294,7 +312,7 @@ export function withVariations(replayed: Replay, tried: readonly TriedVariation[
       verdict,
       whyNotCounted: verdict === 'inconclusive' ? (questions[0]?.reason ?? null) : null,
     })),
-    // These counts were made with the bug and the same scenario, so they serve the next fix.
+    // The bug is still present and the scenario is the same, so these counts are the baseline for the next fix.
     sameFinding: same && harder.length === 0 ? { ...same, failure: { ...same.failure, variations: counts } } : same,
     newFinding: allFound.find((found) => !isSameKey(found.failure.violation.key, key)),
   };
@@ -311,7 +329,7 @@ export function withVariations(replayed: Replay, tried: readonly TriedVariation[
   return { ...replayed, ...judgement, variations, isOtherFinding: replayed.isOtherFinding && same === undefined };
 }
 
-/** For runs aborted because a handler did not return, which have no digest. The description names node and packet. */
+/** Compares runs that have no digest because a handler did not return. The description identifies node and packet. */
 function isSameViolation(found: Replay['violation'], { key, description }: Finding): boolean {
   return found !== undefined && isSameKey(found.key, key) && isSameExceptMasks(found.description, description);
 }
@@ -374,7 +392,8 @@ function unusedDecisionsIn(options: RunOptions, details: RunDetails): readonly s
   const unusedFaults = faults.map(({ fault }) => faultName(fault)).filter((fault) => !injectedFaults.has(fault));
   if (unmatched.length === 0 || base === 'defaults')
     return [...unmatched.map(({ decision }) => idOf(decision)), ...unusedFaults];
-  // An override may restore the default where the seed draws something else. Only a run without it shows that.
+  // An override that restores the default value is not recorded, although it matters if the seed would draw another
+  // value. Only a run without the override can show that.
   const scheduleWithout = { ...schedule, overrides: overrides.filter((override) => !unmatched.includes(override)) };
   const madeWithout = recordedDecisionIds(
     runUnjudged({ ...options, schedule: scheduleWithout }, { recordDecisions: true }),

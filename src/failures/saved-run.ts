@@ -28,7 +28,7 @@ export interface OpenedSavedRun extends RunFile {
   readonly schedule: Schedule;
 }
 
-/** Undefined if the text is no saved run. @throws InputError */
+/** Returns undefined if the text is not a saved run. @throws InputError */
 export function openSavedRun(
   text: string,
   file: string,
@@ -52,7 +52,7 @@ function readSchedule(json: ScheduleJson, file: string): Schedule {
   }
 }
 
-/** @throws InputError if the same code has made another run than in the browser. */
+/** @throws InputError if the code is unchanged but the run differs from the one saved in the browser. */
 export function requireSavedDigest(
   { file, failure: saved, prepared }: OpenedSavedRun,
   digest: string,

@@ -1,4 +1,4 @@
-/** Shrinks a failure and saves its improvements on the way, so that an interrupt may end the work at any moment. */
+/** Shrinks a failure and saves intermediate results, so that an interrupt at any time loses little work. */
 
 import { type Deadline, nowMs } from '../harness/deadline.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
@@ -6,7 +6,7 @@ import type { ExplainedFailure, Failure } from './failure.ts';
 import { type ShrinkProgress, shrinkAndExplain } from './shrink/index.ts';
 import type { TrialLimits } from './shrink/trials.ts';
 
-/** A protocol improves every few milliseconds, and writing a file takes as long. */
+/** Saves are throttled: with a protocol, shrinking improves every few milliseconds, and a file write takes as long. */
 const saveEveryMs = 200;
 
 interface Limits extends TrialLimits {
@@ -35,7 +35,8 @@ export function shrinkAndSave(
     ...limits,
     deadline,
     progress(smaller) {
-      // Trials of an endless handler have a shorter time limit than a replay, which would report another run.
+      // For a handler that never returns, shrinking uses a shorter time limit than a replay does. An intermediate
+      // result would not replay identically, so it is not saved.
       if (failure.digest === undefined) return;
       unsaved = smaller;
       saveIfDue();

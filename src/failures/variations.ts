@@ -1,9 +1,10 @@
 /**
- * Variations test a fix. One replay cannot, because any edit can move a race out of the recorded run. A variation is the
- * failure's scenario with another seed: the same faults, but other latencies and thread orders. Harder variations
- * follow them, and change the scenario.
+ * Variations test whether a bug is fixed. One replay is not enough, because any code change can shift the timing so
+ * that the recorded run misses the race. A variation is the failure's scenario with another seed: the same faults, but
+ * other latencies and thread orders. Harder variations run after these, and also change the scenario.
  *
- * It varies the run as it was found. A shrunk run has only the one message that hit the race, and misses it after an edit.
+ * Variations start from the original run, not the shrunk one. A shrunk run has only the one message that hit the race,
+ * so it easily misses the race after a code change.
  */
 
 import { assert } from '../base/assert.ts';
@@ -26,8 +27,8 @@ import { harderScenariosOf } from './harder-variations.ts';
 export const variationCount = 8;
 
 /**
- * The result of a run of the failure, judged as a test of its fix. For a variation, `varied` is the failure whose run it
- * varies.
+ * Judges a run of the failure as a test of whether the bug is fixed. If the run is a variation, `varied` is the failure
+ * from which it was derived.
  */
 export function asRecordedRun(
   { result, details, controls }: Pick<ExecutedRun, 'result' | 'details' | 'controls'>,
@@ -66,18 +67,20 @@ function isMessageUntested(
   return isUnread || !details.arrivedMessages.includes(messageId);
 }
 
-/** The other keys that the code with the bug has shown: in the recorded run, as found, and in variations. */
+/**
+ * The keys of the other findings that occurred before any fix: in the recorded run, the unshrunk run and variations.
+ */
 export function keysShownBefore({ otherKeys = [], found, variations }: Failure): readonly FindingKey[] {
   const ofVariations = variations?.others.map(({ key }) => key) ?? [];
   return [...otherKeys, ...(found?.otherKeys ?? []), ...ofVariations];
 }
 
-/** Whether all variations have run with the code that has the bug. */
+/** Whether all variations were run before any fix, so that there are counts to compare a fix with. */
 export function hasBaseline({ variations, harderKeys }: Failure): boolean {
   return variations?.tried === variationCount && harderKeys !== undefined;
 }
 
-/** `nth` counts from 1. A failure of a variation has the same variations as the failure that it came from. */
+/** `nth` counts from 1. A failure found in a variation gets the same variation seeds as the failure that was varied. */
 export function variationSeed(failure: Failure, nth: number): string {
   const seed = seedOf(asFound(failure).schedule) ?? 'defaults';
   return `${seed.replace(/-v\d$/, '')}-v${nth}`;
@@ -108,7 +111,7 @@ export function runVariation(
   return { ...ran, result, schedule };
 }
 
-/** Makes each run when it is asked for. They keep the failure's seed. @throws SetupError */
+/** Runs the harder variations lazily, one per iteration, with the failure's own seed. @throws SetupError */
 export function* harderRuns(
   failure: Failure,
   prepared: PreparedScenario,
@@ -118,7 +121,7 @@ export function* harderRuns(
   const { schedule } = varied;
   const options = { ...extra, keepGoing: keepsGoing(varied, own), defersControls: true };
   const measure = (changed: PreparedScenario) => executePrepared(changed, schedule, { ...options, keepsTrace: true });
-  // A finding that the old code had only in these runs exempts none in the others.
+  // Findings that the unfixed code had only in harder variations are tolerated here, but not in ordinary variations.
   const judged = {
     ...failure,
     otherKeys: [failure.otherKeys ?? [], failure.harderKeys ?? []].flat(),
@@ -129,7 +132,7 @@ export function* harderRuns(
   }
 }
 
-/** The failure as it was found, with its scenario. A value of `--set` may fit only the shrunk one. */
+/** Returns the unshrunk failure and its scenario, or the shrunk ones if a `--set` value is invalid for the former. */
 function toVary(failure: Failure, prepared: PreparedScenario): readonly [Failure, PreparedScenario] {
   const found = asFound(failure);
   const asFoundScenario = prepareWith(prepared, found.scenario, prepared.sets);
@@ -142,7 +145,7 @@ export function keepsGoing({ keepGoing }: Failure, { scenario }: PreparedScenari
 }
 
 /**
- * Adds the counts of variations to a failure whose bug is not fixed yet. At the deadline, it adds those so far.
+ * Runs the variations of an unfixed failure and adds their counts to it. At the deadline, it adds the counts so far.
  *
  * @throws SetupError
  */
@@ -151,7 +154,7 @@ export function withVariationCounts(
   prepared: PreparedScenario,
   { deadline, onProgress }: { readonly deadline?: Deadline | undefined; readonly onProgress?: (nth: number) => void },
 ): Failure {
-  // Without a digest, each run would last until a limit of wall time.
+  // A missing digest means that the run hit a wall-time limit. Each variation would take that long too.
   if (hasBaseline(failure) || failure.digest === undefined) return failure;
   const all: Judgement[] = [];
   const harder: Judgement[] = [];

@@ -1,8 +1,9 @@
 /**
- * Keeps a smaller run close to the failing one. The ids of decisions and events contain counts, as in
- * `send server>db data #7 latency`. Without an earlier message, the 7th packet is another one, so all later packets get
- * other latencies, and a race disappears. An aligned run matches ids by series and virtual time instead. DEMi also
- * replays by similarity (Scott et al., "Minimizing faulty executions of distributed systems", NSDI 2016).
+ * Keeps the timing of a smaller run close to that of the failing run. The ids of decisions and events contain counters,
+ * as in `send server>db data #7 latency`. If an earlier message is removed, #7 is a different packet, so all later
+ * packets get other latencies and the race disappears. To avoid this, ids are matched by their series (the id without
+ * its counter) and by virtual time. DEMi also replays by similarity (Scott et al., "Minimizing faulty executions of
+ * distributed systems", NSDI 2016).
  */
 import { getOrCreate } from '../../base/maps.ts';
 
@@ -11,18 +12,18 @@ interface Occurrence {
   readonly atUs: number;
 }
 
-/** The decisions and events of a run by their series, each list in order of time. */
+/** The decisions and events of a run, grouped by series and sorted by time. */
 export type Occurrences = ReadonlyMap<string, readonly Occurrence[]>;
 
-/** A match may be this much further away than the previous match of its series. */
+/** A match is rejected if it is more than this much further away in time than the previous match in its series. */
 const slackUs = 5_000;
 
 export class Alignment {
-  /** Those of this run so far. */
+  /** The decisions and events of the current run so far. */
   readonly occurrences = new Map<string, Occurrence[]>();
   readonly #reference: Occurrences | undefined;
   readonly #translations = new Map<string, string>();
-  /** By series, the index in the reference of the first occurrence that can still be matched. */
+  /** For each series, the index of the first occurrence in the reference run that can still be matched. */
   readonly #cursors = new Map<string, number>();
 
   /** Without a `reference`, every id stays as it is. */
@@ -46,7 +47,7 @@ export class Alignment {
     for (let index = nearest + 1; index < occurrences.length && distanceUs(index) <= distanceUs(nearest); index++)
       if (distanceUs(index) < distanceUs(nearest)) nearest = index;
     const match = occurrences[nearest];
-    // An extra occurrence in this run must not use up one that lies far ahead.
+    // An occurrence that exists only in this run must not consume a much later occurrence of the reference run.
     if (match === undefined || distanceUs(nearest) > previousUs + slackUs) return '';
     this.#cursors.set(series, nearest + 1);
     return match.id;

@@ -19,7 +19,7 @@ export interface Departure {
 
 export type Departures = ReadonlyMap<MessageId, Departure>;
 
-/** Lacks the messages that never left, and those in compressed or encrypted bytes. */
+/** Finds when each message left its client. Omits messages that never left or were sent compressed or encrypted. */
 export function departuresOf(entries: readonly TraceEntry[], workloadStartUs: number): Departures {
   const messagesIn = messageFinder(entries);
   const queues = new Map<NodeId, Set<MessageId>>();
@@ -39,11 +39,13 @@ export function departuresOf(entries: readonly TraceEntry[], workloadStartUs: nu
 }
 
 /**
- * `smaller` is `original` without some operations. If a client has lost an operation, its later messages are sent at
- * their times of departure. A message that waited for a connection keeps its time, because it will wait again.
+ * `smaller` is `original` with some operations removed. After a client's first removed operation, its messages are
+ * rescheduled to the times at which they originally left the client. A message that waited for a connection keeps its
+ * time, because it will wait again.
  */
 export function withSameDepartures(smaller: Schedule, original: Schedule, departures: Departures): Schedule {
-  // A run skips the operations after `healAtUs`. That time may move only if there are none.
+  // A run skips operations after `healAtUs`, the time at which faults end. That time may move only if there are no
+  // faults.
   const { healAtUs = 0, faults = [] } = smaller;
   const kept = new Set(smaller.operations);
   const clientsWithRemovals = new Set<string>();
@@ -61,10 +63,10 @@ export function withSameDepartures(smaller: Schedule, original: Schedule, depart
   return { ...smaller, operations, healAtUs: Math.max(healAtUs, operations.at(-1)?.atUs ?? 0) };
 }
 
-/** The name of the event in which a message leaves its client. Only trials know these names. */
+/** The name of the event in which a message leaves its client. These event names exist only during shrinking. */
 const departureOf = (id: MessageId) => `departure of ${id}`;
 
-/** The time of a fault at `atUs`, relative to the last departure of these messages before it. */
+/** Expresses the fault time `atUs` as a delay after the latest earlier departure of one of these messages. */
 export function afterDeparture(
   atUs: number,
   messages: readonly MessageId[],
@@ -77,7 +79,7 @@ export function afterDeparture(
   return nearest;
 }
 
-/** Recognizes the departures that the faults of a schedule wait for. */
+/** Watches the trace for the message departures that trigger the faults of a schedule. */
 export class DepartureWatch {
   readonly #awaited: Set<MessageId>;
   #departed: MessageId | undefined;
@@ -95,7 +97,7 @@ export class DepartureWatch {
     this.#departed = what === 'send' ? [...this.#awaited].find((id) => mentions(detail, id)) : undefined;
   }
 
-  /** The name of the latest event, if it is an awaited departure. Only the first call after the event gets it. */
+  /** Returns the name of the latest event if it is an awaited departure. Each name is returned only once. */
   takeEventName(): string | undefined {
     return this.#departed !== undefined && this.#awaited.delete(this.#departed)
       ? departureOf(this.#departed)

@@ -1,4 +1,4 @@
-/** Puts the elements of a run into words. */
+/** Describes the faults, operations and random decisions of a run in words, for reports. */
 
 import { describeEvent } from '../../explain/trace/describe.ts';
 import { maskedEntries } from '../../explain/trace/masked-trace.ts';
@@ -70,7 +70,7 @@ function segmentsById(entries: readonly TraceEntry[], nodeName: NameOf): Readonl
   return segments;
 }
 
-/** A pattern describes all decisions that it matches. */
+/** For a wildcard pattern, the description covers all decisions that it matches. */
 function describeDecision(decision: Decision, value: number | string, segments: ReadonlyMap<string, string>): string {
   switch (decision.about) {
     case 'packet': {
@@ -90,7 +90,7 @@ function describeDecision(decision: Decision, value: number | string, segments: 
     case 'in-flight':
       return `${decision.nth === '*' ? 'every ' : ''}${decision.name} is lost, because its sender ${decision.node} crashes`;
     case 'timer':
-      return `the timer ${decision.name} of ${decision.node} fires after other events of its microsecond`;
+      return `the timer ${decision.name} of ${decision.node} fires after other events in the same microsecond`;
     case 'clock':
       return decision.what === 'drift'
         ? `${decision.node}'s clock drifts by ${value}ppm`
@@ -105,11 +105,11 @@ function describeDraw({ node, name, nth }: ProcessDecision, value: number | stri
     case 'join':
       return `TCP on ${node} puts consecutive writes into one packet`;
     case 'split':
-      return `a read on ${node} returns only a part of the bytes that have arrived`;
+      return `a read on ${node} returns only some of the bytes that have arrived`;
     case 'program':
-      return `the random numbers of ${node} are as in this run`;
+      return `${node} gets the same random numbers as in this run`;
     case 'threads':
-      return `the threads of ${node} take turns as in this run`;
+      return `the threads of ${node} are scheduled in the same order as in this run`;
     default: {
       const which = nth === '*' ? `whenever it draws "${name}"` : `as its ${ordinal(nth)} "${name}"`;
       return `${node} draws ${(Number(value) / 4294967296).toFixed(3)} ${which}`;
@@ -127,7 +127,7 @@ function describePacketDecision(packet: string, what: PacketDecision['what'], va
     case 'reorder':
       return `${packet} is held back for ${formatDuration(Number(value))}`;
     case 'order':
-      return `${packet} comes after other events of its microsecond`;
+      return `${packet} comes after other events in the same microsecond`;
     case 'straggle':
       return `a duplicate of ${packet} comes ${formatDuration(Number(value))} late`;
     case 'corrupt':
@@ -144,12 +144,12 @@ function describeDiskDecision(decision: DiskDecision, value: number | string): s
   const { operation: kind, node, file, nth, sector, what } = decision;
   const operation =
     nth === '*' ? `every ${kind} of ${file} by ${node}` : `${node}'s ${kind} of ${file}, its ${ordinal(nth)},`;
-  const part = sector === undefined ? 'all of it' : sector === '*' ? 'sectors, all' : `sector ${sector}`;
+  const part = sector === undefined ? 'all of it' : sector === '*' ? 'all sectors' : `sector ${sector}`;
   switch (what) {
     case 'latency':
       return `${operation} takes ${formatDuration(Number(value))}`;
     case 'order':
-      return `${operation} completes after other events of its microsecond`;
+      return `${operation} completes after other events in the same microsecond`;
     case 'failure':
       return `${operation} fails`;
     case 'lie':
@@ -161,7 +161,7 @@ function describeDiskDecision(decision: DiskDecision, value: number | string): s
     case 'kept':
       return `${operation} is undone by the power loss: ${part}`;
     case 'name kept':
-      return `${operation} is undone by the power loss: name`;
+      return `${operation} is undone by the power loss: its directory entry`;
   }
 }
 

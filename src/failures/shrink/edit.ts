@@ -1,4 +1,4 @@
-/** The one representation of all that shrinking tries. Any edits of a run can be combined into one candidate. */
+/** Every change that shrinking tries is an `Edit`. Any edits of a run can be combined into one candidate run. */
 
 import { defined } from '../../base/assert.ts';
 import type { RoomSpec } from '../../contract/index.ts';
@@ -22,17 +22,20 @@ export interface Draft {
 }
 
 export interface Change {
-  /** Names of elements. */
+  /** The names of the schedule elements to remove. */
   readonly removes?: readonly string[];
   readonly change?: (draft: Draft) => Partial<Draft>;
 }
 
 export type Edit = Change & Removable;
 
-/** The edits that one pass offers for a run. `needed` names those that are known to make the failure disappear. */
+/** A shrinking pass proposes edits for a run. `needed` names the edits that are known to make the failure disappear. */
 export type Pass = (run: FailingRun, needed: ReadonlySet<string>) => readonly Edit[];
 
-/** The remaining elements keep their timing, because most bugs are races. Undefined if the scenario is invalid. */
+/**
+ * Applies the edits to the run. The remaining elements keep their timing, because most bugs are races. Returns
+ * undefined if the edited scenario is invalid.
+ */
 export function candidateOf(run: FailingRun, edits: readonly Change[]): Candidate | undefined {
   const removed = new Set(edits.flatMap(({ removes = [] }) => removes));
   const smaller = removed.size === 0 ? run.schedule : withoutElements(withFaultsAfterMessages(run, removed), removed);
@@ -45,8 +48,9 @@ export function candidateOf(run: FailingRun, edits: readonly Change[]): Candidat
 }
 
 /**
- * A fault may have to hit a message in flight, and in a smaller run the message leaves at a slightly different time. So
- * the faults after a message of the finding keep their distance from it, unless their rule waits for another event.
+ * A fault may have to hit a message in flight, but in a smaller run that message leaves at a slightly different time.
+ * So each fault that follows one of the finding's messages is scheduled relative to that message's departure, unless
+ * its rule already waits for another event.
  */
 function withFaultsAfterMessages(run: FailingRun, removed: ReadonlySet<string>): Schedule {
   const { schedule, timesUs, messageIds, namedMessages, departures } = run;
@@ -69,7 +73,7 @@ export function hasTrigger(run: FailingRun, fault: FaultId): boolean {
   return ruleOf(run, fault).timing.kind === 'after';
 }
 
-/** Whether the target of the fault depends on `it`, the node of the awaited event. */
+/** Whether the fault's rule uses the target `it`, which means the node on which the triggering event happened. */
 export function needsEventNode(run: FailingRun, fault: FaultId): boolean {
   const rule = ruleOf(run, fault);
   return targetsOf(rule).some(([target, [key]]) => key === rule.verb && target.kind === 'it');
@@ -83,7 +87,7 @@ export function withKeys(data: ScenarioData, section: string, keys: ScenarioData
   return { ...data, [section]: { ...sectionOf(data, section), ...keys } };
 }
 
-/** More members are written as a number, if they are the first clients. */
+/** A room with more members than this is written as a count, provided that its members are clients 1 to n. */
 const maxListedMembers = 12;
 
 export function withRooms(
@@ -99,7 +103,7 @@ export function withRooms(
   return withKeys(data, 'topology', { rooms: Object.fromEntries(entries) });
 }
 
-/** Whether the schedule refers to packets, disk operations or events by their count. */
+/** Whether the schedule refers to packets, disk operations or events by counters, which shift in a smaller run. */
 function hasShiftingIds({ overrides, faults = [] }: Schedule): boolean {
   return overrides.some(({ decision }) => !isOfFault(decision)) || faults.some(({ when }) => 'after' in when);
 }

@@ -14,19 +14,19 @@ import {
 } from '../../simulator/random/index.ts';
 
 export interface ScheduleElement {
-  /** `random` is a choice that is no fault, such as a latency. */
+  /** `random` is a random choice that is not a fault, such as a latency. */
   readonly kind: 'fault' | 'operation' | 'random';
-  /** Elements of a category are first removed together: `loss`, `latency`, `crash-replica`, `broadcast`. */
+  /** Such as `loss`, `latency` or `broadcast`. Shrinking first tries to remove all decisions of a category together. */
   readonly category: string;
-  /** For a fault of a rule. */
+  /** Set if the element is a fault that a rule of the scenario injected. */
   readonly fault?: FaultId;
-  /** For an element that is only a decision, or a few about one packet. */
+  /** Set if the element is a single random decision, or a few decisions about one packet. */
   readonly decision?: Decision;
   /** Unique in the schedule, and stable when other elements are removed. */
   readonly name: string;
 }
 
-/** A duplicate and the decisions about it are one element. So are a packet's latency and its reordering. */
+/** A duplicated packet and all decisions about the duplicate are one element. So are latency and reordering. */
 const packetElements: Readonly<Record<PacketDecision['what'], Pick<ScheduleElement, 'kind' | 'category'>>> = {
   loss: { kind: 'fault', category: 'loss' },
   latency: { kind: 'random', category: 'latency' },
@@ -99,7 +99,7 @@ export function withoutElements(schedule: Schedule, removed: ReadonlySet<string>
   };
 }
 
-/** `message.id`, `request` and `read` are ids. Other operations share a name only if equal and simultaneous. */
+/** Broadcasts, requests and reads are named by their ids. Other operations are named by their content and time. */
 export function operationName({ atUs, node, operation }: NonNullable<Schedule['operations']>[number]): string {
   switch (operation.kind) {
     case 'broadcast':

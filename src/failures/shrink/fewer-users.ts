@@ -1,7 +1,7 @@
 /**
- * The first step for a failure with virtual users, because each later trial costs in proportion to their number. It doubles
- * the number of users until the run fails, and then bisects. The result often names the cause: 101 users, for a batch
- * of 100.
+ * Reduces the number of virtual users. This is the first shrinking step, because the cost of every later run is
+ * proportional to that number. It doubles the number from the minimum until the run fails, and then bisects. The result
+ * often points to the cause: for example, 101 users if the system has a batch size of 100.
  */
 import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
 import { clientInstancesOf } from '../../scenario/index.ts';
@@ -9,10 +9,12 @@ import type { Schedule } from '../../simulator/random/index.ts';
 import { withKeys, withRooms } from './edit.ts';
 import type { FailingRun, Trials } from './trials.ts';
 
-/** The bisection ends within this part of the number. */
+/** The bisection stops when its interval is at most this fraction of the number of users. */
 const precision = 1 / 200;
 
-/** Failing runs with ever fewer users. None if the scenario has no virtual users, or no smaller number fails. */
+/**
+ * Yields failing runs with fewer and fewer users. Yields nothing without virtual users, or if no smaller number fails.
+ */
 export function* runsWithFewerUsers(
   original: PreparedScenario,
   schedule: Schedule,

@@ -32,17 +32,17 @@ import { type FailingRun, type TrialLimits, Trials } from './trials.ts';
 
 /** The smallest failure so far. */
 export interface ShrinkProgress {
-  /** The random choices that are no faults, such as latencies, count as one. */
+  /** The number of remaining faults and operations, plus one if other random choices, such as latencies, remain. */
   readonly elements: number;
   readonly choices: number;
   readonly events: number;
   readonly runs: number;
-  /** Can be saved, replayed and shrunk further. */
+  /** Returns the current failure, which can be saved, replayed and shrunk further. */
   failure(): Failure;
 }
 
 export interface ShrinkOptions {
-  /** The most runs. Default: 1,000. */
+  /** The maximum number of runs. Default: 1,000. */
   readonly runs?: number | undefined;
   /** Called for each smaller failure. */
   readonly progress?: ((input: ShrinkProgress) => void) | undefined;
@@ -50,12 +50,15 @@ export interface ShrinkOptions {
 
 type ShrinkSettings = ShrinkOptions & TrialLimits;
 
-/** Undefined if the run no longer fails in the same way. The given failure if the deadline ends the first run. */
+/**
+ * Returns the shrunk failure, or undefined if the run no longer fails in the same way. If the deadline aborts the first
+ * run, returns `failure` unchanged.
+ */
 export function shrink(given: PreparedScenario, failure: Failure, settings: ShrinkSettings = {}): Failure | undefined {
   return shrinkRun(given, failure, settings)?.failure ?? (settings.deadline?.hasPassed ? failure : undefined);
 }
 
-/** With the report that a replay of the result would print. Undefined if no run has failed in the same way. */
+/** Like `shrink`, but also returns the report that a replay would print. Undefined if no run failed in the same way. */
 export function shrinkAndExplain(
   given: PreparedScenario,
   failure: Failure,
@@ -80,7 +83,7 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
   const withFewerUsers = smallerRuns.next().value;
   let first = withFewerUsers ?? firstRun(original, failure, trials);
   if (first === undefined) return undefined;
-  // An edited schedule has no tests, so it cannot show a finding that a later test has repaired.
+  // An explicit schedule is not divided into tests, so it cannot show a finding whose damage a later test repairs.
   const needsTests = first.result.tests.length > 1 && trials.reproduce(first) === undefined;
   if (needsTests) return { run: { ...first, schedule: failure.schedule }, failure };
   const sizeBeforeShrinking = failure.counterexample?.sizeBeforeShrinking ?? withTimingAsOne(first.elements).length;
@@ -115,7 +118,10 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
 /** A run with more events takes most of a minute, and its recorded decisions may not fit into memory. */
 const hugeRunEvents = 200_000;
 
-/** Most failures of a huge cluster need few clients. The search among those may take as long as the failure itself. */
+/**
+ * Finds the run from which shrinking starts. Most failures of a huge cluster need few clients, so small clusters are
+ * tried first, for at most as many events as the original run had.
+ */
 function firstRun(prepared: PreparedScenario, failure: Failure, trials: Trials): FailingRun | undefined {
   const events = lastEventOf(failure);
   const hasUsers = prepared.scenario.programs?.some(({ users }) => users !== undefined) === true;
@@ -126,7 +132,7 @@ function firstRun(prepared: PreparedScenario, failure: Failure, trials: Trials):
   }
   const asFound = { prepared, schedule: failure.schedule };
   const run = trials.reproduce(asFound);
-  // The finding may come only after one that ends the run.
+  // An earlier finding may end the run before the wanted finding occurs. If so, retry with `keepGoing`.
   trials.keepGoing = run === undefined && failure.keepGoing === true;
   return run ?? trials.reproduce(asFound);
 }
@@ -138,7 +144,7 @@ function withOwnTimeLimit({ prepared, schedule }: FailingRun, failure: Failure, 
 
 const exactTiming: ScheduleElement = { kind: 'random', category: 'timing', name: 'the exact timing of this run' };
 
-/** A run makes thousands of random choices. They count as one. */
+/** Replaces the thousands of random choices of a run with one element that stands for all of them. */
 function withTimingAsOne(all: readonly ScheduleElement[]): readonly ScheduleElement[] {
   const others = all.filter(({ kind }) => kind !== 'random');
   return others.length === all.length ? all : [...others, exactTiming];
@@ -170,7 +176,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const failure = failureOfRun(run.prepared, run.schedule, original.toolVersion, withExplanations(run));
   // `checkpoints` stay the last key of the failure file.
   const { checkpoints, ...fields } = withFaults(defined(failure, 'the failure of a failing run'), original.faults);
-  // The original run may have read more files, so its hashes stay. They are stale if the code has changed since.
+  // Keep the original run's file hashes, because it may have read more files. Drop them if the code has changed since.
   const isSameCode = !isCodeChanged(original, run.prepared);
   const files = isSameCode && original.files ? { ...original.files, ...fields.files } : fields.files;
   const folders = isSameCode && original.folders ? { ...original.folders, ...fields.folders } : fields.folders;

@@ -1,12 +1,12 @@
 /**
- * Shrinking can make a correct system stuck, with the key of a real bug: it may drop the repair between two
- * damages, or the command that ends a drain.
+ * Shrinking can make a correct system stuck in a way that looks like the original bug. For example, it may remove the
+ * repair between two destructive faults, or the command that ends a drain. This file detects such runs.
  */
 import { itemAt } from '../../base/lists.ts';
 import { nodesOf, type RunDetails } from '../../run/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 
-/** The damages that the faults and commands of a run leave, and that no system has to recover from. */
+/** Lists the damage that a run's faults and admin commands leave behind and that no system has to recover from. */
 export function lastingDamageOf(details: RunDetails, system: SystemUnderTest): readonly string[] {
   return [
     ...(details.endsOutsideModel ? ['outside the model'] : []),
@@ -14,7 +14,7 @@ export function lastingDamageOf(details: RunDetails, system: SystemUnderTest): r
   ];
 }
 
-/** Whether an admin command lacks the one that must follow it, such as `create` after `delete`. */
+/** Whether an admin command is missing its required follow-up, such as `create` after `delete`. */
 function hasUnfollowedCommand(details: RunDetails, { commands = {} }: SystemUnderTest): boolean {
   const awaited = new Set<string>();
   for (const { node, operation } of details.operations) {

@@ -1,4 +1,6 @@
-/** Edits that lower extreme values, so that a shrunk failure has a week of absence or a megabyte only if it needs it. */
+/**
+ * Edits that reduce extreme values, so that a shrunk failure keeps a week-long outage or a 1 MB message only if needed.
+ */
 
 import { defined } from '../../base/assert.ts';
 import { makeMessage } from '../../contract/index.ts';
@@ -14,13 +16,13 @@ const timesUs = [30e6, 300e6, 3_600e6, 86_400e6];
 const sizesBytes = [1_000, 10_000, 100_000, 1_000_000];
 
 export interface MilderValue extends Change {
-  /** The value that the change takes away: `a text above 1000 bytes`. */
+  /** Describes the extreme value that the change removes, such as `a text above 1000 bytes`. */
   readonly value: string;
 }
 
 type MilderValues = (run: FailingRun) => readonly MilderValue[];
 
-/** One list of edits for each kind of value, mildest first. Each list starts from the smallest run so far. */
+/** One function for each kind of value. Each lists edits of the smallest run so far, with the lowest value first. */
 export const milderValues: readonly MilderValues[] = [
   (run) =>
     sizesBytes.flatMap((bytes) =>
@@ -30,11 +32,12 @@ export const milderValues: readonly MilderValues[] = [
       ),
     ),
   ...unusualCharacters.map(({ name, pattern }): MilderValues => {
-    // The size stays, because it decides where reads split the text.
+    // Keep the size in bytes, because it determines where socket reads split the text.
     const replace = (body: string) => body.replace(pattern, (found) => '.'.repeat(Buffer.byteLength(found)));
     return (run) => named(`a text with ${name}`, changedBodies(run, replace));
   }),
-  (run) => timesUs.flatMap((us) => named(`a fault or a silence above ${formatDuration(us)}`, shorterGaps(run, us))),
+  (run) =>
+    timesUs.flatMap((us) => named(`a fault or an idle period longer than ${formatDuration(us)}`, shorterGaps(run, us))),
   (run) => timesUs.flatMap((us) => named(`a clock step above ${formatDuration(us)}`, smallerClockSteps(run, us))),
 ];
 
@@ -42,7 +45,7 @@ function named(value: string, changes: readonly Change[]): MilderValue[] {
   return changes.map((change) => ({ ...change, value }));
 }
 
-/** Never ends with a part of a character, or with white space. */
+/** Truncates the body to at most `bytes`, without splitting a character or leaving trailing white space. */
 function prefixOf(body: string, bytes: number): string {
   const { read } = new TextEncoder().encodeInto(body, new Uint8Array(bytes));
   return read === body.length ? body : body.slice(0, read).trimEnd();
@@ -61,7 +64,7 @@ function changedBodies({ schedule }: FailingRun, change: (body: string) => strin
   return [{ change: (draft) => ({ schedule: { ...draft.schedule, operations } }) }];
 }
 
-/** Shortens each period in which no operation happens and no fault begins or ends. Their order stays. */
+/** Shortens every idle period, in which no operation happens and no fault begins or ends, to at most `maxGapUs`. */
 function shorterGaps(run: FailingRun, maxGapUs: number): Change[] {
   const { schedule, prepared } = run;
   const { operations = [], faults = [], healAtUs = 0 } = schedule;

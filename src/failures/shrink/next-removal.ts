@@ -1,33 +1,33 @@
 /**
- * Chooses what to remove next, so that each run removes as much as can be expected. This is probabilistic delta
+ * Chooses the items to remove next, so that each trial run has the greatest expected gain. This is probabilistic delta
  * debugging (Wang et al., "Probabilistic Delta Debugging", ESEC/FSE 2021, section 3), with a prior and a weight for
  * each item. The gain is the logarithm of the factor by which a run shrinks. So the first trials keep only a few items,
- * and are short.
+ * which makes them short.
  */
 import { assert, defined } from '../../base/assert.ts';
 
 export interface Removable {
   readonly name: string;
-  /** The gain from removing it. */
+  /** How much removing this item shrinks the run. */
   readonly weight: number;
-  /** The probability that the failure needs it: above 0, and below 1. */
+  /** The prior probability that the failure needs this item, strictly between 0 and 1. */
   readonly prior: number;
 }
 
 /** The names of items whose joint removal made the failure disappear. So the failure needs at least one of them. */
 export type FailedRemoval = ReadonlySet<string>;
 
-/** Items may depend on each other. So an item counts as needed only after a trial has removed it alone. */
+/** Caps the probabilities. Items may depend on each other, so only removing an item alone proves that it is needed. */
 const almostCertain = 0.99;
 
-/** The items with the greatest expected gain. None if each item is known to be needed. */
+/** Returns the items whose removal has the greatest expected gain. Empty if every item is known to be needed. */
 export function nextRemoval<Item extends Removable>(
   items: readonly Item[],
   failedRemovals: readonly FailedRemoval[],
 ): readonly Item[] {
   const probabilities = new Map(items.map(({ name, prior }) => [name, prior]));
   const probabilityOf = (name: string) => defined(probabilities.get(name), 'the probability of an item');
-  // Items that were removed since are not needed, so the others become more suspect.
+  // Items that have since been removed were not needed, so the rest of each failed removal is more likely needed.
   const suspects = failedRemovals.map((names) => [...names].filter((name) => probabilities.has(name)));
   for (const names of suspects) {
     const ofAny = 1 - names.reduce((product, name) => product * (1 - probabilityOf(name)), 1);
@@ -41,7 +41,7 @@ export function nextRemoval<Item extends Removable>(
   let left = total;
   let success = 1;
   for (const item of items.toSorted((one, other) => risk(one) - risk(other))) {
-    // The probabilities assume independence, and so allow a removal that includes a failed one.
+    // Skip a superset of a failed removal. The probabilities alone would allow it, because they assume independence.
     if (notChosen.some((names) => names.size === 1 && names.has(item.name))) continue;
     chosen.push(item);
     for (const names of notChosen) names.delete(item.name);

@@ -1,6 +1,7 @@
 /**
- * The passes that remove elements. A finding names one or two messages. The nearer in time an element is to those or
- * to the finding, the more likely it is needed. A bad prior costs runs, but never gives a wrong result.
+ * The shrinking passes that remove elements. A finding names one or two messages. The closer in time an element is to
+ * those messages or to the finding, the more likely the failure needs it. A bad estimate (prior) costs extra runs, but
+ * never gives a wrong result.
  */
 
 import { defined } from '../../base/assert.ts';
@@ -16,16 +17,16 @@ import type { FailingRun } from './trials.ts';
 const nearest = 0.6;
 const decay = 1.5;
 
-/** For a whole category of decisions. */
+/** The prior probability that the failure needs a category of decisions, such as packet losses. */
 const groupPrior = 0.25;
 
-/** An edit that removes nothing, but makes the run depend on fewer elements. */
+/** The weight and prior of an edit that removes nothing, but makes the failure depend on fewer elements. */
 const loosening = { weight: 6, prior: 0.15 } as const;
 
-/** For anything that comes after the finding. */
+/** The prior probability that the failure needs an element that comes after the finding. */
 const latePrior = 0.001;
 
-/** A fault weighs more than an operation, because it explains more. */
+/** A fault weighs more than an operation, because removing it simplifies the explanation of the failure more. */
 const faultWeight = 3;
 
 /** Removes faults and operations. */
@@ -40,17 +41,18 @@ export const removeElements: Pass = (run, needed) => [
   ...faultsAtFixedTimes(run),
 ];
 
-/** Removes latencies and the like. */
+/** Removes random choices that are not faults, such as latencies. */
 export const removeChoices: Pass = (run, needed) => removals(run, run.elements.filter(isChoice), needed);
 
-/** Decisions go by category, such as all lost packets, until that category is known to be needed. */
+/** Decisions are removed by category, e.g. all packet losses at once, and one by one only if the category is needed. */
 function removals(run: FailingRun, elements: readonly ScheduleElement[], needed: ReadonlySet<string>): readonly Edit[] {
   const isDecision = ({ kind, fault }: ScheduleElement) => kind !== 'operation' && fault === undefined;
   let singles = elements.filter((element) => !isDecision(element));
   const groups: Edit[] = [];
   for (const members of groupBy(elements.filter(isDecision), ({ category }) => category)) {
     const name = members[0].category;
-    // A category that weighs as much as its members would be part of every trial.
+    // The weight grows only with the square root. With the full weight of its members, every trial would remove the
+    // category.
     const weight = Math.sqrt(faultWeight * weightOf(members));
     if (needed.has(name)) singles = singles.concat(members);
     else groups.push({ name, removes: members.map((each) => each.name), weight, prior: groupPrior });
@@ -93,7 +95,10 @@ function findingUsOf({ violation, workloadStartUs }: FailingRun): number {
   return violation.atUs - workloadStartUs;
 }
 
-/** The times of the named messages and of the finding. A stuck run is noticed late, so its last delivery counts. */
+/**
+ * The times of the finding and of the messages that it names. A stuck run is detected late, so the time of its last
+ * delivery replaces the time of the finding.
+ */
 function focusOf(run: FailingRun): readonly number[] {
   const { messageIds, timesUs, result, trace, details, workloadStartUs } = run;
   const namedUs = [...messageIds].flatMap(([name, id]) =>
@@ -106,7 +111,10 @@ function focusOf(run: FailingRun): readonly number[] {
   return [...namedUs, ((toStuck.at(-1) ?? deliveries.at(-1))?.atUs ?? 0) - workloadStartUs];
 }
 
-/** Shortens all later runs. The margin lets the finding come a little later in them. */
+/**
+ * Ends the fault-injection phase soon after the finding, which shortens all later runs. The 25% margin allows the
+ * finding to occur a little later in those runs.
+ */
 function earlyHeal(run: FailingRun): readonly Edit[] {
   const healAtUs = Math.ceil(1.25 * findingUsOf(run));
   if (healAtUs >= (run.schedule.healAtUs ?? 0)) return [];
@@ -117,7 +125,7 @@ function earlyHeal(run: FailingRun): readonly Edit[] {
 
 /**
  * Replaces the numbers in `write s2 log #7 sector 1 kept` and in `sync s2 log #9 lie` with wildcards. A power loss then
- * takes all that it can from similarly named files, whichever writes a smaller run makes.
+ * discards all unsynced data of similarly named files, regardless of which writes a smaller run makes.
  */
 function widestDataLoss({ schedule }: FailingRun): readonly Edit[] {
   const isLoss = (decision: Decision) =>
@@ -134,7 +142,7 @@ function widestDataLoss({ schedule }: FailingRun): readonly Edit[] {
   return [{ name: 'widest data loss', ...loosening, change }];
 }
 
-/** A fault that waits for an event keeps the elements that cause this event. */
+/** Moves event-triggered faults to fixed times, so that the elements that cause the trigger can be removed too. */
 function faultsAtFixedTimes(run: FailingRun): readonly Edit[] {
   const waiting = (run.schedule.faults ?? []).flatMap(({ fault, when }) =>
     'after' in when && hasTrigger(run, fault) && !needsEventNode(run, fault) ? faultName(fault) : [],

@@ -1,6 +1,6 @@
 /**
- * The loop of the shrinker. A pass offers edits of the smallest failing run, and each trial combines the edits that
- * promise the greatest gain. A trial that no longer fails makes its edits more suspect.
+ * The shrinker's main loop. Each pass proposes edits of the smallest failing run, and each trial run combines the edits
+ * with the greatest expected gain. If a trial no longer fails, its edits are less likely to be chosen again.
  */
 import { isOfFault } from '../../simulator/random/index.ts';
 import { type Change, candidateOf, type Edit, type Pass } from './edit.ts';
@@ -15,10 +15,10 @@ import type { Candidate, FailingRun, Trials } from './trials.ts';
 /** A pass ends after this many trials in a row that remove nothing. */
 const maxMisses = 30;
 
-/** After this many trials in a row that remove nothing, one trial has a new seed. */
+/** After every this many consecutive trials that remove nothing, the shrinker tries a new seed. */
 const missesPerSeed = 2;
 
-/** The last steps take about one trial for each element, so they follow only if at most this many are left. */
+/** The final passes take about one trial per element, so they run only if at most this many elements are left. */
 const fewElements = 64;
 
 export class Shrinker {
@@ -54,7 +54,9 @@ export class Shrinker {
     return this.#trials.verdict(this.#without(name));
   }
 
-  /** The values without which the smallest run has passed. Of each kind, the largest. */
+  /**
+   * Describes the extreme values that the smallest run needs: for each kind, the highest limit under which it passed.
+   */
   neededValues(): readonly string[] {
     const passes = (change: Change) => {
       const candidate = candidateOf(this.best, [change]);
@@ -69,7 +71,8 @@ export class Shrinker {
     for (let misses = 0; misses < maxMisses && !this.#trials.isOver; ) {
       const suspects = failed.map((names) => [...names].filter((name) => !applied.has(name)));
       const needed = new Set(suspects.flatMap((names) => (names.length === 1 ? names : [])));
-      // A needed edit explains each failed trial that had it, even if the pass has divided that edit since.
+      // Forget each failed removal that included an edit known to be needed, because that edit explains the result.
+      // This holds even if the pass has since split the edit into smaller ones.
       const unexplained = suspects.filter((names) => names.length === 1 || !names.some((name) => needed.has(name)));
       failed = unexplained.map((names) => new Set(names));
       const edits = pass(this.best, needed).filter(({ name }) => !applied.has(name));
@@ -82,7 +85,7 @@ export class Shrinker {
       }
       failed.push(new Set(chosen.map(({ name }) => name)));
       if (++misses % missesPerSeed === 0 && pass === removeElements && this.#tryNewSeed(nextRemoval(edits, []))) {
-        // The failed trials were about another instance of the race.
+        // The new seed hits the race in a different place, so the earlier results no longer apply.
         failed = [];
         applied.clear();
         misses = 0;
@@ -97,7 +100,7 @@ export class Shrinker {
     return this.best !== before;
   }
 
-  /** Only programs have extreme values. */
+  /** Extreme values occur only in scenarios that run programs, not in those that run a protocol. */
   get #milderValues(): typeof milderValues {
     return this.best.prepared.scenario.programs === undefined ? [] : milderValues;
   }
@@ -107,7 +110,10 @@ export class Shrinker {
     return candidate !== undefined && this.#adopt(this.#trials.reproduce(candidate));
   }
 
-  /** Most failures need none of their random choices. If one does, it may not need them once it is half as large. */
+  /**
+   * Tries the edits with all random choices reset to their defaults, because most failures need none of them. If that
+   * does not fail, it is tried again only after the run has shrunk to less than half its size.
+   */
   #tryDefaultTiming(edits: readonly Edit[]): boolean {
     const removes = this.best.elements.filter(isChoice).map(({ name }) => name);
     if (removes.length === 0 || 2 * sizeOf(this.best) >= this.#sizeThatNeedsTiming) return false;
@@ -116,8 +122,8 @@ export class Shrinker {
   }
 
   /**
-   * One instance of a race may need many messages and faults by coincidence, so that none can be removed. If the race
-   * is frequent, other timing shows it with fewer.
+   * One occurrence of a race may depend on many messages and faults by coincidence, so that none can be removed. If the
+   * race is frequent, another seed can trigger it with fewer.
    */
   #tryNewSeed(edits: readonly Edit[]): boolean {
     const candidate = candidateOf(this.best, edits);
@@ -130,7 +136,9 @@ export class Shrinker {
     return other !== undefined && sizeOf(other) < sizeOf(this.best) && this.#adopt(other);
   }
 
-  /** Earlier trials were about a larger run, so they do not prove that an element is still needed. */
+  /**
+   * Tries to remove each element alone. Earlier trials used a larger run, so they do not prove that it is still needed.
+   */
   #removeOneElement(): boolean {
     return this.best.elements.some(({ name }) => this.#adopt(this.#trials.reproduce(this.#without(name))));
   }

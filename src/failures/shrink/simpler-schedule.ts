@@ -1,4 +1,7 @@
-/** The pass that makes the remaining elements simpler: default values, empty messages, round times, an early heal. */
+/**
+ * The shrinking pass that simplifies the remaining elements: default values, empty messages, round times, and an
+ * earlier end of the fault-injection phase.
+ */
 
 import { defined } from '../../base/assert.ts';
 import { groupBy } from '../../base/lists.ts';
@@ -55,7 +58,7 @@ function defaultDetails({ schedule: { overrides } }: FailingRun): readonly Edit[
 function mergedDecisions({ schedule: { overrides } }: FailingRun): readonly Edit[] {
   const patternIdOf = ({ decision }: Override) => idOf(patternOf(decision));
   const mergeable = overrides.filter(({ decision }) => {
-    // To preempt a thread after each of its calls would take too many single steps.
+    // Preempting a thread after every system call would need too much single-stepping.
     if (decision.about === 'preemption') return false;
     return !isOfFault(decision) && isPattern(patternOf(decision));
   });

@@ -12,11 +12,14 @@ import { type FaultId, ruleName, scheduleOfSeed } from '../../simulator/random/i
 import { type Draft, type Edit, type Pass, type ScenarioData, sectionOf, withKeys, withRooms } from './edit.ts';
 import type { Candidate, FailingRun } from './trials.ts';
 
-/** For a part of the cluster, and for a line that nothing in the schedule uses. */
+/**
+ * The prior probabilities that the failure needs a part of the cluster, or a scenario line that the schedule does not
+ * use.
+ */
 const partPrior = 0.3;
 const linePrior = 0.05;
 
-/** Only the smallest numbers of clients are tried. */
+/** At most this many client counts are tried, starting from the smallest. */
 const maxClientCounts = 100;
 
 export const reduceScenario: Pass = (run) => [
@@ -33,8 +36,8 @@ function edit(name: string, prior: number, change: (draft: Draft) => Partial<Dra
 }
 
 /**
- * Keeps the clients and rooms of the operations, and the room of the finding. A client that remains stays a member: a
- * program subscribes whatever the topology says.
+ * Keeps the clients and rooms that the operations use, and the room of the finding. A remaining client stays a member
+ * of its rooms, because a program subscribes regardless of the topology.
  */
 function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violation, details }: FailingRun) {
   const { rooms, clients } = prepared.scenario.topology;
@@ -68,7 +71,10 @@ function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violati
   ];
 }
 
-/** A system that survives two faulty nodes of five need not survive two of three. A minority shrinks with the cluster. */
+/**
+ * A fixed number in `model.faulty` forbids a smaller cluster: a system that survives two faulty nodes of five need not
+ * survive two of three. In contrast, `minority` scales with the cluster.
+ */
 function needsWholeCluster({ scenario: { model } }: PreparedScenario): boolean {
   return typeof model.faulty === 'number' && model.faulty > 0;
 }
@@ -96,7 +102,10 @@ function withAtMost(data: ScenarioData, key: string, count: number): ScenarioDat
   return withKeys(data, 'topology', { [key]: Math.min(count, Number(sectionOf(data, 'topology')[key] ?? count)) });
 }
 
-/** The schedule lists all operations, so those of the scenario would only keep their nodes and rooms in the cluster. */
+/**
+ * Resets scenario keys to their defaults. The scenario's `operations` can go because the schedule lists all operations.
+ * They would only prevent the removal of the nodes and rooms that they name.
+ */
 function defaultKeys({ prepared: { data } }: FailingRun): readonly Edit[] {
   const without = (from: ScenarioData, removed: string) =>
     Object.fromEntries(Object.entries(from).filter(([key]) => key !== removed));
@@ -116,7 +125,10 @@ function defaultKeys({ prepared: { data } }: FailingRun): readonly Edit[] {
   ];
 }
 
-/** The schedule has the times and lengths that the phases have led to. They would only keep their nodes in the cluster. */
+/**
+ * Removes the scenario's `phases`, because the schedule already has the resulting times and durations. The phases would
+ * only prevent the removal of the nodes that they name.
+ */
 function withoutPhases({ prepared }: FailingRun): readonly Edit[] {
   if (prepared.scenario.phases.length === 0) return [];
   const outsidePhase = ({ phase, trips: _trips, through: _through, ...rule }: ScenarioData) =>
@@ -156,7 +168,7 @@ function withoutUnusedRules({ prepared: { scenario }, schedule: { faults = [] } 
   return [edit('unused rules', linePrior ** 2, change)];
 }
 
-/** A failure keeps `file-system: posix` only if the same losses on ext4 do not cause it. */
+/** Tries the default file system, ext4. The failure keeps `file-system: posix` only if it does not occur on ext4. */
 function onExt4({ prepared: { scenario } }: FailingRun): readonly Edit[] {
   const isPosix = scenario.faults.some((rule) => rule.verb === 'power-loss' && rule['file-system'] === 'posix');
   const change = ({ data }: Draft) => ({
@@ -169,8 +181,8 @@ const seedsPerCluster = 20;
 const broadcastsPerClient = 4;
 
 /**
- * Runs of ever larger parts of a huge cluster, each with several seeds. They have fewer broadcasts over the same time,
- * and the protocol's windows and logs are smaller in proportion.
+ * Yields increasingly large subsets of a huge cluster, each with several seeds. They send fewer broadcasts over the
+ * same time, and the protocol's window and log sizes are scaled down in proportion.
  */
 export function* smallClusters(huge: PreparedScenario): Generator<Candidate> {
   if (needsWholeCluster(huge)) return;

@@ -1,6 +1,6 @@
 /**
- * Runs candidates, accepts those that fail like the original, and caches the verdicts of the others. One execution of a
- * candidate gives everything: its file, its timeline, and what the next edits need to know.
+ * Runs the shrinker's candidates, accepts those that fail like the original, and caches the verdicts of the rest. Each
+ * candidate is executed only once: that run provides its failure file, its timeline, and the data for the next edits.
  */
 
 import { createHash } from 'node:crypto';
@@ -32,11 +32,16 @@ import { lastingDamageOf } from './lasting-damage.ts';
 export interface Candidate {
   readonly prepared: PreparedScenario;
   readonly schedule: Schedule;
-  /** The run whose ids the schedule uses. `Alignment` matches them by time. Default: ids match only if equal. */
+  /**
+   * The earlier run whose decision ids the schedule uses. `Alignment` matches them by time. If unset, ids must be
+   * equal.
+   */
   readonly alignedTo?: Occurrences | undefined;
 }
 
-/** Its schedule needs no seed and no alignment, and has only the decisions that the run used. */
+/**
+ * A finished run whose schedule is explicit: it needs no seed or alignment, and has only the decisions that were used.
+ */
 export interface RecordedRun extends Omit<Candidate, 'alignedTo'>, FinishedRun {
   readonly trace: Trace;
   readonly occurrences: Occurrences;
@@ -47,9 +52,9 @@ export interface FailingRun extends RecordedRun {
   readonly violation: Finding;
   readonly elements: readonly ScheduleElement[];
   readonly workloadStartUs: number;
-  /** When each element first takes effect, by its name. Counts from the start of the workload. */
+  /** For each element's name, the time at which it first takes effect, relative to the start of the workload. */
   readonly timesUs: ReadonlyMap<string, number>;
-  /** By the name of the element that sends the message. */
+  /** Maps the name of each broadcast operation to the id of its message. */
   readonly messageIds: ReadonlyMap<string, MessageId>;
   /** The one or two messages that the finding is about. */
   readonly namedMessages: readonly MessageId[];
@@ -57,7 +62,7 @@ export interface FailingRun extends RecordedRun {
 }
 
 export interface TrialLimits {
-  /** The most runs. Default: 1,000. */
+  /** The maximum number of runs. Default: 1,000. */
   readonly runs?: number | undefined;
   /** Discards the trial in progress and ends shrinking. */
   readonly deadline?: Deadline | undefined;
@@ -67,13 +72,15 @@ export interface TrialLimits {
 
 const defaultRuns = 1_000;
 
-/** A trial may take twice the events of the latest failing run, and this many more. */
+/** A trial is limited to twice the events of the latest failing run, plus this many. */
 const extraEvents = 20_000;
 
-/** All trials together may take this many times the events that the first one may take. */
+/** The event budget of all trials together, as a multiple of the first trial's event limit. */
 const fullRuns = 50;
 
-/** No faults and no operations, and every decision has its fault-free default. Only the probes remain. */
+/**
+ * No faults, no operations, and the fault-free default for every decision. The run sends only the final probe messages.
+ */
 const emptySchedule: Schedule = { base: 'defaults', overrides: [], operations: [], faults: [], healAtUs: 0 };
 
 interface Original {
@@ -84,9 +91,9 @@ interface Original {
 
 export class Trials {
   runs = 0;
-  /** Of all runs together. */
+  /** The total number of events in all runs. */
   events = 0;
-  /** Whether runs go on after their first violation. */
+  /** Whether runs continue after their first violation. */
   keepGoing = false;
   readonly #limits: TrialLimits;
   readonly #found: Finding;
@@ -94,11 +101,11 @@ export class Trials {
   readonly #otherKeys: readonly FindingKey[];
   readonly #maxTotalEvents: number;
   #maxEvents: number;
-  /** From the first failing run. */
+  /** Facts about the first failing run, with which later candidates are compared. */
   #original: Original | undefined;
-  /** How the runs of rejected candidates ended, by their hash. */
+  /** Maps the hash of each rejected candidate to how its run ended. */
   readonly #verdicts = new Map<string, string>();
-  /** By cluster, the keys of its findings without faults and operations. */
+  /** For each cluster configuration, the keys of the findings that it has even without faults and operations. */
   readonly #faultFree = new Map<string, readonly FindingKey[]>();
 
   constructor(failure: Failure, limits: TrialLimits) {
@@ -115,7 +122,7 @@ export class Trials {
     return this.runs >= runs || this.events >= this.#maxTotalEvents || deadline?.hasPassed === true;
   }
 
-  /** Undefined unless the candidate fails like the original. */
+  /** Runs the candidate. Returns undefined unless it fails like the original. */
   reproduce(candidate: Candidate): FailingRun | undefined {
     const hash = hashOf(candidate, this.keepGoing);
     if (this.isOver || this.#verdicts.has(hash)) return undefined;
@@ -137,14 +144,15 @@ export class Trials {
   }
 
   /**
-   * `passed`, `inconclusive`, `cannot be run`, `runs too long`, or a key in words. The original's key has the prefix `another`.
-   * Undefined unless the candidate was rejected.
+   * Returns how a rejected candidate ended: `passed`, `inconclusive`, `cannot be run`, `runs too long`, or the
+   * description of a finding's key. The original finding's key gets the prefix `another`. Returns undefined if the
+   * candidate was accepted or has not run.
    */
   verdict(candidate: Candidate): string | undefined {
     return this.#verdicts.get(hashOf(candidate, this.keepGoing));
   }
 
-  /** The original's other findings do not count, so that one bug does not hide the causes of another. */
+  /** Ignores the original run's other findings, so that a second bug does not hide which elements this one needs. */
   #endOf(result: RunResult): string {
     const { key } = this.#found;
     if (hasKey(result, key)) return `another ${describeKey(key)}`;
@@ -152,7 +160,10 @@ export class Trials {
     return unwaivedKeys(judgement).map(describeKey)[0] ?? judgement.verdict;
   }
 
-  /** Whether the run shows the bug that was found. `violation` is its first, so the one with the key if any. */
+  /**
+   * Whether the run shows the original bug. `violation` is the run's first finding; one with the original key sorts
+   * first.
+   */
   #isSameFailure({ prepared, result, details }: RecordedRun, violation: Finding): boolean {
     const { key, isAboutProbes } = this.#found;
     if (!isSameKey(violation.key, key)) return false;
@@ -160,7 +171,7 @@ export class Trials {
     if (violation.causedBy !== undefined && this.#found.causedBy === undefined) return false;
     if (hasOtherCause(violation, this.#neededFaults)) return false;
     const { prepared: original, damage, where } = this.#original;
-    // A key has no line, because it must survive edits. All trials run the same code.
+    // Keys omit line numbers so that they survive code edits. All trials run the same code, so compare the line too.
     if (violation.where !== where) return false;
     const hasNewDamage = lastingDamageOf(details, prepared.system).some((each) => !damage.includes(each));
     if (hasNewDamage && result.stuck !== null) return false;
@@ -169,7 +180,7 @@ export class Trials {
     const hasMovedToProbes = violation.isAboutProbes === true && !isAboutProbes;
     if (hasMovedToProbes && !includesKey(this.#faultFreeKeys(original), key)) return false;
     if (clusterOf(prepared) === clusterOf(original)) return true;
-    // A smaller cluster that fails by itself shows another bug.
+    // If the smaller cluster has a new finding even without faults and operations, it shows a different bug.
     return this.#faultFreeKeys(prepared).every((each) => includesKey(this.#faultFreeKeys(original), each));
   }
 
@@ -187,7 +198,7 @@ export class Trials {
       onRunProgress?.(this.runs);
       deadline?.abortIfPassed();
     };
-    // The smallest run gets its timeline after the deadline.
+    // The smallest run is repeated after the deadline to build its timeline, so repetitions ignore the deadline.
     const withoutDeadline: RepetitionSupervisor = (repeat) => repeat(() => onRunProgress?.(this.runs));
     try {
       const run = recordRun(candidate, { keepGoing: this.keepGoing, onProgress }, this.#maxEvents, withoutDeadline);

@@ -52,7 +52,9 @@ it('shrinking keeps only the extreme value that a finding needs, and the report 
     ],
   });
   const { out } = await tutti(folder, ['shrink', 'chat.yaml:1']);
-  expect(out.match(/ a (fault|text|clock) .*/g)).toEqual([' a fault or a silence above 30s (without this: passed)']);
+  expect(out.match(/ a (fault|text|clock) .*/g)).toEqual([
+    ' a fault or an idle period longer than 30s (without this: passed)',
+  ]);
 });
 
 it('explore lists the events of programs that happened, and those that never did', async () => {
