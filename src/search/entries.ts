@@ -1,4 +1,7 @@
-/** The entries of a report: one for each key without a waiver, with its variants, and one for each entry of `known`. */
+/**
+ * Builds the entries of a search report: one for each finding key that is not waived, with its variants, and one for
+ * each item of the scenario's `known` list.
+ */
 
 import { groupBy, itemAt } from '../base/lists.ts';
 import { distinctKeys, type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
@@ -18,54 +21,59 @@ import type { ExplorationResults, FilePurpose, RecordedFailure, Suite } from './
 
 /** Where the findings of an entry have occurred. */
 export interface Extent {
-  /** Of the plan. */
+  /** The names of the tests of the test plan. */
   readonly tests: readonly string[];
-  /** The labels of the other runs. */
+  /** The labels of the runs that are not part of the test plan. */
   readonly seeds: readonly string[];
 }
 
-/** The findings of one key that have no waiver, and their file. An allowed exit has the same form. */
+/**
+ * A report entry: all unwaived findings with one key, and their failure file. Also used for an allowed program exit.
+ */
 export interface FoundFailure extends Extent {
   readonly suite: Suite;
   /** From 1 in each suite, in the order of the search. 0 for an allowed exit. */
   readonly number: number;
-  /** `b` or `c` for a variant, which has the number of its entry. Else empty. */
+  /** `b` or `c` for a variant, which shares the number of its main entry. Empty for a main entry. */
   readonly letter: string;
   readonly key: FindingKey;
-  /** The fault classes that its findings need. `any` if one needs no fault. Null if none was tested. */
+  /** The fault classes that the findings need. `any` if one of them occurs without faults. Null if not tested. */
   readonly faults: AcceptedFaults | null;
-  /** With a base: the worst result among its findings. */
+  /** With `--base`: the worst comparison result among the entry's findings. */
   readonly comparison?: BaseComparison | undefined;
-  /** With its timeline; after shrinking, that of the shrunk run. */
+  /** The report with the timeline. After shrinking, it describes the shrunk run. */
   readonly report: FailureReport;
   readonly seed: string;
   readonly planned: RecordedFailure['planned'];
-  /** Its test does not show it if it runs alone. */
+  /** Whether the finding disappears when its test runs without the other tests of its group. */
   readonly needsOthers: boolean;
-  /** Keys that only that run has shown. They have no entries, because the run is no part of the results. */
+  /**
+   * The keys of findings that occurred only when the test ran alone. They get no report entries, because that extra run
+   * is not part of the results.
+   */
   readonly onlyAlone: readonly FindingKey[];
   readonly file: { readonly name: string; readonly recorded: RecordedFailure };
-  /** For further fault classes, for variants, and for likely consequences. They are not shrunk. */
+  /** Extra failure files for other fault classes, for variants, and for likely consequences. They are not shrunk. */
   readonly furtherFiles: readonly (FilePurpose & { readonly name: string })[];
-  /** The parts of this entry that have another first difference than its file. */
+  /** Findings with the same key whose message leaves the healthy path at a different step than in `file`. */
   readonly variants: readonly FoundFailure[];
-  /** Set by `listedEntries` if it stands in the group of another entry. */
+  /** Set by `listedEntries` if this entry is listed under a related entry, `first`. */
   readonly link?: { readonly first: FoundFailure; readonly by: Relation } | undefined;
 }
 
 export interface KnownEntry extends KnownFinding, Extent {
   readonly suite: Suite;
-  /** Its place in `known`, from 1. */
+  /** The entry's position in the scenario's `known` list, from 1. */
   readonly number: number;
-  /** The whole search has run, and has not needed it. */
+  /** Whether the search was complete and no finding matched this entry. */
   readonly isStale: boolean;
 }
 
-/** The findings of one key that the comparison with the base has waived. */
+/** The findings of one key that are waived because the base version has them too. */
 export interface ExistingEntry extends Extent {
   readonly suite: Suite;
   readonly key: FindingKey;
-  /** The worst result among them. */
+  /** The worst comparison result among these findings. */
   readonly comparison: BaseComparison;
 }
 
@@ -89,7 +97,7 @@ export function factsOfRunAlone(
   { suite, failure, keysAlone }: RecordedFailure,
   { recorded }: Pick<ExplorationResults, 'recorded'>,
 ): Pick<FoundFailure, 'needsOthers' | 'onlyAlone'> {
-  // The later findings of a mutant follow from its first.
+  // A mutant has one bug, so its later findings are consequences of its first.
   if (keysAlone === undefined || failure.mutant !== undefined) return { needsOthers: false, onlyAlone: [] };
   const listed = recorded.flatMap((each) => (each.suite === suite ? each.failure.violation.key : []));
   return {
@@ -106,7 +114,7 @@ function findingsOf({ runs }: Searched, suite: number): readonly Finding[] {
   return runs.flatMap((ran) => (ran.suite === suite ? ran.result.findings : []));
 }
 
-/** Undefined without a base. */
+/** Returns undefined if the search does not use `--base`. */
 export function worstComparisonOf(
   results: Searched,
   suite: number,
@@ -131,9 +139,9 @@ export function existingEntriesOf(results: ExplorationResults): readonly Existin
 }
 
 export function knownEntriesOf(results: ExplorationResults, suite: Suite): readonly KnownEntry[] {
-  // A regression has only one run of its scenario, and no say about the scenario's entries.
+  // A regression test repeats a single run, so it cannot show whether an entry of `known` is still needed.
   if (suite.isRegression) return [];
-  // The base has judged the findings instead.
+  // With `--base`, the comparison with the base version replaces `known`.
   if (suite.hasBase) return [];
   const index = results.suites.indexOf(suite);
   const isComplete = isSearchComplete(results, index);
@@ -147,13 +155,15 @@ export function knownEntriesOf(results: ExplorationResults, suite: Suite): reado
 
 function isSearchComplete({ ended, shard, plans, runsWithoutResult }: ExplorationResults, suite: number): boolean {
   const plan = plans.find((each) => each.suite === suite);
-  // A whole plan takes hours. A search that has the default budget counts as whole.
+  // Running the entire test plan takes hours, so a search with the default budget counts as complete.
   const hasWholePlan = plan === undefined || (plan.selection === undefined && plan.outcomes.length >= plan.defaultSize);
   const hasAllResults = runsWithoutResult.every((run) => run.suite !== suite);
   return ended === 'done' && shard === undefined && hasWholePlan && hasAllResults;
 }
 
-/** Irreparable damage comes first. A finding of another kind, such as a crash or a broken invariant, counts as `stuck`. */
+/**
+ * Irreparable damage comes first. A finding without a kind, such as a crash or a broken invariant, ranks as `stuck`.
+ */
 const kindsFromWorst = [
   'lost',
   'lost-update',
@@ -173,7 +183,7 @@ export function rankOfKind({ kind = 'stuck' }: Finding): number {
   return kindsFromWorst.indexOf(kind);
 }
 
-/** By kind. Then a finding that needs no fault comes first, and then one that occurs more often. */
+/** Sorts by the severity of the kind. Ties put findings that need no fault first, and then more frequent ones. */
 export function worstFirst(failures: readonly FoundFailure[]): readonly FoundFailure[] {
   const rankOf = (found: FoundFailure) => rankOfKind(shownFinding(found));
   const needsFault = ({ faults }: FoundFailure) => Number(faults !== 'any');
@@ -187,7 +197,7 @@ export function withVariants(failures: readonly FoundFailure[]): readonly FoundF
   return failures.flatMap((found) => [found, ...found.variants]);
 }
 
-/** The finding that the timeline shows. Unfinished shrinking may have left a smaller run in the file. */
+/** The finding that the report's timeline shows. The file may have a smaller run if shrinking did not finish. */
 export function shownFinding({ report }: FoundFailure): Finding {
   return itemAt(report.findings, 0);
 }
@@ -206,7 +216,7 @@ export function listedEntries(failures: readonly FoundFailure[]): readonly Found
   return grouped.sort((one, other) => rankOf(one) - rankOf(other)).map(({ item, link }) => ({ ...item, link }));
 }
 
-/** Whether the run of `entry` has a finding like that of `other`, about the message of its own finding. */
+/** Whether the run of `entry` also has the finding of `other`, and both findings are about the same message. */
 function showsWithItsMessage(entry: FoundFailure, other: FoundFailure): boolean {
   return entry.report.findings
     .filter(isNewWith(other.key))

@@ -1,9 +1,10 @@
 /**
  * The driver of `tutti run`, `tutti explore` and `explore()`: runs scenarios with many seeds on all workers.
  *
- * Regressions run first. Then all scenarios do their first job, all their second, and so on. Failures are saved
- * and shown as they are found. Only then are the shown ones executed again, to shrink them or to check that they
- * repeat. With a fixed number of jobs, the runs and their failures do not depend on the number of workers.
+ * Regression tests run first. Then every scenario runs its first job, then its second, and so on. Failures are saved
+ * and printed as they are found. After the search, the printed failures are executed again, to shrink them or to check
+ * that they are deterministic. With a fixed number of jobs, the runs and their failures do not depend on the number of
+ * workers.
  */
 
 import type { Failure } from '../failures/failure.ts';
@@ -34,22 +35,27 @@ export interface ExplorePlan {
   readonly scenarios: readonly ExploredScenario[];
 }
 
-/** Only new and worse findings then fail the scenarios. Regressions have no base. @throws InputError for a broken base. */
+/**
+ * Loads the checkout in `dir` as the base version, so that only new or worse findings fail a scenario. Regression tests
+ * are not compared with it.
+ *
+ * @throws InputError for a broken base.
+ */
 export function withBase<Plan extends ExplorePlan>(plan: Plan, dir: string | undefined): Plan {
   if (dir === undefined) return plan;
   return { ...plan, scenarios: plan.scenarios.map((each) => ({ ...each, base: loadBase(dir, each.prepared) })) };
 }
 
 export interface ExplorationOptions extends PoolOptions, SeedLoopOptions, JobOptions {
-  /** Shortens the deadline. Includes shrinking. A run that has not healed by then is aborted. */
+  /** The wall-time budget (`--for`), including shrinking. When it ends, runs that still inject faults are aborted. */
   readonly forMs: number | undefined;
-  /** Whether a run that has healed may finish after `forMs`. */
+  /** Whether a run whose faults have ended may finish after `forMs` has passed. */
   readonly finishesIfHealed: boolean;
-  /** Whether the caller replays a failure for pictures. The search then leaves a part of `forMs` for that. */
+  /** Whether the caller will replay this failure for screenshots or diagrams. The search reserves time for that. */
   readonly isDrawn?: (failure: Failure) => boolean;
   /** The part of the jobs that this machine runs. Undefined: all. */
   readonly shard: Shard | undefined;
-  /** The most runs for shrinking one failure; 0 does not shrink. */
+  /** The maximum number of runs for shrinking one failure. 0 disables shrinking. */
   readonly shrinkRuns: number;
   readonly listener: SeedListener & ShrinkListener & PlanListener;
 }
@@ -73,10 +79,12 @@ export const defaultOptions = {
 /** Even a very short time limit allows each scenario one run of this length. */
 const firstRunMs = 5_000;
 
-/** Shrinking may take as long as the search, and at least this time. */
+/** Shrinking gets as much wall time as the search took, but at least this much. */
 const minShrinkMs = 10_000;
 
-/** So may the variations. A fix cannot be proved without them. */
+/**
+ * Variations also get as much time as the search took, but at least this much. They are needed to verify a fix later.
+ */
 const minVariationsMs = 30_000;
 
 /** How long it takes to shrink most failures. */
@@ -92,7 +100,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   const isFirstShard = shard.index === 1;
   const pool = openPool(sourcesOf(plan, options.workers), options);
   const loop = new SeedLoop(suites, pool, options);
-  // `forMs` ends no regression.
+  // The time budget `forMs` does not apply to regression tests.
   const untimed = given.deadline;
   const searches = plan.scenarios.map(
     ({ prepared, base }, nth) =>
@@ -143,7 +151,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   };
 }
 
-/** The recorded run, and then its variations. */
+/** The jobs of a regression test: its recorded run, and then its variations. */
 function regressionJobs(suite: number, deadline: Deadline): readonly Job[] {
   return Array.from({ length: 1 + variationCount }, (_, jobIndex) => {
     const request = { suite, jobIndex, seed: '', deadline };
@@ -151,7 +159,7 @@ function regressionJobs(suite: number, deadline: Deadline): readonly Job[] {
   });
 }
 
-/** In the order of the suites. Worker threads get only text. */
+/** Returns one source per suite, in order. Worker threads get only text, and load the suites themselves. */
 function sourcesOf({ regressions, scenarios }: ExplorePlan, workers: number): readonly SuiteSource[] {
   const toLoad = ({ input, prepared, base }: ExploredScenario): SuiteSource => {
     return { kind: 'scenario', input, protocol: prepared.protocolSpecifier, baseDir: base?.dir };
@@ -163,7 +171,10 @@ function sourcesOf({ regressions, scenarios }: ExplorePlan, workers: number): re
   ];
 }
 
-/** The runs of shown failures that shrinking has not repeated, and the first run of each plan without a self-check. */
+/**
+ * Chooses the runs to repeat as a determinism check: those of printed failures that were not shrunk, and the first run
+ * of each test plan that has had no such check.
+ */
 function runsToRepeat({ log, failures }: SeedLoop, searches: readonly Jobs[], { selfCheckPpm }: ExplorationOptions) {
   const { runs } = log;
   const unshrunk = failures.shown.filter(({ failure }) => failure.counterexample === undefined);
@@ -225,7 +236,10 @@ function suitesOf({ regressions, scenarios }: ExplorePlan): readonly Suite[] {
   ];
 }
 
-/** Screens and diagram each take a run, which is rarely longer than the longest one of the search. */
+/**
+ * The time to reserve for pictures. A failure's screenshots and its diagram each take one run, which is rarely longer
+ * than the longest run of the search.
+ */
 function drawingMs({ log, failures }: SeedLoop, { forMs = 0, isDrawn }: ExplorationOptions): number {
   const count = failures.shown.filter(({ failure }) => isDrawn?.(failure)).length;
   return Math.min(forMs / 4, 2 * count * Math.max(log.longestRunMs, minDrawingMs));

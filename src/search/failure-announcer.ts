@@ -1,6 +1,6 @@
 /**
- * Shows the first failure of each key during a search, in the order of jobs. Before a failure is shown, its test
- * runs alone.
+ * Prints the first failure of each finding key during a search, in job order. Before that, the failed test is rerun
+ * without the other tests of its group, to get a smaller failure.
  */
 
 import { itemAt } from '../base/lists.ts';
@@ -12,11 +12,14 @@ import type { RunDispatcher } from './run-dispatcher.ts';
 import { RunsAlone } from './runs-alone.ts';
 
 export interface ShowListener {
-  /** One of `inBlocks`, after the `onFailure` of each part. It waits for the earlier jobs that are in progress. */
+  /**
+   * Called with a group of related failures (see `inBlocks`), after `onFailure` was called for each of them and all
+   * earlier jobs have ended.
+   */
   onShow?(block: readonly NumberedFailure[]): void;
 }
 
-/** The first failure of a key. */
+/** The first failure with a given finding key, and its number in the report. */
 export interface NumberedFailure {
   readonly recorded: RecordedFailure;
   readonly suite: Suite;
@@ -39,7 +42,9 @@ export class FailureAnnouncer {
     this.#listener = listener;
   }
 
-  /** Shows the failures that no job in progress can precede. Jobs start in order, so no later job can either. */
+  /**
+   * Shows the failures of jobs that precede all running jobs. Jobs start in order, so no earlier failure can follow.
+   */
   async showDue(worker: number, inProgress: Iterable<JobId>): Promise<void> {
     const oldest = Math.min(...Array.from(inProgress, (job) => this.#order.placeOf(job)));
     const due = this.#failures.shown

@@ -12,7 +12,7 @@ import type { FilePurpose, JobId, RecordedFailure, Suite } from './results.ts';
 import type { RanReply, RunRequest } from './workers/seed-tasks.ts';
 
 export interface FailureListener {
-  /** A failure needs a file, or was shrunk. */
+  /** Called when a failure needs a new file, and when a failure has been shrunk. */
   onFailure?(recorded: RecordedFailure, suite: Suite): void;
 }
 
@@ -38,7 +38,7 @@ export class FailureLog {
     return firstFailures(this.recorded).filter(isFinding);
   }
 
-  /** The purposes that have a file from this job, or from an earlier job of its suite. */
+  /** Lists what the failure files of this job and of earlier jobs in its suite already cover. */
   purposesUpTo({ suite, jobIndex }: JobId): readonly FilePurpose[] {
     const earlier = this.#recorded.filter((known) => known.suite === suite && known.jobIndex <= jobIndex);
     return earlier.map(({ purpose }) => purpose);
@@ -52,7 +52,7 @@ export class FailureLog {
     return numberOf(found, this.#recorded);
   }
 
-  /** Ignores the failure if an earlier job has one for its purpose. */
+  /** Ignores the failure if the file of an earlier job already covers the same finding, fault classes and variant. */
   add(job: Job, found: RecordedFailure): void {
     this.#recorded = failuresToKeep([...this.#recorded, found]);
     if (!firstFailures(this.#recorded).includes(found)) return;
@@ -60,7 +60,7 @@ export class FailureLog {
     this.#listener.onFailure?.(found, itemAt(this.#suites, found.suite));
   }
 
-  /** Replaces the failure of the same purpose with a smaller one. */
+  /** Replaces a recorded failure with its smaller version, which has the same `purpose` object. */
   replace(smaller: RecordedFailure): void {
     this.#recorded = this.#recorded.map((known) => {
       if (known.purpose !== smaller.purpose) return known;

@@ -1,7 +1,11 @@
 /**
- * Chooses the findings that get a failure file. Beside the first of each key, these are the first that needs each
- * further fault class, and likely consequences, which the waiver of their cause does not cover. So a search passes once
- * all its files are accepted. The first finding of each variant gets a file too, which costs no control run.
+ * Chooses the findings that get a failure file:
+ * - the first finding of each key;
+ * - for each key, the first finding that needs a further fault class;
+ * - likely consequences of another finding, because accepting the cause does not waive them;
+ * - the first finding of each variant, which costs no control run.
+ *
+ * So once the user has accepted all files of a search as known, the search passes.
  */
 
 import { itemAt } from '../base/lists.ts';
@@ -15,7 +19,9 @@ import type { RunResult } from '../run/index.ts';
 import { type AcceptedFaults, joinFaults } from '../scenario/known.ts';
 import type { FilePurpose, RecordedFailure } from './results.ts';
 
-/** `seen` has the files of earlier runs. Without `controls`, only the first finding of each variant gets a file. */
+/**
+ * `seen` describes the files of earlier runs. Without `controls`, only the first finding of each variant gets a file.
+ */
 export function findingsToRecord(
   result: RunResult,
   seen: readonly FilePurpose[],
@@ -25,7 +31,7 @@ export function findingsToRecord(
   const consequences = result.findings.filter(
     (finding) => isUnwaived(finding) && !finding.causedBy?.isCertain && !reported.includes(finding),
   );
-  // The run of a mutant goes on after its one bug, and all later findings follow from that.
+  // A mutant has one bug. Its run continues after the first finding, and all later findings are consequences.
   const isMutant = result.mutant !== null;
   const candidates = isMutant ? reported.slice(0, 1) : [...reported, ...(controls ? consequences : [])];
   const purposes = [...seen];
@@ -44,12 +50,15 @@ export function findingsToRecord(
   });
 }
 
-/** If all its classes have a file, a finding can only add that it needs none of them. */
+/**
+ * Tests which fault classes the finding needs. If files already cover all its fault classes, the only new information
+ * would be that it needs no fault at all, so only that is tested.
+ */
 function testUnlessCovered(finding: Finding, covered: Finding['faults'], controls: ControlRuns) {
   return isSubset(finding.faults, covered) ? faultsOfBaseline(finding, controls) : neededFaults(finding, controls);
 }
 
-/** In order of suite and job, whichever worker is faster. */
+/** Drops the failures that earlier ones cover. Sorts by suite and job first, so that worker speed does not matter. */
 export function failuresToKeep(found: readonly RecordedFailure[]): readonly RecordedFailure[] {
   const inOrder = found.toSorted((one, other) => one.suite - other.suite || one.jobIndex - other.jobIndex);
   return inOrder.filter(({ suite, purpose }, index) => {
@@ -74,7 +83,10 @@ function addsFaults(purpose: FilePurpose, earlier: readonly FilePurpose[]): bool
   return covered !== 'any' && (needs === 'any' || !isSubset(needs, covered));
 }
 
-/** Undefined if the key has no file yet. The file of a consequence does not replace an entry for its key. */
+/**
+ * Returns the fault classes that earlier files with this key cover, or undefined if there is no such file. A file
+ * written for a consequence does not cover a finding that occurs on its own.
+ */
 function coveredFaults({ key, causeKey }: FilePurpose, earlier: readonly FilePurpose[]): AcceptedFaults | undefined {
   const own = earlier.filter((each) => isSameKey(each.key, key) && (causeKey !== undefined || !each.causeKey));
   return own.length === 0 ? undefined : own.map(({ needs = [] }) => needs).reduce(joinFaults);
@@ -84,7 +96,7 @@ interface FurtherFailure extends RecordedFailure {
   readonly isVariant: boolean;
 }
 
-/** The other failures of the entry that `first` leads. */
+/** Returns the other failures that belong to the same report entry as `first`. */
 export function furtherFailuresOf(first: RecordedFailure, all: readonly RecordedFailure[]): readonly FurtherFailure[] {
   const isOfEntry = (key: FindingKey | undefined) => isSameKey(key, first.purpose.key);
   // Shrinking may have shown that the finding needs no fault.
@@ -101,7 +113,10 @@ export function furtherFailuresOf(first: RecordedFailure, all: readonly Recorded
   });
 }
 
-/** A worker tests classes that an earlier job covers only if that job is slower, and no result may depend on that. */
+/**
+ * Drops the tested fault classes. A worker retests classes that an earlier job covers only if that job has not finished
+ * yet, and results must not depend on such timing.
+ */
 function withoutTestedFaults(further: FurtherFailure): FurtherFailure {
   const { needs, ...purpose } = further.purpose;
   const { faults, ...failure } = further.failure;

@@ -1,6 +1,6 @@
 /**
- * A search shows and shrinks one failure for each key of a suite: the first in the order of jobs, whichever worker is
- * faster.
+ * A search prints and shrinks one failure for each finding key of a suite. It takes the first in job order, so the
+ * choice does not depend on the speed of the workers.
  */
 
 import { groupBy } from '../base/lists.ts';
@@ -10,7 +10,7 @@ import { isAllowedExit } from '../run/allowed-exits.ts';
 import { rankOfKind } from './entries.ts';
 import type { RecordedFailure } from './results.ts';
 
-/** `kept` are in order of suite and job. */
+/** Returns the first failure of each finding key. `kept` must be sorted by suite and job. */
 export function firstFailures(kept: readonly RecordedFailure[]): readonly RecordedFailure[] {
   const causes = kept.filter(({ purpose }) => purpose.causeKey === undefined);
   const firsts = groupBy(causes, keyOfFailure).map(([first]) => first);
@@ -18,8 +18,9 @@ export function firstFailures(kept: readonly RecordedFailure[]): readonly Record
 }
 
 /**
- * Joins the related failures of one run and test, worst first, because one timeline explains them all. Blocks keep
- * the order of `items`. They depend on the runs as they were found, so shrinking changes no block and no number.
+ * Groups the related failures of one run and test into a block, worst first, because one timeline explains them all.
+ * Blocks keep the order of `items`. They are based on the unshrunk runs, so shrinking changes neither the blocks nor
+ * the numbers of the failures.
  */
 export function inBlocks<Item>(
   items: readonly Item[],
@@ -47,18 +48,18 @@ export function keyOfFailure({ suite, failure }: RecordedFailure): string {
   return `${suite} ${idOfKey(failure.violation.key)}`;
 }
 
-/** An allowed exit has a file, but is no finding. */
+/** False for a program exit that the scenario allows. Such an exit gets a failure file, but is not a finding. */
 export function isFinding({ failure }: RecordedFailure): boolean {
   return !isAllowedExit(failure.violation);
 }
 
-/** Counts from 1 in each suite. */
+/** The failure's number in the report, counted from 1 in each suite. */
 export function numberOf(found: RecordedFailure, all: readonly RecordedFailure[]): number {
   const own = firstFailures(all).filter((each) => each.suite === found.suite && isFinding(each));
   return own.map(keyOfFailure).indexOf(keyOfFailure(found)) + 1;
 }
 
-/** A smaller run with the same key might show only the bug that the base has too. */
+/** Such a failure is not shrunk, because a smaller run might show only the milder bug that the base version has too. */
 export function isWorseThanBase({ failure }: RecordedFailure): boolean {
   return failure.violation.comparison?.result === 'worse';
 }

@@ -1,10 +1,10 @@
 /**
- * Decides each test of one group of the plan. A run goes on after a finding, so a group needs one run unless the
- * system stops working:
+ * Gets a verdict for each test in one group of the test plan. The tests of a group share a run, which continues after a
+ * finding. So a group needs only one run unless the system stops working:
  *
- * 1. In the run [a, b, c], the system is dead after b.
- * 2. b has its finding. a has had no final reads, and c has not begun.
- * 3. [a, c] run.
+ * 1. In the run of tests [a, b, c], the system stops working during b.
+ * 2. b gets the finding. a is undecided because the final reads did not happen, and c has not begun.
+ * 3. A second run has the tests [a, c].
  *
  * A limit that ends a run has the same effect. Each run decides at least one test, so no two runs are equal.
  */
@@ -32,9 +32,9 @@ export type Outcome = Omit<TestOutcome, keyof JobId>;
 export interface GroupContext {
   /** Whether the test has a fault in the first boot. */
   isInStartup(name: string): boolean;
-  /** Undefined if the search has ended. */
+  /** Runs these tests together. Returns undefined if the search has ended. */
   attempt(names: readonly string[]): Promise<Attempt | undefined>;
-  /** A later outcome of a test replaces an earlier one. */
+  /** Records a test's outcome, replacing any earlier outcome of that test. */
   settle(outcome: Outcome): void;
 }
 
@@ -87,7 +87,7 @@ function outcomesOf(names: readonly string[], { result, why }: Attempt, context:
   return { outcomes, again: names.filter((name) => !decided.includes(name)) };
 }
 
-/** The tests of `ran` for which this run is enough. */
+/** Returns the tests of `ran` that get their verdict from this run, and so need no other run. */
 function decidedBy(result: RunResult, ran: readonly string[]): readonly string[] {
   const isSpoiled = isCutShort(result) && !hasRecoveredFromAll(result);
   return isSpoiled ? [lastOf(ran)] : ran;
@@ -103,8 +103,8 @@ function hasRecoveredFromAll({ tests }: RunResult): boolean {
 }
 
 /**
- * If the system stops working only at a final read, any test may be the cause, and none has had its final reads. So each
- * gets the findings of the last one, which include that one.
+ * Returns the findings of one test. If the system stops working only during the final reads, any test may be the cause,
+ * and none was fully checked. So every test also gets the last test's findings, which include that failure.
  */
 function findingsOf(name: string, result: RunResult, ran: readonly string[]): readonly Finding[] {
   const hasFailedFinalReads = isCutShort(result) && hasRecoveredFromAll(result) && !hasDiedAtFinalCrash(result);

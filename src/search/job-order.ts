@@ -9,9 +9,9 @@ import type { JobId } from './results.ts';
 export class JobOrder {
   readonly #suiteCount: number;
   readonly #stopOnFirst: boolean;
-  /** The place of the first failure, if `stopOnFirst` is set. */
+  /** The position of the first failed job, if `stopOnFirst` is set. */
   #firstFailure = Number.POSITIVE_INFINITY;
-  /** The place of the latest shown failure. */
+  /** The position of the job whose failure was printed last. */
   #lastShown = -1;
 
   constructor(suiteCount: number, stopOnFirst: boolean) {
@@ -37,13 +37,13 @@ export class JobOrder {
     this.#lastShown = this.placeOf(failure);
   }
 
-  /** A failure that was shown stays in the results. */
+  /** With `stopOnFirst`, ends the search at this run, but never before a failure that was already printed. */
   stopAt(run: JobId): void {
     if (!this.#stopOnFirst) return;
     this.#firstFailure = Math.max(this.#lastShown, Math.min(this.#firstFailure, this.placeOf(run)));
   }
 
-  /** Leaves out the jobs after the first failure if that ended the loop. */
+  /** Drops the items of jobs after the first failure, if the search stopped at that failure. */
   counted<Item extends JobId>(items: readonly Item[]): readonly Item[] {
     return items.filter((item) => this.placeOf(item) <= this.#firstFailure);
   }

@@ -11,25 +11,25 @@ export interface Attempt {
   readonly request: RunRequest;
   /** Undefined if the run has reached its timeout, or its worker has died. */
   readonly result: RunResult | undefined;
-  /** Why it has no result. */
+  /** The reason why `result` is undefined. */
   readonly why?: string;
   readonly profile?: Profile | undefined;
 }
 
 /** Makes the runs of one job on its worker. */
 export interface JobRunner {
-  /** Undefined if the search has ended before or during the run. */
+  /** Makes one run. Returns undefined if the search ended before or during the run. */
   attempt(request: RunRequest): Promise<Attempt | undefined>;
-  /** Ends the runs of the suite. */
+  /** Reports a scenario error, which stops all further runs of the suite. */
   reject(error: ScenarioError): void;
 }
 
 export interface Job extends JobId {
   readonly deadline: Deadline;
-  /** It is the first job of a plan. */
+  /** Set for the first job of a test plan, which measures the system profile. */
   readonly measuresProfile?: boolean;
   run(runner: JobRunner): Promise<unknown>;
-  /** The run that has only this one of its tests. */
+  /** Returns the request for a run with only this one of the job's tests. */
   requestAlone?(test: string): RunRequest | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The jobs of one scenario, in order: under `chaos` those of its plan, and else seeds. The budget decides only
- * where the list ends.
+ * Lists the jobs of one scenario in order: those of its test plan if it has the key `chaos`, or else one job per seed.
+ * The budget decides only where the list ends.
  */
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
@@ -14,8 +14,8 @@ import type { PlannedRun, PlanResults, TestOutcome } from './results.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 
 /**
- * A number of jobs for each scenario, or exactly these runs. `default`: the plan's own budget, or else 100 seeds.
- * Undefined: no limit.
+ * The number of jobs for each scenario, or an exact list of runs. `default` is the test plan's own budget, or 100 seeds
+ * without a plan. Undefined means no limit.
  */
 export type JobBudget = number | readonly PlannedRun[] | 'default' | undefined;
 
@@ -24,15 +24,15 @@ export const defaultSeeds = 100;
 export interface JobOptions {
   readonly hasBase?: boolean;
   readonly seeds: JobBudget;
-  /** Default: 1 for seeds, and the scenario's own seed for the plan. */
+  /** Default: 1 for random runs, and the scenario's own seed for the runs of the test plan. */
   readonly firstSeed?: number | undefined;
-  /** Of the plan, only these tests or stages, and the tests of its first job. */
+  /** Restricts the test plan to these tests or stages. The tests of the plan's first job always run. */
   readonly tests?: readonly string[] | undefined;
   readonly listener: PlanListener;
 }
 
 export interface PlanListener {
-  /** The plan is known, or one more of its tests is decided. */
+  /** Called when the test plan has been built, and whenever one of its tests gets a verdict. */
   onPlan?(results: PlanResults): void;
 }
 
@@ -40,14 +40,14 @@ export class Jobs {
   readonly suite: number;
   readonly #prepared: PreparedScenario;
   readonly #options: JobOptions;
-  /** Undefined without a plan. */
+  /** Undefined if the search uses no test plan. */
   readonly #chaos: Chaos | undefined;
   readonly #outcomes = new Map<string, TestOutcome>();
   #plan: Plan | undefined;
   #profile: Profile | undefined;
   #totals: PlanResults['totals'];
   #omissions: readonly string[] = [];
-  /** The system has failed before its first test, or its first run has no result. */
+  /** Whether the system failed before its first test, or the first run has no result. No further jobs run then. */
   #isHopeless = false;
   #onProfiled = () => {};
   #profiling: Promise<void> | undefined;
@@ -60,12 +60,12 @@ export class Jobs {
     this.#chaos = hasPlan ? chaosOf(prepared) : undefined;
   }
 
-  /** Later jobs are unknown until this resolves. */
+  /** Set while the first job measures the system profile. Later jobs are unknown until the promise resolves. */
   get profiling(): Promise<void> | undefined {
     return this.#profiling;
   }
 
-  /** Each shard needs the profile, and so makes the first job. */
+  /** Whether every CI shard runs the first job. With a test plan each must, because it needs the system profile. */
   get sharesFirstJob(): boolean {
     return this.#chaos !== undefined;
   }
@@ -78,7 +78,7 @@ export class Jobs {
     return Math.min(seeds ?? Number.POSITIVE_INFINITY, this.#plan?.jobCount ?? Number.POSITIVE_INFINITY);
   }
 
-  /** Undefined without a plan. */
+  /** Returns undefined if there is no test plan. */
   results(): PlanResults | undefined {
     if (this.#plan === undefined) return undefined;
     const { entries, defaultJobCount, smokeBeyondLimits } = this.#plan;
@@ -107,12 +107,12 @@ export class Jobs {
       return { ...id, run, requestAlone: (name) => this.#requestOf([name], { ...id, seed }) };
     }
     const seed = String(firstSeed + job.randomRun);
-    // A protocol's random run has a profiling run of its own, which belongs on a worker.
+    // For a protocol, generating a random run takes its own profiling run, so that is left to a worker.
     const generated = this.#prepared.scenario.programs && this.#chaos?.randomRun(seed, this.#profile);
     return { ...id, run: (runner) => runner.attempt({ ...id, seed, generated }) };
   }
 
-  /** Each run of the plan has a seed of its own, so that no two begin with the same leader and timing by construction. */
+  /** Each run of the test plan gets its own seed, so that the runs do not all start with the same leader and timing. */
   #seedOf(offset: number): string {
     const first = String(this.#options.firstSeed ?? this.#prepared.scenario.seed);
     if (offset === 0) return first;
@@ -130,18 +130,19 @@ export class Jobs {
       for (const [index, attempt] of attempts.entries()) {
         const context = this.#contextOf(runner, request);
         const group = this.#plan?.profilingGroups[index] ?? [];
-        // The profile may rule out a test of the first run, such as the crash of a job that has finished.
+        // The measured profile may rule out a test of the first run, such as crashing a program that has already
+        // exited.
         const isOfGroup = attempt.request.planned?.join() === group.join();
         await decideGroup(group, isOfGroup ? attempt : await context.attempt(group), context);
       }
     };
-    // The first run may have had a test that its profile rules out.
+    // The first run may have included a test that the measured profile later removed from the plan.
     const requestAlone = (name: string) =>
       this.#plan?.profilingGroups.flat().includes(name) ? this.#requestOf([name], request) : undefined;
     return { ...id, measuresProfile: true, run, requestAlone };
   }
 
-  /** Returns the run of each profiling group. The list ends early if the search does. */
+  /** Makes the runs that measure the system profile, one per group of tests. Returns fewer if the search ends early. */
   async #measureProfile(runner: JobRunner, id: Omit<RunRequest, 'seed'>, chaos: Chaos): Promise<readonly Attempt[]> {
     this.#isHopeless = true;
     const attemptGroup = (plan: Plan, index: number) => {
@@ -181,7 +182,8 @@ export class Jobs {
     }
     this.#isHopeless = first.result?.tests.length === 0;
     const whole = this.#adopt(profile, chaos);
-    // If the search has ended before a trial, the plan lacks the tests that depend on that trial.
+    // If the search ended before all profiling runs were made, the plan lacks the tests that depend on the missing
+    // runs.
     const isComplete = !this.#isHopeless && attempts.length === ofFirstJob.profilingGroups.length;
     const { tests } = this.#options;
     const error = tests && unknownTestError(tests, whole);
@@ -189,7 +191,7 @@ export class Jobs {
     return attempts;
   }
 
-  /** Returns the plan without a selection. */
+  /** Builds the test plan from the measured profile. Returns the full plan, ignoring any `--test` selection. */
   #adopt(profile: Profile, chaos: Chaos): Plan {
     const { tests } = this.#options;
     const whole = chaos.plan(profile);

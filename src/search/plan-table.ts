@@ -1,4 +1,6 @@
-/** What a scenario under `chaos` has been through: each test of its plan, and its random runs. */
+/**
+ * Collects the results of a scenario with `chaos` for the report's table: each test of its plan, and its random runs.
+ */
 import { type PlanEntry, rowNames } from '../chaos/index.ts';
 import type { Guarantees } from '../contract/index.ts';
 import { type Finding, type Judgement, merge, notRun, unreadAfterFinalCrash } from '../judge/index.ts';
@@ -16,16 +18,16 @@ export interface TriedTest extends PlanEntry, Omit<TestOutcome, keyof JobId> {
 
 export interface PlanTable extends Pick<PlanResults, 'totals' | 'omissions' | 'selection'> {
   readonly suite: Suite;
-  /** All runs, of the plan and random. */
+  /** All runs: those of the test plan and the random ones. */
   readonly runs: readonly RunResult[];
-  /** In order. */
+  /** The names of the table's rows, in order. */
   readonly rows: readonly string[];
-  /** Those that have run, and the others of the smoke tests or of a selection. */
+  /** The tests that have run, and any smoke tests or selected tests that have not. */
   readonly tests: readonly TriedTest[];
-  /** One for each run of the plan that has had a final crash, with the findings of that crash. */
+  /** For each run of the test plan that ended by crashing all servers, the verdict and findings of that crash. */
   readonly finalCrashes: readonly Judgement[];
   readonly randomRuns: readonly RunResult[];
-  /** The cells have the numbers of these entries. */
+  /** The report entries to which the table's cells refer by number. */
   readonly failures: readonly FoundFailure[];
   readonly known: readonly KnownEntry[];
   readonly weakerGuarantees: Partial<Guarantees> | undefined;
@@ -62,13 +64,14 @@ export function planTableOf(
 function finalCrashOf(run: RunResult): Judgement | undefined {
   const findings = run.findings.filter(({ test }) => test === finalCrashName);
   if (findings.length > 0) return merge({ findings });
-  // A loss at the crash may belong to the test of its message. That run is no pass for this row either.
+  // A message lost in the final crash may be attributed to the test that sent it. So a run with a loss does not count
+  // as a pass for the final crash.
   const hasLoss = run.findings.some(({ kind }) => kind === 'lost');
   if (!run.finalReads?.hasCrashedServers || hasLoss) return undefined;
   return merge({ questions: run.finalReads.isHistoryUnchecked ? [unreadAfterFinalCrash] : [] });
 }
 
-/** The entries and variants that these findings belong to, by number. */
+/** Returns the report entries and variants that these findings belong to, in the order of their numbers. */
 export function entriesOf({ failures }: PlanTable, { findings }: Judgement): readonly FoundFailure[] {
   return failures.flatMap((found) => {
     const ownerOf = (finding: Finding) =>

@@ -67,11 +67,13 @@ export function suiteOf(prepared: PreparedScenario): Suite {
 }
 
 export interface PlannedRun extends RunIdentity {
-  /** Under `chaos`. Default: the random run of the seed. */
+  /** The scenario that `chaos` generated for this run. By default, it is generated at random from the seed. */
   readonly generated?: GeneratedScenario | undefined;
 }
 
-/** A seed, or a group of the plan with all its runs. Workers and shards take whole jobs. */
+/**
+ * Identifies a job: one seed, or one group of tests with all its runs. A job is never split across workers or shards.
+ */
 export interface JobId {
   /** An index into the suites. */
   readonly suite: number;
@@ -91,9 +93,9 @@ export interface RunWithoutResult extends JobId, RunIdentity {
   readonly why: string;
   /** The last lines that its programs printed. */
   readonly output?: Stuck['output'];
-  /** Lines about its most frequent traffic. */
+  /** Report lines that describe the run's most frequent network traffic. */
   readonly traffic?: readonly string[] | undefined;
-  /** Unknown if its worker died. */
+  /** The resources that the run used. Undefined if its worker died. */
   readonly spent?: RunUsage;
 }
 
@@ -102,7 +104,7 @@ export interface TestOutcome extends JobId, Judgement {
   /** How many of its messages were rejected. */
   readonly rejected: number;
   readonly slowestDeliveryUs: number;
-  /** Its share of the wall time of the run that decided it. */
+  /** The test's share of the wall time of the run that gave it its verdict. */
   readonly wallMs: number;
 }
 
@@ -111,13 +113,16 @@ export interface PlanResults {
   readonly entries: readonly PlanEntry[];
   /** A test without an outcome has not run. */
   readonly outcomes: readonly TestOutcome[];
-  /** The smoke tests for which the scenario's limits leave no room. */
+  /** The smoke tests that do not fit within the scenario's `limits`. */
   readonly smokeBeyondLimits: readonly string[];
-  /** Of the whole plan, of which `entries` may be a selection. Undefined without a profile. */
+  /**
+   * The test count and cost of each stage of the full plan, even if `entries` is only a selection. Undefined if the
+   * system profile was not measured.
+   */
   readonly totals: Readonly<Record<Stage, { readonly count: number; readonly costUs: number }>> | undefined;
-  /** Each part of the whole plan that is shortened or left out. */
+  /** Describes each part of the full test plan that was shortened or left out. */
   readonly omissions: readonly string[];
-  /** The tests or stages that the user has chosen. The search is judged on those. */
+  /** The tests or stages that the user selected with `--test`. The search needs to cover only those. */
   readonly selection: readonly string[] | undefined;
   /** The number of tests within the default budget. */
   readonly defaultSize: number;
@@ -125,26 +130,31 @@ export interface PlanResults {
   readonly jobCount: number | undefined;
 }
 
-/** What a failure file stands for. Shrinking does not change it, so that all shards keep the same files. */
+/** The case that a failure file covers. Shrinking does not change it, so that all shards keep the same files. */
 export interface FilePurpose {
   readonly key: FindingKey;
   /** The fault classes that the finding needs. Undefined if they were not tested. */
   readonly needs?: AcceptedFaults;
-  /** For a likely consequence: the key of the entry that lists its file. */
+  /**
+   * Set if the finding is likely a consequence of another: the key of that cause, whose report entry lists this file.
+   */
   readonly causeKey?: FindingKey;
-  /** Tells the variants of a key apart. */
+  /** The step at which the message left the healthy path. It distinguishes variants of findings with the same key. */
   readonly difference?: PathDifference;
 }
 
-/** A failure with its report, which has a timeline. Shrinking replaces the failure, and at its end the report. */
+/** A failure with its report and timeline. Shrinking updates the failure as it goes, and the report when it ends. */
 export interface RecordedFailure extends ExplainedFailure, JobId {
   readonly purpose: FilePurpose;
   readonly seed: string;
-  /** The tests of the plan in its run. The one that has failed comes first. */
+  /** The planned tests that the failure's run contained. The failed test comes first. */
   readonly planned: readonly string[];
-  /** Set if its test has run alone: the keys without a waiver in that run. */
+  /** Set if the failed test was rerun alone: the keys of the unwaived findings of that run. */
   readonly keysAlone?: readonly FindingKey[];
-  /** Set once a smaller run has replaced it. The first failure of a shard may be a variant of the whole search. */
+  /**
+   * The failure before a smaller run replaced it. It is kept because merging shards may turn this failure into a
+   * variant of an earlier one, and variants are reported unshrunk.
+   */
   readonly original?: Pick<RecordedFailure, 'failure' | 'report' | 'planned'>;
 }
 
@@ -159,27 +169,27 @@ export interface ExplorationResults {
   readonly toolVersion: string;
   /** A hash of scenarios and options, equal for all shards of an exploration. */
   readonly fingerprint: string;
-  /** Only for a shard: the code of each suite. */
+  /** Set only for a shard: the hashes of the code that each suite tested. */
   readonly code?: readonly TestedCode[];
   readonly suites: readonly Suite[];
   /** Whether a time limit decided the number of runs. */
   readonly isTimeLimited: boolean;
-  /** One for each suite under `chaos`, unless the runs were given. */
+  /** One for each suite with the key `chaos`, unless the caller listed the exact runs. */
   readonly plans: readonly PlanResults[];
-  /** Undefined if all seeds were run. */
+  /** Undefined unless these are the results of a single shard. */
   readonly shard: Shard | undefined;
   /** In order of suite and seed index. */
   readonly runs: readonly RunRecord[];
-  /** Runs without a result, because their worker died or they reached `--timeout`. The exploration is no pass. */
+  /** Runs without a result, because their worker died or they reached `--timeout`. With any, the search cannot pass. */
   readonly runsWithoutResult: readonly RunWithoutResult[];
-  /** Runs that the end of `--for` has aborted. They count as not run. */
+  /** Runs that were aborted when the `--for` budget ran out. They count as not run. */
   readonly runsCutOff: readonly RunWithoutResult[];
-  /** The number of jobs that `--seeds` asks for, and that `--for` left no time to start. */
+  /** The number of jobs that `--seeds` requested but that did not start because the `--for` budget ran out. */
   readonly runsNotStarted: number;
   /** The failures that have files, in order of suite and seed index. */
   readonly recorded: readonly RecordedFailure[];
   readonly errors: readonly ScenarioError[];
-  /** The indexes of the suites whose runs one of the `errors` has ended. */
+  /** The indexes of the suites that were aborted by one of the `errors`. */
   readonly suitesEndedByError: readonly number[];
   readonly bug: { readonly message: string; readonly stack: string } | undefined;
   /** Why runs may be missing: an interrupt, `--stop-on-first`, or missing shards. */

@@ -12,7 +12,7 @@ const testsPerTimeout = 7;
 
 export interface RunListener {
   onRunStart?(request: RunRequest, suite: Suite): void;
-  /** Called also if the run has no result. */
+  /** Called even if the run has no result. */
   onRunEnd?(request: RunRequest, suite: Suite): void;
   /**
    * A program has failed at its start, a client keeps failing, or the first run has reached a milestone. Called during
@@ -24,11 +24,11 @@ export interface RunListener {
 export interface DispatchOptions {
   /** Name and version, for failure files. */
   readonly toolVersion: string;
-  /** Whether control runs test which fault classes each new finding needs. */
+  /** Whether to make control runs without some faults, to find out which fault classes each new finding needs. */
   readonly testsFaults: boolean;
   /** Whether every run keeps its trace, and every failed result gets its timeline. Regressions always do. */
   readonly buildsTimelines: boolean;
-  /** The longest wall time for one run. Default: that of the system under test. */
+  /** The wall-time limit of one run. The default depends on the kind of system under test. */
   readonly timeoutMs?: number | undefined;
   readonly listener: RunListener;
 }
@@ -47,7 +47,7 @@ export class RunDispatcher {
     this.#options = options;
   }
 
-  /** `isJudged` is false for a run that is no part of the results. */
+  /** `isJudged` is false for an extra run that is not part of the search's results. */
   async run(worker: number, request: RunRequest, seen: readonly FilePurpose[], isJudged: boolean) {
     const explored = itemAt(this.suites, request.suite);
     const { toolVersion, buildsTimelines: buildsTimeline, listener } = this.#options;
@@ -92,7 +92,10 @@ export class RunDispatcher {
     return this.#options.timeoutMs ?? (usualMs === undefined ? undefined : factor * usualMs);
   }
 
-  /** The first runs of later scenarios overlap other runs, so the order of their lines would depend on the workers. */
+  /**
+   * Only the first run of the first scenario prints progress. The first runs of later scenarios overlap other runs, so
+   * the order of their output would depend on the workers.
+   */
   #isFirstRun({ suite, beginsPlan = false }: RunRequest): boolean {
     return beginsPlan && suite === this.suites.findIndex(({ isRegression }) => !isRegression);
   }

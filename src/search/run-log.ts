@@ -10,7 +10,7 @@ import type { JobId, PlannedRun, RunRecord, RunWithoutResult } from './results.t
 import type { RanReply, RunRequest } from './workers/seed-tasks.ts';
 
 export class RunLog {
-  /** By suite. A suite with an error gets no more runs. */
+  /** Keyed by suite index. A suite with an error gets no more runs. */
   readonly setupErrors = new Map<number, ScenarioError>();
   /** By suite, the real paths of the files and folders that its runs have read. */
   readonly filesRead = new Map<number, Set<string>>();
@@ -20,7 +20,7 @@ export class RunLog {
   /** Runs without a result, because their worker died or they reached their timeout. */
   readonly #runsWithoutResult: RunWithoutResult[] = [];
   readonly #runsCutOff: RunWithoutResult[] = [];
-  /** By suite, the index of the job that has its setup error. */
+  /** For each suite, the index of the job that reported its setup error. */
   readonly #setupErrorJobs = new Map<number, number>();
   /** The first result of each suite. */
   readonly #firstResults = new Map<number, RunResult>();
@@ -31,7 +31,7 @@ export class RunLog {
     this.#order = order;
   }
 
-  /** In order of suite and job. Leaves out runs after the first failure if that ended the loop. */
+  /** The runs, sorted by suite and job. Omits runs after the first failure if the search stopped at that failure. */
   get runs(): readonly RunRecord[] {
     return this.#order.sorted(this.#runs);
   }
@@ -40,7 +40,7 @@ export class RunLog {
     return this.#order.sorted(this.#runsWithoutResult);
   }
 
-  /** Runs that the end of the time for all runs has aborted. They count as not run. */
+  /** Runs that were aborted when the search's time budget ran out. They count as not run. */
   get runsCutOff(): readonly RunWithoutResult[] {
     return this.#order.sorted(this.#runsCutOff);
   }
@@ -79,7 +79,7 @@ export class RunLog {
     this.#runsCutOff.push(run);
   }
 
-  /** Keeps the error of the earliest job, whichever worker is faster. */
+  /** Keeps the error of the earliest job, so that the speed of the workers does not matter. */
   addSetupError({ suite, jobIndex }: JobId, error: ScenarioError): void {
     if (jobIndex > (this.#setupErrorJobs.get(suite) ?? jobIndex)) return;
     this.#setupErrorJobs.set(suite, jobIndex);
@@ -87,7 +87,7 @@ export class RunLog {
   }
 }
 
-/** Runs of a scenario have equal lists. Sharing them saves most of the memory. */
+/** Most runs of a scenario have identical lists of strings. Reusing those of the first run saves most of the memory. */
 function shareEqualLists(result: RunResult, first: RunResult | undefined): RunResult {
   if (first === undefined) return result;
   const shared = (list: readonly string[], like: readonly string[]) =>

@@ -1,6 +1,6 @@
 /**
- * Runs the test of a finding without the other tests of its group, to get a smaller failure. Like a trial of
- * the shrinker, such a run is no part of the results: which failures are first differs between shards.
+ * Reruns a failed test without the other tests of its group, to get a smaller failure. Like the shrinker's runs, these
+ * runs are not part of the results. Only the first failure of each key is rerun, and that differs between shards.
  */
 
 import { itemAt } from '../base/lists.ts';
@@ -18,7 +18,7 @@ import type { TaskResult } from './workers/tasks.ts';
 export class RunsAlone {
   readonly #dispatcher: RunDispatcher;
   readonly #worker: number;
-  /** By suite and test, because the findings of one test share a run. */
+  /** Cached by suite and test, because all findings of one test share a rerun. */
   readonly #replies = new Map<string, TaskResult>();
 
   constructor(dispatcher: RunDispatcher, worker: number) {
@@ -26,7 +26,7 @@ export class RunsAlone {
     this.#worker = worker;
   }
 
-  /** The failure of a run with only the test of the finding, if that run has it. */
+  /** Reruns the failed test alone. Returns the smaller failure if the same finding occurs, or else the original one. */
   async tryAlone(found: RecordedFailure, job: Job | undefined): Promise<RecordedFailure> {
     if (isWorseThanBase(found)) return found;
     const [test, ...others] = found.planned;
@@ -40,7 +40,7 @@ export class RunsAlone {
     if (reply.kind !== 'ran') return found;
     const alone = reply.failures.map((each) => recordOf(each, request));
     const smaller = alone.find((each) => keyOfFailure(each) === keyOfFailure(found));
-    // The base has not judged this run, so its other findings may be existing ones.
+    // This run was not compared with the base version, so its other findings may not be new. Leave them out.
     const { hasBase } = itemAt(this.#dispatcher.suites, found.suite);
     const keysAlone = unwaivedKeys(reply.result).filter((each) => !hasBase || isSameKey(each, found.purpose.key));
     const { purpose } = found;

@@ -37,7 +37,7 @@ import { type Deviation, type NodeOutage, scheduleOf, withOutageFaults } from '.
 import { openPool, type Pool, type PoolOptions } from './workers/pool.ts';
 
 export interface SearchOptions extends PoolOptions {
-  /** The most deviations in one run. */
+  /** The maximum number of deviations (lost or late packets, crashes, power losses) in one run. */
   readonly deviations: number;
   /** Whether the search continues after a failure. Default: false. */
   readonly keepsGoing?: boolean;
@@ -50,7 +50,7 @@ export interface SearchOptions extends PoolOptions {
   readonly onProgress: (progress: SearchProgress) => void;
 }
 
-/** `done` of `total` runs with one deviation less have been extended. */
+/** The search is at runs with `deviations` deviations. It has extended `done` of the `total` runs with one fewer. */
 export interface SearchProgress {
   readonly deviations: number;
   readonly total: number;
@@ -59,27 +59,27 @@ export interface SearchProgress {
   readonly states: number;
 }
 
-/** Does not depend on the number of workers, unless the search was interrupted. */
+/** The result does not depend on the number of workers, unless the search was interrupted. */
 export interface SearchResult {
-  /** Number of runs with no deviation, with one, … */
+  /** Element n is the number of runs with n deviations. */
   readonly runs: readonly number[];
-  /** Of all runs together. */
+  /** The total number of events in all runs. */
   readonly events: number;
-  /** The runs that a limit of events or virtual time has ended. */
+  /** The number of runs that hit the limit on events or on virtual time. */
   readonly runsAtLimit: number;
   /** Number of distinct states. */
   readonly states: number;
-  /** Whether there were more states than can be remembered. */
+  /** Whether the number of states reached `maxStates`, so that further states were not remembered. */
   readonly hasMoreStates: boolean;
   /** Whether the search covered every run within the bound. */
   readonly isComplete: boolean;
   readonly isInterrupted: boolean;
-  /** Whether the default order delivers no message. */
+  /** Whether the run without deviations delivers no message. */
   readonly deliversNothing: boolean;
   readonly isAgreementUntested: boolean;
-  /** For each key, a failure with the fewest deviations, and its scenario. */
+  /** For each finding key, a failure with the fewest deviations, and its scenario. */
   readonly found: readonly { readonly failure: Failure; readonly prepared: PreparedScenario }[];
-  /** For each key that `known` accepts, its first finding. */
+  /** The first finding of each key that the scenario's `known` list accepts. */
   readonly waived: readonly Finding[];
   /** For each branch whose worker died, the reason. */
   readonly workerDeaths: readonly string[];
@@ -157,11 +157,11 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
 }
 
 class SearchCounts {
-  /** Number of runs with no deviation, with one, … */
+  /** Element n is the number of runs with n deviations. */
   readonly runs: number[] = [];
   events = 0;
   runsAtLimit = 0;
-  /** By key, the deviations of the first run that failed. */
+  /** For each finding key, the deviations of the first run that failed with it. */
   readonly failing = new Map<string, readonly Deviation[]>();
   readonly waived = new Map<string, Finding>();
   /** Why workers died. */
@@ -239,7 +239,7 @@ function failureOfDeviations(
 }
 
 function describeOutageEnd({ verb, durationUs }: NodeOutage): string {
-  const lost = verb === 'crash' ? '' : ', and what it has not synced with it';
+  const lost = verb === 'crash' ? '' : ' and its unsynced data';
   if (durationUs === undefined) return lost;
   return `${lost}; it is back after ${formatDuration(durationUs)}`;
 }
@@ -287,8 +287,8 @@ export interface DefaultOrder {
   /** Earlier deviations are not tried, so every run starts its workload at this time. */
   readonly workloadStartUs: number;
   /**
-   * 1 µs after the workload's last request, or after the last of its `effects`, counted from `workloadStartUs`. Later
-   * deviations are not tried.
+   * The time 1 µs after the workload's last request or the last of its `effects`, relative to `workloadStartUs`. No
+   * deviations are tried after this time.
    */
   readonly lastEffectUs: number;
   readonly deliversNothing: boolean;

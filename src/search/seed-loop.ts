@@ -26,7 +26,7 @@ export interface SeedLoopOptions extends DispatchOptions {
   /** The fraction of runs to repeat and compare, in parts per million. Any fraction above 0 includes the first run. */
   readonly selfCheckPpm: number;
   readonly stopOnFirst: boolean;
-  /** After its interrupt, no more runs start. */
+  /** Once this deadline is interrupted, no more runs start. */
   readonly deadline: Deadline;
   readonly listener: SeedListener;
 }
@@ -57,7 +57,9 @@ export class SeedLoop {
     return this.#options.deadline.isInterrupted;
   }
 
-  /** Does the jobs. A worker that gets a promise instead of a job waits for it, and asks again. */
+  /**
+   * Runs the jobs on all workers. If the iterator yields a promise, the worker awaits it and then takes the next item.
+   */
   async run(jobs: Iterator<Job | Promise<unknown>>): Promise<void> {
     await onEachWorker(this.#workers, (worker) => {
       const job = this.isInterrupted || this.dispatcher.bug !== undefined ? undefined : this.#nextOf(jobs);
@@ -66,7 +68,7 @@ export class SeedLoop {
     assert(this.#inProgress.size === 0, 'each job has ended when the workers are idle');
   }
 
-  /** Repeats those of the runs that were not repeated yet. */
+  /** Repeats each of these runs to check that it is deterministic, unless it was already checked. */
   async selfCheck(runs: readonly RunRecord[]): Promise<void> {
     const { deadline } = this.#options;
     const queue = [...new Set(runs)].filter((ran) => ran.selfCheck === undefined);
@@ -92,7 +94,7 @@ export class SeedLoop {
     if (itemAt(this.#suites, job.suite).isRegression || !isSelfChecked(job.jobIndex, this.#options.selfCheckPpm))
       return;
     const ran = this.log.lastRunOf(job);
-    // The first run of a plan is repeated at the end of the search, so that it delays no finding.
+    // The first run of a test plan is checked at the end of the search instead, so that it does not delay findings.
     if (ran === undefined || job.measuresProfile) return;
     await this.#selfCheck(worker, ran, job.deadline);
   }

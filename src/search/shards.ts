@@ -44,9 +44,10 @@ export interface MergeResult {
 }
 
 /**
- * Leaves out shards of other explorations and duplicates, and reports them and missing shards as problems.
+ * Merges the shards' results. Duplicates and shards of another exploration are ignored. They and any missing shards are
+ * reported in `problems`.
  *
- * @throws InputError if two shards ran different code. Nothing shows which of them is current.
+ * @throws InputError if two shards ran different code, because there is no way to know which is current.
  */
 export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeResult {
   const reference = mostCommonExploration(files);
@@ -61,7 +62,7 @@ export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeR
     if (explorationKey(one) !== explorationKey(reference)) {
       problems.push({ file, description: `is from another exploration than ${reference.file}, and was ignored` });
     } else if (other !== undefined) {
-      problems.push({ file, description: `is shard ${index} of ${of} like ${other.file}, and was ignored` });
+      problems.push({ file, description: `was ignored, because ${other.file} is also shard ${index} of ${of}` });
     } else byIndex.set(index, one);
   }
   for (let index = 1; index <= of; index++) {
@@ -128,7 +129,9 @@ function joinResults(
   };
 }
 
-/** Each shard does the first job of a plan. Keeps the items of the first shard that has a job. */
+/**
+ * Every shard runs the first job of a test plan. So for each job, keep only the items of the first shard that ran it.
+ */
 function onceEach<Item extends JobId>(byShard: readonly (readonly Item[])[]): Item[] {
   const owners = new Map<string, readonly Item[]>();
   return byShard.flatMap((items) =>
@@ -163,7 +166,7 @@ export function blobName({ index, of }: Shard): string {
   return `shard-${index}-of-${of}.json`;
 }
 
-/** Lines without line ends. */
+/** Serializes a shard's results as lines without newlines. */
 export function* blobLines({ runs, ...results }: ExplorationResults): Generator<string> {
   const checksum = createHash('sha256');
   const toJson = (one: ExplainedFailure) => ({ ...one, failure: JSON.parse(failureText(one.failure)) as unknown });
@@ -187,7 +190,11 @@ export function damagedShard(file: string, reason?: string): ScenarioError {
 
 const remedy = 'run this shard again';
 
-/** A checksum shows accidents only: anybody can compute one. So the content is checked too. @throws FileError */
+/**
+ * The checksum detects only accidental damage, since anybody can compute one. So the content is validated too.
+ *
+ * @throws FileError
+ */
 export function readBlob(lines: Iterable<string>, file: string): ExplorationResults | ScenarioError {
   const checksum = createHash('sha256');
   const parts: unknown[] = [];
@@ -224,14 +231,17 @@ export function readBlob(lines: Iterable<string>, file: string): ExplorationResu
 
 type BlobHeader = Omit<ExplorationResults, 'runs'> & { readonly blob: number };
 
-/** Checks the fields that merging reads, and those that the JSON report lacks. `tutti merge` checks that report. */
+/**
+ * Validates the fields that merging reads, and those that are not in the JSON report. `tutti merge` validates the
+ * remaining fields through that report.
+ */
 function mistakeInFrame(results: ExplorationResults): string | undefined {
   const suites = Array.isArray(results.suites) ? results.suites.length : 0;
   const [issue] = frameSchema(suites).safeParse(results).error?.issues ?? [];
   return issue && `${issue.path.join('.')}: ${issue.message}`;
 }
 
-/** As many as `--shard` allows. */
+/** The largest number of shards that `--shard` accepts. */
 const maxShards = 999_999;
 
 function frameSchema(suites: number) {

@@ -1,4 +1,7 @@
-/** Shrinks the failures that an exploration has shown, and counts their variations, on its workers. */
+/**
+ * Shrinks the failures that a search has printed, and counts how many of their variations fail, on the search's
+ * workers.
+ */
 
 import type { Deadline } from '../harness/deadline.ts';
 import { isWorseThanBase } from './first-failures.ts';
@@ -19,12 +22,12 @@ interface ShrinkLimits {
   readonly listener: ShrinkListener;
 }
 
-/** A reader takes in this many elements at a glance. */
+/** A failure with at most this many faults and operations is easy enough to read. */
 const fewElements = 5;
 
 /**
- * Shrinks the shown failures until the deadline. Most runs go into the last few elements, and into the proof that each
- * is needed. So that work begins only when every failure has had its turn.
+ * Shrinks the printed failures until the deadline. Most runs are spent on removing the last few elements and proving
+ * that the rest are needed. So a first round shrinks every failure to `fewElements`, and a second round finishes them.
  */
 export async function shrinkFailures(loop: SeedLoop, pool: Pool, limits: ShrinkLimits): Promise<void> {
   const shrinkable = loop.failures.shown.filter((found) => !isWorseThanBase(found));
@@ -52,7 +55,10 @@ export async function countVariations(loop: SeedLoop, pool: Pool, { deadline, li
   });
 }
 
-/** Each failure gets an equal share of the time that is left. Late violations come last, to get what the others leave. */
+/**
+ * Each failure gets an equal share of the remaining time. Failures with longer runs come last, so that they get the
+ * time that the others leave unused.
+ */
 async function shrinkEach(
   failures: readonly RecordedFailure[],
   enoughElements: number | undefined,

@@ -1,6 +1,6 @@
 /**
- * Summarizes the raw results of an exploration: the batch of each suite, its failures, the coverage points that
- * were reached, and the tables of plans.
+ * Summarizes the raw results of an exploration: the runs and verdict of each suite, its failures, the coverage points
+ * that were reached, and the result tables of test plans.
  */
 
 import { assert, defined } from '../base/assert.ts';
@@ -56,20 +56,20 @@ export interface ExplorationSummary extends Judgement {
    * One for each suite with runs. A suite that a scenario error aborted is left out, unless its runs failed.
    */
   readonly batches: readonly { readonly suite: Suite; readonly batch: Batch }[];
-  /** One for each key without a waiver, by suite and number. */
+  /** One for each finding key that is not waived, sorted by suite and number. */
   readonly failures: readonly FoundFailure[];
   readonly known: readonly KnownEntry[];
-  /** They have files like failures, but fail no run. */
+  /** Program exits that the scenario allows. They get failure files, but do not fail a run. */
   readonly allowedExits: readonly FoundFailure[];
   readonly coverage: Coverage;
-  /** One for each batch with a plan, unless it was aborted. */
+  /** One for each suite with a test plan, unless a scenario error aborted the suite. */
   readonly tables: readonly PlanTable[];
 }
 
-/** Returns the name of the file, which differs from the preferred name if another failure has that. */
+/** Saves a failure and returns its file name, which differs from `preferredName` if another failure has that name. */
 type SaveFailure = (preferredName: string, failure: Failure) => string;
 
-/** If only some of the seeds were run, a batch does not fail because of coverage points that no seed reached. */
+/** If only some of the seeds were run, coverage points that no seed reached do not fail a suite. */
 export function summarize(results: ExplorationResults, save: SaveFailure = (name) => name): ExplorationSummary {
   const { suites, runs, ended, shard, suitesEndedByError } = results;
   const isPartial = ended !== 'done' || shard !== undefined || results.bug !== undefined;
@@ -78,12 +78,12 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     if (own.length === 0) return [];
     const isAborted = suitesEndedByError.includes(index);
     const records = suite.isRegression ? conclusiveRecords(own) : own;
-    // Each conclusive run of a regression has its own coverage, so their batch needs none.
+    // A regression test counts only runs that were conclusive on their own, so their batch needs no coverage check.
     const batch = batchOfRecords(suite, records, suite.isRegression ? records.length > 1 : isPartial || isAborted);
     if (isAborted && batch.verdict === 'passed') return [];
     const unfinished = results.runsWithoutResult.filter((run) => run.suite === index).map(questionOfUnfinished);
     const plan = results.plans.find((each) => each.suite === index);
-    // A shard, and a search that has stopped early, say that they are a part.
+    // A shard, or a search that stopped early, is already reported as partial. So it need not run all smoke tests.
     const requiresSmokeTests = plan !== undefined && (shard?.of ?? 1) === 1 && ended === 'done';
     const ofPlan = [
       ...questionsOfPlan(plan?.outcomes ?? []),
@@ -114,7 +114,10 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
   return { ...judgement, results, batches, failures, known, allowedExits, coverage: coverageOf(results), tables };
 }
 
-/** A selection requires the smoke tests that it has. It also requires its first run, so that it cannot pass without any. */
+/**
+ * With `--test`, only the selected smoke tests are required. The tests of the first run are required too, so that a
+ * search cannot pass without running any test.
+ */
 function smokeFactsOf({ entries, outcomes, selection, smokeBeyondLimits }: PlanResults): SmokeFacts {
   const required = entries.filter(({ stage, job }) => stage === 'smoke' || (selection !== undefined && job === 1));
   const names = new Set(required.map(({ name }) => name));
@@ -122,7 +125,7 @@ function smokeFactsOf({ entries, outcomes, selection, smokeBeyondLimits }: PlanR
   return { ran, total: names.size, beyondLimits: smokeBeyondLimits };
 }
 
-/** Empty without a selection. A selection has random runs only if it names them. */
+/** Returns the results of the tests selected with `--test`, if any. Random runs exist only if they were selected. */
 function selectedResultsOf({ entries, outcomes, selection }: PlanResults, { runs }: Batch): readonly Judgement[] {
   if (selection === undefined) return [];
   const selected = entries.filter((entry) => selection.some((given) => isMeant(entry, given)));
@@ -131,13 +134,13 @@ function selectedResultsOf({ entries, outcomes, selection }: PlanResults, { runs
   return [...outcomes.filter(({ name }) => names.has(name)), ...randomRuns];
 }
 
-/** Each finding of each run has a waiver, or else fails the search and has a failure file of its key. */
+/** Invariant: every finding of every run is either waived, or fails the search and has a failure file for its key. */
 function assertEachFindingIsReported({ suites, runs, recorded }: ExplorationResults, search: Judgement): void {
   const reported = distinctKeys(search.findings.filter(isUnwaived));
   const files = new Set(firstFailures(recorded).map(keyOfFailure));
   for (const ran of runs) {
     const { suite, result } = ran;
-    // A regression is a failure file itself, and the findings of a mutant share one.
+    // A regression test is already a failure file, and all findings of a mutant's run share one file.
     const needsFiles = suites[suite]?.isRegression === false && result.mutant === null;
     for (const key of unwaivedKeys(result)) {
       const isReported = includesKey(reported, key) && (!needsFiles || files.has(`${suite} ${idOfKey(key)}`));
@@ -159,7 +162,7 @@ export function isOutOfTime(results: ExplorationResults): boolean {
   return suites.some(({ isRegression }, index) => !isRegression && !finished.has(index));
 }
 
-/** Drops a regression's inconclusive runs, and warns of them. */
+/** Drops the inconclusive runs of a regression test, and adds a warning about them. */
 function conclusiveRecords(records: readonly RunRecord[]): readonly RunRecord[] {
   const conclusive = conclusiveRuns(records.map(({ result }) => result));
   const counted = records.filter(({ result }) => conclusive.includes(result));
@@ -170,7 +173,7 @@ function conclusiveRecords(records: readonly RunRecord[]): readonly RunRecord[] 
   return counted.map((ran) => ({ ...ran, result: { ...ran.result, warnings: [...ran.result.warnings, warning] } }));
 }
 
-/** `records` has at least one. `isPartial`: some runs are missing. */
+/** `records` must not be empty. `isPartial` means that some runs are missing. */
 function batchOfRecords(suite: Suite, records: readonly RunRecord[], isPartial: boolean): Batch {
   const runs = records.map((ran) => ran.result);
   return batchOf(suite, runs, {
@@ -236,7 +239,9 @@ function failuresOf(results: ExplorationResults, save: SaveFailure): readonly Fo
   });
 }
 
-/** Without the facts that need further runs. */
+/**
+ * Builds a report entry, with defaults for the fields that come from extra runs, such as `faults` and `needsOthers`.
+ */
 function entryOf(
   file: FoundFailure['file'],
   isOwn: (finding: Finding) => boolean,
@@ -266,7 +271,9 @@ function entryOf(
 export interface ProtocolCoverage {
   readonly protocol: string;
   readonly mutant: string | null;
-  /** Number of seeds by name, in the protocol's order. */
+  /**
+   * For each coverage point, the number of runs that reached it, in the order in which the protocol lists the points.
+   */
   readonly reached: ReadonlyMap<string, number>;
   readonly never: readonly string[];
 }
@@ -283,7 +290,7 @@ interface Coverage {
   readonly scenarios: readonly ScenarioCoverage[];
 }
 
-/** Leaves out regressions. */
+/** Counts the coverage points that the runs reached. Regression tests are not counted. */
 export function coverageOf({ suites, runs }: Pick<ExplorationResults, 'suites' | 'runs'>): Coverage {
   const countsBySuite = suites.map(() => new Map<string, number>());
   for (const { suite, result } of runs) {

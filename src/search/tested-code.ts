@@ -9,7 +9,7 @@ import { idsOf } from '../harness/builds.ts';
 import { fileHashes, folderListings, namesOfListing } from '../harness/fingerprint.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 
-/** For one suite. Paths start in the folder of its scenario. */
+/** The code that one suite has tested. Paths are relative to the folder of its scenario. */
 export interface TestedCode {
   /** A hash of the protocol, or of the programs' entry files. */
   readonly fingerprint: string;
@@ -17,7 +17,9 @@ export interface TestedCode {
   readonly binaries: Readonly<Record<string, string>>;
   /** The hash of each file that a run has read. */
   readonly files: Readonly<Record<string, string>>;
-  /** The names in the folders that a run has listed, and in those above the `files`. They show which files are absent. */
+  /**
+   * The entries of each folder that a run listed or that contains one of the `files`. They show which files are absent.
+   */
   readonly folders: Readonly<Record<string, string>>;
 }
 
@@ -35,7 +37,7 @@ export function testedCodeOf(prepared: PreparedScenario, filesRead: ReadonlySet<
   return { fingerprint, binaries: idsOf(prepared.binaries()), files, folders };
 }
 
-/** In words, such as `settings.mjs differs`. Empty if both may have run the same code. */
+/** Describes the differences, such as `settings.mjs differs`. Empty if both shards may have run the same code. */
 export function differencesBetween(one: TestedCode, other: TestedCode): readonly string[] {
   const differing = [...differingKeys(one.files, other.files), ...differingKeys(one.binaries, other.binaries)];
   const absent = [...filesAbsentFrom(one, other), ...filesAbsentFrom(other, one)];
@@ -51,7 +53,10 @@ function differingKeys(one: TestedCode['files'], other: TestedCode['files']): re
   return Object.keys(one).filter((key) => Object.hasOwn(other, key) && one[key] !== other[key]);
 }
 
-/** The files that `reader` has read, and that `lister` does not have. A file that nobody reads, such as a log, is no code. */
+/**
+ * The files that the shard `reader` has read and that the shard `lister` does not have. Files that no run reads, such
+ * as logs, do not count as code.
+ */
 function filesAbsentFrom(lister: TestedCode, reader: TestedCode): readonly string[] {
   const listings = new Map(
     Object.entries(lister.folders).map(([path, names]) => [path, new Set(namesOfListing(names))]),
@@ -66,8 +71,8 @@ interface Step {
 }
 
 /**
- * Each name of a path, with its folder. A path that leads upwards gives only its last name, because machines may differ
- * above the scenario's folder.
+ * Splits a path into its segments, each with its parent folder. For a path that starts with `..`, only the last segment
+ * is returned, because machines may differ above the scenario's folder.
  */
 function stepsTo(path: string): readonly Step[] {
   const names = path.split('/');

@@ -3,7 +3,7 @@ import { itemAt } from '../base/lists.ts';
 import type { Guarantees, OrderClaim } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
 
-/** The claims that each check of the order refutes. */
+/** For each ordering check, the ordering guarantees that its failure refutes. */
 const refutedClaims = new Map<string, readonly OrderClaim[]>([
   ['total-order', ['total']],
   ['sender-order', ['per-sender', 'causal']],
@@ -11,7 +11,10 @@ const refutedClaims = new Map<string, readonly OrderClaim[]>([
   ['real-time', ['real-time']],
 ]);
 
-/** No guarantee drops the other checks of missing messages: it only exempts some of them. */
+/**
+ * The checks that weaker guarantees can turn off. The other checks for missing messages cannot be turned off: weaker
+ * guarantees only exempt some messages from them.
+ */
 const optionalChecks = new Set([...refutedClaims.keys(), 'delivered-twice', 'uniformity']);
 
 /** The changes to the guarantees with which all these failed runs pass. Undefined if none are known. */
@@ -20,14 +23,14 @@ export function weakerGuarantees(
 ): Partial<Guarantees> | undefined {
   const causes = failed.flatMap(({ findings }) => findings.filter(({ causedBy }) => causedBy === undefined));
   const checks = new Set([...failed.flatMap(({ failedChecks }) => failedChecks), ...causes.map(({ check }) => check)]);
-  // A run that is stuck, or ends while messages are under way, may hide a loss.
+  // A run that is stuck, or ends while messages are in flight, may hide a message loss.
   const isExplained = failed.every(
     ({ findings, counts }) =>
       findings.length > 0 && !counts.exempted.some(({ reason }) => reason === 'unfinished' || reason === 'stuck'),
   );
   if (checks.size === 0 || !isExplained || [...checks].some((check) => !optionalChecks.has(check))) return undefined;
   const { delivery, order } = itemAt(failed, 0).guarantees;
-  // At-least-once would also forbid the losses that at-most-once has exempted.
+  // Switching to at-least-once would allow the duplicates, but forbid the losses that at-most-once allows.
   if (checks.has('delivered-twice') && delivery === 'at-most-once') return undefined;
   const refuted = [...checks].flatMap((check) => refutedClaims.get(check) ?? []);
   return {

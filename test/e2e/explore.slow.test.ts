@@ -89,7 +89,7 @@ describe('an exploration with worker threads', () => {
     const plan = planScenarios([join(folder, 'a.yaml')], { protocol: join(folder, 'hangs.ts') });
     const options = { ...defaultOptions, seeds: 3, workers: 1, heartbeatTimeoutMs: 1_000, deadline: new Deadline() };
     const hanging = await explorePlan(plan, options);
-    expect(hanging.runsWithoutResult).toMatchObject([{ seed: '2', why: 'no sign of life for 1s' }]);
+    expect(hanging.runsWithoutResult).toMatchObject([{ seed: '2', why: 'its worker did not respond for 1s' }]);
     expect(hanging.runs.map(({ result }) => result.seed)).toEqual(['1', '3']);
     // Slow, because a thread collects garbage for long before it gives up.
     const words = ['explore', 'a.yaml', '-n', '3', '-w', '1', '--json', '-p', './hoards.ts'];

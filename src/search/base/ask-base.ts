@@ -1,6 +1,6 @@
 /**
- * Judges the findings of one run by the base. The worker of the run does this, and uses nothing from other runs, so
- * workers and shards agree.
+ * Compares the findings of one run with the base: the old version of the code that `--base` names. The run's own worker
+ * does this without data from other runs, so the result does not depend on the number of workers or shards.
  */
 import { groupBy } from '../../base/lists.ts';
 import { type FindingKey, includesKey } from '../../contract/finding-key.ts';
@@ -21,13 +21,13 @@ import type { RunResult } from '../../run/index.ts';
 import { BaseRuns, type BaseRunsOptions } from './base-runs.ts';
 
 interface AskOptions extends BaseRunsOptions {
-  /** The base repeats this run even if it has no finding, so that a broken base never goes unnoticed. */
+  /** Repeat this run on the base version even if it has no finding, so that a broken base is always detected. */
   readonly provesBase: boolean;
 }
 
 /**
- * The result of the run, in which the comparison has replaced the waivers of `known`. A timeout or an interrupt leaves
- * the remaining comparisons `unknown`.
+ * Returns the run's result, with findings waived if the base version has them too. These waivers replace those of
+ * `known`. After a timeout or an interrupt, the remaining comparisons have the result `unknown`.
  *
  * @throws SetupError if the base does not work even without a fault.
  */
@@ -38,7 +38,7 @@ export function askBase(options: AskOptions): RunResult {
   const comparisons = new Map<Finding, BaseComparison>();
   const questions: OpenQuestion[] = [];
   const failingKeys: FindingKey[] = [];
-  // A certain consequence gets the waiver of its cause.
+  // A finding that is certainly caused by another one needs no comparison, because it inherits the waiver of its cause.
   const toCompare = result.findings.filter(({ waiver, causedBy }) => waiver?.by !== 'expect' && !causedBy?.isCertain);
   const groups = groupBy(toCompare, symptomIdOf);
   const symptomOfGroup = (group: readonly Finding[]) => symptomOf(group, result, options.base.renames);
@@ -47,7 +47,7 @@ export function askBase(options: AskOptions): RunResult {
 
   const compare = (group: readonly Finding[], failsAnyway: boolean) => {
     const experiments = runs.experimentsFor(symptomOfGroup(group));
-    // The entries of these keys fail the build already, so variations would change nothing.
+    // Other findings with these keys already fail the build, so running variations would not change the result.
     const isDecided = group.every(({ key }) => includesKey(failingKeys, key));
     if (isDecided && needsVariations(experiments.first)) return 'skipped';
     return compareWithBase({
@@ -58,7 +58,8 @@ export function askBase(options: AskOptions): RunResult {
     });
   };
 
-  // One new bug often causes many later findings, which only variations of the whole run would repeat.
+  // First look for a clear failure with cheap comparisons. One new bug often causes many later findings, and only
+  // expensive variations of the entire run would reproduce those.
   const failsCheaply = (group: readonly Finding[]) => {
     const answer = compare(group, true);
     return answer !== 'skipped' && failsClearly(answer);

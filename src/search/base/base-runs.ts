@@ -1,4 +1,7 @@
-/** Makes the runs that compare one run of a change with the base. Its findings share them, so each is made once. */
+/**
+ * Makes the extra runs that compare one run of the changed code with the base version. The runs are cached, because all
+ * findings of that run share them.
+ */
 
 import { getOrCreate } from '../../base/maps.ts';
 import type { GeneratedScenario, Plan } from '../../chaos/index.ts';
@@ -16,18 +19,18 @@ import { scheduleOfSeed } from '../../simulator/random/index.ts';
 export interface BaseRunsOptions extends Pick<RunOptions, 'onProgress'> {
   readonly base: Base;
   readonly ran: ExecutedRun;
-  /** For a run of the plan: the scenario of each test by itself. */
+  /** For a run of the test plan: for each of its tests, a scenario with only that test. */
   readonly scenariosAlone?: ReadonlyMap<string, GeneratedScenario> | undefined;
   /** Called before each run. */
   onControlRun(): void;
 }
 
-/** Why a script cannot run. */
+/** Why a scenario cannot run, or why its run cannot be compared. */
 interface Obstacle {
   readonly reason: string;
 }
 
-/** Gives the run of a variation. 0 has the seed of the original run. */
+/** Returns the run with the nth variation of the seed. 0 is the seed of the original run. */
 type Variations = (nth: number) => RunResult | Obstacle;
 
 interface Sides {
@@ -38,13 +41,13 @@ interface Sides {
 const plansOfBases = new WeakMap<Base, Plan>();
 
 export class BaseRuns {
-  /** Why the latest run of the base without an answer has none. */
+  /** Why the most recent unusable run of the base version could not be compared. */
   lastObstacle = 'the base has no result';
   readonly #options: BaseRunsOptions;
   readonly #runsOfBase = new Set<RunResult>();
-  /** By test. Null stands for the whole run. */
+  /** Keyed by test name. Null stands for the entire run, with all its tests. */
   readonly #sides = new Map<string | null, Sides>();
-  /** By the test's name in the base's plan. */
+  /** Keyed by the test's name in the test plan of the base version. */
   readonly #steps = new Map<string, Variations>();
 
   constructor(options: BaseRunsOptions) {
@@ -58,7 +61,8 @@ export class BaseRuns {
       rejectBroken(repeated);
       return;
     }
-    // Only a script that fits each base tells a broken base from one that lacks a program.
+    // The base may be broken, or may only lack a program that the scenario names. To distinguish these cases, run a
+    // minimal scenario that names no program.
     const { data, scenario } = this.#options.ran.prepared;
     const rooms = scenario.topology.rooms.map(({ name }) => name);
     const script = this.#options.base.scenarioOf({
@@ -76,7 +80,8 @@ export class BaseRuns {
     const { result, prepared } = this.#options.ran;
     const { tests } = prepared.scenario;
     const whole = this.#experimentOf(this.#sidesOf(null), symptom);
-    // The boot and the final reads are part of every run.
+    // A finding of the boot or the final reads belongs to no test. Any test will do, because every run has these
+    // phases.
     const test = tests.find((name) => name === symptom.test) ?? tests[0];
     const hasOthers = test !== undefined && tests.length > 1;
     const alone = hasOthers ? this.#experimentOf(this.#sidesOf(test), symptom) : whole;
@@ -88,7 +93,7 @@ export class BaseRuns {
     };
   }
 
-  /** Whether a run of the base has shown this key so far. */
+  /** Whether any run of the base version so far has had a finding with this key. */
   hasBaseShown(key: FindingKey): boolean {
     return [...this.#runsOfBase].some((run) => includesKey(keysOf(run), key));
   }
@@ -111,7 +116,7 @@ export class BaseRuns {
     });
   }
 
-  /** A written test may need another one, as when it edits an earlier message. It then keeps the whole script. */
+  /** A hand-written test may depend on another, e.g. it edits an earlier message. In that case all tests are kept. */
   #scenarioAlone(test: string): PreparedScenario {
     const { prepared } = this.#options.ran;
     const generated = this.#options.scenariosAlone?.get(test);
@@ -119,7 +124,10 @@ export class BaseRuns {
     return prepareWith(prepared, onlyTests(prepared.data, [test])) ?? prepared;
   }
 
-  /** One more query moves a bug from the second send of a server to its third. */
+  /**
+   * Looks for the same finding with the fault at other steps of the base version. Step numbers shift between versions:
+   * one added query moves a bug from a server's second send to its third.
+   */
   #atOwnStep(symptom: Symptom, alone: Experiment): Experiment | undefined {
     const steps = this.#stepsLike(symptom.test).flatMap(([test, variations]) => {
       const onBase = (nth: number) => this.#observeBase(variations(nth), { ...symptom, test });
@@ -171,7 +179,7 @@ export class BaseRuns {
     return null;
   }
 
-  /** A run without the finding counts only if it has come as far as the original run. */
+  /** Counts the finding in the run. A count of 0 is valid only if the run got as far as the original run. */
   #observe(run: RunResult | Obstacle, symptom: Symptom): number | Obstacle {
     if ('reason' in run) return run;
     const original = this.#options.ran.result;
@@ -180,7 +188,7 @@ export class BaseRuns {
     if (count > 0) return count;
     if (endsEarlier(run, original) || !hasReached(run, symptom)) return { reason: `its run ends early${causeOf(run)}` };
     const waitedFor = run.tests.find(({ name }) => name === symptom.test)?.waitedFor;
-    return waitedFor ? { reason: `it waits in vain for ${waitedFor}` } : 0;
+    return waitedFor ? { reason: `it never gets past waiting for ${waitedFor}` } : 0;
   }
 }
 
@@ -199,14 +207,14 @@ function hasReached({ tests, finalReads }: RunResult, { test }: Symptom): boolea
   return test === null || tests.some(({ name }) => name === test);
 }
 
-/** A crash says more than that the run is stuck, which is its last finding. */
+/** Prefers a crash as the cause, because it is more informative than the run's last finding, that it is stuck. */
 function causeOf({ limit, findings }: RunResult): string {
   const cause: Pick<Finding, 'description' | 'notes'> | undefined =
     limit ?? findings.find(({ kind }) => kind === undefined) ?? findings.at(-1);
   return cause === undefined ? '' : `: ${[cause.description, ...(cause.notes ?? [])].join('; ')}`;
 }
 
-/** A base that never works would exempt a change that is stuck, or loses messages. */
+/** Rejects a base that never works, because a change that gets stuck or loses messages would look no worse. */
 function rejectBroken(run: RunResult): void {
   if (run.deliveries > 0 || run.findings.length === 0) return;
   if (run.findings.every(({ faults }) => faults.length > 0)) return;
@@ -218,7 +226,7 @@ function brokenBase(problem: string): SetupError {
   return new SetupError(`the base ${problem}. ${remedy}`, []);
 }
 
-/** A part of a test's name may be a program, or one of its instances. */
+/** Applies program renames to a test's name, whose segments may name a program (`db`) or an instance of it (`db2`). */
 function withRenames(test: string, renames: Base['renames']): string {
   const renamed = (part: string) => {
     const [, program = part, instance = ''] = /^(.+?)(\d*)$/.exec(part) ?? [];

@@ -1,8 +1,9 @@
 /**
- * Runs protocols side by side, and measures which claims each one keeps under each model.
+ * Runs protocols side by side, and measures which guarantees (claims) each one keeps under each fault model.
  *
- * The first round claims everything. A violated claim may hide others, because it ends a run or explains later findings.
- * So if a round leaves a claim undecided, the next one repeats the same seeds without the violated claims.
+ * The first round checks all claims. A violated claim may hide other violations, because it ends a run or explains
+ * later findings. So if a round leaves a claim undecided, the next round repeats the same seeds without the violated
+ * claims.
  */
 
 import { defined } from '../../base/assert.ts';
@@ -40,12 +41,12 @@ export interface Cell extends Judgement {
   readonly failure: Failure | undefined;
 }
 
-/** Whether a violation may be hidden. Any other cell that is `inconclusive` is merely untested. */
+/** Whether the cell is `inconclusive` because a violation may be hidden, and not just because too little was tested. */
 export function isInDoubt(cell: Cell): boolean {
   return withoutCoverageGaps(cell).verdict === 'inconclusive';
 }
 
-/** One protocol under one model. */
+/** The results of one protocol under one fault model. */
 export interface ModelResult {
   readonly name: string;
   readonly model: ModelPlan;
@@ -60,12 +61,15 @@ export interface ComparisonRow {
   /** The model that the protocol declares. */
   readonly ownModel: ModelPlan;
   readonly models: readonly ModelResult[];
-  /** The run without faults. Undefined if it has not passed. */
+  /** The fault-free run that measures the protocol's costs. Undefined if that run did not pass. */
   readonly costs: RunResult | undefined;
 }
 
 export interface ComparisonOptions extends Omit<ExplorationOptions, 'seeds'> {
-  /** The number of random runs for each protocol and model. The plan is left out, because it adapts the workload. */
+  /**
+   * The number of random runs per protocol and model. The test plan is not used, because it adapts the workload to each
+   * protocol.
+   */
   readonly seeds: number;
   /** Values of `--set`. */
   readonly set: readonly string[];
@@ -137,7 +141,7 @@ async function runRound(scenarios: readonly ExploredScenario[], options: Compari
 
 /** The rounds of one protocol under one model. */
 class Trial {
-  /** Of the next round. */
+  /** The scenario for the next round. */
   scenario: ExploredScenario;
   readonly #candidate: Candidate;
   readonly #model: ComparedModel;
@@ -170,7 +174,10 @@ class Trial {
     }
   }
 
-  /** A failure file claims only what it refutes, so that it can test a fix. Some findings need the other claims too. */
+  /**
+   * Builds a failure that checks only the violated claim, so that its file can test a fix. If the finding does not
+   * occur with that claim alone, the failure keeps all claims.
+   */
   #failureAgainst(claim: Claim, { runs }: Round): Failure | undefined {
     const namesClaim = ({ findings }: RunResult) =>
       findings
@@ -192,13 +199,13 @@ class Trial {
     return undefined;
   }
 
-  /** Each run without failures lies within the harsher models too, so its violations count there. */
+  /** Copies the violations of the failure-free model, because its runs are also valid under every harsher model. */
   adoptViolations(withoutFailures: Trial): void {
     for (const [claim, cell] of withoutFailures.#cells)
       if (withoutFailures.#isViolated(claim) && !this.#isViolated(claim)) this.#cells.set(claim, cell);
   }
 
-  /** Whether a further round, with fewer claims, may decide an open one. No scenario can drop `reliable`. */
+  /** Whether another round without the violated claims may decide an undecided one. `reliable` cannot be dropped. */
   get mayHideViolation(): boolean {
     const { guarantees } = this.scenario.prepared.scenario;
     const canDrop = (claim: Claim) => claim !== 'reliable' && this.#isViolated(claim) && isClaimed(claim, guarantees);
@@ -215,12 +222,15 @@ class Trial {
   }
 }
 
-/** Why these runs have not tested the failures of their model. A minority of a single server is no server. */
+/**
+ * Returns why these runs did not test the crashes that their model allows. For example, if only a minority may fail, a
+ * single server never crashes.
+ */
 function gapsOfModel(prepared: PreparedScenario, runs: readonly RunResult[]): readonly OpenQuestion[] {
   const { model } = prepared.scenario;
   if (model.failures === 'none') return [];
   if (!mayAnyFail(machinesOf(prepared), model.faulty))
-    return [unmet('it has too few servers or peers for one to crash', 'raise `model.faulty`')];
+    return [unmet('the fault model lets none of its few servers or peers crash', 'raise `model.faulty`')];
   const hasCrash = runs.some(({ faults }) => faults.has('crash') || faults.has('power-loss'));
   return hasCrash ? [] : [unmet('no run had a crash', 'raise --seeds')];
 }

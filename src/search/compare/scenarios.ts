@@ -7,7 +7,7 @@ import type { ExploredScenario } from '../explore.ts';
 
 /** One row of the table. */
 export interface Candidate {
-  /** Unique among the candidates, and fit for a file name. */
+  /** Unique among the candidates, and usable in a file name. */
   readonly name: string;
   readonly chosen: ChosenProtocol;
   readonly mutant: string | undefined;
@@ -46,7 +46,7 @@ export function rejectFixedKeys(set: readonly string[]): void {
   throw InputError.of(`--set ${fixed}`, 'tutti compare chooses this key itself', remedy);
 }
 
-/** Random runs within the model. `set` are values of `--set`. @throws InputError if one of them is wrong. */
+/** Builds the scenario for random runs under this fault model. @throws InputError for an invalid `--set` value. */
 export function scenarioUnder(
   { name, ...model }: ComparedModel,
   candidate: Candidate,
@@ -65,10 +65,13 @@ export function scenarioUnder(
   return prepared(data, candidate, model.failures === 'none' ? withoutLimitsOfFailures(set) : set);
 }
 
-/** Each packet takes this long in the run that measures the costs, so that a latency shows its message delays. */
+/** The fixed packet latency in the run that measures costs, so that a delivery's latency shows its number of hops. */
 export const messageDelay = '10ms';
 
-/** No faults, and messages so far apart that none waits for another. The run claims little, so that it ends normally. */
+/**
+ * The scenario that measures costs has no faults, and its messages are so far apart that none waits for another. It
+ * checks only the weakest guarantees, so that no violation ends the run early.
+ */
 export function scenarioForCosts(candidate: Candidate, set: readonly string[]): ExploredScenario {
   const latency = { min: messageDelay, p50: messageDelay, p90: messageDelay, p99: messageDelay, max: messageDelay };
   const data = {

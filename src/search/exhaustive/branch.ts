@@ -1,6 +1,7 @@
 /**
- * Extends one run of the search by every possible further deviation. A run is abandoned when it reaches a state that
- * another run reached with as many deviations or fewer, because everything later is covered there.
+ * Extends one run of the exhaustive search by every possible further deviation, such as a lost packet or a crash. A run
+ * is abandoned when it reaches a state that another run reached with at most as many deviations, because that run
+ * already covers everything that can follow.
  */
 
 import type { FindingKey } from '../../contract/finding-key.ts';
@@ -31,9 +32,9 @@ export interface Branch {
 
 export interface BranchOptions {
   readonly healAtUs: number;
-  /** `healAtUs` counts from this time. */
+  /** `healAtUs`, the time at which faults end, is relative to this time. */
   readonly workloadStartUs: number;
-  /** States that earlier runs have reached. Undefined: runs are never abandoned, and states not collected. */
+  /** The states that earlier runs have reached. If undefined, no run is abandoned and no states are collected. */
   readonly knownStates: KnownStates | undefined;
   /** Whether the search continues after a failing run. */
   readonly keepsGoing: boolean;
@@ -49,13 +50,13 @@ export interface Expansion {
   readonly runs: number;
   /** Events of all runs together. */
   readonly events: number;
-  /** The runs that a limit of events or virtual time has ended. */
+  /** The number of runs that hit the limit on events or on virtual time. */
   readonly runsAtLimit: number;
-  /** New states. */
+  /** The hashes of the states that no earlier run had reached. */
   readonly states: Float64Array;
   /** Each run, ready to be extended. */
   readonly branches: readonly Branch[];
-  /** At most one, unless the search continues after failures. */
+  /** The failing runs. There is at most one unless `keepsGoing` is set. */
   readonly failing: readonly FailingRun[];
   /** The findings that `known` accepts. */
   readonly waived: readonly Finding[];
@@ -64,7 +65,7 @@ export interface Expansion {
 /** Number of runs that share one wall-clock timeout: setting a timeout for each would cost too much. */
 const runsPerTimeLimit = 16;
 
-/** Makes every run that deviates once more than the branch. */
+/** Executes every run that has the branch's deviations and one more. */
 export function expandBranch(prepared: PreparedScenario, branch: Branch, options: BranchOptions): Expansion {
   const lastPosition = branch.deviations.at(-1)?.position ?? startOfRun;
   const deviations = retryOnSpuriousTimeout(() => possibleDeviationsOf(prepared, branch, options)).filter(
@@ -74,7 +75,7 @@ export function expandBranch(prepared: PreparedScenario, branch: Branch, options
   return executeAll(prepared, all, options);
 }
 
-/** Makes the runs in order. */
+/** Executes one run for each list of deviations, in order. */
 export function executeAll(
   prepared: PreparedScenario,
   all: readonly (readonly Deviation[])[],
@@ -150,7 +151,7 @@ function executeOne(
   const isAtLimit = end === 'events' || end === 'virtual-time';
   const run = { key: finding?.key, waived: [], until, newStates, events, isAtLimit };
   if (finding === undefined || prepared.scenario.known.length === 0) return run;
-  // A known finding must hide no other, so this run goes on after it.
+  // Repeat the run and continue past the known finding, so that it cannot hide a new one.
   const { result } = executePrepared(prepared, scheduleOf(deviations, healAtUs), { keepGoing: true });
   const isKnown = ({ waiver }: Finding) => waiver?.by === 'known';
   return {
@@ -203,13 +204,13 @@ export function executeDeviations(
 /** Inspects a run after each event, until faults end. */
 interface RunInspector {
   onStart?(simulator: Simulator): void;
-  /** The nth entry of the trace. */
+  /** Called for each trace entry. `nth` counts from 1. */
   onEntry?(entry: TraceEntry, nth: number): void;
   /** Called after each event. `node` is 0 for events that belong to no node. Returns whether the run continues. */
   afterEvent(position: RunPosition, node: NodeId): boolean;
 }
 
-/** Calls the inspector from a position on, until faults end. */
+/** Passes trace entries to the inspector until faults end. `afterEvent` is called only from the position `start` on. */
 export class StateTracer implements Tracer {
   /** Whether the inspector ended the run. */
   isAbandoned = false;
@@ -219,7 +220,7 @@ export class StateTracer implements Tracer {
   #entries = 0;
   #isOver = false;
   #syncs = 0;
-  /** Computed after `#eventsAtState` events. */
+  /** The cached state hash, computed when the run had `#eventsAtState` events. */
   #state = 0;
   #eventsAtState = 0;
 
@@ -269,7 +270,7 @@ export class StateTracer implements Tracer {
   }
 }
 
-/** The most states to remember. Forgetting a state costs time, but misses no run. */
+/** The maximum number of states to remember. Forgetting a state costs time, but the search misses no run. */
 export const maxStates = 8_000_000;
 
 /** Sorted digests in memory that worker threads share and never write. */

@@ -39,7 +39,7 @@ export interface NodeOutage {
   readonly atUs: number;
   /** The name of the crash point, for an outage that begins inside a handler. */
   readonly crashPoint?: string | undefined;
-  /** Undefined under crash-stop. */
+  /** Undefined in the crash-stop model, where the node never restarts. */
   readonly durationUs: number | undefined;
 }
 
@@ -79,8 +79,8 @@ export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): 
 }
 
 /**
- * The search has its own faults, so it ignores those of the scenario, its random `event-order`, and the expectations
- * that depend on them.
+ * The exhaustive search injects its own faults. So it ignores the scenario's faults, its random `event-order`, and the
+ * expectations that depend on them.
  */
 const ignoredSectionNames: ReadonlySet<string> = new Set(['faults', 'chaos', 'event-order', 'at-least', 'sometimes']);
 
@@ -88,7 +88,7 @@ export function ignoredSections({ data }: PreparedScenario): readonly string[] {
   return Object.keys(data).filter((section) => ignoredSectionNames.has(section));
 }
 
-/** Replaces the scenario's faults by rules that allow these outages, if its model has any. */
+/** Replaces the scenario's faults with rules for these outages, or with none if its fault model allows no failures. */
 export function withOutageFaults(
   prepared: PreparedScenario,
   outages: readonly Pick<NodeOutage, 'verb' | 'node'>[],
@@ -99,13 +99,13 @@ export function withOutageFaults(
   const allowed = prepared.scenario.model.failures === 'none' ? [] : outages;
   const rules = new Map(allowed.map(({ verb, node }) => [`${verb} ${node}`, { at: '0us', [verb]: node }]));
   const changed = prepareWith(prepared, { ...data, faults: [...rules.values()] });
-  if (changed === undefined) throw new Error(`${prepared.file} is no scenario with other faults`);
+  if (changed === undefined) throw new Error(`${prepared.file} is not a valid scenario after replacing its faults`);
   return changed;
 }
 
 /** `arrivalIndex`: the index of the arrival among the receiver's events. */
 interface SentPacket {
-  /** The common start of the ids of the random decisions about this packet. */
+  /** The common prefix of the ids of the random decisions about this packet. */
   readonly packetId: PacketId;
   readonly position: RunPosition;
   readonly to: NodeId;
@@ -115,9 +115,9 @@ interface SentPacket {
 interface NodeActivity {
   /** Number of packets sent and of observations. */
   outputs: number;
-  /** Outputs and disk state at its last possible crash, as a string. */
+  /** The node's output count and disk state at the last point where a crash was added, as a string. */
   lastCrashState: string;
-  /** Unsynced data after its latest event, as the decisions that a power loss would make about it. */
+  /** The node's unsynced data after its latest event, as the decisions that a power loss would make about that data. */
   atRisk: PowerLossDecisions;
   /** The time of each event. */
   readonly eventsUs: number[];
@@ -139,12 +139,12 @@ const restartIntervalUs = 5_000;
 /**
  * Collects the possible deviations of a run. Each packet can be lost or arrive one event later. A node can crash after
  * each event and before each send or disk call, if it has sent, reported or stored something since its last possible
- * crash. Without that, the two crashes would be the same.
- * A node can lose power just before a sync is done, or just after it and before its process is notified.
- * Everything unsynced is lost then.
+ * crash. Otherwise the two crashes would be equivalent.
+ * A node can lose power just before a sync completes, or just after that and before its process is notified. All
+ * unsynced data is then lost.
  *
- * The model limits the outages. Reliable links lose only the packets of a sender that has crashed, and on a FIFO link a
- * late packet holds up those behind it.
+ * The fault model limits the outages. Reliable links lose only the packets of a sender that has crashed, and on a FIFO
+ * link a late packet also delays the packets sent after it.
  */
 export class PossibleDeviations {
   readonly #simulator: Simulator;
@@ -170,7 +170,7 @@ export class PossibleDeviations {
     if (model.links !== 'fair-loss') simulator.watchPacketsAtRisk((decision) => this.#addLossWithSender(decision));
   }
 
-  /** In order of position. */
+  /** All possible deviations, sorted by their position in the run. */
   get all(): readonly Deviation[] {
     const losses = this.#model.links === 'fair-loss' ? this.#packets.map(lossOf) : this.#lossesWithSender;
     const delays = this.#packets.flatMap((sent) => this.#delayOf(sent));
@@ -179,7 +179,7 @@ export class PossibleDeviations {
       .sort((one, other) => comparePositions(one.position, other.position));
   }
 
-  /** The nth entry of the trace. */
+  /** Called for each trace entry. `nth` counts from 1. */
   onEntry(entry: TraceEntry, nth: number): void {
     const { what, atUs, node, other, name } = entry;
     this.#entryCount = nth;
@@ -202,7 +202,7 @@ export class PossibleDeviations {
     this.#addCrashIfNew(id, this.#simulator.nowUs + 1);
   }
 
-  /** The loss takes the place of the next trace entry, which is the arrival. */
+  /** Adds the loss of a crashed sender's packet, at the position of the next trace entry: the packet's arrival. */
   #addLossWithSender(decision: Decision): void {
     const position: RunPosition = [this.#simulator.nowUs, 1, this.#entryCount + 1];
     this.#lossesWithSender.push({ position, overrides: [{ decision, value: 1 }], outage: undefined });
@@ -210,7 +210,7 @@ export class PossibleDeviations {
 
   #onCrashPoint(point: CrashPoint): void {
     this.#names.onEvent(point);
-    // No fault can wait for an event of the first boot.
+    // Skip time 0, because a fault cannot be triggered by an event of the first boot.
     if (point.atUs > 0) this.#addCrashIfNew(point.node, point.atUs, this.#names.latest);
   }
 
@@ -269,7 +269,7 @@ export class PossibleDeviations {
     if (sent !== undefined) sent.arrivalIndex = eventsUs.length - 1;
   }
 
-  /** The packet arrives after the receiver's next event. */
+  /** Returns the deviation that delays the packet until after the receiver's next event, if there is such an event. */
   #delayOf({ packetId, position, to, arrivalIndex }: SentPacket): readonly Deviation[] {
     const nextUs = arrivalIndex === undefined ? undefined : this.#activityOf(to).eventsUs[arrivalIndex + 1];
     if (nextUs === undefined) return [];

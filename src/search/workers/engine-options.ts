@@ -1,6 +1,6 @@
 /**
- * Options of V8 for many short runs, and for one large run. They change no result. They apply to the whole process, so only commands
- * set them, never the library.
+ * V8 flags that speed up many short runs, or one large run. They do not change any result. They apply to the entire
+ * process, so only the command line sets them, never the library.
  */
 import { setFlagsFromString } from 'node:v8';
 
@@ -8,9 +8,10 @@ import { setFlagsFromString } from 'node:v8';
 const flags = [
   // A run spreads its time over a thousand functions. With the default of 920, compiling takes a quarter of the time.
   '--max-inlined-bytecode-size-cumulative=200',
-  // Delayed packets live long. V8 then allocates all packets in the old generation, in later runs too.
+  // Delayed packets are long-lived, which makes V8 allocate all packets in the old generation, even in later runs.
   '--no-allocation-site-pretenuring',
-  // Each full collection drops the compiled code of closures. The limit of the heap still holds.
+  // Each full garbage collection drops the compiled code of closures, so collect less often. The heap limit still
+  // holds.
   '--heap-growing-percent=500',
   // The workers already use every core.
   '--no-parallel-scavenge',
@@ -26,9 +27,9 @@ export function setV8Flags(): void {
 }
 
 /**
- * For the command line of a large run of a protocol. They trade memory for time. With 100,000 clients, semi-spaces
- * of 64 MB would take 50 MB more and save about 1% of the time. Not for programs, because each of their threads would
- * get the large young generation.
+ * Node flags for one large run of a protocol. They use more memory to save time. With 100,000 clients, semi-spaces of
+ * 64 MB would take 50 MB more and save about 1% of the time. They are not used for programs, because each program's
+ * thread would get the large young generation.
  */
 export const largeRunFlags: readonly string[] = isTestedNode
   ? ['--min-semi-space-size=32', '--max-semi-space-size=32', '--heap-growing-percent=400', '--no-parallel-scavenge']

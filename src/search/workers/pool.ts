@@ -14,11 +14,11 @@ import { openTaskRunner, type SuiteSource, type Task, type TaskResult, type Task
 export interface PoolOptions {
   /** Number of threads. 0 runs tasks in the main thread. */
   readonly workers: number;
-  /** A worker that is silent for longer is ended. */
+  /** A worker that sends no message for longer than this is terminated. */
   readonly heartbeatTimeoutMs: number;
-  /** Only without threads. */
+  /** Wraps each task. Used only if `workers` is 0. */
   readonly wrapTask?: TaskWrapper | undefined;
-  /** Only without threads: runs a task so that an interrupt ends it at once. Returns undefined then. */
+  /** Runs a task so that an interrupt ends it at once, and then returns undefined. Used only if `workers` is 0. */
   readonly withInterrupts?: ((task: () => TaskResult) => TaskResult | undefined) | undefined;
   /** Called with the output of protocol code in a worker thread. */
   readonly onOutput?: (text: string) => void;
@@ -53,7 +53,7 @@ function singleThreadPool(sources: readonly SuiteSource[], options: PoolOptions)
   };
 }
 
-/** Starting takes longer than answering: all workers load protocols at the same time. */
+/** A starting worker gets at least this timeout, because all workers load their protocols at the same time. */
 const startTimeoutMs = 60_000;
 
 class ThreadPool implements Pool {
@@ -132,7 +132,7 @@ class WorkerThread {
         const isMemory = 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
         this.#fail(isMemory ? 'out of memory' : `its worker died: ${error.message}`);
       })
-      .on('exit', (code) => this.#fail(`its worker ended by itself, with code ${code}`));
+      .on('exit', (code) => this.#fail(`its worker exited unexpectedly with code ${code}`));
   }
 
   run(task: Task, onStatus: OnStatus | undefined): Promise<TaskResult> {
@@ -153,19 +153,24 @@ class WorkerThread {
     if (this.#onReply !== undefined) this.#watchHeartbeat(this.#heartbeatTimeoutMs);
   }
 
-  /** Counts several short intervals. If the whole process is suspended, only one of them passes. */
+  /**
+   * Counts several short intervals instead of one long timeout. If the process is suspended, only one interval elapses,
+   * so the worker is not wrongly declared dead.
+   */
   #watchHeartbeat(ms: number): void {
     clearInterval(this.#heartbeatTimer);
     this.#checksWithoutHeartbeat = 0;
     this.#heartbeatTimer = setInterval(() => {
       if (++this.#checksWithoutHeartbeat < checksPerTimeout) return;
-      // A busy machine can cause this, so it is no bug even before the worker is ready.
+      // A busy machine can cause this, so it is not reported as a bug in tutti, even if the worker never became ready.
       this.hasFailed = true;
-      this.#reply({ kind: 'worker-died', why: `no sign of life for ${ms / 1000}s` });
+      this.#reply({ kind: 'worker-died', why: `its worker did not respond for ${ms / 1000}s` });
     }, ms / checksPerTimeout);
   }
 
-  /** A worker in a long handler or boot does not see an interrupt, so its task is given up. */
+  /**
+   * A worker that is inside a long handler or boot cannot notice an interrupt, so the main thread abandons its task.
+   */
   #watchInterrupt(deadline: Deadline): void {
     this.#interruptTimer = setInterval(() => {
       if (!deadline.isInterrupted) return;

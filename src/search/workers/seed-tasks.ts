@@ -1,6 +1,6 @@
 /**
- * The two tasks of the loop over many seeds: run a seed, and repeat it for the self-check. Tasks and replies are data,
- * so they can cross threads.
+ * The two worker tasks of a search: run a seed, and repeat a run to check that it is deterministic. Tasks and replies
+ * are plain data, so they can be sent between threads.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -39,18 +39,19 @@ import type { FilePurpose, JobId, PlannedRun, RunWithoutResult } from '../result
 
 /** A regression ignores the seed. Its first job is the recorded run, and the others are its variations. */
 export interface RunRequest extends PlannedRun, JobId {
-  /** It is a run of the first job of a plan. */
+  /** Whether the run belongs to the first job of a test plan, which measures the system profile. */
   readonly measuresProfile?: boolean;
-  /** It is the first run of a plan. */
+  /** Whether this is the first run of a test plan. */
   readonly beginsPlan?: boolean;
-  /** For a run of the plan in a search with a base: the scenario of each test by itself. */
+  /** For a run of the test plan with `--base`: for each of its tests, a scenario with only that test. */
   readonly scenariosAlone?: ReadonlyMap<string, GeneratedScenario>;
   readonly deadline: Deadline;
-  /** Shortens the deadline. Counts from the start of the run, and again from that of each control run. */
+  /** The wall-time limit of a single run, in addition to `deadline`. It restarts for each control run. */
   readonly timeoutMs?: number | undefined;
   /**
-   * After the heal, only `timeoutMs` and an interrupt abort the run. A run that waits for a lost message is the slowest
-   * one, so a deadline would abort failing runs more often than others.
+   * If set, `deadline` no longer applies once the run's faults have ended; only `timeoutMs` and an interrupt abort the
+   * run. Runs that wait for a lost message are the slowest, so the deadline would abort failing runs more often than
+   * passing ones.
    */
   readonly finishesIfHealed?: boolean;
 }
@@ -59,11 +60,11 @@ interface RunTask extends RunRequest {
   readonly kind: 'run';
   /** Whether the run keeps its trace, and a failed result gets its timeline. */
   readonly buildsTimeline?: boolean;
-  /** Whether the base of the suite judges the findings. */
+  /** Whether the run's findings are compared with the base version. */
   readonly asksBase?: boolean;
-  /** Asks for a notice at each milestone of the run. */
+  /** Whether to send a progress notice at each milestone of the run. */
   readonly reportsMilestones?: boolean;
-  /** Asks for the failures of the run, except those that `seen` covers. */
+  /** If set, the reply includes the run's failures, except those that the existing files in `seen` already cover. */
   readonly recording?: {
     readonly toolVersion: string;
     readonly seen: readonly FilePurpose[];
@@ -93,7 +94,7 @@ export interface RanReply {
 export type SeedReply =
   | RanReply
   | { readonly kind: 'checked'; readonly selfCheck: SelfCheck | undefined }
-  /** The time of the deadline has come. */
+  /** The run reached its deadline or its timeout. */
   | ({ readonly kind: 'timed-out'; readonly wallMs: number } & Reached)
   /** The deadline was interrupted. */
   | { readonly kind: 'given-up' }
@@ -114,19 +115,19 @@ interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
 
 interface RunHooks extends TaskHooks {
   onControlRun(): void;
-  /** Ignores an interrupt and the timeout of a single run. */
+  /** Aborts if the task's deadline has passed. Ignores an interrupt and the timeout of a single run. */
   abortIfTimeIsOver(): void;
-  /** For runs that change no verdict. They get no time beyond the task's deadline. */
+  /** Applies the task's deadline to `action`, even with `finishesIfHealed`. For extra runs that change no verdict. */
   withinDeadline<Value>(action: () => Value): Value;
 }
 
-/** Performs a task with hooks of its own. Only for the main thread. */
+/** Wraps a task so that the caller can supply its own hooks. Works only in the main thread. */
 export type TaskWrapper = (task: SeedTask, perform: (hooks: TaskHooks) => SeedReply) => SeedReply;
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function runSeedTask(task: SeedTask, loaded: LoadedSuite, hooks: TaskHooks): SeedReply {
   let startedMs = nowMs();
-  // The end of the task. `timeoutMs` limits each of its runs.
+  // The deadline of the entire task. `timeoutMs` limits each of its runs.
   let end = task.deadline;
   let mayFinish = task.finishesIfHealed;
   const suite = task.generated === undefined ? loaded : { ...loaded, prepared: scenarioOfRun(loaded.prepared, task) };
@@ -186,7 +187,7 @@ function run(task: RunTask, suite: LoadedSuite, hooks: RunHooks): SeedReply {
   );
   const judged = judgeFindings(task, suite, ran, hooks);
   const result = { ...(buildsTimeline ? ran.withTimeline(judged) : judged), planned };
-  // The full report of a finding waits for the other runs of the first job.
+  // Announce the finding now, because its full report has to wait for the other runs of the first job.
   const finding = result.findings.find(isUnwaived);
   if (finding !== undefined) onMilestone?.(findingMilestone(finding.description));
   const { filesRead } = ran.details;
@@ -209,7 +210,7 @@ function run(task: RunTask, suite: LoadedSuite, hooks: RunHooks): SeedReply {
   return { kind: 'ran', result, failures, filesRead, profile };
 }
 
-/** Makes the further runs that the base or `known` needs. */
+/** Makes the extra runs that decide whether the base version has the findings too, or whether `known` accepts them. */
 function judgeFindings(task: RunTask, { base }: LoadedSuite, ran: ExecutedRun, hooks: RunHooks): RunResult {
   const { result, prepared, controls } = ran;
   if (base !== undefined && !task.asksBase) return result;
@@ -217,7 +218,7 @@ function judgeFindings(task: RunTask, { base }: LoadedSuite, ran: ExecutedRun, h
   const judged = base
     ? askBase({ ...hooks, base, ran, scenariosAlone: task.scenariosAlone, provesBase })
     : withWaiversUntilAbort(result, prepared.scenario, controls);
-  // The end of the search's time leaves no question: the run counts as not made.
+  // If the search's time budget ran out during the extra runs, count the run as not made instead of inconclusive.
   if (result.verdict === 'failed' && judged.verdict === 'inconclusive') hooks.abortIfTimeIsOver();
   return judged;
 }
@@ -248,7 +249,10 @@ function runRegression(
   return { kind: 'ran', result: { ...explained, scenario: name }, failures: [], filesRead: details.filesRead };
 }
 
-/** An existing finding must not end the run before a new one. Programs go on by themselves, unless they are dead. */
+/**
+ * With `--base`, a finding that the base has too must not end the run before a new finding can occur. Runs of programs
+ * need no flag, because they continue anyway unless the system has stopped working.
+ */
 function keepsGoingForBase({ base, prepared }: LoadedSuite): true | undefined {
   return base !== undefined && prepared.scenario.programs === undefined ? true : undefined;
 }

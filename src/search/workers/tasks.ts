@@ -25,7 +25,7 @@ import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
 import { type LoadedSuite, runSeedTask, type SeedReply, type SeedTask, type TaskWrapper } from './seed-tasks.ts';
 
-/** Only the main thread takes a suite or a protocol that is already loaded. */
+/** Describes how to load a suite. Already loaded suites and protocols can be used only in the main thread. */
 export type SuiteSource =
   | { readonly kind: 'loaded'; readonly suite: LoadedSuite }
   | {
@@ -51,11 +51,11 @@ interface ShrinkTask {
   readonly failure: Failure;
   readonly runs: number;
   readonly enoughElements: number | undefined;
-  /** At its time, shrinking returns the smallest failure so far. */
+  /** When this deadline passes, shrinking returns the smallest failure so far. */
   readonly deadline: Deadline;
 }
 
-/** Counts the variations of a failure that fail too. At the time of its deadline, it returns the counts so far. */
+/** Counts how many variations of a failure also fail. When the deadline passes, it returns the counts so far. */
 interface VaryTask extends Pick<ShrinkTask, 'suite' | 'failure' | 'deadline'> {
   readonly kind: 'vary';
 }
@@ -71,8 +71,8 @@ export type TaskResult =
   | { readonly kind: 'shrunk'; readonly shrunk: ExplainedFailure | undefined };
 
 /**
- * A sign of life during a task. `shrink-run`: shrinking has made another run. `smaller`: it has a result so far.
- * `notice`: a program has failed before any fault.
+ * A status message during a task, which also serves as a heartbeat. `shrink-run`: shrinking has made another run.
+ * `smaller`: shrinking has an intermediate result. `notice`: a text for the user, e.g. that a program failed to start.
  */
 export type TaskStatus =
   | { readonly kind: 'alive' }
@@ -104,7 +104,7 @@ export function openTaskRunner(sources: readonly SuiteSource[], wrapTask?: TaskW
     run(task, report) {
       const suite = suites[task.suite];
       if (suite === undefined) throw new Error(`there are ${suites.length} suites, and no ${task.suite}`);
-      // The setup of a large run takes long, and polls no deadline.
+      // Check for an interrupt first, because the setup of a large run is slow and does not poll the deadline.
       if (task.deadline.isInterrupted) return { kind: 'given-up' };
       try {
         return runTask(task, suite(), report, wrapTask);
@@ -126,7 +126,7 @@ function runTask(
   if (task.kind === 'shrink') return shrink(task, suite, report);
   if (task.kind === 'vary') {
     const limits = { deadline: task.deadline, onProgress: () => report({ kind: 'alive' }) };
-    // The scenario of the failure has the values of `--set` already.
+    // The `--set` values are already applied to the failure's scenario.
     return { kind: 'varied', failure: withVariationCounts(task.failure, { ...suite.prepared, sets: [] }, limits) };
   }
   if (task.kind === 'expand')
@@ -142,7 +142,7 @@ function shrink(task: ShrinkTask, { prepared }: LoadedSuite, report: (status: Ta
     reportedRuns = runs;
   };
   const limits = { runs: task.runs, enoughElements: task.enoughElements, deadline: task.deadline, onRunProgress };
-  // `chaos` or earlier shrinking may have made the scenario of the failure.
+  // The failure's scenario may differ from the suite's, because `chaos` generated it or earlier shrinking changed it.
   const own = defined(prepareWith(prepared, task.failure.scenario), 'the scenario of a failure');
   const shrunk = shrinkAndSave(own, task.failure, limits, (failure) => report({ kind: 'smaller', failure }));
   return { kind: 'shrunk', shrunk };
@@ -161,7 +161,7 @@ function openRegression({ text, file }: Extract<SuiteSource, { kind: 'regression
   return requirePrepared(prepareRegression(failureFile));
 }
 
-/** The main thread has read the same text without errors. */
+/** Throws on errors. They would be a bug in tutti, because the main thread has already parsed the same text. */
 function requirePrepared<Value extends object>(read: Value | InvalidScenario): Value {
   if (!isInvalid(read)) return read;
   const [error] = read.errors;

@@ -98,9 +98,7 @@ describe('an exhaustive search', () => {
     expect(failure.schedule.base).toBe('defaults');
     expect(
       failure.counterexample?.elements.map(({ description, resultWithout }) => [description, resultWithout]),
-    ).toEqual([
-      [expect.stringMatching(/^chat1 loses power .*, and what it has not synced with it; it is back after/), 'passed'],
-    ]);
+    ).toEqual([[expect.stringMatching(/^chat1 loses power .* and its unsynced data; it is back after/), 'passed']]);
     expect(replay(failure, prepared).isReproduced).toBe(true);
   });
 

@@ -74,7 +74,7 @@ describe('parts', () => {
     [
       'there twice',
       [part(1), { ...part(1), file: 'p/x' }, part(2)],
-      [{ file: 'p/x', description: 'is shard 1 of 2 like p/1, and was ignored' }],
+      [{ file: 'p/x', description: 'was ignored, because p/1 is also shard 1 of 2' }],
     ],
     [
       'of something else',
