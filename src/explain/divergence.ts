@@ -22,7 +22,7 @@ export function findFirstDifference(options: RunOptions, isShared: boolean): Fir
   return { event, first: eventAt(index, first), second: eventAt(index, second) };
 }
 
-/** The entry of an event at this index, or its first entry if it has fewer. */
+/** Returns the description at `index`. If the event has fewer descriptions, returns its first one with a remark. */
 function eventAt(index: number, events: readonly DescribedEvent[]): DescribedEvent | null {
   const [event] = events;
   return events[index] ?? (event === undefined ? null : { ...event, text: `${event.text}, and nothing more` });
@@ -33,19 +33,19 @@ export type Execute = (executionOptions: ExecutionOptions) => RunDetails;
 
 /** The first event in which two runs differ. */
 export interface DivergenceView {
-  /** The first event that differs in its entries, in its content, or because one run has ended. */
+  /** The number of the first event that differs in its trace entries or content, or that only one run has. */
   readonly event: number;
   readonly first: readonly DescribedEvent[];
   readonly second: readonly DescribedEvent[];
 }
 
-/** How many events are traced in full. The digest of each of them is a checkpoint. */
+/** The maximum number of events that are traced in full, with a digest checkpoint after each one. */
 const maxTracedEvents = 4096;
 
 /**
- * Finds the first difference between two runs by bisecting the checkpoints of their digests. Then it executes both
- * again, and traces the events around the difference. Undefined if the runs are equal, or the difference does not show
- * again.
+ * Finds the first difference between two runs by bisecting over their digest checkpoints. Then executes both runs again
+ * to trace the events around the difference. Returns undefined if the runs are equal, or if the difference does not
+ * recur.
  */
 export function firstDivergence(one: Execute, other: Execute): DivergenceView | undefined {
   const both = (trace: (run: Execute) => WindowTrace) => [trace(one), trace(other)] as const;
@@ -79,7 +79,7 @@ interface WindowTrace {
   readonly events: number;
   readonly digest: string;
   readonly checkpoints: RunDetails['checkpoints'];
-  /** By event number. */
+  /** The descriptions of the trace entries, keyed by event number. */
   readonly descriptions: ReadonlyMap<number, readonly DescribedEvent[]>;
 }
 
@@ -101,7 +101,10 @@ function traceWindow(run: Execute, { after, by }: EventWindow, described?: Event
   return { events, digest, checkpoints, descriptions };
 }
 
-/** The first window in which the two differ: between two checkpoints, or after the last common one. */
+/**
+ * Returns the first range of events in which the two executions differ: between two checkpoints, or after their last
+ * common checkpoint.
+ */
 function divergingWindow(
   [one, other]: readonly [WindowTrace, WindowTrace],
   { after }: EventWindow,

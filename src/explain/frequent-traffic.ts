@@ -1,4 +1,4 @@
-/** Names the most frequent traffic of a run that has reached its timeout or its limit of events. */
+/** Describes the most frequent traffic in a run that hit its timeout or its event limit. */
 
 import { groupBy, lastOf } from '../base/lists.ts';
 import { masked } from '../base/secrets.ts';
@@ -6,12 +6,12 @@ import type { SampledPacket, TrafficSample } from '../run/counters/traffic-sampl
 import { decodeBytes, toLine } from './trace/traffic/describe-bytes.ts';
 import { shapeOf } from './trace/transfer-text.ts';
 
-/** A request and its response are equally frequent. */
+/** Two lines, because a request and its response are equally frequent and both should be shown. */
 const maxLines = 2;
 const maxNames = 2;
 const maxCharacters = 60;
 
-/** Fewer samples give no useful estimate. */
+/** Traffic with fewer samples than this is not reported, because its estimated rate would be unreliable. */
 const minSamples = 20;
 
 export function frequentTrafficLines({
@@ -37,7 +37,8 @@ export function frequentTrafficLines({
       const earlyCount = group.filter(({ atUs }) => atUs < halfUs).length;
       const early = `about ${rateOf(earlyCount)} a second in the first half of the run`;
       const late = `then ${rateOf(group.length - earlyCount)}${hasFaults ? '' : ', without a fault'}`;
-      // A decoder may reveal more, such as the content of a WebSocket frame.
+      // Mask secrets again after decoding, because a decoder may reveal more text, such as the content of a WebSocket
+      // frame.
       return `most frequent traffic: \`${masked(secrets, textOf(masked(secrets, lastOf(group))))}\` ${route}, ${early}, ${late}`;
     });
 }

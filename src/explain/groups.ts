@@ -1,23 +1,24 @@
 /**
- * Arranges findings by their explanations. The findings of one key with different first differences are its variants,
- * and related findings of different keys form a group. Only reports use this: it affects no verdict.
+ * Groups findings for display. Findings with the same key are separate variants if their messages went wrong at
+ * different steps. Findings with different keys form a group if they concern the same message or the same step. Only
+ * reports use this: it affects no verdict.
  */
 import { itemAt } from '../base/lists.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import type { Finding, PathDifference } from '../judge/index.ts';
 
-/** For each key, including its first finding. Each variant costs a timeline and a file. */
+/** The limit per finding key, counting the first finding. Each variant costs a timeline and a failure file. */
 const maxVariants = 3;
 
 type Difference = PathDifference | undefined;
 
-/** False if the trace does not show one of them. */
+/** Whether two messages went wrong at the same step. Returns false if either step is unknown. */
 export function isSameDifference(one: Difference, other: Difference): boolean {
   if (one === undefined || other === undefined) return false;
   return one.step === other.step && one.program === other.program && one.output === other.output;
 }
 
-/** False if the trace does not show one of them. */
+/** Whether two messages went wrong at different steps. Returns false if either step is unknown. */
 export function isOtherDifference(one: Difference, other: Difference): boolean {
   return one !== undefined && other !== undefined && !isSameDifference(one, other);
 }
@@ -26,7 +27,10 @@ export function differenceOf({ explanation }: Finding): Difference {
   return explanation?.difference;
 }
 
-/** Of the items of one key: the first, and then the first with each further difference. */
+/**
+ * Given items with the same finding key, returns the first item, and the first item for each other step that went
+ * wrong.
+ */
 export function variantsAmong<Item>(items: readonly Item[], of: (item: Item) => Difference): readonly Item[] {
   const variants = items.slice(0, 1);
   for (const item of items) {
@@ -38,12 +42,15 @@ export function variantsAmong<Item>(items: readonly Item[], of: (item: Item) => 
 
 export type Relation = 'message' | 'difference';
 
-/** Only for findings of one run, because other runs reuse the ids. */
+/** Both findings must come from the same run, because different runs reuse message ids. */
 export function isAboutSameMessage(one: Finding, other: Finding): boolean {
   return subjectsOf(one).some((id) => subjectsOf(other).includes(id));
 }
 
-/** A wrong order concerns two messages. For other kinds, `related` only shows the gap. */
+/**
+ * Returns the ids of the messages that a finding is about. An order violation is about two messages. For other kinds,
+ * `related` is only evidence, such as the later message that reveals a gap.
+ */
 function subjectsOf({ kind, explanation, messageId, related }: Finding): readonly string[] {
   const ids = [messageId ?? explanation?.messageId, kind === 'out-of-order' ? related : undefined];
   return ids.filter((id) => id !== undefined);
@@ -56,8 +63,8 @@ interface Grouped<Item> {
 }
 
 /**
- * Moves each item into the first group that it is related to. Only the relation to the first item of a group counts,
- * so a chain of relations joins no unrelated findings. The variants of one key stay apart.
+ * Moves each item into the first group that it is related to. An item is compared only with the first item of a group,
+ * so that a chain of relations cannot join unrelated findings. Findings with the same key never share a group.
  */
 export function inGroups<Item>(
   items: readonly Item[],

@@ -10,7 +10,10 @@ import { titleOf } from './title/first-difference.ts';
 import { subjectOf } from './title/subject.ts';
 import { sentenceOf } from './title/title.ts';
 
-/** Gives each finding its explanation. This costs a pass over the trace. A run without a trace stays as it is. */
+/**
+ * Adds an explanation to each finding, which costs one pass over the trace. A run without a trace is returned
+ * unchanged.
+ */
 export function withExplanations<Run extends FinishedRun>(run: Run): Run {
   const { result, details, allowedExits } = run;
   const { trace } = details;
@@ -28,7 +31,7 @@ function withExplanation(trace: Trace, finding: Finding): Finding {
   return explanation === undefined ? finding : { ...finding, explanation };
 }
 
-/** Undefined if the trace adds nothing to the finding's description. */
+/** Returns undefined if the trace does not cover the finding, or adds nothing to its description. */
 export function explanationOf(trace: Trace, finding: Violation): Explanation | undefined {
   if (!covers(trace, finding.event)) return undefined;
   const graph = HopGraph.of(trace);
@@ -44,9 +47,9 @@ export function explanationOf(trace: Trace, finding: Violation): Explanation | u
 }
 
 /**
- * Adds the timeline of the first finding, and the explanation that it proves. Without a finding, the timeline shows the
- * faults, and the messages next to them. `isShrunk`: the finding needs each fault and operation of the run.
- * A late finding of a long run costs a repetition.
+ * Adds the timeline and the explanation of the first finding. Without a finding, the timeline shows the faults and the
+ * messages sent around them. `isShrunk` means that the finding needs every fault and operation of the run. If the run
+ * is long and its trace does not cover the finding, the run is executed again.
  */
 export function withTimeline<Result extends { readonly findings: readonly Finding[] }>(
   trace: Trace,

@@ -1,4 +1,4 @@
-/** What nodes do apart from passing messages on: requests, answers and output. Equal acts share a pattern. */
+/** Finds what nodes do besides forwarding messages: their requests, responses and log output. Each one is an `Act`. */
 import { printable } from '../../base/escape.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { isRoutine, templateOf } from '../../programs/routine-output.ts';
@@ -11,14 +11,17 @@ import type { HopGraph } from './hop-graph.ts';
 export interface Act {
   readonly index: number;
   readonly text: string;
-  /** Equal for acts that differ only in numbers, random ids and messages. */
+  /** The text with numbers, random ids and message texts masked, so that similar acts can be compared. */
   readonly pattern: string;
 }
 
-/** Python indents the source of a frame by four spaces. The line of an exit has the frame that matters. */
+/**
+ * Matches the lines of a stack trace. Python indents the source line of a frame by four spaces. These lines can be
+ * dropped, because the description of an exit already names the relevant frame.
+ */
 const stackLine = /^(\s+(at|File) | {4}|\t|\W*$|Traceback \(|goroutine \d|created by |[\w/]+\.\S+\(.*\)$)/;
 
-/** A line of minified code has megabytes. */
+/** Lines are truncated, because a line of minified code can be megabytes long. */
 const maxLineLength = 500;
 
 /** The lines that an entry prints, without stack traces. */
@@ -51,7 +54,10 @@ export interface Reaction {
   readonly output: readonly Act[];
 }
 
-/** What the reader of a transfer has done right after its read, and before its next fault. */
+/**
+ * Returns the response and the log output of a transfer's receiver, within `promptUs` of the read and before the
+ * receiver's next fault.
+ */
 export function reactionTo(graph: HopGraph, { from, to, ids, connection, readIndex }: Transfer): Reaction {
   if (readIndex === undefined) return { answer: undefined, output: [] };
   const promptIndex = graph.endOfTime(graph.timeOf(readIndex) + promptUs);

@@ -1,6 +1,6 @@
 /**
- * The hops of a message within a node: into its files, and into the `state()` of a protocol. A compressed or encrypted
- * copy is not recognized.
+ * Tracks the copies of a message inside a node: in its files, and in the `state()` of a protocol. A compressed or
+ * encrypted copy is not recognized.
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
@@ -9,19 +9,19 @@ import { indexOfId, mentions } from '../trace/mentions.ts';
 import { dropsItem, stateChanges } from '../trace/state-changes.ts';
 import type { HopGraph, MessagePath } from './hop-graph.ts';
 
-/** One place in a file that has held the message. */
+/** A location in a file to which the message was written. */
 export interface Copy {
   readonly node: NodeId;
   readonly writeIndex: number;
   readonly offset: number;
-  /** Its latest name. */
+  /** The name of the file after all renames so far. */
   file: string;
   /** The first sync that covers the write. It may have failed. */
   syncIndex?: number;
   readonly renames: number[];
   /** The first power loss that has damaged another part of the file. */
   damageIndex?: number;
-  /** The entry that has destroyed it. For a write that has failed, that write. */
+  /** The trace entry that destroyed this copy. If the write itself failed, this equals `writeIndex`. */
   endIndex?: number;
 }
 
@@ -40,7 +40,11 @@ export function diskWritesOf(graph: HopGraph, id: MessageId): readonly number[] 
   return getOrCreate(writesByGraph, graph, index).get(id) ?? [];
 }
 
-/** If the node has not written the message before `endIndex`: a write that shows that tutti can read its files. */
+/**
+ * Proves that the node did not write the message to disk before `endIndex`. Returns the index of the node's write of
+ * some message, which shows that tutti can recognize messages in its files. Returns undefined if there is no such
+ * proof.
+ */
 export function proofOfNoWrite(graph: HopGraph, path: MessagePath, node: NodeId, endIndex: number): number | undefined {
   const writeOf = (id: MessageId) => diskWritesOf(graph, id).find((index) => graph.at(index).node === node);
   const isTraced = graph.at(path.sentIndex).event >= graph.trace.firstEvent;
@@ -49,7 +53,7 @@ export function proofOfNoWrite(graph: HopGraph, path: MessagePath, node: NodeId,
   return writes.findLast((index) => index < path.sentIndex) ?? writes[0];
 }
 
-/** The copies of one node before `endIndex`, oldest first. */
+/** Returns the copies of the message that the node wrote to disk before `endIndex`, oldest first. */
 export function copiesOf(graph: HopGraph, { id }: MessagePath, node: NodeId, endIndex: number): readonly Copy[] {
   const writes = new Set(diskWritesOf(graph, id).filter((index) => graph.at(index).node === node));
   const [firstIndex = endIndex] = writes;
@@ -64,11 +68,11 @@ export function copiesOf(graph: HopGraph, { id }: MessagePath, node: NodeId, end
     live = live.filter((copy) => copy.endIndex === undefined);
     if (!writes.has(index) || entry.what !== 'disk') continue;
     const copy = copyWrittenBy(entry, index, id);
-    // A database writes the same page again and again.
+    // A database rewrites the same page many times. Count that as one copy.
     if (live.some(({ file, offset }) => file === copy.file && offset === copy.offset)) continue;
     copies.add(copy);
     if (copy.endIndex !== undefined) continue;
-    // Retries may append thousands of copies. The first and the latest of a file stand for all.
+    // Retries may append thousands of copies, so keep only the first and the latest copy in each file.
     const [, superseded] = live.filter(({ file }) => file === copy.file);
     if (superseded !== undefined) copies.delete(superseded);
     live = [...live.filter((each) => each !== superseded), copy];
@@ -116,7 +120,7 @@ export function isWithin(file: string, path: string): boolean {
   return `${file}/`.startsWith(`${path}/`);
 }
 
-/** The entry of the power loss to which a `data-loss` belongs. */
+/** Returns the index of the power loss that caused the `data-loss` entry at `lossIndex`. */
 export function powerLossOf(graph: HopGraph, lossIndex: number): number {
   let index = lossIndex;
   while (graph.at(index).what === 'data-loss') index--;
@@ -151,7 +155,10 @@ export function stateDropsOf(graph: HopGraph, path: MessagePath, node: NodeId, e
   return drops;
 }
 
-/** A queue drops each message in the event in which the node applies it, or passes it on. */
+/**
+ * Whether the node applied or forwarded the message in this event. Removing the message from a queue is then normal,
+ * and not a loss.
+ */
 function isDoneWith(graph: HopGraph, { id }: MessagePath, stateIndex: number): boolean {
   const { node, event } = graph.at(stateIndex);
   return graph.indicesOf(node, graph.endOf(event - 1), stateIndex).some((index) => {

@@ -1,6 +1,7 @@
 /**
- * A trace as a graph. Its nodes are processes, and each edge is a hop: a write or a packet that carries a message. The
- * title, the timeline and the diagram of a finding all read this graph. Each `index` and `…Index` points into `entries`.
+ * A trace as a graph. Its nodes are processes, and each edge is a hop: a socket write or a packet that carries a
+ * message. The one-sentence explanation, the timeline and the diagram of a finding are all built from this graph. Each
+ * `index` and `…Index` points into `entries`.
  */
 
 import { itemAt, partitionPoint } from '../../base/lists.ts';
@@ -19,13 +20,13 @@ export interface MessagePath {
   readonly message: Message;
   readonly room: RoomId;
   readonly sender: NodeId;
-  /** The entry in which the sender is asked to send it. */
+  /** The trace entry in which the sender is asked to send the message. */
   readonly sentIndex: number;
   readonly isProbe: boolean;
   readonly isEdit: boolean;
   readonly hops: Transfer[];
   readonly deliveries: Delivery[];
-  /** The requests to edit or delete it. */
+  /** The requests to edit or delete the message. */
   readonly changes: { readonly id: MessageId; readonly index: number }[];
 }
 
@@ -43,22 +44,24 @@ const graphsByTrace = new WeakMap<Trace, HopGraph>();
 export class HopGraph {
   readonly trace: Trace;
   readonly entries: readonly TraceEntry[];
-  /** Also those without a message. */
+  /** All socket writes and packets, including those that carry no message. */
   readonly transfers: readonly Transfer[];
-  /** In the order of sending. */
+  /** The path of each message, in the order in which the messages were sent. */
   readonly paths = new Map<MessageId, MessagePath>();
   readonly messages = new Map<MessageId, Message>();
-  /** By message or change, the entry of its last outcome. */
+  /** Maps the id of a message or a change request to the trace entry of its last reported outcome. */
   readonly outcomes = new Map<MessageId, number>();
   readonly idsIn: (value: unknown) => readonly MessageId[];
-  /** The first entry of a fresh client, or else the end of the trace. */
+  /**
+   * The index at which the final reads begin: the first entry of a fresh client. Without one, the length of the trace.
+   */
   readonly finalReadsIndex: number;
   readonly #written = new Map<number, Transfer>();
   readonly #read = new Map<number, Transfer[]>();
   readonly #ofNodes = new Map<NodeId, number[]>();
   readonly #withList = new Set<NodeId>();
 
-  /** One pass builds the graph for all findings of a run. */
+  /** Returns the graph of the trace. It is cached, so that all findings of a run share one pass over the trace. */
   static of(trace: Trace): HopGraph {
     return getOrCreate(graphsByTrace, trace, () => new HopGraph(trace));
   }
@@ -98,23 +101,28 @@ export class HopGraph {
     return this.trace.nodes[Math.abs(node)]?.isFreshClient === true;
   }
 
-  /** The same for all instances. */
+  /**
+   * Returns the name of the node's program, which all its instances share. Without a program, returns the node's name.
+   */
   programOf(node: NodeId): string {
     return this.trace.nodes[Math.abs(node)]?.program ?? this.nameOf(node);
   }
 
-  /** The process that a user shares with others; otherwise the node itself. See `shared-processes.ts`. */
+  /**
+   * For a virtual user, returns the id of the process that it shares with other users (see `shared-processes.ts`). For
+   * any other node, returns the node itself.
+   */
   processOf(node: NodeId): NodeId {
     const machine = this.trace.nodes[node]?.machine;
     return machine === undefined ? node : processOf(machine);
   }
 
-  /** Whether the end of a hop is this node, or a connection of its process that may be its own. */
+  /** Whether `end`, the sender or receiver of a hop, is this node or the shared process in which the node runs. */
   isAt(end: NodeId, node: NodeId): boolean {
     return end === node || end === this.processOf(node);
   }
 
-  /** Whether the client reports the list that its user sees, and so places each message by itself. */
+  /** Whether the client reports the message list that its user sees. Such a client decides the display order itself. */
   showsList(node: NodeId): boolean {
     return this.#withList.has(node);
   }
@@ -127,12 +135,12 @@ export class HopGraph {
     return this.at(index).atUs;
   }
 
-  /** The index behind the entries of this event. */
+  /** Returns the index just past the last trace entry of this event. */
   endOf(event: number): number {
     return partitionPoint(this.entries, (entry) => entry.event <= event);
   }
 
-  /** The index behind the entries up to this time. */
+  /** Returns the index just past the last trace entry at or before this time. */
   endOfTime(atUs: number): number {
     return partitionPoint(this.entries, (entry) => entry.atUs <= atUs);
   }
@@ -149,12 +157,12 @@ export class HopGraph {
     return this.#written.get(index);
   }
 
-  /** The transfers of which this entry reads a part. */
+  /** Returns the transfers that this trace entry reads, completely or partly. */
   readAt(index: number): readonly Transfer[] {
     return this.#read.get(index) ?? [];
   }
 
-  /** By message, the ids of others in its text, as in "did you get c1-2?". */
+  /** Maps each message to the ids of other messages that its text quotes, as in "did you get c1-2?". */
   #findQuotes(): ReadonlyMap<MessageId, readonly MessageId[]> {
     const quotes = Array.from(this.messages, ([id, { bytes }]) => {
       const others = this.idsIn(Buffer.from(bytes).toString('latin1')).filter((each) => each !== id);
@@ -183,7 +191,7 @@ export class HopGraph {
     const { node } = entry;
     if (isObservation(entry, 'outcome')) this.outcomes.set(entry.detail[1], index);
     if (isObservation(entry, 'listed')) this.#withList.add(node);
-    // An entry that settles in a list is also observed as a delivery.
+    // A message that stops being pending in a list is also reported as `delivered`. Do not count it twice.
     if (isObservation(entry, 'delivered') && this.showsList(node)) return;
     for (const message of deliveredIn(entry)) {
       const path = this.paths.get(message.id);
@@ -193,7 +201,9 @@ export class HopGraph {
   }
 }
 
-/** A quoted id follows the id of the message that quotes it. */
+/**
+ * Removes the ids that are only quoted in another message's text. They directly follow the id of the quoting message.
+ */
 function withoutQuoted(ids: readonly MessageId[], quotes: ReadonlyMap<MessageId, readonly MessageId[]>) {
   let expected: readonly MessageId[] = [];
   return ids.filter((id) => {
@@ -210,7 +220,7 @@ function deliveredIn(entry: TraceEntry): readonly Message[] {
   return entry.detail[1].entries.flatMap(({ message, isPending }) => (isPending ? [] : message));
 }
 
-/** The text of an edit has its id as the second word. */
+/** Returns the id of the edit that the delivered text shows, if any. An edited text has that id as its second word. */
 export function editShownBy({ bytes }: Message, { changes }: MessagePath): MessageId | undefined {
   if (changes.length === 0) return undefined;
   const [, secondWord] = Buffer.from(bytes).toString().split(' ', 2);

@@ -1,4 +1,4 @@
-/** Walks through the graph: the hops that have brought a message to a node, and the route of a healthy message. */
+/** Graph traversals: the hops that brought a message to a node, and the route of a comparable message that arrived. */
 import { itemAt, lastOf } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
@@ -11,7 +11,9 @@ export interface Route {
   readonly hops: readonly Transfer[];
 }
 
-/** The hops that the node has begun to read before this entry, in the order of their reads. */
+/**
+ * Returns the hops of the message that the node began to read before the entry `index`, in the order of their reads.
+ */
 export function inputsOf(graph: HopGraph, { hops }: MessagePath, node: NodeId, index: number): readonly ReadHop[] {
   return hops
     .filter(isRead)
@@ -19,14 +21,18 @@ export function inputsOf(graph: HopGraph, { hops }: MessagePath, node: NodeId, i
     .sort((one, other) => one.readIndex - other.readIndex);
 }
 
-/** The answer after which the sender has reported the outcome. It may have the id without the message. */
+/**
+ * Returns the last hop that the sender read before it reported the message's outcome. This acknowledgement may contain
+ * only the message's id, without its text.
+ */
 export function acknowledgementOf(graph: HopGraph, path: MessagePath): ReadHop | undefined {
   return inputsOf(graph, path, path.sender, graph.outcomes.get(path.id) ?? 0).at(-1);
 }
 
 /**
- * The hops that have brought the message to the writer of `last`, and then `last` itself. A node may have had the message
- * many times. The chain takes its latest input, and visits a node at most twice, as in client, server, db, server, client.
+ * Returns the hops that brought the message to the writer of `last`, followed by `last` itself. A node may have
+ * received the message many times. The chain uses the node's latest input, and visits a node at most twice, as in
+ * client, server, db, server, client.
  */
 export function chainTo(graph: HopGraph, path: MessagePath, last: Transfer): readonly Transfer[] {
   const chain = [last];
@@ -45,8 +51,8 @@ export function chainTo(graph: HopGraph, path: MessagePath, last: Transfer): rea
 }
 
 /**
- * The route that the message should have taken to the target: that of the most similar message that has arrived. Without
- * one that has reached the target, it leads to another client of a server that the target talks to.
+ * Returns the route that the message should have taken to the target: the route of the most similar message that
+ * arrived. If no message reached the target, the route leads to another client of a server that the target talks to.
  */
 export function healthyRoute(graph: HopGraph, path: MessagePath, target: NodeId, endIndex: number): Route | undefined {
   const peers = new Set(graph.indicesOf(target).map((index) => graph.at(index).other));
@@ -60,7 +66,7 @@ export function healthyRoute(graph: HopGraph, path: MessagePath, target: NodeId,
       delivery.node === other.sender,
       delivery.index >= endIndex,
       other.room !== path.room,
-      // The target may have moved to another server.
+      // Prefer a later message, because the target may have moved to another server.
       other.sentIndex < path.sentIndex,
       other.sender !== path.sender,
       Math.abs(other.sentIndex - path.sentIndex),
@@ -85,8 +91,9 @@ function compareLists(one: readonly number[], other: readonly number[]): number 
 const blindSpotsByGraph = new WeakMap<HopGraph, ReadonlySet<string>>();
 
 /**
- * Whether the graph would show a hop of this message between two nodes. It may not, if the trace begins later, if they
- * have exchanged unreadable bytes, or if any message has reached that program without a visible hop.
+ * Whether a hop of this message between the two nodes would be visible in the graph. Returns false if the trace begins
+ * after the message was sent, if `from` sent unreadable bytes to `to`, or if any message reached the program of `to`
+ * without a visible hop.
  */
 export function isObservable(graph: HopGraph, { sentIndex }: MessagePath, from: NodeId, to: NodeId): boolean {
   if (graph.at(sentIndex).event < graph.trace.firstEvent) return false;

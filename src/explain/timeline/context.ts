@@ -1,6 +1,7 @@
 /**
- * Rules 2 to 6: the events around the path. The deciding event often has no message in it: a cursor, a lock, an
- * election. No rule knows a command by name. Each takes the candidates that are nearest in time to the path.
+ * Timeline rules 2 to 6 of `../README.md`: the events around the path of a message. The decisive event often contains
+ * no message, such as a cursor update, a lock or an election. No rule depends on the name of a command. Each rule takes
+ * the candidates that are nearest in time to the path.
  */
 import { groupBy, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
@@ -15,13 +16,13 @@ import { isBetween, type Transfer } from '../trace/transfers.ts';
 import { beginsFault, endOfFault, nameOfFault } from './faults.ts';
 import { type Line, linesAt } from './lines.ts';
 
-/** The events that one rule may add. */
+/** The maximum number of events that one rule adds to a timeline. */
 export const maxPerRule = 4;
 
-/** Up to this many faults between two healthy messages may all be needed, as in a scenario that is aimed by hand. */
+/** Up to this many suspect faults are all shown, because a hand-written scenario may need every one of them. */
 export const fewFaults = 10;
 
-/** Indices of entries, both included. */
+/** A range of trace entry indices, including both ends. */
 interface Span {
   readonly from: number;
   readonly to: number;
@@ -29,20 +30,27 @@ interface Span {
 
 export interface Context extends Subject {
   readonly title: Title;
-  /** The entries of the path. */
+  /** The indices of the trace entries on the message's path. */
   readonly anchors: readonly number[];
-  /** The nodes of the path. */
+  /** The nodes on the message's path. */
   readonly nodes: ReadonlySet<NodeId>;
-  /** From the request to the delivery of each other message that has arrived, apart from the path and from faults. */
+  /**
+   * The periods of normal operation. Each runs from the send request to the delivery of another message, and contains
+   * no fault and no entry of the path.
+   */
   readonly healthy: readonly Span[];
-  /** The time around each entry of the path, between two healthy messages. Other tests of the run lie outside. */
+  /**
+   * For each entry of the path, the period between the `healthy` deliveries before and after it. This excludes other
+   * tests in the same run.
+   */
   readonly suspect: readonly Span[];
 }
 
 export function contextOf(subject: Subject, title: Title, anchors: readonly number[]): Context {
   const { graph, path, target, endIndex } = subject;
   const others = [...graph.paths.values()].filter((other) => other !== path);
-  // A server or a producer gets no messages, and a fresh client gets all at the end.
+  // A server or a producer receives no messages, and a fresh client receives them all at the end. For these targets, a
+  // delivery to any other client counts as normal operation.
   const isReceiver =
     !graph.isFreshClient(target) && others.some(({ deliveries }) => deliveries.some(({ node }) => node === target));
   const ofPath = anchors.filter((index) => title.clauses.every(({ healthyIndex }) => healthyIndex !== index));
@@ -77,7 +85,9 @@ function overlaps(spans: readonly Span[], from: number, to = from): boolean {
   return spans.some((span) => span.from <= to && from <= span.to);
 }
 
-/** The candidates in a suspect span that are nearest to an entry of the path. Of each kind, only the nearest counts. */
+/**
+ * Returns the candidates in a `suspect` span that are nearest in time to the message's path, at most one of each kind.
+ */
 function nearest<Item extends { readonly index: number; readonly endIndex?: number | undefined }>(
   { graph, anchors, suspect }: Context,
   candidates: readonly Item[],
@@ -95,11 +105,14 @@ function nearest<Item extends { readonly index: number; readonly endIndex?: numb
     .map(([{ item }]) => item);
 }
 
-/** Rule 2: the faults. A shrunk run needs all of its faults, preemptions and operations. */
+/**
+ * Rule 2: selects the faults to show. For a shrunk run, shows all faults, preemptions and operations, because each is
+ * needed.
+ */
 export function faultLines(context: Context, isShrunk: boolean): { lines: readonly Line[]; all: readonly number[] } {
   const { graph, nodes } = context;
   const faults = indicesOf(context, (entry, index) => beginsFault(graph, entry, index));
-  // A crash loop, or a full disk, repeats one line.
+  // A crash loop or a full disk would repeat the same line many times, so merge the repetitions.
   const repeats = (index: number) => ['exit-reason', 'disk'].includes(graph.at(index).what);
   const distinct = groupBy(faults, (index) =>
     repeats(index) ? `${graph.at(index).node} ${templateOf(nameOfFault(graph, index))}` : index,
@@ -114,7 +127,7 @@ export function faultLines(context: Context, isShrunk: boolean): { lines: readon
     const preemptions = linesWhere(context, ({ what }) => what === 'preemption');
     return { all, lines: [...distinct, ...preemptions, ...requests, ...sendLines(context)] };
   }
-  // Rule 1 has the faults of the message's own packets.
+  // Skip packet faults: rule 1 (`path.ts`) already shows those that hit the message's own packets.
   const ofNodes = distinct.filter(({ index }) => !isPacketEntry(graph.at(index)));
   const matters = (node: NodeId) => nodes.has(node) || !graph.isClient(node);
   const near = ofNodes.filter(({ index }) => sidesOf(graph.at(index)).every((side) => side.some(matters)));
@@ -123,7 +136,9 @@ export function faultLines(context: Context, isShrunk: boolean): { lines: readon
   return { all, lines: [...(distinct.length <= maxPerRule ? distinct : chosen), ...nearest(context, requests)] };
 }
 
-/** The messages and changes of the workload. A long series has one line. */
+/**
+ * Returns lines for the workload's broadcasts, edits and deletions. A long series from one client gets a single line.
+ */
 function sendLines(context: Context): readonly Line[] {
   const { graph } = context;
   const isSend = (entry: TraceEntry) =>
@@ -137,7 +152,10 @@ function sendLines(context: Context): readonly Line[] {
   });
 }
 
-/** Rule 3: the answer to each last hop, and the ends and first requests of the connections at that place. */
+/**
+ * Rule 3: the connections between the two nodes where the message went wrong. Shows the response to each last hop, the
+ * close of a connection, and the first requests after a reconnect.
+ */
 export function connectionLines(context: Context): readonly Line[] {
   const { graph, title, endIndex } = context;
   const { node, peer = context.target } = title;
@@ -147,7 +165,7 @@ export function connectionLines(context: Context): readonly Line[] {
   const hops = [...title.hops, ...healthyHops].filter((hop) => isBetween(hop, [node, peer]));
   const isCommand = (each: Transfer) => each.isRequest && each.ids.length === 0 && actsIn(graph, each).length > 0;
   const requests = transfers.filter(isCommand);
-  // The request for a page or a stream has the cursor.
+  // If a hop is a response, show its request too, because a request for a page or a stream contains the cursor.
   const causes = hops
     .filter(({ isRequest }) => !isRequest)
     .map((hop) => requests.findLast(({ connection, index }) => connection === hop.connection && index < hop.index));
@@ -189,12 +207,15 @@ export function connectionAt(graph: HopGraph, index: number): string | undefined
   return what === 'socket' ? detail.connection : undefined;
 }
 
-/** The first message or fault. */
+/** Returns the index at which startup ends: that of the first broadcast or fault. */
 function startupEndOf({ entries }: HopGraph): number {
   return entries.findIndex((entry) => isFault(entry) || broadcastOf(entry) !== undefined);
 }
 
-/** Rule 4: the output and the commands on the path that are new: they occur neither earlier, nor for a healthy message. */
+/**
+ * Rule 4: the log output and commands on the path that are new, meaning that they occur neither earlier in the run nor
+ * while another message is delivered normally.
+ */
 export function unusualLines(context: Context): readonly Line[] {
   const { graph, nodes, healthy, path } = context;
   const onsetIndex = Math.min(...context.suspect.map(({ from }) => from));
@@ -207,7 +228,7 @@ export function unusualLines(context: Context): readonly Line[] {
   const output = printers.flatMap((node) => outputOf(graph, node, 0, graph.entries.length));
   const naming = output.filter(({ text }) => path !== undefined && graph.idsIn(text).includes(path.id));
   const printed = nearest(context, [...naming, ...unusual(output)], ({ pattern }) => pattern);
-  // A server off the path may have a say, such as the one with the locks. Another client has none.
+  // A server that is not on the path may still matter, such as a lock server. An uninvolved client does not.
   const isHeard = (node: NodeId) => nodes.has(node) || !graph.isClient(node);
   const isNear = ({ node, other }: TraceEntry) =>
     isHeard(node) && isHeard(other) && (nodes.has(node) || nodes.has(other));
@@ -225,7 +246,10 @@ export function unusualLines(context: Context): readonly Line[] {
   ];
 }
 
-/** The reverse: the last request on the connection of the healthy hop that its sender has not made since a fault. */
+/**
+ * Finds a request that is missing after a fault, such as a subscription that was not renewed. Returns the last request
+ * on the comparison message's connection that its sender has not repeated since the fault.
+ */
 function unrepeatedLines({ graph, title, path, endIndex }: Context): readonly Line[] {
   const { node, peer, step, route } = title;
   const hop = route?.hops.findLast(({ from, to }) => from === node && to === peer);
@@ -241,7 +265,10 @@ function unrepeatedLines({ graph, title, path, endIndex }: Context): readonly Li
   return last === undefined || faultIndex < hop.index ? [] : [{ index: last.index, remark: 'never repeated' }];
 }
 
-/** Rule 5: the nearest other message that the node has read while this one was unanswered, or the reverse. */
+/**
+ * Rule 5: the nearest other message that the node read, among those that awaited their outcome at the same time as this
+ * one.
+ */
 export function rivalLines(context: Context): readonly Line[] {
   const { graph, title, path } = context;
   if (path === undefined || graph.isClient(title.node)) return [];
@@ -262,7 +289,7 @@ export function rivalLines(context: Context): readonly Line[] {
   }));
 }
 
-/** Rule 6: changes of leader, and the rare steps that a protocol reports, each with the event that has caused it. */
+/** Rule 6: leader changes and the rare events that a protocol reports, each with the packet that caused it. */
 export function protocolLines(context: Context): readonly Line[] {
   const { graph, target } = context;
   const reports = (...names: readonly string[]) =>

@@ -1,4 +1,6 @@
-/** The faults and exits of a trace. One line stands for a fault, its end, and the data that it has destroyed. */
+/**
+ * Describes the faults and exits in a trace. One timeline line covers a fault, its end, and the data that it destroyed.
+ */
 import type { MessageId } from '../../contract/index.ts';
 import { eventKinds, isFault, type LostData, operationOf, sidesOf, type TraceEntry } from '../../simulator/index.ts';
 import { loses } from '../graph/copies.ts';
@@ -6,7 +8,10 @@ import type { HopGraph } from '../graph/hop-graph.ts';
 import { formatTime } from '../title/title.ts';
 import { describeEvent, describeLostData } from '../trace/describe.ts';
 
-/** Whether the entry is a fault or an exit that no other entry stands for. */
+/**
+ * Whether the entry is a fault or an exit that gets its own line, and is not just a duplicate or an effect of another
+ * entry.
+ */
 export function beginsFault({ entries }: HopGraph, entry: TraceEntry, index: number): boolean {
   const { what, name } = entry;
   if (what === 'exit-reason') return true;
@@ -17,13 +22,13 @@ export function beginsFault({ entries }: HopGraph, entry: TraceEntry, index: num
   return !hasReason && !isConsequence && !isMirror(entry, previous);
 }
 
-/** A fault of links in both directions has two entries in a row. */
+/** Whether two entries are the two directions of one link fault. The trace records them one after the other. */
 function isMirror(entry: TraceEntry, other: TraceEntry | undefined): boolean {
   if (eventKinds[entry.what].fault !== 'link' || other?.what !== entry.what || other.atUs !== entry.atUs) return false;
   return sidesOf(entry).join(' ') === sidesOf(other).toReversed().join(' ');
 }
 
-/** Without times and losses. */
+/** Describes a fault without its end time and without the data that it destroyed. */
 export function nameOfFault(graph: HopGraph, index: number): string {
   const entry = graph.at(index);
   const operation = operationOf(entry);
@@ -39,7 +44,9 @@ export function describeFault(graph: HopGraph, index: number, followed: readonly
   return nameOfFault(graph, index) + end + describeLosses(graph, index, followed);
 }
 
-/** The data that a power loss has taken. A file that had a followed message comes first. */
+/**
+ * Describes the data that a power loss destroyed. Names one file, preferably one that contained a `followed` message.
+ */
 function describeLosses({ entries }: HopGraph, powerLossIndex: number, followed: readonly MessageId[]): string {
   const losses: LostData[] = [];
   const nextEntry = () => entries[powerLossIndex + 1 + losses.length];
@@ -52,7 +59,7 @@ function describeLosses({ entries }: HopGraph, powerLossIndex: number, followed:
   return `; it has lost ${describeLostData(shown)}${id === undefined ? '' : `, with ${id}`}${others}`;
 }
 
-/** Undefined if the fault has no duration, or never ends. */
+/** Returns the index of the entry that ends the fault, or undefined if the fault has no duration or never ends. */
 export function endOfFault(graph: HopGraph, faultIndex: number): number | undefined {
   const isEnd = endTestOf(graph.at(faultIndex));
   for (let index = faultIndex; isEnd !== undefined && index < graph.entries.length; index++)
@@ -79,7 +86,8 @@ function endTestOf(fault: TraceEntry): ((entry: TraceEntry) => boolean) | undefi
     return orHealed(
       (entry) => isAtNode(entry, 'boot') || (isAtNode(entry, 'resume', 'slowdown-end') && entry.name === name),
     );
-  // A page has one fault at a time, and the heal records its end.
+  // A browser page has one fault at a time, so its next `tab` entry ends this one. That entry is also recorded when all
+  // faults end.
   if (what === 'tab' && name !== 'reload') return (entry) => entry !== fault && isAtNode(entry, 'boot', 'tab');
   if (what === 'disk-fault' && (name === 'stall' || name === 'full'))
     return orHealed((entry) => entry.node === node && entry.name === `${name}-end`);

@@ -1,4 +1,7 @@
-/** Puts the entries of a timeline into words. The rules only choose entries, so each entry has one wording. */
+/**
+ * Describes the trace entries of a timeline. The timeline rules only select entries, so an entry has the same wording
+ * whichever rule selected it.
+ */
 import { printable } from '../../base/escape.ts';
 import type { Message, MessageId, Outcome } from '../../contract/index.ts';
 import { unusualCharacters } from '../../run/workload/body.ts';
@@ -11,12 +14,12 @@ import { promptUs, shorten, textOf } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { describeFault } from './faults.ts';
 
-/** An entry that a rule has chosen. */
+/** A trace entry that a timeline rule has selected. */
 export interface Line {
   readonly index: number;
-  /** Follows in parentheses. */
+  /** Printed in parentheses after the entry's description. */
   readonly remark?: string | undefined;
-  /** For an entry with many parts, such as a list: the words for the part that matters. */
+  /** Replaces the default description, so that a large entry such as a message list shows only its relevant part. */
   readonly text?: string | undefined;
 }
 
@@ -24,7 +27,7 @@ export function linesAt(...indices: readonly (number | undefined)[]): readonly L
   return indices.flatMap((index) => (index === undefined ? [] : { index }));
 }
 
-/** Of the messages in a large write, the text names the `followed` ones. */
+/** Describes one trace entry. If a write carries many messages, the text names only those in `followed`. */
 export function describeEntry(graph: HopGraph, index: number, followed: readonly MessageId[]): string {
   const entry = graph.at(index);
   const name = graph.nameOf(entry.node);
@@ -43,7 +46,10 @@ export function describeEntry(graph: HopGraph, index: number, followed: readonly
   return report === undefined ? describeEvent(entry, graph.nameOf) : `${name} ${report}`;
 }
 
-/** The loss of a followed message comes first, because a long list of changes is cut. */
+/**
+ * Describes a state change. The removal of a `followed` message comes first, because a long list of changes is
+ * truncated.
+ */
 function describeState(graph: HopGraph, index: number, followed: readonly MessageId[]): string {
   const { node, detail } = graph.at(index);
   const previous = graph.indicesOf(node, 0, index).findLast((each) => ['state', 'boot'].includes(graph.at(each).what));
@@ -147,7 +153,10 @@ function describeReport(
 /** From this size on, a message may exceed a segment, a buffer or a limit of a server. */
 const largeMessageBytes = 1_000;
 
-/** The other lines show only the id. ` (33006 bytes, with the characters " \n 🎻)`, or empty for an ordinary text. */
+/**
+ * Describes an unusual message text, because the other lines show only its id. Returns for example ` (33006 bytes, with
+ * the characters " \n 🎻)`, or an empty string for an ordinary text.
+ */
 function describeUnusual({ bytes }: Message): string {
   const text = Buffer.from(bytes).toString();
   const samples = unusualCharacters.flatMap(({ pattern }) => text.match(pattern)?.[0].replace('\n', '\\n') ?? []);

@@ -1,4 +1,7 @@
-/** Rule 1: the path of the followed messages, from their senders to the step of the title, and what the target has shown. */
+/**
+ * Timeline rule 1 of `../README.md`: the path of a message from its sender to the step where it went wrong, and the
+ * deliveries at the affected client.
+ */
 import { groupBy, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { eventKinds, isObservation, isPacketEntry } from '../../simulator/index.ts';
@@ -43,7 +46,10 @@ export function pathLines(subject: MessageSubject, title: Title): readonly Line[
   ];
 }
 
-/** A node may hold a message for long, while other messages get through. */
+/**
+ * Returns the next fault at the node after the message's last hop. It may come much later, because a node can hold one
+ * message while others get through.
+ */
 function nextFaultOf({ graph, endIndex }: Subject, { node, hops: [hop] }: Title): number | undefined {
   const later = graph.indicesOf(graph.processOf(node), hop?.index ?? endIndex, endIndex);
   return later.find((index) => beginsFault(graph, graph.at(index), index) && !isPacketEntry(graph.at(index)));
@@ -54,7 +60,7 @@ function firstApplication({ graph, path, endIndex }: MessageSubject): number | u
   return index >= 0 && index < endIndex ? index : undefined;
 }
 
-/** The chain to a hop. A read has a line only if it is late. */
+/** Returns lines for the chain of hops that ends with `last`. A read gets its own line only if it was delayed. */
 export function hopLines(graph: HopGraph, path: MessagePath, last: Transfer): readonly Line[] {
   return chainTo(graph, path, last).flatMap(({ index, readIndex = index, faults }) => {
     const isLate = graph.timeOf(readIndex) - graph.timeOf(index) > promptUs;
@@ -62,7 +68,10 @@ export function hopLines(graph: HopGraph, path: MessagePath, last: Transfer): re
   });
 }
 
-/** The node's first copy, and its last one if that is gone. Later snapshots of a message explain nothing. */
+/**
+ * Returns lines for the node's first copy of the message on disk, and for its last copy if all are gone. Later copies,
+ * such as those in snapshots, explain nothing.
+ */
 function storageLines(subject: MessageSubject, node: NodeId, hasDetails: boolean): readonly Line[] {
   const { graph, path, endIndex } = subject;
   const copies = copiesOf(graph, path, node, endIndex);
@@ -94,7 +103,10 @@ export function copyLines(
   ];
 }
 
-/** A lost name has the call that has made it, and the next sync of a directory. */
+/**
+ * Returns lines for the destruction of a copy. If a power loss removed the file's directory entry, they include the
+ * call that created or renamed the file, and the next directory sync.
+ */
 function erasureLines(
   { graph, path }: MessageSubject,
   { node, file, writeIndex, endIndex = 0 }: Copy,
@@ -115,7 +127,10 @@ function erasureLines(
   return linesAt(naming, sync, powerLossOf(graph, endIndex));
 }
 
-/** The report that the checker has rejected. Undefined if the finding is that something did not happen in time. */
+/**
+ * Returns the index of the trace entry that the checker rejected. Returns undefined if the finding is that something
+ * did not happen in time.
+ */
 export function violatingIndexOf({ graph, finding, isMissing }: Subject): number | undefined {
   const { kind, event, atUs, messageId = '', related = '' } = finding;
   const [victim = 0] = finding.nodes;
@@ -131,7 +146,10 @@ export function violatingIndexOf({ graph, finding, isMissing }: Subject): number
   return deliveries.findLast(names(messageId)) ?? reports.findLast(names(messageId)) ?? reports.at(-1);
 }
 
-/** The events that have caused an event, nearest first. The causes of a TCP segment are mostly acknowledgements. */
+/**
+ * Returns an event and the chain of its causes, nearest first. Stops at a TCP segment, because its causes are mostly
+ * ACKs.
+ */
 export function causeLines(graph: HopGraph, event: number, maxCount: number): readonly Line[] {
   const index = maxCount > 0 ? triggerOf(graph, event) : undefined;
   if (index === undefined) return [];

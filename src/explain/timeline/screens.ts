@@ -1,4 +1,7 @@
-/** The end of the path at a client that reports lists: each change in how its list shows the followed messages. */
+/**
+ * Timeline lines for a client that reports its visible message list: one for each change in how the list shows the
+ * followed messages.
+ */
 import { printable } from '../../base/escape.ts';
 import { excerptOf } from '../../base/lists.ts';
 import type { ListEntry, NodeId } from '../../contract/index.ts';
@@ -8,13 +11,16 @@ import type { Subject } from '../title/subject.ts';
 import { shorten } from '../trace/transfer-text.ts';
 import type { Line } from './lines.ts';
 
-/** How a list shows the subject. Lists with the same key differ only in other messages. */
+/** How a list shows the messages of the finding. Two lists with the same `key` differ only in other messages. */
 interface View {
   readonly key: string;
   readonly text: string;
 }
 
-/** Oldest first. If the message never shows, the last list. */
+/**
+ * Returns a line for each relevant change of the node's list, oldest first. If the message never appears, returns the
+ * last list.
+ */
 export function screenLines(subject: Subject, node: NodeId): readonly Line[] {
   const { graph, finding, path, endIndex } = subject;
   const room = finding.room ?? path?.room;

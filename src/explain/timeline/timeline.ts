@@ -1,6 +1,6 @@
 /**
- * The timeline of a finding: the entries that prove its title, the path of its message, and the events around that path.
- * `../README.md` lists the rules.
+ * Builds the timeline of a finding: the trace entries that prove its explanation, the path of its message, and the
+ * events around that path. `../README.md` lists the rules.
  */
 import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
 import type { MessageId } from '../../contract/index.ts';
@@ -65,14 +65,17 @@ export function stepsOf(subject: Subject, title: Title, isShrunk: boolean): read
   return withViolation(subject, steps, violatingIndex);
 }
 
-/** For a node of a protocol that has failed by itself: the events that have led there. */
+/** Returns the chain of events that led to a failure inside a protocol node, such as an exception in a handler. */
 function failureLines({ graph, finding, path, target }: Subject, violatingIndex: number | undefined): readonly Line[] {
   const isExit = graph.entries[violatingIndex ?? -1]?.what === 'exit-reason';
   if (isExit || finding.kind === 'stuck' || (path !== undefined && graph.isClient(target))) return [];
   return causeLines(graph, finding.event, path === undefined ? maxPerRule : 1);
 }
 
-/** The first exit of each program that no signal has asked for. The cause of a crash loop comes before that one. */
+/**
+ * Returns each node's first exit that no signal caused. The first exit matters, because the cause of a crash loop
+ * precedes it.
+ */
 function firstExitsIn(graph: HopGraph, lines: readonly Line[]): readonly number[] {
   const isSignalled = (index: number) => {
     const earlier = graph.indicesOf(graph.at(index).node, 0, index).map((each) => graph.at(each).what);
@@ -84,7 +87,10 @@ function firstExitsIn(graph: HopGraph, lines: readonly Line[]): readonly number[
   return groupBy(exits, (index) => graph.at(index).node).map((own) => Math.min(...own));
 }
 
-/** Each packet that the timeline shows at its arrival has the change of state that it causes, and its sending if it is late. */
+/**
+ * For each packet arrival in the timeline, adds the state change that it caused, its network faults, and its send if it
+ * arrived late.
+ */
 function packetLines(graph: HopGraph, lines: readonly Line[], lastIndex: number): readonly Line[] {
   return lines.flatMap(({ index }) => {
     const { what, node, event, atUs } = graph.at(index);
@@ -100,7 +106,10 @@ function packetLines(graph: HopGraph, lines: readonly Line[], lastIndex: number)
   });
 }
 
-/** The timeline of a run without a finding: its faults, and the messages next to them. It shows what a fault has hit. */
+/**
+ * Builds the timeline of a run without a finding: its faults, and the messages sent just before and after them. This
+ * shows the user what a fault affected.
+ */
 export function overviewOf(graph: HopGraph): readonly TimelineStep[] {
   const faults = graph.entries
     .slice(0, graph.finalReadsIndex)
@@ -127,7 +136,10 @@ export function overviewOf(graph: HopGraph): readonly TimelineStep[] {
   );
 }
 
-/** The way to a client that the fault hits, or else to the client that gets the message last. */
+/**
+ * Returns lines for the message's path to a client that the fault affects, or else to the client that gets the message
+ * last.
+ */
 function arrivalLines(graph: HopGraph, path: MessagePath, faultIndex: number): readonly Line[] {
   const hit = sidesOf(graph.at(faultIndex)).flat();
   const deliveries = path.deliveries.filter(
@@ -150,7 +162,7 @@ function arrivalLines(graph: HopGraph, path: MessagePath, faultIndex: number): r
   ];
 }
 
-/** In the order of the trace. One further step stands for the `faults` without a line. */
+/** Converts the selected lines to steps, in trace order. One extra step summarizes the `faults` that have no line. */
 function toSteps(graph: HopGraph, lines: readonly Line[], faults: readonly number[], followed: readonly MessageId[]) {
   const ofEntries = groupBy(
     lines.toSorted((one, other) => one.index - other.index),
@@ -186,7 +198,9 @@ function withStep(steps: readonly TimelineStep[], step: TimelineStep): readonly 
   return steps.toSpliced(steps.findLastIndex(({ event }) => event <= step.event) + 1, 0, step);
 }
 
-/** If the lines show several connections between two nodes, each gets its number. */
+/**
+ * Numbers the connections between two nodes if the timeline shows more than one. Returns the tag for each entry index.
+ */
 function connectionTags(graph: HopGraph, indices: readonly number[]): ReadonlyMap<number, string> {
   const pairOf = (index: number) => [graph.at(index).node, graph.at(index).other].sort().join();
   const onSockets = indices.filter((index) => graph.at(index).what === 'socket');

@@ -1,4 +1,7 @@
-/** The title of a finding: the first step at which its message differs from a healthy one. */
+/**
+ * Builds the one-sentence explanation (title) of a finding: the first step at which its message differs from one that
+ * arrived.
+ */
 import { printable } from '../../base/escape.ts';
 import { isPacketEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
@@ -12,7 +15,7 @@ import type { MessageSubject, Subject } from './subject.ts';
 import { clause, readClause, type Title } from './title.ts';
 import { alterationTitle, delayTitle, duplicateTitle, lastArrivalOf, orderTitle } from './wrong-output.ts';
 
-/** It has no clauses if the trace adds nothing to the finding. */
+/** The returned title has no clauses if the trace adds nothing to the finding. */
 export function titleOf(subject: Subject): Title {
   const { path, target } = subject;
   const ofMessage = path && (titleOfKind({ ...subject, path }) ?? plainTitle({ ...subject, path }));
@@ -42,11 +45,11 @@ function titleOfKind(subject: MessageSubject): Title | undefined {
 }
 
 /**
- * A duplicate or a wrong order may be a loss that a retry has covered up:
+ * A duplicate or a wrong order may really be a loss that a retry has hidden:
  *
  * 1. The server writes m1 without a sync, and sends it to c2.
- * 2. A power loss takes m1, before c1 has an acknowledgement.
- * 3. c1 retries. c2 gets m1 again, and the history has it in a later place.
+ * 2. A power loss destroys m1 before c1 gets an acknowledgement.
+ * 3. c1 retries. c2 gets m1 again, and the history has m1 at a later position.
  */
 function coveredLoss(subject: MessageSubject): Title | undefined {
   const { graph, path, endIndex } = subject;
@@ -61,7 +64,10 @@ function coveredLoss(subject: MessageSubject): Title | undefined {
   return { ...erasure, hops: [passedOn, retry], clauses: [...erasure.clauses, again] };
 }
 
-/** If no node has swapped the two messages, the target may have lacked one when it first got the other. */
+/**
+ * Explains a wrong order. If no node swapped the two messages, the older one may not yet have been sent to the target
+ * when the newer one arrived.
+ */
 function swapOrGap(subject: MessageSubject, other: MessagePath): Title | undefined {
   const swap = orderTitle(subject, other);
   if (swap?.step !== undefined) return swap;
@@ -88,7 +94,9 @@ function plainTitle(subject: MessageSubject): Title | undefined {
   return { node: target, hops: path.hops.slice(0, 1), clauses };
 }
 
-/** The last exit of the target, and the last line of that process. */
+/**
+ * Describes the target's last exit, with the stack frame of the error or else the last line that the process printed.
+ */
 function exitTitle({ graph, target, endIndex }: Subject): Title | undefined {
   const node = graph.processOf(target);
   const own = graph.indicesOf(node, 0, endIndex);
@@ -104,7 +112,7 @@ function exitTitle({ graph, target, endIndex }: Subject): Title | undefined {
   return { node, hops: [], clauses: [clause(ending, index), ...output] };
 }
 
-/** The packet in whose handler a protocol has failed. */
+/** Names the packet that a protocol node was handling when the finding occurred. */
 function handlerTitle({ graph, finding, target }: Subject): Title | undefined {
   const index = triggerOf(graph, finding.event) ?? -1;
   const entry = graph.entries[index];

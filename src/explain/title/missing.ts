@@ -1,6 +1,6 @@
 /**
- * Finds where a missing message has stopped. It walks the route of a healthy message backwards, from the client that lacks
- * the message, up to the last hop that both have taken.
+ * Finds where a missing message stopped. Takes the route of a comparable message that arrived (the healthy route), and
+ * walks it backwards from the client that lacks the message, to the last hop that both messages took.
  */
 import { itemAt, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
@@ -15,10 +15,10 @@ import { erasureAt, holdersOf } from './storage.ts';
 import type { MessageSubject } from './subject.ts';
 import { type Clause, clause, formatTime, readClause, type Title } from './title.ts';
 
-/** A node has had the message, and the next hop of the healthy route is missing. */
+/** The point where a message stopped: `node` had it, but did not send it to `next` as it did the comparison message. */
 interface Gap {
   readonly node: NodeId;
-  /** Undefined for the sender. */
+  /** The hop that brought the message to `node`. Undefined if `node` is the sender. */
   readonly input: ReadHop | undefined;
   readonly next: NodeId;
   readonly healthyInput: Transfer | undefined;
@@ -32,7 +32,8 @@ export function missingTitle(subject: MessageSubject): Title | undefined {
   if (atTarget?.step === 'not-delivered') return { ...atTarget, route };
   const onNetwork =
     atTarget ?? (route && titleOnRoute(subject, route)) ?? leaderTitle(subject) ?? lastSeenTitle(subject);
-  // A queue removes each job that it has handed out, and a replica may lose what others still have.
+  // Not every erased copy explains the loss: a queue deletes each job that it has handed out, and a replica may lose
+  // data that other replicas still have.
   const erasures = holdersOf(subject)
     .flatMap((node) => erasureAt(subject, node) ?? [])
     .filter(({ step }) => atTarget === undefined || step !== 'erased')
@@ -46,21 +47,21 @@ function isLastSign({ path }: MessageSubject, index: number): boolean {
   return path.deliveries.every((delivery) => delivery.index < index);
 }
 
-/** Undefined unless a node has sent the message to the target. */
+/** Explains what the target did with the message. Returns undefined if no node sent the message to the target. */
 function titleAtTarget(subject: MessageSubject): Title | undefined {
   const { graph, path, target, endIndex } = subject;
-  // A member that finds the message in the history has still missed it.
+  // A room member that only finds the message by reading the history has still missed its live delivery.
   const counts = (index: number) => graph.isFreshClient(target) || graph.at(index).name !== 'readReturned';
   const deliveries = path.deliveries.filter(({ node, index }) => node === target && counts(index));
   const acknowledgement = acknowledgementOf(graph, path);
-  // A client may read a message only after it has skipped it.
+  // Look past the violation, because a client may first skip a message and read it from the network only later.
   const horizon = path.deliveries.some(({ node }) => node === target)
     ? endIndex
     : Math.max(endIndex, graph.finalReadsIndex);
   const hops = path.hops.filter((hop) => graph.isAt(hop.to, target) && hop !== acknowledgement && hop.index < horizon);
   const read = hops.find(({ readIndex = horizon }) => readIndex < horizon);
   if (read === undefined) return hops.length === 0 ? undefined : unreadTitle(subject, lastOf(hops));
-  // An edit names its message too, and may be of no use alone.
+  // An edit also contains the id of its message, but the client may be unable to use the edit without the original.
   const edits = path.changes.filter(({ id }) => read.ids.includes(id));
   const isOnlyEdit = read.ids.filter((id) => id === path.id).length <= edits.length;
   const first = readClause(graph, isOnlyEdit ? `an edit of ${path.id}` : path.id, read);
@@ -83,8 +84,9 @@ function unreadTitle({ graph, path }: MessageSubject, hop: Transfer): Title {
 }
 
 /**
- * On the way in, any instance of a program will do, since senders choose their servers. On the way out, only the instance that
- * serves the target counts.
+ * Finds the point on the comparison route where the message stopped. On the way from the sender, any instance of a
+ * program matches, because senders choose their servers. On the way back out, only the instance that serves the target
+ * matches.
  */
 function titleOnRoute(subject: MessageSubject, { hops: healthy }: Route): Title | undefined {
   const { graph, path, target, endIndex } = subject;
@@ -110,7 +112,7 @@ function titleOnRoute(subject: MessageSubject, { hops: healthy }: Route): Title 
   return undefined;
 }
 
-/** Undefined unless the absence is proven. */
+/** Explains that a node did not forward the message. Returns undefined unless the trace proves that. */
 function gapTitle(subject: MessageSubject, gap: Gap): Title | undefined {
   const { graph, path, endIndex } = subject;
   const { node, input, next, healthyOutput } = gap;
@@ -140,14 +142,14 @@ function gapTitle(subject: MessageSubject, gap: Gap): Title | undefined {
   return { ...place, step: 'not-stored', output, clauses: [first, ...clauses, unwritten, absence] };
 }
 
-/** The end of the last process of the node that has read the message. */
+/** Returns the index of the node's first exit or crash after it last read the message. */
 function endOfProcessAt({ graph, path, endIndex }: MessageSubject, node: NodeId): number | undefined {
   const later = graph.indicesOf(node, inputsOf(graph, path, node, endIndex).at(-1)?.readIndex, endIndex);
   const isEnd = ({ what }: TraceEntry) => what === 'exit-reason' || eventKinds[what].endsProcess;
   return later.find((index) => isEnd(graph.at(index)));
 }
 
-/** A restart matters if the node has no copy on its disk that tutti can see. */
+/** Mentions a restart only if it could have lost the message, because tutti sees no copy on the node's disk. */
 function restartClauses(
   { graph, path, endIndex }: MessageSubject,
   node: NodeId,
@@ -157,7 +159,10 @@ function restartClauses(
   return boots && copiesOf(graph, path, node, endIndex).length === 0 ? [clause('restarted', exitIndex)] : [];
 }
 
-/** The first line of output, or else the answer, that the healthy message has not caused. */
+/**
+ * Quotes the node's first log line, or else its response, that it produced for this message but not for the comparison
+ * message.
+ */
 function unusualReaction(
   { graph, path }: MessageSubject,
   { node, input, healthyInput }: Pick<Gap, 'node' | 'input' | 'healthyInput'>,
@@ -178,7 +183,10 @@ function unusualReaction(
   return { clauses: answer ? [clause(`answered \`${shorten(answer.text)}\``, answer.index)] : [] };
 }
 
-/** A replica that lacks a message has no route to compare. The latest election has decided which log counts. */
+/**
+ * Explains a message that a replica lacks. A replica has no delivery route to compare with, so this names the latest
+ * election, which decided whose log is authoritative.
+ */
 function leaderTitle({ graph, path, target, endIndex }: MessageSubject): Title | undefined {
   if (graph.isClient(target)) return undefined;
   const { entries, nameOf } = graph;
@@ -196,7 +204,7 @@ function leaderTitle({ graph, path, target, endIndex }: MessageSubject): Title |
   return { step: 'not-read', node, hops: [], clauses: [applied, unaware] };
 }
 
-/** Without a healthy route, only the last hop to a new server is certain. */
+/** The fallback without a comparison route: names the last server that the message is known to have reached. */
 function lastSeenTitle(subject: MessageSubject): Title | undefined {
   const { graph, path, endIndex } = subject;
   const hops = path.hops.filter(({ index }) => index < endIndex);

@@ -1,4 +1,4 @@
-/** Titles for a message that has left a disk or a state, or that was not durable in time. */
+/** Explanations for a message that was removed from a disk or from a node's state, or that was not durable in time. */
 import { lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { triggerOf } from '../graph/acts.ts';
@@ -7,7 +7,10 @@ import { inputsOf } from '../graph/routes.ts';
 import type { MessageSubject } from './subject.ts';
 import { type Clause, clause, readClause, type Step, type Title } from './title.ts';
 
-/** The servers that have read or written the message, in that order. Without any, its sender. */
+/**
+ * Returns the servers that read the message, then those that only wrote it to disk. If there are none, returns the
+ * sender.
+ */
 export function holdersOf({ graph, path, endIndex }: MessageSubject): readonly NodeId[] {
   const readers = path.hops.flatMap(({ to, readIndex = endIndex }) => (readIndex < endIndex ? to : []));
   const writers = diskWritesOf(graph, path.id).flatMap((index) => (index < endIndex ? graph.at(index).node : []));
@@ -19,12 +22,16 @@ export interface Erasure extends Title {
   readonly index: number;
 }
 
-/** The entry after which the node has no copy of the message any more, and passes it on to nobody. */
+/**
+ * Explains how the node lost its last copy of the message. Returns undefined if it still has a copy, or forwards the
+ * message later.
+ */
 export function erasureAt(subject: MessageSubject, node: NodeId): Erasure | undefined {
   const { graph, path, endIndex } = subject;
   const erasure = diskErasureAt(subject, node) ?? stateErasureAt(subject, node);
   if (erasure === undefined) return undefined;
-  // Memory outlasts a file, but not a restart. A hop after that comes from a copy that tutti cannot read.
+  // A copy in memory can outlive the file, but not a restart. If the node still sends the message after a restart, it
+  // must have a copy that tutti cannot read.
   const bootIndex = graph.indicesOf(node, erasure.index, endIndex).find((index) => graph.at(index).what === 'boot');
   const sinceIndex = bootIndex ?? erasure.index;
   const goesOn = path.hops.some(({ from, index }) => from === node && index > sinceIndex && index < endIndex);
@@ -84,7 +91,10 @@ function stateErasureAt({ graph, path, endIndex }: MessageSubject, node: NodeId)
   return { step: 'erased', node, index, hops, clauses: [clause(text, index)] };
 }
 
-/** A node on whose disk the message was not durable. First comes the one whose answer has caused the violation. */
+/**
+ * Finds a server on whose disk the message was not durable. Tries first the server whose response triggered the
+ * violation.
+ */
 export function unsyncedTitle(subject: MessageSubject): Title | undefined {
   const { graph, finding, target } = subject;
   const answerer = graph.entries[triggerOf(graph, finding.event) ?? -1]?.other ?? target;

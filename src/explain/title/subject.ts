@@ -1,4 +1,4 @@
-/** Chooses the message that an explanation follows, and the client towards which it does so. */
+/** Chooses the message that an explanation traces, and the target node to which it is traced. */
 import type { FindingKind, NodeId, Violation } from '../../contract/index.ts';
 import { isFault, isPacketEntry, operationOf, type TraceEntry } from '../../simulator/index.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
@@ -10,9 +10,9 @@ export interface Subject {
   readonly path: MessagePath | undefined;
   /** The node that lacks the message, or that has delivered it wrongly. */
   readonly target: NodeId;
-  /** Whether the finding is that something never came. */
+  /** Whether the finding is about something that never arrived. */
   readonly isMissing: boolean;
-  /** The index behind the last entry that counts. */
+  /** The index just past the last trace entry that is relevant to the finding. */
   readonly endIndex: number;
 }
 
@@ -24,7 +24,7 @@ export function subjectOf(graph: HopGraph, finding: Violation): Subject {
   const { kind, check, event, messageId, related = '' } = finding;
   const [victim = 0] = finding.nodes;
   const isMissing = kind !== undefined && missingKinds.includes(kind) && check !== 'change-not-made';
-  // The final reads do not bring a message any closer to a member.
+  // For a room member that misses a message, ignore the final reads, because they deliver nothing to that member.
   const isWaitingMember = isMissing && graph.isClient(victim) && !graph.isFreshClient(victim);
   const endIndex = Math.min(graph.endOf(event), isWaitingMember ? graph.finalReadsIndex : Number.POSITIVE_INFINITY);
   const subject = { graph, finding, path: undefined, target: victim, isMissing, endIndex };
@@ -38,12 +38,13 @@ export function subjectOf(graph: HopGraph, finding: Violation): Subject {
 }
 
 /**
- * A skip may become a violation only later:
+ * Returns the index of the entry from which the message is expected at the target. That can be later than the finding's
+ * event:
  *
- * 1. c1 delivers m2. The finding has this event.
+ * 1. c1 delivers m2. The finding points to this event.
  * 2. c2 delivers m1, and then m2. Only now is m1 expected at c1.
  *
- * The same holds for a late acknowledgement.
+ * An acknowledgement that arrives after the finding's event has the same effect.
  */
 function expectedIndexOf(
   graph: HopGraph,
@@ -54,7 +55,10 @@ function expectedIndexOf(
   return (kind === 'lost' ? graph.outcomes.get(id) : ofObserver) ?? sentIndex;
 }
 
-/** If no client got the message, the finding names its sender or any consumer. The message may have gone to another one. */
+/**
+ * Chooses the client to trace the message to. If no client got the message, the finding names the sender or an
+ * arbitrary consumer, but the message may have been sent to a different client.
+ */
 function receiverOf({ graph, path, target, endIndex }: MessageSubject): NodeId {
   const isMember = (node: NodeId) =>
     graph.isClient(node) && !graph.isAt(node, path.sender) && !graph.isFreshClient(node);
@@ -67,8 +71,8 @@ function receiverOf({ graph, path, target, endIndex }: MessageSubject): NodeId {
 }
 
 /**
- * A stuck client names no message. One that was sent during a fault or before a subscription may not be expected, so this is
- * the first later one that has not arrived.
+ * Chooses a message to trace for a stuck client, because that finding names none. A message sent during a fault or
+ * before the client subscribed may not be expected, so this prefers the first undelivered message after both.
  */
 function stalledMessage({ graph, target, endIndex }: Subject): MessagePath | undefined {
   if (!graph.isClient(target)) return undefined;
@@ -108,7 +112,10 @@ function beginsOrEndsFault(entry: TraceEntry): boolean {
   return endsFault || operationOf(entry)?.kind === 'connect' || (isFault(entry) && !isPacketEntry(entry));
 }
 
-/** A sender may wait for each answer. A message that it has not written then waits behind its last written one. */
+/**
+ * Handles head-of-line blocking. A sender may wait for each acknowledgement, so if it never wrote this message, returns
+ * the unacknowledged message that it wrote before.
+ */
 function headOfLine(graph: HopGraph, path: MessagePath | undefined): MessagePath | undefined {
   if (path === undefined || path.hops.length > 0) return path;
   const previous = [...graph.paths.values()].findLast(

@@ -1,10 +1,13 @@
-/** A title is a sentence of clauses, and each clause names the entries that prove it. The timeline shows all of those. */
+/**
+ * A title is the one-sentence explanation of a finding. Each of its clauses lists the trace entries that prove it, and
+ * the timeline shows all of those entries.
+ */
 import type { NodeId } from '../../contract/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import type { Route } from '../graph/routes.ts';
 import type { Transfer } from '../trace/transfers.ts';
 
-/** `README.md` explains each. */
+/** The step at which a message went wrong. `../README.md` describes each value. */
 export type Step =
   | 'not-sent'
   | 'not-read'
@@ -26,24 +29,24 @@ export type Step =
 
 export interface Clause {
   readonly text: string;
-  /** The entries that it describes. */
+  /** The indices of the trace entries that the clause describes. */
   readonly shows: readonly number[];
-  /** For an absence: the entry in which a healthy message takes the missing step. */
+  /** If the clause says that a step did not happen: the trace entry in which another message does take that step. */
   readonly healthyIndex?: number | undefined;
 }
 
 export interface Title {
-  /** Undefined if the graph shows no difference from a healthy message. */
+  /** The step that went wrong. Undefined if the graph shows no difference from a message that arrived. */
   readonly step?: Step | undefined;
-  /** The node of that step. */
+  /** The node at which the message went wrong. */
   readonly node: NodeId;
   /** The other end of the connection on which the message has stopped, or has gone wrong. */
   readonly peer?: NodeId | undefined;
   readonly clauses: readonly Clause[];
-  /** The last hops of the followed messages. The timeline has the chain to each. */
+  /** The last hops of the traced messages. The timeline shows the chain of hops that leads to each one. */
   readonly hops: readonly Transfer[];
   readonly route?: Route | undefined;
-  /** The pattern of a quoted line of output. */
+  /** If the title quotes a log line: that line with its numbers and ids masked, for comparing findings. */
   readonly output?: string | undefined;
 }
 

@@ -23,7 +23,7 @@ function countIn({ ids }: Transfer, { id }: MessagePath): number {
 export function duplicateTitle(subject: MessageSubject): Title | undefined {
   const { graph, finding, path, target, endIndex } = subject;
   const { nameOf } = graph;
-  // In a work queue, two consumers may get one job.
+  // Consider all nodes of the finding, because in a work queue two different consumers may get the same job.
   const deliveries = path.deliveries.filter(({ node, index }) => finding.nodes.includes(node) && index < endIndex);
   const receivers = [...new Set([...deliveries.slice(-2).map(({ node }) => node), target])];
   const all = receivers.flatMap((node) => inputsOf(graph, path, node, deliveries.at(-1)?.index ?? endIndex));
@@ -39,7 +39,7 @@ export function duplicateTitle(subject: MessageSubject): Title | undefined {
   }
   const isReadOnce = first === second && countIn(second, path) === 1;
   const hops = [first, second];
-  // A sender has its first copy without a read.
+  // The sender already has its own message, so a single read can be a duplicate for it.
   const isUpstream = (!isReadOnce || target === path.sender) && (receivers.length > 1 || isRepeatedForAll(subject));
   const retry = isUpstream ? retryTitle(subject, hops) : undefined;
   if (retry !== undefined) return retry;
@@ -65,7 +65,10 @@ function describeRepeat({ nameOf }: HopGraph, first: Transfer, { from, to, conne
   return connection === first.connection ? 'again on the same connection' : 'again on another connection';
 }
 
-/** Fresh clients decide, because all members may repeat a message when their server restarts. */
+/**
+ * Whether the duplicate affects all clients. Fresh clients are the best evidence, because a server restart can make
+ * every room member get a message again even though it is stored only once.
+ */
 function isRepeatedForAll({ graph, path, target }: MessageSubject): boolean {
   if (!graph.isClient(target)) return true;
   const ofClients = groupBy(path.deliveries, ({ node }) => node);
@@ -75,7 +78,9 @@ function isRepeatedForAll({ graph, path, target }: MessageSubject): boolean {
   return ofReaders.length > 0 ? ofReaders.some(repeats) : ofClients.every(repeats);
 }
 
-/** A restart, and a read from the start, may repeat all messages. */
+/**
+ * Whether no restart and no read from position 1 lies between two deliveries. Either of those may repeat all messages.
+ */
 function isInOnePass(graph: HopGraph, first: Delivery, second: Delivery): boolean {
   return graph.indicesOf(first.node, first.index + 1, second.index + 1).every((index) => {
     const { what, name, detail } = graph.at(index);
@@ -83,10 +88,13 @@ function isInOnePass(graph: HopGraph, first: Delivery, second: Delivery): boolea
   });
 }
 
-/** The first node that has sent the message in more requests than it has needed for any other message. */
+/**
+ * Explains a duplicate as a retry. Finds the first node that sent the message repeatedly: the sending client in more
+ * than one request, or a server in more requests than it used for another message.
+ */
 function retryTitle({ graph, path, endIndex }: MessageSubject, hops: readonly Transfer[]): Title | undefined {
   const { nameOf } = graph;
-  // An edit or a deletion names the message too.
+  // Ignore requests after the first edit or deletion, because those contain the message's id too.
   const requestsOf = (each: MessagePath) =>
     each.hops
       .filter(isRead)
@@ -114,7 +122,9 @@ function retryTitle({ graph, path, endIndex }: MessageSubject, hops: readonly Tr
   return { step: 'retried', node: to, peer: from, hops: [...shown, ...hops], clauses };
 }
 
-/** `early` has overtaken the subject's message at the target. The second node of the finding has the opposite order. */
+/**
+ * Explains why `early` overtook the subject's message at the target. The finding's second node saw the opposite order.
+ */
 export function orderTitle({ graph, finding, path, target }: MessageSubject, early: MessagePath): Title | undefined {
   const [, observer] = finding.nodes;
   const titles = [
@@ -144,7 +154,7 @@ function inversionAt(graph: HopGraph, client: NodeId, first: MessagePath, second
     const isReadFirst = one.readIndex === other.readIndex ? isWrittenFirst : one.readIndex < other.readIndex;
     const read = (text: string) => clause(`${nameOf(node)} read ${text}`, one.readIndex, other.readIndex);
     const output = clause(passedOn, ...outputs);
-    // The history for a list may begin with its newest message.
+    // A client that shows a list may load its history newest first, so reading in reverse order is not a swap.
     const step = graph.showsList(node) ? undefined : 'swapped';
     if (!isReadFirst) return { step, node, peer: title?.peer ?? one.from, hops, clauses: [read(reverse), output] };
     if (one.from !== other.from) {
@@ -167,14 +177,20 @@ function inversionAt(graph: HopGraph, client: NodeId, first: MessagePath, second
   }
 }
 
-/** A client delivers what it has read last. A server fixes the order when its latest source first brings the message. */
+/**
+ * Returns the read that fixed the message's order at a node. For a client, that is its last read. For a server, it is
+ * the first read from the peer that sent the message most recently.
+ */
 function firstInputOf(graph: HopGraph, path: MessagePath, node: NodeId, outputIndex = 0): ReadHop | undefined {
   const inputs = inputsOf(graph, path, node, outputIndex);
   const last = inputs.at(-1);
   return graph.isClient(node) ? last : inputs.find(({ from }) => from === last?.from);
 }
 
-/** A node is named only if its input has the original text, and its output the altered one. */
+/**
+ * Explains an altered message. Blames a node only if its input has the original text and its output has the altered
+ * text.
+ */
 export function alterationTitle(subject: MessageSubject): Title | undefined {
   const { graph, path } = subject;
   const arrival = lastArrivalOf(subject);
@@ -206,7 +222,7 @@ export function alterationTitle(subject: MessageSubject): Title | undefined {
   return { step: 'altered', node: next?.from ?? delivery.node, hops: [input], clauses: [first, last] };
 }
 
-/** The longest wait between two steps of the message. */
+/** Explains a late message by the longest wait between two steps on its path. */
 export function delayTitle(subject: MessageSubject): Title | undefined {
   const { graph, path } = subject;
   const arrival = lastArrivalOf(subject);

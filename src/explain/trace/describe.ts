@@ -211,7 +211,7 @@ function firstLine(output: string): string {
   return truncateText(printable(line), 120);
 }
 
-/** A packet's summary if it has one; otherwise its kind and its fields: `append (room general, term 3)`. */
+/** Returns a packet's summary if it has one, or else its kind and fields, such as `append (room general, term 3)`. */
 export function describePacket(packet: AnyPacket): string {
   const summary = summaryOf(packet);
   if (summary !== undefined) return summary;
@@ -244,7 +244,7 @@ export function describeOperation(operation: Operation): string {
   }
 }
 
-/** The arguments of an observation. */
+/** Formats the arguments of an `observe` entry. */
 function describeReport({ name, detail }: EntryOf<'observe'>, nameOf: NameOf): string {
   if (name === 'listed') {
     const [room, { keptAbove, entries, keptBelow, isReload }] = detail;
@@ -268,7 +268,7 @@ function describeLinks({ from, to, packets }: Links, nameOf: NameOf): string {
   return packets === undefined ? links : `only for ${packets} from ${links}`;
 }
 
-/** The most node names that one text lists. */
+/** The maximum number of node names in one description. */
 const maxNamed = 6;
 
 function describeNodes(nodes: readonly NodeId[], nameOf: NameOf): string {
@@ -293,7 +293,7 @@ function truncateText(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
 
-/** Empty for a crash between two handlers. */
+/** Says where in a handler a crash happened. Returns an empty string for a crash between two handlers. */
 function describeInterruption(interruption: Interruption | undefined): string {
   if (interruption === undefined) return '';
   const { sendCount, before } = interruption;

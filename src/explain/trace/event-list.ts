@@ -11,7 +11,7 @@ import { describeEvent } from './describe.ts';
 import { maskedEntries } from './masked-trace.ts';
 import { mentions } from './mentions.ts';
 
-/** A trace of twice this length drops its older half. */
+/** When the trace reaches twice this length, its older half is dropped. */
 const keptEntries = 2_000_000;
 
 /** One line of the list. `violating` is the number of the event that broke a guarantee. */
@@ -30,7 +30,7 @@ export function isEvent({ what }: TraceEntry): boolean {
 
 /** Selects the entries that `eventListOf` describes. */
 export interface EventFilter {
-  /** The last event, or the last virtual time. */
+  /** The event number or virtual time at which the list ends. */
   readonly until?: StopPoint | undefined;
   /**
    * A node, a message id, or a position such as `general#4`. A message is found by its id in operations, packets and
@@ -41,7 +41,7 @@ export interface EventFilter {
 
 export interface EventList {
   readonly steps: readonly TimelineStep[];
-  /** In order of their ids. */
+  /** The node names, in order of their ids. */
   readonly nodes: readonly string[];
   /** Whether the run was so long that its beginning is missing. */
   readonly isCutShort: boolean;

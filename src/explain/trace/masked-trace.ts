@@ -12,7 +12,10 @@ import { isSegment } from './mentions.ts';
 import { Inflater } from './plain/inflater.ts';
 import { decodeStream } from './plain/plain-writes.ts';
 
-/** The entries keep their indices. Most bytes are never shown, so a getter masks their stream on demand. */
+/**
+ * Returns the entries with secrets masked, at unchanged indices. Most bytes are never shown, so getters mask them
+ * lazily.
+ */
 export function maskedEntries(entries: readonly TraceEntry[], secrets: Secrets | undefined): readonly TraceEntry[] {
   if (secrets === undefined) return entries;
   const inflater = new Inflater();
@@ -21,7 +24,8 @@ export function maskedEntries(entries: readonly TraceEntry[], secrets: Secrets |
   const segments = new Streams(maskTraffic);
   const files = new Streams((bytes) => masked(secrets, bytes));
   const outputs = maskedOutputs(entries, secrets);
-  // The entries of one packet share their detail, which pairs its arrival with its departure.
+  // The send and receive entries of a packet are matched by their shared `detail` object, so mask each packet only
+  // once.
   const packets = new Map<object, object>();
   const detailOf = (entry: TraceEntry): unknown => {
     const { what, name, node, other, detail } = entry;
@@ -81,7 +85,7 @@ function maskedOutputs(entries: readonly TraceEntry[], secrets: Secrets): Readon
   return outputs;
 }
 
-/** `ends` are those of the pieces, in ascending order. */
+/** `ends` has the end offset of each piece of the stream, in ascending order. */
 type MaskBytes = (bytes: Buffer, ends: readonly number[]) => Uint8Array;
 
 interface Stream {
@@ -91,7 +95,9 @@ interface Stream {
   masked?: Uint8Array;
 }
 
-/** Joins pieces of bytes by a key. All pieces must be added before the first one is read. */
+/**
+ * Joins pieces of bytes into one stream per key, for masking. All pieces must be added before the first one is read.
+ */
 class Streams {
   readonly #streams = new Map<string, Stream>();
   readonly #mask: MaskBytes;
@@ -100,7 +106,7 @@ class Streams {
     this.#mask = mask;
   }
 
-  /** Without a `position`, appends the piece. The result reads its masked form. */
+  /** Adds a piece at `position`, or at the end by default. Returns a function that gives the masked piece. */
   add(key: string, bytes: Uint8Array, position?: number): () => Uint8Array {
     const stream = getOrCreate(this.#streams, key, (): Stream => ({ pieces: [], start: Infinity, end: 0 }));
     const offset = position ?? stream.end;

@@ -14,7 +14,10 @@ const restOfId = String.raw`[\w~-]|\.\d`;
 /** `%2D`, `\u002d` and `\/`. JSON within JSON has more backslashes. */
 const escapedCharacter = /%([2-7][\da-f])|\\{1,8}(?:u00([2-7][\da-f])|\/)/gi;
 
-/** The bytes before an id in its base64 group of three, and the characters that depend on those bytes. */
+/**
+ * An id can start at byte 0, 1 or 2 of a base64 group. `characters` is how many base64 characters depend on the bytes
+ * before the id.
+ */
 const alignments = [
   { bytes: 0, characters: 0 },
   { bytes: 1, characters: 2 },
@@ -22,12 +25,13 @@ const alignments = [
 ];
 
 /**
- * The id of a garbled message is its first word, of any length. Ids outside these bounds are never found in bytes: the
- * pattern of a shorter one matches at every offset, and that of a far longer one is too large for V8.
+ * Ids outside these length bounds are not searched for. They can occur because the id of a garbled message is just its
+ * first word. The pattern for a shorter id would match at every offset, and that for a much longer id is too large for
+ * V8.
  */
 const idLength = { min: 2, max: 1_000 };
 
-/** The offset counts in the encoded bytes. Escapes before the id can make it too small. */
+/** `offset` refers to the encoded bytes. It can be too small if escape sequences precede the id. */
 interface Occurrence {
   readonly id: MessageId;
   readonly offset: number;
@@ -75,10 +79,10 @@ export function idFinder(ids: Iterable<MessageId>): (value: unknown) => readonly
   return idsIn;
 }
 
-/** Callers ask about one id for a whole trace. */
+/** Caches the last search, because callers look for the same id throughout a trace. */
 let latest: { readonly id: MessageId; readonly search: IdSearch } | undefined;
 
-/** -1 if the bytes lack the id. */
+/** Returns the offset of the id's first occurrence in the bytes, or -1 if there is none. */
 export function indexOfId(bytes: Uint8Array, id: MessageId): number {
   if (!isSearchable(id)) return -1;
   if (latest?.id !== id) latest = { id, search: new IdSearch([id]) };
@@ -89,14 +93,17 @@ function isSearchable({ length }: MessageId): boolean {
   return idLength.min <= length && length <= idLength.max;
 }
 
-/** `c1-12` and `c1-1.2` do not contain `c1-1`. Any byte may precede an id, such as its length in a binary format. */
+/**
+ * Searches for message ids. `c1-1` does not match within `c1-12` or `c1-1.2`. Any byte may precede an id, such as a
+ * length prefix in a binary format.
+ */
 class IdSearch {
   readonly #anyId: RegExp;
-  /** The characters of the ids and of base64. Other escapes stay, so that offsets rarely shift. */
+  /** The characters that occur in the ids or in base64. Only these are unescaped, so that offsets rarely shift. */
   readonly #characters: ReadonlySet<string>;
-  /** By alignment, matches where the base64 of an id may begin. */
+  /** For each of `alignments`, a pattern that matches where a base64-encoded id may begin. */
   readonly #base64Starts: readonly RegExp[];
-  /** Enough base64 for the longest id, and the characters around it. */
+  /** How many base64 characters to decode: enough for the longest id and the characters around it. */
   readonly #windowCharacters: number;
 
   constructor(ids: readonly MessageId[]) {
@@ -130,7 +137,7 @@ class IdSearch {
     return [...this.#inPlain(text), ...this.#inBase64(text)].sort((a, b) => a.offset - b.offset);
   }
 
-  /** `matchAll` copies the pattern in each call. For a run with 5,700 ids, that took 20 s. */
+  /** Uses `exec`, because `matchAll` copies the pattern on each call. For a run with 5,700 ids, that took 20 s. */
   #inPlain(text: string): readonly Occurrence[] {
     const found: Occurrence[] = [];
     for (let match = this.#anyId.exec(text); match !== null; match = this.#anyId.exec(text))
@@ -151,7 +158,10 @@ class IdSearch {
   }
 }
 
-/** Matches may overlap. A lookahead would find them too, but tests each position of the text. */
+/**
+ * Returns the offsets of all matches, including overlapping ones. A lookahead would also find them, but is slower
+ * because it tests every position.
+ */
 function indicesOfMatches(text: string, pattern: RegExp): readonly number[] {
   const indices: number[] = [];
   pattern.lastIndex = 0;
@@ -162,7 +172,7 @@ function indicesOfMatches(text: string, pattern: RegExp): readonly number[] {
   return indices;
 }
 
-/** Whether the bytes have this whole text: as it is, as a string in JSON, or masked in a WebSocket frame. */
+/** Whether the bytes contain the complete text: verbatim, escaped as a JSON string, or masked in a WebSocket frame. */
 export function hasText(bytes: Uint8Array, text: Uint8Array): boolean {
   const forms = [bufferOf(text), JSON.stringify(bufferOf(text).toString()).slice(1, -1)];
   return [bytes, ...maskedPayloads(bytes)].some((each) => forms.some((form) => bufferOf(each).includes(form)));

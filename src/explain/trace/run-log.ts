@@ -10,18 +10,20 @@ import type { RunOptions } from '../../run/options.ts';
 import { eventKinds, isFault, isObservation, type TraceEntry, type Tracer } from '../../simulator/index.ts';
 
 export interface LogEntry {
-  /** A line that was written in pieces has the entry of its last piece. */
+  /** For a line that was written in several pieces, this is the trace entry of the last piece. */
   readonly entry: TraceEntry;
-  /** One or more lines, without the last line end. Undefined for a fault, an exit or a restart. */
+  /** One or more lines, without the final newline. Undefined for a fault, an exit or a restart. */
   readonly output?: string;
 }
 
 export class RunLog implements Tracer {
   readonly #entries = new Set<LogEntry>();
-  /** Lines without an end, by node and then by writer. They are in `#entries` too. */
+  /** Lines that have no newline yet, keyed by node and then by writer. They are in `#entries` too. */
   readonly #unfinished = new Map<NodeId, Map<string, LogEntry>>();
   readonly #booted = new Set<NodeId>();
-  /** A protocol prints lines, and a program prints a stream. */
+  /**
+   * True for a protocol, where each print is a complete line. A program's output is a stream that may stop mid-line.
+   */
   readonly #printsLines: boolean;
   #lastKill: LogEntry | undefined;
   #hasFault = false;
@@ -57,7 +59,7 @@ export class RunLog implements Tracer {
       this.#entries.add(rest);
       ofNode.set(writer, rest);
     }
-    // The trace has the last line of a killed process after the kill.
+    // The trace records the last output of a killed process after the kill, so move the kill to the end.
     if (this.#lastKill?.entry.event === entry.event && this.#entries.delete(this.#lastKill))
       this.#entries.add(this.#lastKill);
   }
@@ -87,10 +89,10 @@ function isBetweenLines(entry: TraceEntry): boolean {
       return true;
     case 'operation':
       return entry.detail.kind === 'connect' || isFault(entry);
-    // `exit-reason` says more.
+    // Skip an exit here, because its `exit-reason` entry has more detail.
     case 'crash':
       return entry.name !== 'exit';
-    // The other losses follow from a fault that has its own line.
+    // Log only random drops. Other packet losses result from a fault that has its own line.
     case 'lost':
       return entry.name === 'drop';
     default:
@@ -98,7 +100,10 @@ function isBetweenLines(entry: TraceEntry): boolean {
   }
 }
 
-/** The lines of an entry's output, which cannot control a terminal. Those of a command begin with its name. */
+/**
+ * Returns an entry's output lines with terminal control characters made harmless. The output of an operator command is
+ * prefixed with the command's name.
+ */
 export function printableLines({ entry, output }: LogEntry): string[] {
   const prefix = entry.what === 'output' && entry.name !== undefined ? `[${entry.name}] ` : '';
   const lines = output?.split('\n') ?? [];

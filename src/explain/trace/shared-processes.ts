@@ -1,16 +1,17 @@
 /**
- * In a process with several users, the trace has all traffic at the machine, and each report at its user. This file
- * moves each connection to its user, so that the rules can treat a user like any client.
+ * When one process runs several virtual users, the trace attributes all traffic to the machine, but each delivery or
+ * outcome to a user. This file reassigns each connection to its user, so that explanations can treat a user like any
+ * other client.
  *
- * A connection belongs to the user who reports something when the process has read only that connection. Any other,
- * such as one of a pool, stays with the process. So do the faults of the machine. The process gets the machine's id with
- * a minus sign, because the id itself also stands for the machine's first user.
+ * A connection belongs to a user if that user reports something during an event in which the process read only that
+ * connection. Other connections, such as pooled ones, stay with the process, and so do the machine's faults. The
+ * process gets the negated machine id, because the machine id itself also identifies the machine's first user.
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { EntryOf, TraceEntry } from '../../simulator/index.ts';
 
-/** The machine whose process runs this user and others. Undefined for any other node. */
+/** Returns the machine whose process runs this virtual user together with others, or undefined for any other node. */
 export type SharedMachineOf = (node: NodeId) => NodeId | undefined;
 
 export function processOf(machine: NodeId): NodeId {

@@ -1,12 +1,12 @@
 /**
- * Compares two snapshots of a process's `state()`, and puts the difference into words. A snapshot has placeholders for
- * the parts that it leaves out, and an item that may be in such a part is never called lost or gained.
+ * Compares two snapshots of a process's `state()`, and describes the difference. A large snapshot has placeholders for
+ * omitted parts. An item that might be in an omitted part is never reported as lost or gained.
  */
 import { printable } from '../../base/escape.ts';
 import { isPlaceholder, isStateRecord, omittedKey } from '../../simulator/index.ts';
 
 interface StateChange {
-  /** Such as `cursors.general`. Empty for a state that is no record. */
+  /** The path of the field, such as `cursors.general`. Empty if the state is not an object. */
   readonly path: string;
   /** Undefined on the side that lacks the field. */
   readonly before: unknown;
@@ -53,10 +53,11 @@ function contains(value: unknown, test: (part: unknown) => boolean): boolean {
 }
 
 /**
- * The items of `list` that `other` is known to lack. If `other` is only a tail, an item may have moved out of it:
+ * Returns the items of `list` that `other` is known to lack. If the start of `other` is omitted, an item may be in that
+ * omitted part:
  *
- * 1. The list is `a b c d`, and the other is `‹1 more› b d e`.
- * 2. Both have `b`, so the tail covers all that follows `b`.
+ * 1. `list` is `a b c d`, and `other` is `‹1 more› b d e`.
+ * 2. Both have `b`, so `other` shows everything after `b`.
  * 3. So `c` is missing. Nothing is known about `a`.
  */
 function missingItems(list: readonly unknown[], other: readonly unknown[]): readonly unknown[] {
@@ -70,7 +71,10 @@ function missingItems(list: readonly unknown[], other: readonly unknown[]): read
     .filter((item) => !otherTexts.includes(JSON.stringify(item)) && !contains(item, isPlaceholder));
 }
 
-/** The index of the first common item. The length, if repeated or reordered items leave that place open. */
+/**
+ * Returns the index in `texts` of the first common item. Returns `texts.length` if there is none, or if repeated or
+ * reordered items make it ambiguous.
+ */
 function startOfOverlap(texts: readonly string[], others: readonly string[]): number {
   const first = texts.find((text) => others.includes(text));
   if (first === undefined || first !== others.find((text) => texts.includes(text))) return texts.length;
@@ -99,7 +103,10 @@ function describeChange({ before, after }: StateChange): string {
   return ofItems ?? `${shortTextOf(before)} → ${shortTextOf(after)}`;
 }
 
-/** Undefined if both lists say more, as for a vector clock or a new order. */
+/**
+ * Describes the items that a list lost and gained. Returns undefined if printing both lists is clearer, as for a vector
+ * clock or a reordering.
+ */
 function describeItems(before: readonly unknown[], after: readonly unknown[]): string | undefined {
   const isWhole = omittedCountOf(before) + omittedCountOf(after) === 0;
   if (isWhole && [...before, ...after].every((item) => typeof item === 'number')) return undefined;
@@ -130,7 +137,7 @@ function textOf(value: unknown): string {
   return `{${fields.join(', ')}}`;
 }
 
-/** The path and the whole text of each field of a snapshot. */
+/** Returns the path and the untruncated text of each field of a snapshot. */
 export function stateFields(value: unknown, path = ''): readonly (readonly [path: string, text: string])[] {
   const entries = isStateRecord(value) ? Object.entries(value) : [];
   if (entries.length === 0) return [[printable(path), printable(textOf(value))]];

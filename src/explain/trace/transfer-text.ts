@@ -11,16 +11,16 @@ import type { Transfer } from './transfers.ts';
 
 const maxDecodedCharacters = 4_096;
 
-/** A long text keeps both ends: a command begins with its name, and often ends with a cursor. */
+/** A long text is shortened in the middle, because a command begins with its name and often ends with a cursor. */
 const headCharacters = 56;
 const tailCharacters = 40;
 
-/** The mask of a token would fill the line. */
+/** Matches a masked secret, which is shortened because a masked token would fill the line. */
 const longMask = /\*{4,}/g;
 /** A UUID, a hash or a session id. */
 const randomId = /(?<![\w-])(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}/gi;
 
-/** One message of a protocol. Its text is a printable line, in which ids stand for the texts of messages. */
+/** One decoded protocol message. Its text is a printable line, in which each broadcast's text is replaced by its id. */
 export type Command = Omit<Decoded, 'length' | 'inner'>;
 
 interface Messages {
@@ -29,7 +29,7 @@ interface Messages {
 
 const commands = new WeakMap<Transfer, readonly Command[]>();
 
-/** A read that takes longer has met a fault or backpressure. */
+/** A read counts as prompt within this time after the write. A longer delay indicates a fault or backpressure. */
 export const promptUs = 200_000;
 
 export function commandsOf(graph: Messages, transfer: Transfer): readonly Command[] {
@@ -72,11 +72,14 @@ export function shapeOf(text: string): string {
   return text.replace(/[\w-]*(\d|…)[\w…-]*|[\w-]{20,}|(?<==)[\w-]+/g, '#');
 }
 
-/** Headers that say nothing about messages, and credentials. */
+/** Matches the headers that are not shown: credentials, and those that say nothing about messages. */
 const routineHeader =
   /^(host|connection|keep-alive|upgrade(-insecure-requests)?|origin|referer|user-agent|te|pragma|cache-control|transfer-encoding|(accept|content|sec)\b[\w-]*|cookie|[\w-]*(authorization|api-key))$/i;
 
-/** Unlike a trace, shows the headers of a request, because one may hold the cursor. */
+/**
+ * Describes an HTTP message. Unlike `decodeHttp`, includes the request headers, because a header may contain the
+ * cursor.
+ */
 function describeHttp({ start, isRequest, headers, body }: NonNullable<Decoded['http']>): string {
   const own = headers.filter(([name]) => isRequest && !routineHeader.test(name)).map((header) => header.join(': '));
   const isChunked = headers.some(([name, value]) => /^transfer-encoding$/i.test(name) && /chunked/i.test(value));
@@ -84,13 +87,16 @@ function describeHttp({ start, isRequest, headers, body }: NonNullable<Decoded['
   return [start, own.length === 0 ? '' : `(${own.join(', ')})`, textOrSize(content)].join(' ');
 }
 
-/** A later chunk of an HTTP body begins with its size. */
+/** Removes the size line with which a later chunk of a chunked HTTP body begins. */
 function withoutChunkSize(bytes: Uint8Array): Uint8Array {
   const [line = ''] = /^[\da-f]+\r\n(?=.)/s.exec(Buffer.from(bytes.subarray(0, 12)).toString('latin1')) ?? [];
   return bytes.subarray(line.length);
 }
 
-/** Removes as much of the message's text as follows its id, also if it is cut, or escaped as in JSON or a form. */
+/**
+ * Removes the message's text after each occurrence of its id, even if the text is truncated, or escaped for JSON or a
+ * URL.
+ */
 function withoutBody(text: string, id: MessageId, { messages }: Messages): string {
   if (!text.includes(id)) return text;
   const { bytes } = defined(messages.get(id), 'a mentioned message');
@@ -111,7 +117,10 @@ function commonPrefixLength(one: string, other: string): number {
   return length > 1 ? length : 0;
 }
 
-/** With a `focus`, the second part is the text around it. */
+/**
+ * Shortens a long text to its start and its end. If the text contains `focus`, keeps the part around it instead of the
+ * end.
+ */
 export function shorten(text: string, focus?: string): string {
   if (text.length <= headCharacters + tailCharacters + 1) return text;
   const focusOffset = focus === undefined ? -1 : text.indexOf(focus, headCharacters);
@@ -121,6 +130,6 @@ export function shorten(text: string, focus?: string): string {
   );
   const tail = text.slice(tailOffset, tailOffset + tailCharacters);
   const short = `${text.slice(0, headCharacters)}…${tail}${tailOffset + tailCharacters < text.length ? '…' : ''}`;
-  // A cut may split a surrogate pair.
+  // Truncation may split a surrogate pair, so remove lone surrogates.
   return short.replace(/\p{Cs}/gu, '');
 }

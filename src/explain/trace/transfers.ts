@@ -1,5 +1,5 @@
 /**
- * What nodes have said to each other: the packets of a protocol, and the writes of programs to their sockets. TCP
+ * Extracts the transfers between nodes from a trace: the packets of a protocol, and the socket writes of programs. TCP
  * segments are left out, because no program sees their order, loss or retransmission.
  */
 
@@ -14,37 +14,37 @@ import { plainWritesOf } from './plain/plain-writes.ts';
 import { tlsRecordLength } from './traffic/tls.ts';
 
 export interface Transfer {
-  /** The entry of the write. */
+  /** The index of the trace entry that writes or sends the content. */
   readonly index: number;
   readonly from: NodeId;
   readonly to: NodeId;
   /** A packet, or the bytes of a write. Compressed WebSocket messages and HTTP bodies are inflated. */
   content: AnyPacket | Uint8Array;
-  /** The messages that the content names, in order. */
+  /** The ids of the messages that occur in the content, in order. */
   ids: readonly MessageId[];
-  /** It has TLS records, or compressed data that tutti could not inflate. So it may carry more than `ids`. */
+  /** True if the content has TLS records or data that tutti could not decompress, so that `ids` may be incomplete. */
   isUnreadable: boolean;
-  /** Only for TCP. */
+  /** The id of the TCP connection. Undefined for a packet. */
   readonly connection: string | undefined;
   /** Whether the writer has opened the connection. For a packet, whether a client sends it. */
   readonly isRequest: boolean;
-  /** The entries in which the receiver reads a part of it. */
+  /** The indices of the trace entries in which the receiver reads some of the content. */
   readonly reads: number[];
-  /** The entry of the read that completes it. */
+  /** The index of the read that completes the transfer. Undefined if the receiver never reads all of it. */
   readIndex?: number | undefined;
-  /** The entries of the network's faults that have hit a packet. */
+  /** For a packet, the indices of the network faults that hit it. */
   readonly faults: number[];
 }
 
-/** The calls of a program that make up one transfer. */
+/** The write calls of a program that make up one transfer. */
 interface Write {
   readonly transfer: Transfer;
   readonly parts: Uint8Array[];
-  /** The length of all parts. */
+  /** The total length of `parts` in bytes, after decompression. */
   plainLength: number;
-  /** Its content is in the next call. */
+  /** True if the content is completed only by a later write call. */
   isIncomplete: boolean;
-  /** The offset in its stream, as it was on the wire. */
+  /** The end offset of this write in its stream, counted in wire bytes. */
   end: number;
 }
 
@@ -85,7 +85,7 @@ export function transfersOf(
     const sent = getOrCreate(packets, key, () => new Map<AnyPacket, Transfer>());
     const known = what === 'send' ? undefined : sent.get(detail);
     if (isArrival && known === undefined) return;
-    // A packet that is lost at once has no `send`.
+    // A packet that is dropped immediately has no `send` entry.
     const transfer = known ?? add(index, masked(secrets, detail));
     if (known === undefined) sent.set(detail, transfer);
     if (what !== 'send' && what !== 'receive') transfer.faults.push(index);
@@ -93,7 +93,10 @@ export function transfersOf(
     if (what === 'receive') transfer.reads.push(index);
   };
 
-  /** A header and its body are often two calls in a row. Long content is written in parts, which may split an id. */
+  /**
+   * Whether a write call continues the previous transfer. Programs often write a header and its body in two consecutive
+   * calls, and write long content in parts, which may split a message id.
+   */
   const continues = ({ transfer, parts, plainLength }: Write, bytes: Uint8Array, event: number, isInRow: boolean) => {
     const { index, ids } = transfer;
     if (ids.length === 0 && isInRow && itemAt(entries, index).event === event) return true;
@@ -132,13 +135,16 @@ export function transfersOf(
   return transfers;
 }
 
-/** A smaller write that names a message is complete, even if the message is longer: it may be an acknowledgement. */
+/**
+ * A write up to this size that contains a message id counts as complete even if the message is longer, because it may
+ * be an acknowledgement.
+ */
 const largeWriteBytes = 4_000;
 const maxIdBytes = 40;
 
 type IdsIn = ReturnType<typeof idFinder>;
 
-/** Megabytes of ciphertext contain a short id by chance. */
+/** Does not search TLS records, because megabytes of ciphertext are likely to contain a short id by coincidence. */
 function idFinderWithoutTls(messages: ReadonlyMap<MessageId, Message>): IdsIn {
   const idsIn = idFinder(messages.keys());
   return (value) => (value instanceof Uint8Array && tlsRecordLength(value) !== undefined ? [] : idsIn(value));

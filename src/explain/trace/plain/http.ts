@@ -1,4 +1,7 @@
-/** Inflates the body of an HTTP/1 message (RFC 9112, section 6), and removes the sizes of its chunks. The head stays. */
+/**
+ * Decompresses the body of an HTTP/1 message (RFC 9112, section 6), and removes its chunk framing. The headers are
+ * unchanged.
+ */
 import { noBytes, type Range, type Replacement, type Section, type WrittenStream } from './section.ts';
 
 const maxHeadBytes = 65_536;
@@ -30,7 +33,7 @@ function headerOf(head: string, name: string): string {
 
 function bodyOf(head: string, bytes: Buffer, start: number): Body {
   const until = (end: number) => ({ chunks: [{ start, end }], end });
-  // The response to HEAD describes a body that it lacks, so the next response follows at once.
+  // A response to HEAD has body headers but no body, so the next response follows immediately.
   const lacksBody = /^http\S+ (1|204|304)/.test(head) || bytes.toString('latin1', start, start + 7) === 'HTTP/1.';
   if (lacksBody) return until(start);
   if (headerOf(head, 'transfer-encoding') === 'chunked') return chunkedBodyAt(bytes, start);
@@ -53,7 +56,10 @@ function chunkedBodyAt(bytes: Buffer, start: number): Body {
   }
 }
 
-/** Each write gets the output that its bytes add, so each event of a flushed stream stays in its own write. */
+/**
+ * Attributes to each write the output that its bytes decompress to. In a flushed stream, each event therefore stays in
+ * its own write.
+ */
 function inflateChunks(stream: WrittenStream, encoding: string, chunks: readonly Range[]): readonly Replacement[] {
   const parts = chunks.flatMap((chunk) => splitAtWrites(stream, chunk));
   const inputs = parts.map(({ start, end }) => stream.bytes.subarray(start, end));

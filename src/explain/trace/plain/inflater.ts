@@ -1,8 +1,8 @@
-/** Decompresses the traffic of one trace, within bounds. Damaged data and data beyond a bound give undefined. */
+/** Decompresses the traffic of one trace, with size limits. Corrupt data and data over a limit yield no output. */
 import { defined } from '../../../base/assert.ts';
 import { platform } from '../../../platform/index.ts';
 
-/** The most output of one WebSocket message, or of one write of an HTTP body. */
+/** The maximum decompressed size in bytes of one WebSocket message, or of one write of an HTTP body. */
 const maxOutputLength = 16 << 20;
 const maxBytesOfTrace = 256 << 20;
 
@@ -41,12 +41,12 @@ export class Inflater {
   #attempt(inflate: () => Buffer): Buffer | undefined {
     if (this.#bytesLeft <= 0) return undefined;
     try {
-      // A small output is a view of 16 KB, which a copy releases.
+      // zlib returns a small output as a view of a 16 KB buffer. Copy it so that the buffer can be freed.
       const output = Buffer.from(inflate());
       this.#bytesLeft -= output.length;
       return output;
     } catch (error) {
-      // The output was too large, and has cost time all the same.
+      // The output was too large. Charge it to the budget anyway, because decompressing it took time.
       if (error instanceof RangeError) this.#bytesLeft -= maxOutputLength;
       return undefined;
     }
@@ -60,6 +60,6 @@ function streamOf(encoding: string, firstByte: number) {
   if (encoding === 'gzip' || encoding === 'x-gzip') return new Gunzip(options);
   if (encoding === 'br') return new BrotliDecompress(options);
   if (encoding !== 'deflate') return undefined;
-  // Some senders omit the zlib header, which names the method 8 (RFC 9110, section 8.4.1.2).
+  // Some senders omit the zlib header, whose first byte has compression method 8 (RFC 9110, section 8.4.1.2).
   return (firstByte & 0x0f) === 8 ? new Inflate(options) : new InflateRaw(options);
 }

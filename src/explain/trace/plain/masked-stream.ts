@@ -1,11 +1,11 @@
-/** Finds secrets in the plain form of a stream, and masks them there and in the bytes on the wire. */
+/** Finds secrets in the decompressed form of a stream, and masks them both there and in the original wire bytes. */
 
 import { itemAt } from '../../../base/lists.ts';
 import { maskByte, masked, type Secrets } from '../../../base/secrets.ts';
 import type { Replacement } from './section.ts';
 
 export interface DecodedStream {
-  /** As on the wire. */
+  /** The bytes as they were on the wire. */
   readonly bytes: Uint8Array;
   readonly replacements: readonly Replacement[];
 }
@@ -34,7 +34,10 @@ export function maskStream({ bytes, replacements }: DecodedStream, secrets: Secr
   return { bytes: wire, replacements: maskedReplacements };
 }
 
-/** A part of compressed data cannot be replaced, so all of it is. Data that tutti cannot inflate may hold a secret too. */
+/**
+ * Masks a secret in the wire bytes. Compressed data cannot be changed in part, so the entire payload is overwritten. So
+ * is data that tutti cannot decompress, because it may contain a secret too.
+ */
 function maskOnWire(
   wire: Uint8Array,
   fragments: readonly Replacement[],

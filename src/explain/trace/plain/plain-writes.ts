@@ -1,6 +1,6 @@
 /**
- * Gives the writes of programs the form that they would have without compression, and marks those that are unreadable.
- * A WebSocket message or a TLS record moves to the write that completes it, because the receiver needs all of it.
+ * Decompresses the socket writes of programs, and marks those that are unreadable. A WebSocket message or TLS record
+ * that spans several writes is attributed to the last one, because the receiver needs all of it.
  */
 
 import { groupBy, itemAt, partitionPoint } from '../../../base/lists.ts';
@@ -17,11 +17,13 @@ export interface PlainWrite {
   /** Unreadable parts stay as they were on the wire. */
   readonly bytes: Uint8Array;
   readonly isUnreadable?: boolean;
-  /** All its content has moved to a later write. */
+  /** True if all of this write's content is attributed to a later write. */
   readonly isIncomplete?: boolean;
 }
 
-/** By the index of the entry. Lacks the streams that are plain already, and have no secret. */
+/**
+ * Returns the decompressed writes, keyed by trace entry index. Omits streams that need neither decoding nor masking.
+ */
 export function plainWritesOf(entries: readonly TraceEntry[], secrets?: Secrets): ReadonlyMap<number, PlainWrite> {
   const inflater = new Inflater();
   const plainWrites = new Map<number, PlainWrite>();
@@ -40,7 +42,7 @@ export function plainWritesOf(entries: readonly TraceEntry[], secrets?: Secrets)
   return plainWrites;
 }
 
-/** `ends` are those of the writes. */
+/** Decodes one direction of a connection. `ends` has the end offset of each write. */
 export function decodeStream(
   bytes: Buffer,
   ends: readonly number[],
@@ -57,7 +59,10 @@ export function decodeStream(
   return { bytes: masked.bytes, replacements: masked.replacements.filter(({ start }) => starts.has(start)) };
 }
 
-/** After unknown bytes, the search goes on with the next write: Postgres and NATS begin TLS after a plain greeting. */
+/**
+ * Splits a stream into sections. After unrecognized bytes, parsing resumes at the next write, because Postgres and NATS
+ * start TLS after a plaintext greeting.
+ */
 function sectionsOf(stream: WrittenStream): readonly Section[] {
   const sections: Section[] = [];
   let expectsFrames = consistsOfFrames(stream.bytes);

@@ -1,10 +1,13 @@
-/** A stream is all that one end of a connection has written. Each protocol reads a section of it. */
+/**
+ * Shared types for decoding streams. A stream is everything that one end of a connection wrote. Each protocol parser
+ * reads one section of it.
+ */
 import type { Inflater } from './inflater.ts';
 
 export interface WrittenStream {
   readonly bytes: Buffer;
   readonly inflater: Inflater;
-  /** The end of the write that has the byte at this offset. */
+  /** Returns the end offset of the write that contains the byte at `offset`. */
   endOfWriteAt(offset: number): number;
 }
 
@@ -15,22 +18,25 @@ export interface Range {
 }
 
 export interface Replacement extends Range {
-  /** Undefined if the range is unreadable. */
+  /** The decoded content of the range. Undefined if the range is unreadable. */
   readonly plain: Uint8Array | undefined;
-  /** Its content is part of a later replacement. */
+  /** True if the content of this range is included in a later replacement. */
   readonly isFragment?: boolean;
-  /** The range ends with the content of `plain`, at most with the masking key of a WebSocket frame applied. */
+  /** True if the range ends with the content of `plain`, either unchanged or XORed with a WebSocket masking key. */
   readonly isVerbatim?: boolean;
-  /** The bytes before this offset reveal no content. Default: `start`. */
+  /** The offset at which the payload begins, after any header. Default: `start`. */
   readonly payloadStart?: number;
 }
 
 export interface Section {
   readonly end: number;
-  /** In order, not empty and without overlap. */
+  /** The ranges are sorted, non-empty, and do not overlap. */
   readonly replacements: readonly Replacement[];
   readonly upgradesToWebSocket?: boolean;
-  /** In place of `replacements`, for the search for secrets. All other readers unmask simple frames themselves. */
+  /**
+   * Used instead of `replacements` when searching for secrets. All other code unmasks uncompressed WebSocket frames
+   * itself.
+   */
   readonly unmaskFrames?: () => readonly Replacement[];
 }
 

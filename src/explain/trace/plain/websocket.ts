@@ -13,14 +13,17 @@ const windowBytes = 32_768;
 /** The sender removes these bytes from the end of each message. */
 const flushMarker = Buffer.from([0, 0, 0xff, 0xff]);
 
-/** The last frame may end after the stream. */
+/** A WebSocket frame. The `end` of the last frame may lie beyond the end of the stream. */
 interface Frame extends Range {
   readonly firstByte: number;
   readonly isMasked: boolean;
   readonly payloadStart: number;
 }
 
-/** The trace of a long run may lack the handshake. Frames then count only if they are whole and fill the stream. */
+/**
+ * Whether the stream consists only of complete WebSocket frames. This detects WebSocket traffic when the trace of a
+ * long run lacks the handshake.
+ */
 export function consistsOfFrames(bytes: Buffer): boolean {
   return (bytes[0] ?? 0) > bits.final && framesFrom(bytes, 0).at(-1)?.end === bytes.length;
 }
@@ -30,7 +33,7 @@ export function readFrames(stream: WrittenStream, start: number): Section | unde
   const last = frames.at(-1);
   if (last === undefined) return undefined;
   const dataFrames = frames.filter(({ firstByte }) => (firstByte & bits.control) === 0);
-  // Two fragments may split an id.
+  // A message id is not searchable in a compressed frame, or if it is split between two fragments.
   const hidesIds = (frame: Frame) => isCompressed(frame) || (frame.firstByte & bits.final) === 0;
   if (dataFrames.some(hidesIds)) return { end: last.end, replacements: inflateMessages(stream, dataFrames) };
 
@@ -73,7 +76,8 @@ function inflateMessages({ bytes, inflater }: WrittenStream, frames: readonly Fr
   let window = noBytes;
   const inflate = (payload: Buffer) => {
     const output = inflater.inflateBlocks(Buffer.concat([payload, flushMarker]), window);
-    // After a failure the context is unknown. A message that refers to it must fail too, and not get older bytes.
+    // After a failure, the compression window is unknown. Clear it, so that a message that refers to it fails instead
+    // of decoding to stale bytes.
     window = output === undefined ? noBytes : Buffer.concat([window, output]).subarray(-windowBytes);
     return output;
   };

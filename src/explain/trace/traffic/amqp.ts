@@ -40,9 +40,9 @@ const classes: Readonly<Record<number, readonly [string, Readonly<Record<number,
 
 const shortStringAt = (fields: string, offset: number) =>
   fields.slice(offset + 1, offset + 1 + fields.charCodeAt(offset));
-/** The first field is a reserved or a reply code. */
+/** Reads the string that follows the first field, which is two bytes: reserved, or a reply code. */
 const firstString = (fields: string) => shortStringAt(fields, 2);
-/** A delivery tag, and the bits after it that are set. */
+/** Returns a formatter for a delivery tag and the names of the flag bits that are set after it. */
 const tagWith =
   (...bits: readonly string[]) =>
   (fields: string) =>

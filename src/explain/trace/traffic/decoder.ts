@@ -1,8 +1,8 @@
 /** A decoder describes one protocol's messages in TCP segments. It sees bytes as Latin-1 text, one character each. */
 
-/** One message of a protocol. Its text is for people: code reads the other fields. */
+/** One decoded protocol message. `text` is for display only; code should use the other fields. */
 export interface Decoded {
-  /** Empty for a message that traces leave out. */
+  /** Empty for a message that should not be shown. */
   readonly text: string;
   /** The message's length in bytes. It may extend into later segments. */
   readonly length: number;
@@ -20,7 +20,7 @@ interface HttpMessage {
   readonly body: string;
 }
 
-/** Reads the first message. Undefined if the bytes belong to another protocol. */
+/** Decodes the first message in the bytes. Returns undefined if the bytes belong to another protocol. */
 export type Decoder = (bytes: string) => Decoded | undefined;
 
 const controlCharacters = /[^\t\n\r -\xff]+/;
@@ -29,7 +29,10 @@ export function isText(bytes: string): boolean {
   return !controlCharacters.test(bytes);
 }
 
-/** An application's own heartbeat is recognized by its words. Engine.IO writes it, and its upgrade, as one digit. */
+/**
+ * Guesses from its words whether a payload is an application-level heartbeat. Engine.IO sends its heartbeats and its
+ * upgrade packet as a single digit.
+ */
 export function soundsLikeHeartbeat(payload: string): boolean {
   return /^(?=.{0,32}$)(.*(p[io]ng|probe|heartbeat)|[235]?$)/is.test(payload.trim());
 }
@@ -42,7 +45,7 @@ export function textOrSize(bytes: string): string {
   return isText(bytes) ? bytes : `<${bytes.length} bytes>`;
 }
 
-/** An unsigned big-endian integer. NaN beyond the end. */
+/** Reads an unsigned big-endian integer. Returns NaN if it extends past the end of the bytes. */
 export function integerAt(bytes: string, offset: number, size: number): number {
   let value = 0;
   for (let index = offset; index < offset + size; index++) value = value * 256 + bytes.charCodeAt(index);

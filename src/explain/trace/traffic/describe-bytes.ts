@@ -18,7 +18,10 @@ const maxBytes = 4_096;
 
 const brokerDecoders = [decodeMqtt, decodeNats];
 const decodeWebSocket = webSocketDecoder((payload) => decodeMessages(payload, brokerDecoders));
-/** MongoDB is first: its messages begin with any byte, which other decoders would take for a type. */
+/**
+ * MongoDB is tried first, because its messages can begin with any byte, which other decoders could mistake for a
+ * message type.
+ */
 const decoders = [
   decodeMongodb,
   decodeTls,

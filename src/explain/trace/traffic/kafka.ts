@@ -4,7 +4,7 @@
  */
 import { type Decoder, integerAt } from './decoder.ts';
 
-/** By API key. */
+/** The request names, indexed by API key. */
 const requests = `Produce Fetch ListOffsets Metadata LeaderAndIsr StopReplica UpdateMetadata ControlledShutdown
   OffsetCommit OffsetFetch FindCoordinator JoinGroup Heartbeat LeaveGroup SyncGroup DescribeGroups ListGroups
   SaslHandshake ApiVersions CreateTopics DeleteTopics DeleteRecords InitProducerId OffsetForLeaderEpoch
@@ -35,7 +35,7 @@ const errors = new Map([
   [59, 'UNKNOWN_PRODUCER_ID'],
 ]);
 
-/** `socket.request.max.bytes` */
+/** The default of Kafka's `socket.request.max.bytes`. */
 const maxMessageBytes = 100 << 20;
 const maxVersion = 20;
 /** From this version on, Produce has compact strings and tagged fields. */
@@ -56,7 +56,10 @@ export const decodeKafka: Decoder = (bytes) => {
     : { text, length, isHeartbeat: requests[integerAt(message, 0, 2)]?.endsWith('Heartbeat') === true };
 };
 
-/** Requires a client id, which clients send by default. Without one, a header looks like any small numbers. */
+/**
+ * Recognizes a request only if it has a client id, which clients send by default. Without one, any few small numbers
+ * would look like a header.
+ */
 function describeRequest(message: string): string | undefined {
   const name = requests[integerAt(message, 0, 2)];
   const version = integerAt(message, 2, 2);
@@ -67,7 +70,10 @@ function describeRequest(message: string): string | undefined {
   return acks && `Produce acks=${acks}`;
 }
 
-/** The field follows the transactional id. NaN if that is empty, as it seems to be in many responses. */
+/**
+ * Reads the `acks` field, which follows the transactional id. Returns NaN if that id is an empty string, because many
+ * responses would otherwise be mistaken for Produce requests.
+ */
 function acksOf(body: string, version: number): number {
   if (version < 3) return Number.NaN;
   if (version >= firstFlexibleVersion) return integerAt(body, 2 + Math.max(0, body.charCodeAt(1) - 1), 2);

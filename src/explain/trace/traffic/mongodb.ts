@@ -2,7 +2,7 @@
 import { type Decoder, isText } from './decoder.ts';
 
 const headerBytes = 16;
-/** `maxMessageSizeBytes` */
+/** MongoDB's `maxMessageSizeBytes`. */
 const maxMessageBytes = 48_000_000;
 const opcodes = { reply: 1, query: 2004, compressed: 2012, message: 2013 };
 const documentSequence = '\x01';
@@ -31,7 +31,7 @@ function documentOf(opcode: number, body: string): string {
   return sections.slice(sections.startsWith(documentSequence) ? 2 + int32At(sections, 1) : 1);
 }
 
-/** An `errmsg` within a cursor belongs to the application's documents. */
+/** A reply with a cursor is never an error: an `errmsg` field in it belongs to the application's documents. */
 function describeReply(firstField: string, document: string): string {
   if (firstField === 'cursor') return 'reply with a cursor';
   const field = `${bsonString}errmsg\0`;
@@ -44,7 +44,7 @@ function stringOf(value: string): string {
   return isText(text) ? text : '';
 }
 
-/** Little-endian, and without a sign. NaN beyond the end. */
+/** Reads an unsigned little-endian integer. Returns NaN if it extends past the end of the bytes. */
 function int32At(bytes: string, offset: number): number {
   return [3, 2, 1, 0].reduce((value, nth) => value * 256 + bytes.charCodeAt(offset + nth), 0);
 }

@@ -47,7 +47,10 @@ export const decodeMqtt: Decoder = (bytes) => {
   };
 };
 
-/** Seven bits in each byte, the lowest first. Returns the start of the body, and the length of the whole packet. */
+/**
+ * Reads the Remaining Length field, which has seven bits per byte, least significant first. Returns the offset of the
+ * body and the total packet length.
+ */
 function readRemainingLength(bytes: string): { readonly start: number; readonly length: number } {
   let size = 0;
   for (let offset = 1; ; offset++) {

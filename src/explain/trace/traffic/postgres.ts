@@ -9,7 +9,7 @@ const maxMessageBytes = 1 << 20;
 const maxStatementCharacters = 50;
 const nullLength = 0xffffffff;
 
-/** The first message of a connection has a code in place of a letter. */
+/** The first message of a connection is identified by a numeric code instead of a type letter. */
 const startupMessages = new Map([
   [0x30000, 'Startup'],
   [80877102, 'CancelRequest'],
@@ -51,7 +51,10 @@ export const decodePostgres: Decoder = (bytes) => {
   return text === undefined ? undefined : { text, length };
 };
 
-/** The values follow the names of portal and statement, and a list of formats. */
+/**
+ * Formats the parameter values of a Bind message. They follow the portal name, the statement name and a list of
+ * formats.
+ */
 function parametersOf(body: string): string {
   const formatsAt = stringsOf(body).slice(0, 2).join('\0').length + 1;
   return valuesOf(body.slice(formatsAt + 2 + 2 * integerAt(body, formatsAt, 2)));

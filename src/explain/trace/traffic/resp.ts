@@ -1,7 +1,10 @@
 /** The Redis serialization protocol, versions 2 and 3: https://redis.io/docs/latest/develop/reference/protocol-spec */
 import { type Decoded, type Decoder, shorten, textOrSize } from './decoder.ts';
 
-/** A word is one bulk string. Lua scripts and their hashes are long, and would hide the arguments after them. */
+/**
+ * Each bulk string is truncated to this length, because long Lua scripts and their hashes would hide the arguments
+ * after them.
+ */
 const maxWordCharacters = 32;
 const maxDepth = 8;
 const simpleValue = /^(?:[+-]([A-Z][ -~]*)|[:,(](-?[\d.]+)|#([tf])|_|[$*]-1)\r\n/;

@@ -1,4 +1,7 @@
-/** Summarizes the packets of programs. Few packets are ever shown, so they carry no text of their own. */
+/**
+ * Summarizes the network packets of programs. Few packets are ever shown, so the summary is computed on demand and not
+ * stored.
+ */
 import type { AnyPacket } from '../../../contract/index.ts';
 import { isTcpPacket, type TcpPacket } from '../../../simulator/network/tcp-packet.ts';
 import { isSegment } from '../mentions.ts';
@@ -15,7 +18,10 @@ const controlSegments = new Map([
   ['rst', 'RST'],
 ]);
 
-/** A protocol's packet may have a `summary` of its own. Undefined for its other packets. */
+/**
+ * Returns a one-line summary of a packet. For a protocol's packet, returns its `summary` field, or undefined if it has
+ * none.
+ */
 export function summaryOf(packet: AnyPacket & Fields): string | undefined {
   const { kind, summary, sourcePort, port, bytes } = packet;
   if (typeof summary === 'string') return summary;
@@ -28,7 +34,7 @@ export function summaryOf(packet: AnyPacket & Fields): string | undefined {
 
 function summaryOfSegment(packet: TcpPacket & Fields): string | undefined {
   if (packet.kind === 'syn') return `SYN to port ${packet.port}`;
-  // Only a SYN, and so the answer to it, has no epoch yet.
+  // Only a SYN and the reply to it have epoch 0, so this RST answers a SYN.
   if (packet.kind === 'rst' && packet.epoch === 0) return 'RST (connection refused)';
   const control = controlSegments.get(packet.kind);
   return isSegment(packet) ? describeBytes(packet.bytes) : control;

@@ -6,7 +6,7 @@ const contentTypes = [20, 21, 22, 23];
 const versions = [0x0301, 0x0302, 0x0303];
 const maxPayloadBytes = 16_384 + 2_048;
 
-/** With the header. Undefined if the bytes begin with no record. */
+/** Returns the record's length including its header, or undefined if the bytes do not begin with a TLS record. */
 export function tlsRecordLength(bytes: Uint8Array): number | undefined {
   if (bytes.length < headerBytes || !contentTypes.includes(bytes[0] ?? 0)) return undefined;
   const header = new DataView(bytes.buffer, bytes.byteOffset, headerBytes);

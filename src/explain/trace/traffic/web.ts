@@ -14,7 +14,7 @@ const httpMessage = /^(?:HTTP\/1\.[01] (\d{3}[^\r\n]*)|([A-Z]+ \S+) HTTP\/1\.[01
 export const decodeHttp: Decoder = (bytes) => {
   const [found, status, request, head = '', body = ''] = httpMessage.exec(bytes) ?? [];
   if (found === undefined) return undefined;
-  // The rest belongs to the new protocol.
+  // After 101 Switching Protocols, the remaining bytes belong to the new protocol.
   if (status?.startsWith('101')) return { text: `HTTP ${status}`, length: bytes.length };
   const start = request ?? `HTTP ${status}`;
   const headers = Array.from(
