@@ -1,12 +1,12 @@
-/** The backlogs of programs with a capacity, as text. */
+/** Formats the event backlogs of programs that have a `capacity` limit. */
 
 import type { Backlog } from '../run/index.ts';
 import { type Column, columnWidths, formatCount, formatRow, shortDuration } from './format.ts';
 
-/** A program that was busy for less than this explains no delay. */
+/** A shorter busy period is not reported, because it cannot explain a delay. */
 const minBusyUs = 1_000_000;
 
-/** Of the nodes that were at their capacity, the one that was there longest. */
+/** Returns the backlog of the node that ran at full capacity for longest, or undefined if none did for `minBusyUs`. */
 function busiestOf(backlogs: readonly Backlog[]): Backlog | undefined {
   const [busiest] = backlogs.toSorted((one, other) => other.busyUs - one.busyUs);
   return busiest !== undefined && busiest.busyUs >= minBusyUs ? busiest : undefined;
@@ -16,7 +16,7 @@ function describe({ node, capacity, busyUs }: Backlog): string {
   return `${node} was at its capacity of ${formatCount(capacity)} events per second for ${shortDuration(busyUs)}`;
 }
 
-/** One line. Empty if no program has a capacity. */
+/** Returns one line about the busiest program, or no lines if no program has a `capacity`. */
 export function capacityLines(backlogs: readonly Backlog[]): string[] {
   if (backlogs.length === 0) return [];
   const busiest = busiestOf(backlogs);

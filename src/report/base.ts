@@ -1,4 +1,4 @@
-/** The comparison with a base, in words. */
+/** Formats the comparison of a finding between the changed code and the base revision (`--base`). */
 import type { FindingKey } from '../contract/finding-key.ts';
 import type { BaseComparison, SideCounts } from '../judge/comparison.ts';
 import { formatCount, pluralize } from './format.ts';

@@ -1,11 +1,11 @@
-/** The largest values that runs have tried, in words. */
+/** Describes the most extreme values that the runs tested, such as the largest message and the longest fault. */
 import type { Bounds, RunResult } from '../run/index.ts';
 import { pluralize } from './format.ts';
 
 const sizeUnits = { MB: 1e6, kB: 1e3, bytes: 1 };
 const timeUnits = { d: 86_400e6, h: 3_600e6, min: 60e6, s: 1e6, ms: 1e3, us: 1 };
 
-/** Rounded down, because a bound must not claim more than was tried. */
+/** Formats a value with a unit. Rounds down, so that the report never claims more than was tested. */
 function amount(value: number, units: Record<string, number>): string {
   const [unit, size] = Object.entries(units).find(([, size]) => value >= size) ?? ['', 1];
   return `${Math.floor((10 * value) / size) / 10} ${unit}`;
@@ -29,9 +29,9 @@ export function triedLines(runs: readonly RunResult[]): string[] {
     `with ${has('hasQuotes', 'quotes')} and ${has('hasLineBreaks', 'line breaks')}`,
   ];
   const times = [
-    bound('offlineUs', timeUnits, (time) => `clients away for ${time}`),
+    bound('offlineUs', timeUnits, (time) => `clients offline for ${time}`),
     bound('faultUs', timeUnits, (time) => `faults of ${time}`),
-    bound('silenceUs', timeUnits, (time) => `silences of ${time}`),
+    bound('silenceUs', timeUnits, (time) => `idle periods of ${time}`),
     bound('clockStepUs', timeUnits, (time) => `clock steps of ${time}`),
   ];
   return [texts, times].map((parts) => parts.flat().join(', ')).filter((line) => line !== '');

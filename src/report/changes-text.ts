@@ -16,7 +16,7 @@ export interface ChangesSinceRecording extends Changes {
 
 const maxChangedFiles = 3;
 
-/** `file` is the failure file. */
+/** Returns the report's `changed` section. `file` is the path of the failure file. */
 export function changesSinceRecordingSection(changes: ChangesSinceRecording, file: string, colors: Colors): string[] {
   const { failure, isChanged, changedScenario, toolVersion } = changes;
   const entries = new Map(changes.changedEntries.map(({ path, change }) => [path, `${path} is ${change}`]));
@@ -29,7 +29,7 @@ export function changesSinceRecordingSection(changes: ChangesSinceRecording, fil
     const keys = changedScenario.sections.map((key) => `\`${key}\``).join(', ');
     lines.push(
       `${changedScenario.file} now differs in ${keys}, but this run used the scenario stored in the failure file`,
-      `to test the change, and keep a regression if it is a fix: ${commandLine({ command: 'keep', file })}`,
+      `to test the changed scenario, and save a regression test if the bug is fixed: ${commandLine({ command: 'keep', file })}`,
     );
   }
   if (failure.toolVersion !== toolVersion)

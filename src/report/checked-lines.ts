@@ -1,5 +1,6 @@
 /**
- * The lines of a report that say what the runs have checked: guarantees, model, ledger, final reads and gaps in coverage.
+ * The report lines that say what the runs checked: guarantees, fault model, delivery counts, final reads and coverage
+ * gaps.
  */
 
 import { exemptions } from '../checker/index.ts';
@@ -17,7 +18,10 @@ import { pluralize, shortDuration } from './format.ts';
 import { modelText } from './model-text.ts';
 import { sumOf, uniqueTexts } from './totals.ts';
 
-/** The guarantees, the model, and the gaps in coverage. `isVerbose` adds the ledger and the checks without a gap. */
+/**
+ * Lists the guarantees, the fault model and the coverage gaps. `isVerbose` adds the delivery counts, and the checks
+ * that were fully performed.
+ */
 export function checkedLines(runs: readonly RunResult[], isVerbose = true): string[] {
   const hasCleanRun = runs.some(({ findings }) => findings.length === 0);
   const isPass = hasCleanRun && runs.every(({ verdict }) => verdict !== 'failed');
@@ -25,7 +29,7 @@ export function checkedLines(runs: readonly RunResult[], isVerbose = true): stri
     ...guaranteesLines(runs),
     ...uniqueTexts(runs.map((run) => `model: ${modelText(run)}`)),
     deadlineText(runs.flatMap(({ deliveryDeadlineUs }) => deliveryDeadlineUs ?? [])),
-    // The report of a single failure has its own counts.
+    // Skip the delivery counts for a single failed run, because its failure report already prints them.
     ...(runs.length > 1 || hasCleanRun ? ledgerLines(runs, isVerbose) : []),
     ...(isPass ? finalReadsLines(runs, isVerbose) : []),
     ...uncheckedEntryLines(runs),
@@ -40,16 +44,22 @@ function ledgerLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
 
 const maxExampleLength = 40;
 
-/** Dates and notices have no id. Neither has a message that the page could not render, so the user gets an example. */
+/**
+ * Reports the entries on a web page that have no message id. These may be harmless dates and notices, or messages that
+ * the page failed to render, so the line includes an example.
+ */
 export function uncheckedEntryLines(runs: readonly RunResult[]): string[] {
   const [most] = runs.flatMap((run) => run.uncheckedEntries ?? []).sort((one, other) => other.count - one.count);
   if (most === undefined) return [];
   const entries = pluralize(most.count, 'entry', 'entries');
   const example = JSON.stringify(most.example.slice(0, maxExampleLength));
-  return [`not checked: up to ${entries} of a page without a message id, such as ${example}`];
+  return [`not checked: up to ${entries} without a message id on a web page, such as ${example}`];
 }
 
-/** Under `chaos`, each seed of a protocol may have its own retention. */
+/**
+ * Lists the distinct guarantees of the runs. Under `chaos`, a protocol's history retention may differ by seed, and
+ * those variants are merged into one line.
+ */
 function guaranteesLines(runs: readonly RunResult[]): string[] {
   const texts = uniqueTexts(runs.map(({ guarantees }) => guaranteesText(guarantees)));
   if (texts.length === 1) return texts;
@@ -61,7 +71,7 @@ function guaranteesLines(runs: readonly RunResult[]): string[] {
 
 function finalReadsLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
   const allFinalReads = allFinalReadsOf(runs);
-  // A limit ends the final reads too, and no reader is to blame.
+  // Do not count runs that hit a limit: the limit cut their final reads short, so the reading client is not at fault.
   const uncheckedCount = runs.filter(
     ({ finalReads, limit }) => finalReads?.isHistoryUnchecked && limit === null,
   ).length;
@@ -78,7 +88,7 @@ function finalReadsLines(runs: readonly RunResult[], isVerbose: boolean): string
   ];
 }
 
-/** Says which changes were tested, and which could not be. */
+/** Says which edits, deletions and member removals were tested, and which could not be. */
 function changeLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
   const allFinalReads = allFinalReadsOf(runs);
   const nouns = { edit: 'edit', delete: 'deletion', kick: 'removal' };
@@ -87,7 +97,7 @@ function changeLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
     return count === 0 ? [] : pluralize(count, nouns[kind]);
   });
   const lacking = undefinedChanges(runs);
-  // An unanswered comparison is an open question, with its own remedy.
+  // If a device did not report its state, that is reported elsewhere, as the reason for an inconclusive verdict.
   const stated = allFinalReads.filter(({ states }) => states !== 'none' && states !== 'unanswered');
   const compared = stated.filter(({ states }) => states === 'compared');
   const state =
@@ -99,7 +109,8 @@ function changeLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
   ];
 }
 
-const uncomparedStateText = 'state not compared: that needs a history or `devices`, and a run without findings';
+const uncomparedStateText =
+  'client state not compared: the comparison needs a history or `devices`, and a run without findings';
 
 const uncheckedHistoryText =
   'a fresh client got no old message, or a list with only the newest; load all pages and report `fromStart`, or claim `history: N`';
@@ -136,11 +147,11 @@ function untestedServersText(runs: readonly RunResult[]): string {
 function sparedVolumeLines(runs: readonly RunResult[]): string[] {
   return sparedVolumes(runs).map(
     ({ volume, writers }) =>
-      `persistence was not tested for the volume ${volume}: it has several writers (${writers.join(', ')}), so disk faults spare it`,
+      `persistence was not tested for the volume ${volume}: it has several writers (${writers.join(', ')}), so it gets no disk faults`,
   );
 }
 
-/** Under `chaos`, each seed may have its own deadline. */
+/** Formats the delivery deadline. It can be a range, because under `chaos` each seed may have its own deadline. */
 function deadlineText(deadlinesUs: readonly number[]): string {
   return deadlinesUs.length === 0 ? '' : `delivery within ${rangeText(deadlinesUs)} unless a fault delays it`;
 }

@@ -76,7 +76,7 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
   ].join('\n');
 }
 
-/** Empty without a base, or without findings. */
+/** Lists the findings compared with the base revision. Returns no lines if there is no base or no finding. */
 function differenceMarkdown({ failures, batches, results }: ExplorationSummary, out: string): string[] {
   const compared = failures.filter(({ suite }) => suite.hasBase);
   const lines = [
@@ -265,9 +265,9 @@ function escapeXml(text: string): string {
     .replace(/\r/g, '&#13;');
 }
 
-/** A finding without a waiver, or an open question. */
+/** A finding that is not waived, or a reason for an inconclusive verdict. */
 interface Problem {
-  /** A finding is a `failure`, and a question is an `error`. */
+  /** `failure` for a finding, and `error` for the reason for an inconclusive verdict. */
   readonly kind: 'failure' | 'error';
   readonly title: string;
   readonly description: string;
@@ -293,7 +293,7 @@ function replayLine(file: string): string {
   return commandLine({ command: 'replay', file });
 }
 
-/** In the order of the scenarios. */
+/** Returns the problems of all scenarios, in scenario order. */
 function problemsOf(exploration: ExplorationSummary, out: string): readonly SuiteProblem[] {
   const { batches, failures, results } = exploration;
   const problems: SuiteProblem[] = [];
@@ -323,7 +323,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Suit
       });
     }
     const replayLines = suite.isRegression ? [replayLine(suite.file)] : [];
-    // A regression has no new file.
+    // A failing regression test writes no new failure file, so take its findings from the batch.
     for (const finding of own.length === 0 ? findingsToReport(batch) : []) {
       const { description } = finding;
       problems.push({
@@ -334,7 +334,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Suit
         details: [...explanationLines(finding), ...replayLines],
       });
     }
-    // A finding can end its run early, and so leave gaps in coverage.
+    // A finding can end its run early and so cause coverage gaps. Do not report those for a failed batch.
     const { questions } = batch.verdict === 'failed' ? withoutCoverageGaps(batch) : batch;
     for (const question of questions) problems.push({ suite, ...problemOfQuestion(question) });
   }

@@ -16,15 +16,19 @@ export interface CommandCall {
   readonly options?: OptionValues;
 }
 
-/** The options that give another command the same scenario. */
+/** Returns the command-line options that make another command load the same scenario, protocol and overrides. */
 export function scenarioOptionsOf({ protocolSpecifier, mutant, sets }: Suite): OptionValues {
   return { protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
 }
 
-/** The call that makes a run again. `tutti run` gives each test a run of its own, so a group needs `explore`. */
+/**
+ * Returns the command that repeats a run. A run shared by several tests needs `explore`, because `tutti run` would run
+ * each test separately.
+ */
 export function repeatCall(file: string, { seed, planned = [] }: RunIdentity, options: OptionValues = {}): CommandCall {
   if (planned.length <= 1) return { command: 'run', file, options: { test: planned, seed, ...options } };
-  // `explore --seed` takes only a count. Any other seed is the scenario's own, which is the default.
+  // `explore --seed` accepts only a positive integer. Any other seed comes from the scenario, and is the default
+  // anyway.
   const count = /^[1-9]\d{0,11}$/.test(seed) ? seed : undefined;
   return { command: 'explore', file, options: { test: planned, seed: count, ...options } };
 }
@@ -44,19 +48,20 @@ export function optionFlag(name: string, isOn = true): string {
   return `--${isOn ? '' : 'no-'}${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
-/** A path that commander does not take for an option: `./-a.yaml` for `-a.yaml`. */
+/** Returns a path that commander cannot mistake for an option: `./-a.yaml` for `-a.yaml`. */
 function fileArgument(file: string): string {
   // Backslashes would need quotes in Git Bash.
   const path = isWindows ? file.replaceAll('\\', '/') : file;
   return path.startsWith('-') ? `./${path}` : path;
 }
 
-/** The path of a file in a folder. */
 export function pathInFolder(folder: string, name: string): string {
   return folder === '.' ? name : `${folder.replace(/[/\\]+$/, '')}/${name}`;
 }
 
-/** One word for a shell. On Windows, only double quotes work in cmd, PowerShell and Git Bash alike. */
+/**
+ * Quotes one shell argument if necessary. On Windows, only double quotes work in cmd, PowerShell and Git Bash alike.
+ */
 export function shellQuoted(word: string): string {
   if (/^[A-Za-z0-9_@%+=:,./-]+$/.test(word)) return word;
   return isWindows ? `"${word.replaceAll('"', '\\"')}"` : `'${word.replaceAll("'", `'\\''`)}'`;

@@ -13,7 +13,7 @@ import { modelText } from './model-text.ts';
 import { section } from './sections.ts';
 
 interface FailureJson {
-  /** The finding. */
+  /** The description of the finding. */
   readonly reason: string;
   readonly file: string;
 }
@@ -96,7 +96,10 @@ const marks = {
   inconclusive: { mark: '?', color: 'warn' },
 } as const;
 
-/** Without a final line end. `seeds` is the number of random runs for each protocol and model. */
+/**
+ * Formats the comparison table, without a trailing newline. `seeds` is the number of random runs for each protocol and
+ * fault model.
+ */
 export function comparisonText(rows: readonly ProtocolJson[], seeds: number, colors: Colors): string {
   const models = (rows[0]?.models ?? []).map(
     ({ name, model }, index) => `${index + 1}. ${name}: ${modelText({ model, protocol: '' })}`,
@@ -109,7 +112,7 @@ export function comparisonText(rows: readonly ProtocolJson[], seeds: number, col
       'marks',
       [
         meanings,
-        'a ✓ is a sample; tutti explore searches further, also with its plan',
+        'a ✓ is a sample and no proof; tutti explore searches further, and also runs the test plan',
         'each cell has one mark for each model:',
         ...models,
       ],
@@ -125,7 +128,7 @@ export function comparisonText(rows: readonly ProtocolJson[], seeds: number, col
   ].join('\n');
 }
 
-/** Three marks, with a space between them. */
+/** The width of three verdict marks separated by spaces. */
 const cellWidth = 5;
 
 function tableLines(rows: readonly ProtocolJson[], colors: Colors): readonly string[] {
@@ -152,7 +155,7 @@ function costsTexts(costs: CostsJson | null): readonly string[] {
   if (costs === null) return ['?', '?'];
   const { packetsPerBroadcast, heartbeatsPerBroadcast, latencyUs } = costs;
   const heartbeats = heartbeatsPerBroadcast > 0 ? `+${Math.ceil(heartbeatsPerBroadcast)}` : '';
-  // A quantile is only exact to a few percent.
+  // Round down to whole milliseconds, because the quantile is only accurate to a few percent.
   const wholeMs = Math.floor(latencyUs.p50 / 1_000);
   return [formatAverage(packetsPerBroadcast) + heartbeats, shortDuration(wholeMs * 1_000)];
 }
@@ -166,14 +169,17 @@ function costsLines(rows: readonly ProtocolJson[]): readonly string[] {
   ];
 }
 
-/** The models have each kind of failures and links, except FIFO links. */
+/** Lists the protocols that assume FIFO links. The compared fault models cover every other kind of link and failure. */
 function assumptionLines(rows: readonly ProtocolJson[]): readonly string[] {
   return rows
     .filter(({ ownModel, models }) => models.every(({ model }) => model.links !== 'fifo') && ownModel.links === 'fifo')
     .map(({ protocol }) => `${protocol} assumes FIFO links; to give it those, add --set model.links=fifo`);
 }
 
-/** One line for each reason. It names a few places; the table shows all. */
+/**
+ * Returns one line for each distinct reason for this verdict. Names the protocols and models only if there are at most
+ * three.
+ */
 function reasonLines(rows: readonly ProtocolJson[], verdict: CellJson['verdict']): readonly string[] {
   const placesByReason = new Map<string, Set<string>>();
   for (const { protocol, models } of rows) {

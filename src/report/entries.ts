@@ -26,16 +26,19 @@ export interface EntryOptions {
   /** Names of failure files that could not be written. */
   readonly unwritten: ReadonlySet<string>;
   readonly isVerbose?: boolean | undefined;
-  /** Names of the pictures with screens that were written. */
+  /** The names of the screenshot files that were written. */
   readonly screens?: Pick<ReadonlySet<string>, 'has'> | undefined;
 }
 
-/** The name of the picture beside a failure file. */
+/** Returns the name of the screenshot SVG that is stored next to a failure file. */
 export function screensFileOf(failureFile: string): string {
   return failureFile.replace(/(\.json)?$/, '.svg');
 }
 
-/** The picture with the screens of a failure, or else the command that draws it. Empty for a run without pages. */
+/**
+ * Returns the path of a failure's screenshots, or else the command that creates them. Returns no lines for a run
+ * without browser clients.
+ */
 export function screensLines(
   { file: { name, recorded } }: FoundFailure,
   { out, unwritten, screens }: EntryOptions,
@@ -51,18 +54,24 @@ export function entryLabel({ number, letter = '' }: { readonly number: number; r
   return `#${number}${letter}`;
 }
 
-/** `#3 shares a message with #1`. Empty for the first entry of a group. */
+/**
+ * Says how a finding relates to the first one in its group: `#3 shares a message with #1`. Returns no lines for that
+ * first finding.
+ */
 export function linkLines(found: FoundFailure): string[] {
   const { link } = found;
   return link === undefined ? [] : [`${entryLabel(found)} ${relationText(link.by, entryLabel(link.first))}`];
 }
 
-/** `k2` */
+/** Returns the label of an entry in the scenario's `known` list, such as `k2`. */
 export function knownLabel(number: number): string {
   return `k${number}`;
 }
 
-/** Empty without findings and known entries. `namesScenarios`: the search has several. */
+/**
+ * Lists the known findings, and then the new ones. Set `namesScenarios` if the search has several scenarios, to name
+ * each finding's scenario.
+ */
 export function entryLines(
   failures: readonly FoundFailure[],
   known: readonly KnownEntry[],
@@ -86,7 +95,9 @@ export function entryLines(
   });
   const accept = `${commandLine({ command: 'accept', file: 'FILE' })} --reason TEXT`;
   const hasBase = failures.some(({ suite }) => suite.hasBase);
-  const heading = hasBase ? 'New or worse than in the base:' : `Findings, worst first. To live with one: ${accept}`;
+  const heading = hasBase
+    ? 'New or worse than in the base:'
+    : `Findings, worst first. To accept one as known: ${accept}`;
   return [
     ...(known.length === 0 ? [] : ['Known findings:', ...ofKnown]),
     ...(failures.length === 0 ? [] : [heading, ...ofFailures]),
@@ -95,7 +106,10 @@ export function entryLines(
 
 const labelWidth = 4;
 
-/** `a client gets a message twice`. With a base, `worse: a client gets a message twice`. */
+/**
+ * Returns a title such as `a client gets a message twice`. When comparing with a base revision, adds a prefix such as
+ * `worse:`.
+ */
 export function entryTitle(
   { key, comparison }: Pick<FoundFailure, 'key' | 'comparison'>,
   { to }: Pick<Suite, 'to'>,
@@ -104,12 +118,15 @@ export function entryTitle(
   return comparison === undefined ? phrase : `${resultInWords(comparison)}: ${phrase}`;
 }
 
-/** Empty without a base. */
+/** Says how often the finding occurs in the changed code and in the base revision. Returns no lines without a base. */
 export function sidesLines({ comparison, key }: FoundFailure): string[] {
   return comparison === undefined ? [] : [sidesText(comparison, key)];
 }
 
-/** A line for each key that the base has waived, under a heading. Empty if there is none. */
+/**
+ * Lists, under a heading, the findings that are waived after comparison with the base revision. Returns no lines if
+ * there are none.
+ */
 export function existingLines(results: ExplorationResults, colors: Colors): string[] {
   const namesScenarios = results.suites.filter(({ hasBase }) => hasBase).length > 1;
   const lines = existingEntriesOf(results).map((entry) => {
@@ -130,7 +147,7 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
   const remarks = [
     occurrenceText(found),
     ...namesakes.map(({ number }) => `${knownLabel(number)} accepts it only under other faults`),
-    ...(found.needsOthers ? ['its test alone does not show it, so use the file'] : []),
+    ...(found.needsOthers ? ['it does not occur when its test runs alone, so replay the failure file'] : []),
   ];
   const isPartlyShrunk = counterexample?.isMinimal === false;
   const fileLine = isPartlyShrunk ? `to shrink further: ${commandLine({ command: 'shrink', file })}` : file;
@@ -147,7 +164,10 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
   ];
 }
 
-/** Without an explanation, the title says enough. */
+/**
+ * Returns the finding's description and explanation. Without an explanation, returns no lines, because the title says
+ * enough.
+ */
 function sentenceLines(found: FoundFailure): string[] {
   const { description, explanation } = shownFinding(found);
   if (explanation === undefined) return [];
@@ -169,8 +189,10 @@ function onlyAloneLines({ onlyAlone, suite, planned, seed }: FoundFailure): stri
   if (onlyAlone.length === 0) return [];
   const call = repeatCall(suite.file, { seed, planned: planned.slice(0, 1) }, { set: suite.sets });
   return [
-    ...onlyAlone.map((key) => `alone, its test also shows: ${escapeLineBreaks(describeKeyUnder(suite.to, key))}`),
-    `for the file: ${commandLine(call)}`,
+    ...onlyAlone.map(
+      (key) => `when run alone, the test also finds: ${escapeLineBreaks(describeKeyUnder(suite.to, key))}`,
+    ),
+    `to get that failure file: ${commandLine(call)}`,
   ];
 }
 
@@ -188,7 +210,8 @@ function extentText({ tests, seeds }: Extent, { hasChaos }: Suite): string {
     ...(tests.length === 0 ? [] : [`${pluralize(tests.length, 'test')} (${firstNames(tests)})`]),
     ...(seeds.length === 0 ? [] : [pluralize(seeds.length, hasChaos ? 'random run' : 'run')]),
   ];
-  // The first run of a plan may be made again with other senders, and then decides no test.
+  // Both lists can be empty: if the test plan's first run is repeated with other senders, the original run counts for
+  // no test.
   return `in ${counts.join(' and ') || 'the first run'}`;
 }
 

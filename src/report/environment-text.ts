@@ -1,7 +1,13 @@
-/** Says how the environment of a replay differs from the recorded one, and which commands restore that one. */
+/**
+ * Says how the environment of a replay differs from the recorded environment, and which commands restore the recorded
+ * one.
+ */
 import type { ChangedBinary, Changes } from '../failures/changes.ts';
 
-/** A scenario with `run` and `exec: node` has two builds of Node, which usually get the same line. */
+/**
+ * Describes the differences. Removes duplicate lines, because a scenario with both `run` and `exec: node` has two
+ * builds of Node that usually get the same description.
+ */
 export function environmentLines({ changedBinaries, otherMachine }: Changes): string[] {
   const lines = [...new Set(changedBinaries.map(describeBinary))];
   if (otherMachine === undefined) return lines;
@@ -14,7 +20,7 @@ function describeBinary({ name, isNode, recorded, current }: ChangedBinary): str
   return `the file was written with ${build}; this is ${current ?? 'another build'}`;
 }
 
-/** `repeat` is the command line of the replay. Empty if no command restores anything. */
+/** Returns the commands that restore the recorded environment, if any. `repeat` is the command line of the replay. */
 export function restoreCommands({ changedBinaries }: Changes, repeat: string): string[] {
   const commands = [...new Set(changedBinaries.flatMap(({ restore }) => restore))];
   const node = changedBinaries.find(({ isNode, recorded, current }) => isNode && recorded !== current)?.recorded;

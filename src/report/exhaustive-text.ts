@@ -20,7 +20,7 @@ export interface ExhaustiveReport extends Judgement {
   readonly protocol: string;
   readonly mutant: string | null;
   readonly model: ModelPlan;
-  /** The most deviations from the default order in one run. */
+  /** The maximum number of deviations from the default event order in one run. */
   readonly deviations: number;
   readonly notes: readonly string[];
   readonly found: readonly { readonly replay: Replay; readonly file: string }[];
@@ -53,7 +53,7 @@ export function exhaustiveText(search: ExhaustiveReport, colors: Colors, command
   ].join('\n');
 }
 
-/** In the shape of other reports. `runs` has the failing runs only. */
+/** Builds the JSON report, in the same format as other commands. Its `runs` contains only the failed runs. */
 export function exhaustiveJson(
   search: ExhaustiveReport,
   outcome: { readonly toolVersion: string; readonly exitCode: number; readonly errors: readonly ErrorJson[] },

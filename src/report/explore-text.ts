@@ -1,6 +1,6 @@
 /**
- * An exploration as text. Each block of findings is printed when it is found. The final report has the result of
- * each scenario, the tables with their advice, and last the list of findings.
+ * Formats a search as text. Findings are printed as soon as they are found. The final report has the result of each
+ * scenario, the result tables with their advice, and then the list of findings.
  */
 
 import { escapeLineBreaks } from '../base/escape.ts';
@@ -29,7 +29,7 @@ import { findingLines } from './violation.ts';
 /** Longer lists of names are shortened. */
 const maxNames = 24;
 
-/** Follows the blocks of the failures. Without a final line end. */
+/** Formats the final report, which is printed after the details of each failure. It has no trailing newline. */
 export function explorationText(exploration: ExplorationSummary, options: EntryOptions): string {
   const { failures, known, tables, results } = exploration;
   const { colors, out, isVerbose = false } = options;
@@ -48,7 +48,8 @@ export function explorationText(exploration: ExplorationSummary, options: EntryO
     const table = own && tableText(resultTable(own, out, isVerbose), colors);
     const extent = own && extentText(own);
     const wallMs = batches.length === 1 ? results.timing.wallMs : undefined;
-    // The section `no result` says more about those runs.
+    // Leave out the reasons about runs without a result, because the `no result` section describes those runs in
+    // detail.
     const questions = batch.questions.filter((question) => question.kind !== 'no-result' || question === incomplete);
     return {
       runs: batch.runs,
@@ -87,11 +88,11 @@ export function allowedExitsSection(
 
 interface SavedFailure extends NumberedFailure {
   readonly letter?: string;
-  /** The name of its file. */
+  /** The name of the failure file. */
   readonly name: string;
 }
 
-/** One block of related failures, and a blank line. Only the first failure shows its timeline. */
+/** Formats a group of related failures, followed by a blank line. Only the first failure is shown with its timeline. */
 export function foundText(block: readonly SavedFailure[], { colors, out, unwritten }: EntryOptions): string {
   const repeatOf = ({ name, suite, recorded }: SavedFailure): CommandCall =>
     unwritten.has(name) ? rerunOf(suite, recorded) : { command: 'replay', file: pathInFolder(out, name) };
@@ -114,13 +115,15 @@ export function foundText(block: readonly SavedFailure[], { colors, out, unwritt
   ].join('\n');
 }
 
-/** For a report that nobody has watched while it was made. */
+/** Formats the details of all failures at once, for a report whose findings were not printed during the search. */
 export function foundTexts({ failures }: Pick<ExplorationSummary, 'failures'>, options: EntryOptions): string[] {
   const saved = failures.map(({ suite, number, letter, file }) => ({ suite, number, letter, ...file }));
   return inBlocks(saved, ({ recorded }) => recorded).map((block) => foundText(block, options));
 }
 
-/** The blocks of the variants, which are known only at the end of a search. */
+/**
+ * Formats the variants of the findings. They are printed last, because they are known only when the search has ended.
+ */
 export function variantTexts(failures: readonly FoundFailure[], options: EntryOptions): string[] {
   return foundTexts({ failures: failures.flatMap(({ variants }) => variants) }, options);
 }
@@ -141,7 +144,7 @@ function summaryLines(
   const { protocols, scenarios } = coverage;
   const reached = sumCounts(protocols.map((one) => one.reached));
   const never = [
-    ...protocols.flatMap((one) => neverLines(`${one.protocol}:`, one.never)),
+    ...protocols.flatMap((one) => neverLines(`coverage points of ${one.protocol}:`, one.never)),
     ...scenarios.flatMap((one) => neverLines(`${suites[one.suite]?.name} expects`, one.never)),
   ];
   const linesOfRun = ({ suite, why, output = [], traffic = [], spent, ...run }: RunWithoutResult) => [
@@ -155,7 +158,7 @@ function summaryLines(
     ...(runsWithoutTable.length === 0 ? [] : faultsSection(runsWithoutTable, colors)),
     ...section('waits', isVerbose ? slowestLines(runsWithoutTable) : [], colors.strong),
     ...section('sometimes', isVerbose ? wrapItems(formatCounts(reached)) : [], colors.strong),
-    ...section('never', never, colors.warn),
+    ...section('unreached', never, colors.warn),
     ...section('shard', shard === undefined ? [] : [`${shard.index} of ${shard.of}`], colors.strong),
     ...section('slow', slownessLines(runsWithoutTable), colors.warn),
     ...section(

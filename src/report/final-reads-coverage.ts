@@ -1,4 +1,7 @@
-/** Combines the final reads of several runs into what they have tested together, and what none has. It formats nothing. */
+/**
+ * Combines the final history reads of several runs, to find what at least one run tested and what no run tested. It
+ * formats nothing.
+ */
 
 import { changeKinds } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
@@ -8,7 +11,7 @@ export function allFinalReadsOf(runs: readonly RunResult[]): NonNullable<RunResu
   return runs.flatMap(({ finalReads }) => finalReads ?? []);
 }
 
-/** The kinds of change that no client of any run defines. */
+/** Returns the kinds of change (edit, delete, kick) that no client in any run implements. */
 export function undefinedChanges(runs: readonly RunResult[]): string[] {
   const allFinalReads = allFinalReadsOf(runs);
   return changeKinds.filter(
@@ -17,7 +20,7 @@ export function undefinedChanges(runs: readonly RunResult[]): string[] {
   );
 }
 
-/** An instance counts as not read if no run has read it. */
+/** Splits the server instances into those whose history at least one run read, and those that no run read. */
 export function instanceCoverage(runs: readonly RunResult[]): { read: string[]; notRead: string[] } {
   const allFinalReads = allFinalReadsOf(runs);
   const read = uniqueTexts(allFinalReads.flatMap(({ instancesRead }) => instancesRead));
@@ -36,7 +39,7 @@ export function restartCoverage(runs: readonly RunResult[]): { tested: string[];
   return { tested, others };
 }
 
-/** The volumes that disk faults have spared, in runs that claim persistence. */
+/** Returns the shared volumes that got no disk faults, in runs whose guarantees include persistence. */
 export function sparedVolumes(runs: readonly RunResult[]): { volume: string; writers: string[] }[] {
   const claiming = runs.filter(({ persistence }) => persistence !== 'not-claimed');
   const spared = claiming.flatMap(({ finalReads }) => finalReads?.sparedVolumes ?? []);

@@ -18,7 +18,7 @@ import { type Colors, formatCount, pluralize, shortDuration } from './format.ts'
 
 type Counts = RunResult['counts'];
 
-/** Titles by `property/check`, where the kind of finding would be too vague. */
+/** Titles for the checks whose finding kind would be too vague, keyed by `property/check`. */
 const titlesOfChecks = new Map([
   ['all-or-nothing/applied-before-durable', 'applied before it was durable'],
   ['all-or-nothing/delivered-before-durable', 'delivered before it was durable'],
@@ -54,7 +54,7 @@ export function explanationLines({ explanation, notes = [] }: Finding): string[]
   return [explanation?.text ?? [], notes].flat().map(escapeLineBreaks);
 }
 
-/** For JSON that has only a part of a finding. */
+/** Returns the text fields of a finding, for JSON objects that do not include the complete finding. */
 export function sentencesOf({ description, explanation, notes }: Finding) {
   return { description, ...(explanation && { explanation }), ...(notes && { notes }) };
 }
@@ -65,9 +65,13 @@ export function relationText(relation: Relation, other: string): string {
 
 const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-order'];
 
-/** `40 sent, 40 acknowledged: 1 lost, 0 duplicated, 0 out of order`, then the ledger, and a line for each exemption. */
-export function countsLines({ sent, acknowledged, violated, exempted, ledger, isLowerBound }: Counts): string[] {
-  // "0 duplicated" would contradict the tolerated duplicates.
+/**
+ * Returns a line such as `40 sent, 40 acknowledged: 1 lost, 0 duplicated, 0 out of order`, then the delivery counts,
+ * and a line for each exemption. `sentRemark` is inserted after "sent".
+ */
+export function countsLines(counts: Counts, sentRemark = ''): string[] {
+  const { sent, acknowledged, violated, exempted, ledger, isLowerBound } = counts;
+  // Omit the zero for an exempted kind: "0 duplicated" would contradict a line about tolerated duplicates.
   const isExempted = (kind: FindingKind) => exempted.some((each) => each.kind === kind);
   // The checker does not count a misrouted message as lost, so it has not established "0 lost".
   const mayBeHidden = (kind: FindingKind) => causesOfKinds[kind]?.some((cause) => violated[cause]);
@@ -76,7 +80,7 @@ export function countsLines({ sent, acknowledged, violated, exempted, ledger, is
   const limit = isLowerBound ? ['these are lower bounds: counting stopped after a million missing deliveries'] : [];
   const anomalies = kinds.length === 0 ? '' : `: ${listCounts(kinds, violated)}`;
   return [
-    `${formatCount(sent)} sent, ${formatCount(acknowledged)} acknowledged${anomalies}`,
+    `${formatCount(sent)} sent${sentRemark}, ${formatCount(acknowledged)} acknowledged${anomalies}`,
     ledgerText([ledger]),
     ...exemptedLines(exempted),
     ...limit,
@@ -91,18 +95,18 @@ const ledgerStates: readonly (readonly [LedgerState, string])[] = [
   ['undecided', 'undecided'],
 ];
 
-/** The sum of these ledgers: `ledger of 40 possible deliveries: 36 delivered, 4 tolerated`. */
+/** Adds up the delivery counts of several runs: `40 possible deliveries: 36 delivered, 4 tolerated`. */
 export function ledgerText(ledgers: readonly Ledger[]): string {
   const sumOf = (rule: LedgerState | 'total') => ledgers.reduce((sum, ledger) => sum + ledger[rule], 0);
   const states = ledgerStates
     .filter(([state]) => state === 'delivered' || sumOf(state) > 0)
     .map(([state, text]) => `${formatCount(sumOf(state))} ${text}`);
-  return `ledger of ${pluralize(sumOf('total'), 'possible delivery', 'possible deliveries')}: ${states.join(', ')}`;
+  return `${pluralize(sumOf('total'), 'possible delivery', 'possible deliveries')}: ${states.join(', ')}`;
 }
 
 /**
- * One line for each reason: `tolerated: 3 duplicated (at-least-once allows it)`. Equal entries are added up. An
- * undecided message may still exist, so its line does not call it lost.
+ * Returns one line for each exemption reason, with its total counts: `tolerated: 3 duplicated (at-least-once allows
+ * it)`. An undecided message might still arrive, so its line does not call it lost.
  */
 export function exemptedLines(exempted: Counts['exempted']): string[] {
   return Object.entries(exemptions).flatMap(([reason, { state, text, remedy }]) => {
@@ -158,7 +162,7 @@ function orderText(order: Guarantees['order']): string {
   return `${withoutImpliedClaims(order).join(' and ') || 'any'} order`;
 }
 
-/** Empty if the other guarantees imply the history. */
+/** Describes the history guarantee. Returns nothing if it is the default that the other guarantees imply. */
 function historyTexts({ history, ...others }: Guarantees): string[] {
   if (history === completeGuarantees(others).history) return [];
   if (typeof history === 'number') return [`history of the newest ${formatCount(history)}`];
@@ -166,7 +170,7 @@ function historyTexts({ history, ...others }: Guarantees): string[] {
   return [history === 'all' ? 'whole history' : 'no history'];
 }
 
-/** Whether these runs tested persistence. Empty if it is not claimed. */
+/** Says whether the runs tested persistence. Returns an empty string if the guarantees do not include persistence. */
 export function persistenceText(all: readonly RunResult['persistence'][]): string {
   const tested = all.filter((each) => each === 'tested').length;
   const inRuns = tested === all.length ? '' : ` in ${formatCount(tested)} of ${formatCount(all.length)} runs`;

@@ -8,7 +8,7 @@ export function formatCount(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
-/** With at most one decimal, and none from 100 on: `4`, `12.5`, `1,235`. */
+/** Formats with at most one decimal, and with none for 100 or more: `4`, `12.5`, `1,235`. */
 export function formatAverage(average: number): string {
   return average < 100 ? String(Math.round(average * 10) / 10) : formatCount(Math.round(average));
 }
@@ -45,7 +45,7 @@ export interface Column {
   readonly paint?: (text: string) => string;
 }
 
-/** The widths that hold every row. */
+/** Returns the width of each column, which is that of its widest cell. */
 export function columnWidths(rows: readonly (readonly string[])[]): number[] {
   const widths: number[] = [];
   for (const row of rows) {
@@ -72,9 +72,9 @@ export function formatRow(row: readonly string[], widths: readonly number[], col
 
 /** Colours by meaning. Without colours, each function returns its text unchanged. */
 export interface Colors {
-  /** As expected. */
+  /** For results that are as expected. */
   good(text: string): string;
-  /** Failed. */
+  /** For failures. */
   bad(text: string): string;
   /** Faults and warnings. */
   warn(text: string): string;
@@ -82,7 +82,7 @@ export interface Colors {
   strong(text: string): string;
   /** Details. */
   faint(text: string): string;
-  /** Tells the nodes of a log apart. */
+  /** Gives each node in a log its own colour. */
   ofNode(nth: number, text: string): string;
 }
 
@@ -99,7 +99,7 @@ export function colorsAt(level: 0 | 1 | 2 | 3): Colors {
   };
 }
 
-/** Red and yellow are for violations and faults. */
+/** Excludes red and yellow, which are reserved for violations and faults. */
 const nodeColors = ['cyan', 'green', 'magenta', 'blue', 'cyanBright', 'greenBright', 'magentaBright'] as const;
 
 /** For an estimate: `40s`, `12 minutes`. */

@@ -20,7 +20,7 @@ export function generatedLines(scenario: NonNullable<RunResult['generatedScenari
   return generatedSections.flatMap((key) => {
     const value = key === 'workload' ? generatedWorkload(scenario[key]) : scenario[key];
     if (value === undefined) return [];
-    // Each fault of a random run has `at-least: 0` (it need not happen), so that key is left out.
+    // Omit `at-least`, because every fault of a random run has `at-least: 0` (the fault need not happen).
     if (Array.isArray(value))
       return [`${key}:`, ...value.map(({ 'at-least': _, ...entry }) => `  - ${flowYaml(entry)}`)];
     return wrapItems(`${key}: ${flowYaml(value)}`.split(', ')).map((line, nth) => (nth === 0 ? line : `  ${line}`));

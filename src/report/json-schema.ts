@@ -17,7 +17,9 @@ const changeCountsSchema = z.strictObject({ edit: countSchema, delete: countSche
 const countsSchema = z.record(z.string(), countSchema);
 const verdictSchema = z
   .enum(['passed', 'failed', 'inconclusive'])
-  .describe('failed if a finding has no waiver; else inconclusive if a question is open');
+  .describe(
+    'failed if a finding is not waived; otherwise inconclusive if `questions` gives a reason; otherwise passed',
+  );
 const questionsSchema = z
   .array(
     z.strictObject({
@@ -32,7 +34,9 @@ const faultClassesSchema = z.array(z.enum(faultClasses)).readonly();
 const backlogSampleSchema = z.strictObject({
   atUs: countSchema,
   waiting: countSchema.describe('the events that wait for the program'),
-  subscribed: countSchema.describe('of the clients that have ever reported a subscription'),
+  subscribed: countSchema.describe(
+    'how many clients are subscribed, among those that have ever reported a subscription',
+  ),
   unsubscribed: countSchema,
 });
 const backlogSchema = z.strictObject({
@@ -48,36 +52,44 @@ const judgementFields = {
 };
 const mutantSchema = z.string().nullable();
 const scenarioFields = { scenario: z.string(), protocol: z.string(), mutant: mutantSchema };
-const plannedSchema = z.array(z.string()).readonly().describe('the tests of the plan in the run; empty for a seed');
+const plannedSchema = z
+  .array(z.string())
+  .readonly()
+  .describe('the planned tests that this run executes; empty for a run that only has a seed');
 
 const acceptedFaultsSchema = z.union([z.literal('any'), faultClassesSchema]);
 const extentFields = {
-  tests: z.array(z.string()).readonly().describe('the tests of the plan in which it has occurred'),
-  seeds: z.array(z.string()).readonly().describe('the other runs in which it has occurred'),
+  tests: z.array(z.string()).readonly().describe('the planned tests in which the finding occurred'),
+  seeds: z.array(z.string()).readonly().describe('the seeds of the other runs in which the finding occurred'),
 };
 
 const knownSchema = z.strictObject({
   scenario: z.string(),
-  number: countSchema.describe('its place in `known`, from 1'),
+  number: countSchema.describe('the position of the entry in `known`, from 1'),
   finding: findingKeySchema,
   faults: acceptedFaultsSchema,
   reason: z.string(),
   ...extentFields,
-  isStale: z.boolean().describe('the whole search has not needed it'),
+  isStale: z.boolean().describe('true if the search was complete and no finding needed this entry'),
 });
 
 const failureSchema = z.strictObject({
   ...scenarioFields,
   number: countSchema.describe('from 1 in each scenario; 0 for an allowed exit'),
   key: findingKeySchema,
-  faults: acceptedFaultsSchema.nullable().describe('the fault classes that it needs; any if none; null if not tested'),
+  faults: acceptedFaultsSchema
+    .nullable()
+    .describe('the fault classes that the failure needs; `any` if it needs no fault; null if that was not tested'),
   ...sentenceFields,
   seed: z.string().describe('the seed of the failure file'),
   planned: plannedSchema,
   ...extentFields,
   comparison: comparisonSchema.optional(),
-  needsOthers: z.boolean().describe('its test does not show it if it runs alone'),
-  onlyAlone: z.array(findingKeySchema).readonly().describe('keys that only that run has shown'),
+  needsOthers: z.boolean().describe('true if the failure does not occur when its test runs alone'),
+  onlyAlone: z
+    .array(findingKeySchema)
+    .readonly()
+    .describe('the keys of findings that occurred only when the test ran alone'),
   file: z.string().nullable().describe('failure file; null if the seed did not fail again'),
   furtherFiles: z
     .array(z.string())
@@ -85,7 +97,7 @@ const failureSchema = z.strictObject({
   variants: z
     .array(z.strictObject({ letter: z.string(), ...sentenceFields, ...extentFields, file: z.string().nullable() }))
     .optional()
-    .describe('its findings with another first difference'),
+    .describe('findings with the same key whose message went wrong at a different step'),
   counterexample: z
     .strictObject({
       elements: z.array(
@@ -99,7 +111,7 @@ const failureSchema = z.strictObject({
       isMinimal: z.boolean().describe('whether each element is needed'),
     })
     .nullable()
-    .describe('what the failure needs; null if it was not shrunk'),
+    .describe('the faults, operations and random choices that the failure needs; null if it was not shrunk'),
 });
 
 const coverageSchema = z.strictObject({
@@ -122,17 +134,20 @@ const planSchema = z.strictObject({
     .array(
       z.strictObject({
         name: z.string(),
-        row: z.string().describe('its row in the table'),
-        program: z.string().nullable().describe('its column; null for the whole system'),
+        row: z.string().describe('the row of the test in the result table'),
+        program: z
+          .string()
+          .nullable()
+          .describe('the column of the test in the result table; null for the whole system'),
         stage: z.enum(stages),
-        job: countSchema.describe('the tests of one job share a run'),
+        job: countSchema.describe('tests with the same job number share a run'),
         hasRun: z.boolean(),
         ...judgementFields,
-        rejected: countSchema.describe('how many of its messages were rejected'),
-        failures: z.array(countSchema).describe('the numbers of its `failures`'),
+        rejected: countSchema.describe('how many messages of the test were rejected'),
+        failures: z.array(countSchema).describe('the `number` of each entry of `failures` that the test found'),
       }),
     )
-    .describe('those that have run, and the others of the smoke tests or of --test'),
+    .describe('the tests that have run, and any smoke tests or tests selected by --test that have not'),
   sizes: z.record(z.string(), countSchema).describe('by stage, the number of tests in the whole plan'),
   omissions: z.array(z.string()).readonly().describe('each part of the plan that is shortened or left out'),
   randomRuns: countSchema,
@@ -140,7 +155,10 @@ const planSchema = z.strictObject({
 
 /** Only in reports of `run`, `explore` and `merge`. */
 const explorationFields = {
-  failures: z.array(failureSchema).optional().describe('one for each key without a waiver, with its file'),
+  failures: z
+    .array(failureSchema)
+    .optional()
+    .describe('one entry for each finding key that is not waived, with its failure file'),
   known: z.array(knownSchema).optional().describe('the entries of `known`'),
   related: z
     .array(
@@ -152,11 +170,11 @@ const explorationFields = {
       }),
     )
     .optional()
-    .describe('failures and variants, such as #1 and #2b, that share a message or a first difference'),
+    .describe('failures and variants, such as #1 and #2b, that concern the same message or go wrong at the same step'),
   allowedExits: z
     .array(failureSchema)
     .optional()
-    .describe('failing exits of programs that fail no run, with their files'),
+    .describe('error exits of programs that are allowed and so do not fail the run, with their failure files'),
   plans: z.array(planSchema).optional().describe('under `chaos`: the verdict of each test'),
   coverage: coverageSchema.optional(),
   runsWithoutResult: z
@@ -176,7 +194,7 @@ const explorationFields = {
   search: z
     .strictObject({
       ...scenarioFields,
-      deviations: countSchema.describe('the most deviations from the default order in one run'),
+      deviations: countSchema.describe('the maximum number of deviations from the default order in one run'),
       runs: z.array(countSchema).describe('number of runs with no deviation, with one, …'),
       states: countSchema.describe('number of distinct states'),
       hasMoreStates: z.boolean().describe('whether there were more states than can be counted'),
@@ -216,13 +234,15 @@ const ledgerEntriesSchema = z
   .readonly();
 
 const ledgerSchema = z.strictObject({
-  total: countSchema.describe('pairs of a message and a possible receiver: the sum of the next five'),
+  total: countSchema.describe(
+    'the number of pairs of a message and a possible receiver: the sum of the next five fields',
+  ),
   delivered: countSchema,
   notExpected: countSchema,
   tolerated: countSchema,
   findings: countSchema,
   undecided: countSchema,
-  toleratedLosses: ledgerEntriesSchema.describe('the first 100, each with its fault'),
+  toleratedLosses: ledgerEntriesSchema.describe('the first 100 tolerated losses, each with the fault that explains it'),
   undecidedAcknowledged: ledgerEntriesSchema.describe('the first 100 undecided entries of acknowledged messages'),
 });
 
@@ -263,7 +283,7 @@ const runSchema = z.strictObject({
     exempted: z
       .array(z.strictObject({ kind: z.enum(findingKinds), reason: z.enum(exemptionReasons), count: countSchema }))
       .readonly()
-      .describe('anomalies that are no findings, with the reason'),
+      .describe('anomalies that do not count as findings, each with the reason'),
     ledger: ledgerSchema,
     longestOutage: z
       .strictObject({
@@ -273,7 +293,9 @@ const runSchema = z.strictObject({
         durationUs: countSchema,
       })
       .nullable()
-      .describe('after a fault had ended, the receiver got none of the messages sent to it; null up to a second'),
+      .describe(
+        'the longest time after a fault in which a receiver got none of the messages sent to it; null if one second or less',
+      ),
     isLowerBound: z.literal(true).optional().describe('counting stopped after a million missing deliveries'),
   }),
   // `not-exercised`: no server restarted after an acknowledgement or delivery. `untestable`: one did, but nothing could
@@ -282,17 +304,24 @@ const runSchema = z.strictObject({
   finalReads: z
     .strictObject({
       quietUs: countSchema.describe('how long the run waited for late duplicates'),
-      isHistoryUnchecked: z.boolean().describe('a history is claimed, and no reader has checked all of it'),
+      isHistoryUnchecked: z
+        .boolean()
+        .describe('true if the guarantees include a history, but no client has read all of it'),
       states: z
         .enum(['none', 'compared', 'unanswered', 'skipped'])
         .describe('whether the `state` of devices was compared'),
-      undefinedChanges: z.array(z.enum(changeKinds)).readonly().describe('the changes that no client defines'),
+      undefinedChanges: z
+        .array(z.enum(changeKinds))
+        .readonly()
+        .describe('the kinds of change (edit, delete, kick) that no client implements'),
       instancesRead: z
         .array(z.string())
         .readonly()
-        .describe('the instances of servers that gave a fresh client the history'),
+        .describe('the server instances that gave a fresh client the history'),
       instancesNotRead: z.array(z.string()).readonly(),
-      hasCrashedServers: z.boolean().describe('all servers crashed at the end, for one more read'),
+      hasCrashedServers: z
+        .boolean()
+        .describe('true if tutti crashed all servers at the end, to read the history once more'),
       restarted: z.array(z.string()).readonly().describe('persistence is tested only for these servers'),
       notRestarted: z.array(z.string()).readonly(),
       sparedVolumes: z
@@ -303,7 +332,10 @@ const runSchema = z.strictObject({
     })
     .nullable()
     .describe('null for a protocol, and for a run that ended before its final reads'),
-  failedChecks: z.array(z.string()).readonly().describe('the checks of messages that failed, also as a consequence'),
+  failedChecks: z
+    .array(z.string())
+    .readonly()
+    .describe('the message checks that failed, including those that failed as a consequence of another finding'),
   timeline: z
     .array(
       z.strictObject({
@@ -319,14 +351,16 @@ const runSchema = z.strictObject({
   events: countSchema,
   virtualUs: countSchema,
   wallMs: z.number().nonnegative().describe('wall time, which differs between executions'),
-  // Messages that the workload sent.
+  // The number of messages that the workload sent, excluding probe messages.
   broadcasts: countSchema,
   deliveries: countSchema,
   packets: z
     .strictObject({
       sent: countSchema.describe('without heartbeats'),
       heartbeats: countSchema,
-      broadcasts: countSchema.describe('with the probes; divide `sent` by this number'),
+      broadcasts: countSchema.describe(
+        'broadcasts including probe messages; divide `sent` by this number for the packets per broadcast',
+      ),
     })
     .describe('the packets that nodes sent to other nodes'),
   outcomes: z.strictObject({ acknowledged: countSchema, rejected: countSchema, unknown: countSchema }),
@@ -343,7 +377,9 @@ const runSchema = z.strictObject({
       offlineUs: countSchema,
       clockStepUs: countSchema,
     })
-    .describe('the largest message, the longest silence, fault and absence of a client, and the largest clock step'),
+    .describe(
+      'the extremes of the run: the largest message and clock step, and the longest idle period, fault and time that a client was offline',
+    ),
   sometimes: countsSchema,
   unreachedCoveragePoints: z.array(z.string()),
   outsideModel: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),
@@ -358,12 +394,12 @@ const runSchema = z.strictObject({
         startUs: countSchema,
         faults: countsSchema,
         rejected: countSchema,
-        waitedFor: z.string().nullable().describe('what its script has waited for in vain'),
+        waitedFor: z.string().nullable().describe('the event that the test waited for, if that event never happened'),
         slowestDeliveryUs: countSchema,
-        hasRecovered: z.boolean().describe('whether probes got through after it'),
+        hasRecovered: z.boolean().describe('whether probe messages were delivered after the test'),
       }),
     )
-    .describe('those that have begun'),
+    .describe('the planned tests that started in this run'),
   generatedScenario: z
     .record(z.string(), z.unknown())
     .nullable()
@@ -377,7 +413,9 @@ const runSchema = z.strictObject({
   uncheckedEntries: z
     .strictObject({ count: countSchema, example: z.string() })
     .optional()
-    .describe('the most entries without a message id that a page has shown at once; no check sees them'),
+    .describe(
+      'the largest number of list entries without a message id that a web page showed at once; they are not checked',
+    ),
   stuck: z
     .strictObject({
       cause: z.string(),
@@ -440,8 +478,8 @@ export const reportSchema = z.strictObject({
   questions: questionsSchema,
   exitCode: z.int(),
   interrupted: z.boolean(),
-  errors: z.array(errorSchema).describe('mistakes that kept runs from starting'),
-  scenarios: z.array(scenarioResultSchema).describe('each with the result over all its seeds'),
+  errors: z.array(errorSchema).describe('errors that prevented runs from starting'),
+  scenarios: z.array(scenarioResultSchema).describe('the result of each scenario over all its seeds'),
   runs: z.array(runSchema),
   ...explorationFields,
 });

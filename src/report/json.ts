@@ -19,7 +19,7 @@ export function reportOf(outcome: {
   readonly interrupted: boolean;
   readonly errors: readonly ErrorJson[];
   readonly batches: readonly Batch[];
-  /** Besides those of the batches. */
+  /** Additional runs that belong to no batch. */
   readonly runs?: readonly RunResult[] | undefined;
 }): Report {
   const { toolVersion, judgement, exitCode, interrupted, errors, batches, runs = [] } = outcome;
@@ -39,13 +39,13 @@ export function reportOf(outcome: {
   };
 }
 
-/** One run as a line of JSON, without a line end. */
+/** Formats one run as a line of JSON, without a trailing newline. */
 export function runLine(result: RunResult): string {
   return JSON.stringify(runJson(result));
 }
 
 function runJson(result: RunResult): Report['runs'][number] {
-  // The fields that are named but not used are internal.
+  // Destructuring removes these internal fields from the output.
   const { limit, unchecked, unmet, endedEarly, usage, ...shown } = result;
   const { crashes, backlogs, ...run } = shown;
   return {
@@ -66,16 +66,18 @@ function selfCheckJson({ seed, divergence }: SelfCheck): SelfCheckJson {
   return { seed, divergence: { cause: divergence.cause, event, first, second } };
 }
 
-/** In characters. The report of a long exploration may exceed Node's maximum string length. */
+/**
+ * The chunk size in characters. The report is written in chunks, because it may exceed Node's maximum string length.
+ */
 const chunkLength = 1 << 24;
 
-/** The report as indented JSON, in chunks of whole lines. Each chunk needs a line end after it. */
+/** Yields the report as indented JSON, in chunks of complete lines. The caller must add a newline after each chunk. */
 export function reportChunks(report: Report): Generator<string> {
   return joinLines(reportLines(report));
 }
 
 function* reportLines({ runs, ...rest }: Report): Generator<string> {
-  // Strings in JSON have no line ends, so this text can only be the outermost `runs`.
+  // JSON strings contain no raw newlines, so this text can only match the top-level `runs` key.
   const member = '\n  "runs": []';
   const withoutRuns = JSON.stringify({ ...rest, runs: [] }, undefined, 2);
   const offset = withoutRuns.lastIndexOf(member);
@@ -215,7 +217,7 @@ function failureJson(
   };
 }
 
-/** Includes the time for shrinking. */
+/** Returns the wall time and the speed of a search. The time includes shrinking. */
 function explorationTiming({ results }: ExplorationSummary): NonNullable<Report['measured']> {
   const { timing, runs } = results;
   const events = runs.reduce((total, { result }) => total + result.events, 0);

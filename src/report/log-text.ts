@@ -13,7 +13,7 @@ export interface LogLine {
   readonly event: number;
   /** `fault` also stands for the end of a fault, an exit and a restart. */
   readonly kind: 'output' | 'fault' | 'violation';
-  /** The node that has printed the line. Null for the other kinds. */
+  /** The node that printed the line. Null for a fault or a violation. */
   readonly node: string | null;
   readonly text: string;
 }
@@ -25,13 +25,13 @@ function findingLogLine(result: RunResult): LogLine {
   return { atUs, event, kind: 'violation', node: null, text: printable(text) };
 }
 
-/** The first finding of each kind, in the order of events. */
+/** Returns a log line for the first finding with each key, in event order. */
 export function findingLogLines(result: RunResult): LogLine[] {
   const lines = firstKeyOf(result) === undefined ? [] : withEachKeyFirst(result).map(findingLogLine);
   return lines.sort((one, other) => one.event - other.event);
 }
 
-/** A finding follows the lines of its event. */
+/** Merges the findings into the log. Each finding comes after the log lines of its event. */
 export function* logLines(
   entries: readonly LogEntry[],
   findings: readonly LogLine[],
@@ -48,7 +48,10 @@ export function* logLines(
   yield* remaining;
 }
 
-/** `nodes` are the names of those that print, and `endUs` is the time of the last line. */
+/**
+ * Returns a formatter that aligns the columns. `nodes` names the nodes that print output, and `endUs` is the time of
+ * the last line.
+ */
 export function logLineFormatter(nodes: readonly string[], endUs: number, colors: Colors): (line: LogLine) => string {
   const nameWidth = nodes.reduce((width, { length }) => Math.max(width, length), 0);
   const timeWidth = formatTimestamp(endUs).length;

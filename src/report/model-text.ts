@@ -1,8 +1,11 @@
-/** The system model in words. */
+/** Describes the fault model: the links and failures that the system claims to survive. */
 import type { ModelPlan } from '../scenario/model.ts';
 import { pluralize } from './format.ts';
 
-/** Such as `reliable links, crash-stop of a minority`. Programs have TCP and UDP in place of links. */
+/**
+ * Returns a text such as `reliable links, crash-stop of a minority`. Omits the link type for programs, because they use
+ * TCP and UDP.
+ */
 export function modelText({ model, protocol }: { readonly model: ModelPlan; readonly protocol: string }): string {
   const { links, lost, damaged } = model;
   return [

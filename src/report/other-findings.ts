@@ -1,4 +1,6 @@
-/** The findings of a replay beside the recorded one: which are new, known or old, and what tutti cannot tell. */
+/**
+ * Lists the findings of a replay other than the recorded one, and says whether each is new, known, or occurred before.
+ */
 import { describeKeyUnder } from '../checker/index.ts';
 import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { Replay } from '../failures/replay.ts';
@@ -8,14 +10,14 @@ import { commandLine } from './command.ts';
 
 type Status = 'known' | 'not known' | 'as before' | 'more often' | 'new' | 'new or old';
 
-/** One line for each key, and then advice. */
+/** Returns one line for each finding key, followed by advice. */
 export function otherFindingLines(replay: Replay, file: string): string[] {
   const keys = otherKeysOf(replay, replay.failure.violation.key);
   const others = keys.map((key) => ({ key, status: statusOf(key, replay) }));
   const lines = others.map(
     ({ key, status }) => `${status}: ${describeKeyUnder(replay.result.guarantees.to, key)}${countsOf(key, replay)}`,
   );
-  // The recorded bug is the one to fix first.
+  // Give no advice on other findings while the recorded bug remains, because that bug should be fixed first.
   if (!replay.isOtherFinding) return lines;
   const statuses = new Set(others.map(({ status }) => status));
   const noBaseline = [
@@ -26,7 +28,9 @@ export function otherFindingLines(replay: Replay, file: string): string[] {
   return [
     ...lines,
     ...(statuses.has('new or old') ? noBaseline : []),
-    ...(hasUnknown ? ['a regression allows only known findings: fix the others, or `tutti accept` their files'] : []),
+    ...(hasUnknown
+      ? ['a regression test allows only known findings: fix the others, or `tutti accept` their failure files']
+      : []),
   ];
 }
 
@@ -36,7 +40,8 @@ function statusOf(key: FindingKey, { findings, failure, result }: Replay): Statu
   if (failure.expect === 'passed') return 'not known';
   if (!waivers.includes(undefined)) return 'as before';
   if (includesKey(keysShownBefore(failure), key)) return 'more often';
-  // The old code has always made the recorded run.
+  // The recorded run was always executed with the old code. So a finding in that run is new, even if the variations
+  // have no baseline.
   return hasKey(result, key) || hasBaseline(failure) ? 'new' : 'new or old';
 }
 

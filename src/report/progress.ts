@@ -10,13 +10,16 @@ const longRunFactor = 3;
 
 const barWidth = 20;
 
-/** The progress line of an exploration: the plan or the runs, speed, time left, failures, and the latest run or a long one. */
+/**
+ * The progress line of a search. It shows the tests or runs completed, the speed, the time left, the failures, and the
+ * latest or a long-running run.
+ */
 export class ExplorationProgress {
   readonly #total: number | undefined;
   readonly #forMs: number | undefined;
   readonly #nowMs: () => number;
   readonly #startMs: number;
-  /** By suite, the tests that this machine is to decide. */
+  /** The planned tests that this machine must run, keyed by suite index. */
   readonly #plans = new Map<number, Pick<PlanResults, 'entries' | 'outcomes'>>();
   #runs = 0;
   #last = '';
@@ -63,7 +66,7 @@ export class ExplorationProgress {
     this.#last = `${scenario} ${nameOfRun(result)}`;
   }
 
-  /** `done` failures are shrunk, of `total`. */
+  /** Records that `done` of `total` failures have been shrunk. */
   setShrunk(done: number, total: number): void {
     this.#shrunk = `${formatCount(done)} of ${pluralize(total, 'failure')} done`;
   }
@@ -94,7 +97,7 @@ export class ExplorationProgress {
       this.#total === undefined
         ? pluralize(this.#runs, 'run')
         : `${formatCount(this.#runs)} of ${pluralize(this.#total, 'run')}`,
-      // Nobody knows when a long run ends, so estimates would mislead.
+      // Hide the estimates during a long run, because its end cannot be predicted.
       ...(longRun === undefined ? this.#speed(elapsedMs) : []),
       ...(longRun === undefined || this.#forMs !== undefined ? this.#left(elapsedMs) : []),
       ...found,
@@ -102,7 +105,10 @@ export class ExplorationProgress {
     return [...parts, longRun ?? this.#last].join('  ');
   }
 
-  /** Undefined unless a plan is under way. The bar and the time left go by the estimated costs of the tests. */
+  /**
+   * Returns the progress bar of the test plan, or undefined if no plan is in progress. The bar and the time left are
+   * based on the estimated cost of each test.
+   */
   #planParts(elapsedMs: number): string[] | undefined {
     const tests = [...this.#plans.values()].flatMap(({ entries, outcomes }) => {
       const decided = new Set(outcomes.map(({ name }) => name));
@@ -158,7 +164,7 @@ const minShownMs = 100;
 export class RunProgress {
   readonly #nowMs: () => number;
   readonly #show: (text: string) => void;
-  /** Speed is measured from the first events on: setting up many nodes takes long. */
+  /** Speed is measured from the first progress update, to exclude the slow setup of many nodes. */
   #from = { events: 0, atMs: 0 };
   #shownMs = 0;
   #events = Number.POSITIVE_INFINITY;

@@ -30,14 +30,14 @@ export interface ReplayTextOptions {
   readonly toolVersion: string;
   /** Events that are printed instead of those that led to the violation. */
   readonly listing?: readonly TimelineStep[] | undefined;
-  /** The paths of the files with the findings of variations. */
+  /** The path of the failure file that was saved for each failing variation (a rerun with other timing). */
   readonly saved?: ReadonlyMap<ExplainedFailure, string>;
   readonly isVerbose?: boolean | undefined;
   /** Replaces the advice on the next step. */
   readonly next?: string | undefined;
 }
 
-/** Without a final line end. */
+/** Formats the report of a replay, without a trailing newline. */
 export function replayText(
   replay: Replay,
   { colors, file, protocol, found, toolVersion, listing, saved, next, isVerbose = false }: ReplayTextOptions,
@@ -87,7 +87,7 @@ export function replayText(
   return lines.join('\n');
 }
 
-/** Steps with times and events in columns. */
+/** Formats timeline steps, with the time and the event number in columns. */
 export function timelineStepLines(listed: readonly TimelineStep[], colors: Colors): string[] {
   const rows = listed.map(({ atUs, event }) => [formatTimestamp(atUs), formatCount(event)]);
   const widths = columnWidths(rows);
@@ -98,7 +98,10 @@ export function timelineStepLines(listed: readonly TimelineStep[], colors: Color
   });
 }
 
-/** What has become of the recorded finding. Empty if the open questions say it. */
+/**
+ * Says whether the recorded finding was reproduced or fixed. Returns an empty string if the reasons for an inconclusive
+ * verdict already say that.
+ */
 function describeOutcome(replay: Replay): string {
   const { verdict, failure, divergence, variations, sets } = replay;
   const isRegression = failure.expect === 'passed';
@@ -147,7 +150,10 @@ function isFixed({ verdict, failure }: Replay): boolean {
   return verdict === 'passed' && failure.expect === undefined;
 }
 
-/** Only a run that was to equal the recorded one has a difference worth printing. A regression has no checkpoints. */
+/**
+ * Whether to print where the replay diverged from the recorded run. That is only useful if the two were expected to be
+ * identical. A regression file has no checkpoints to compare.
+ */
 function hasDifference(replay: Replay): boolean {
   const isOtherRun = replay.sets.length > 0 || replay.isOtherArchitecture || replay.failure.expect === 'passed';
   const isDecided = replay.isReproduced || replay.verdict === 'passed' || replay.variations !== undefined;
@@ -185,16 +191,17 @@ function weakLines({ variations, failure, verdict }: Replay): string[] {
   if (!variations?.isWeak || verdict !== 'passed') return [];
   return [
     failure.variations === undefined
-      ? 'it is unknown how many failed before; `tutti shrink` records that while the bug is there'
-      : 'so few failed before that the bug may still be there',
+      ? 'it is unknown how many variations failed before; run `tutti shrink` on the unfixed code to record that'
+      : 'so few variations failed before that the bug may still be there',
     'explore the scenario again',
   ];
 }
 
 function knownLines({ isKnown, verdict }: Replay): string[] {
   if (!isKnown) return [];
-  if (verdict === 'passed') return ['its entry in `known` can go once a whole search calls it stale'];
-  return ['the recorded finding is known, so it fails no search without --base; a replay still reports it'];
+  if (verdict === 'passed')
+    return ['the entry in `known` for this finding can go once a complete search reports it as stale'];
+  return ['the recorded finding is known, so a search without --base accepts it; a replay still reports it'];
 }
 
 function nextStepLines(replay: Replay, file: string): string[] {
@@ -205,7 +212,7 @@ function nextStepLines(replay: Replay, file: string): string[] {
   return [sets.length > 0 ? `make the change in your scenario, and ${keep}` : keep];
 }
 
-/** The violation in the file, unless the replay reproduced it. */
+/** Describes the violation recorded in the failure file. Returns no lines if the replay reproduced it exactly. */
 function recordedLines(replay: Replay): string[] {
   const { failure, violation, sets, variations } = replay;
   const isRegression = failure.expect === 'passed';
@@ -247,7 +254,10 @@ function divergenceSteps(replay: Replay, colors: Colors): string[] {
 
 const maxUnusedDecisions = 3;
 
-/** A fix usually leaves decisions unused, and the variations have their own. */
+/**
+ * Lists the recorded random decisions that the replay never used. Skipped if variations ran, because a fix usually
+ * leaves decisions unused, and variations draw their own.
+ */
 function unusedDecisionLines({ unusedDecisions: all, variations }: Replay): string[] {
   if (all.length === 0 || variations !== undefined) return [];
   const [one = ''] = all;
@@ -275,7 +285,9 @@ export interface ShrinkTextOptions {
   readonly changes: ChangesSinceRecording;
 }
 
-/** Without a final line end. After an interrupt there may be no report. */
+/**
+ * Formats the result of shrinking, without a trailing newline. `report` may be missing if shrinking was interrupted.
+ */
 export function shrinkText(
   { failure, report }: Pick<ExplainedFailure, 'failure'> & Partial<ExplainedFailure>,
   { colors, out, file, isInterrupted, changes }: ShrinkTextOptions,

@@ -38,22 +38,27 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     ...section('exercised', figures, colors.strong),
     ...faultsSection(runs, colors),
     ...section('sometimes', wrapItems(formatCounts(sometimes)), colors.strong),
-    ...section('never', wrapItems(unreachedPoints(runs)), colors.warn),
+    ...unreachedSection(runs, colors),
     ...section('unchecked', isComplete ? uniqueTexts(runs.flatMap((run) => run.skippedChecks)) : [], colors.warn),
     ...section('generated', runs.length === 1 ? generatedLines(runs[0]?.generatedScenario ?? {}) : [], colors.strong),
     ...remarkSections(runs, colors),
   ];
 }
 
-/** The short form of `exercisedSections`. It keeps each gap in coverage. */
+/** The short form of `exercisedSections`. It still lists every coverage gap. */
 export function briefSections(runs: readonly RunResult[], colors: Colors): string[] {
   return [
     ...section('checked', checkedLines(runs, false), colors.strong),
     ...section('exercised', [broadcastsText(runs)], colors.strong),
     ...faultsSection(runs, colors),
-    ...section('never', wrapItems(unreachedPoints(runs)), colors.warn),
+    ...unreachedSection(runs, colors),
     ...remarkSections(runs, colors),
   ];
+}
+
+function unreachedSection(runs: readonly RunResult[], colors: Colors): string[] {
+  const items = unreachedPoints(runs).map((name, nth) => (nth === 0 ? `coverage points: ${name}` : name));
+  return section('unreached', wrapItems(items), colors.warn);
 }
 
 function broadcastsText(runs: readonly RunResult[]): string {
@@ -90,7 +95,10 @@ export function faultsSection(runs: readonly Pick<RunResult, 'faults'>[], colors
   return section('faults', counts.length === 0 ? ['none'] : wrapItems(counts), colors.strong);
 }
 
-/** The name of a shared run would blame its first test. */
+/**
+ * Names a run. A run shared by several tests is not given its usual name, because that would wrongly blame its first
+ * test.
+ */
 function placeOf(run: RunResult): string {
   return run.planned.length > 1 ? `a run of ${run.planned.length} tests` : nameOfRun(run);
 }
@@ -103,7 +111,10 @@ export function slowestLines(runs: readonly RunResult[]): string[] {
   return [`slowest delivery ${shortDuration(run.latencyUs.max)} ${placeAmong(runs, run, test)}`, ...outageLines(runs)];
 }
 
-/** `after a fault, c2 got nothing for 2m (crashes/db)`. Empty without faults. One run of a seed needs no place. */
+/**
+ * Returns a line such as `after a fault, c2 got nothing for 2m (crashes/db)`, or no lines if there were no faults. The
+ * part in parentheses is omitted for a single run without planned tests.
+ */
 function outageLines(runs: readonly RunResult[]): string[] {
   if (runs.every(({ faults }) => faults.size === 0)) return [];
   const run = worstOf(runs, ({ counts }) => counts.longestOutage?.durationUs ?? 0);
@@ -116,7 +127,10 @@ function outageLines(runs: readonly RunResult[]): string[] {
   return [`${text} ${placeAmong(runs, run, test)}`];
 }
 
-/** `(crashes/db)`, or `(chat, seed 7)` among several scenarios. Only the tests of the plan have a name of use. */
+/**
+ * Says where something happened: `(crashes/db)`, or `(chat, seed 7)` if there are several scenarios. Only planned tests
+ * are named, because other test names are not meaningful.
+ */
 function placeAmong(runs: readonly RunResult[], run: RunResult, test: { readonly name: string } | undefined) {
   const hasSeveralScenarios = runs.some(({ scenario }) => scenario !== run.scenario);
   const place = run.planned.length > 0 && test !== undefined ? test.name : placeOf(run);
@@ -143,7 +157,10 @@ function latencySummary(quantiles: readonly Percentiles[]): string {
   return `half within ${shortDuration(only.p50)}, 99% within ${shortDuration(only.p99)}, all within ${slowest}`;
 }
 
-/** If there is only one run, its planned faults that never happened. For several, their common verdict reports this. */
+/**
+ * For a single passed run, lists the configured faults that never happened. For several runs, their combined verdict
+ * reports this.
+ */
 function missedFaults(runs: readonly RunResult[]): string[] {
   const [run] = runs;
   if (runs.length !== 1 || run === undefined || run.verdict !== 'passed') return [];

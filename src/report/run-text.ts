@@ -1,6 +1,6 @@
 /**
- * Results of runs as text. A batch is one line. A result that has not passed adds the violation and the command that repeats
- * it. A single batch also says what it has exercised.
+ * Formats run results as text. Each batch (all runs of one scenario) gets one line. If it did not pass, the violation
+ * and the command that repeats it follow. If there is only one batch, the text also says what its runs exercised.
  */
 
 import { idOfKey } from '../contract/finding-key.ts';
@@ -35,17 +35,22 @@ export interface BatchTextOptions {
   /** Column widths from {@link batchWidths}. */
   readonly widths: readonly number[];
   /**
-   * `title`: only the facts that a table of the runs lacks. `headline`: the result. `line`: also violations without
-   * a waiver. `full`: also what the runs exercised.
+   * How much to print:
+   * - `title`: only the facts that the result table lacks.
+   * - `headline`: the result.
+   * - `line`: also the violations that are not waived.
+   * - `full`: also what the runs exercised.
    */
   readonly detail: 'title' | 'headline' | 'line' | 'full';
-  /** Adds the ledger, and to `full` all figures. */
+  /** Adds the delivery counts. With `detail: 'full'`, also adds all statistics. */
   readonly isVerbose: boolean;
-  /** Whether its findings have been printed already. Then only `isVerbose` adds what the runs exercised. */
+  /**
+   * Whether the batch's findings were already printed. If so, what the runs exercised is printed only with `isVerbose`.
+   */
   readonly hasShownFailures?: boolean;
   /** Replaces the number of seeds in the headline. */
   readonly extent?: string | undefined;
-  /** Replaces the time of its runs in the headline. */
+  /** Replaces the summed wall time of the runs in the headline. */
   readonly wallMs?: number | undefined;
   /** The command that repeats one of the batch's runs. */
   readonly rerun: (run: RunResult) => CommandCall;
@@ -57,7 +62,7 @@ export interface BatchOutline {
   readonly protocol: string;
   readonly mutant: string | null;
   readonly seeds: readonly string[];
-  /** `seed`: each run has another seed. `run`: some are of a plan. */
+  /** The noun for counting runs: `seed` if each run has its own seed, or `run` if some runs execute planned tests. */
   readonly unit?: BatchDimension;
   readonly expectsViolation?: boolean;
 }
@@ -82,7 +87,7 @@ export function batchWidths(planned: readonly BatchOutline[]): number[] {
   ];
 }
 
-/** One batch, without a final line end. */
+/** Formats one batch, without a trailing newline. */
 export function batchText(batch: Batch, options: BatchTextOptions): string {
   const { colors, detail, isVerbose, hasShownFailures = false } = options;
   const { selfChecks, runs, verdict } = batch;
@@ -97,7 +102,7 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   for (const warning of new Set(full ? [] : runs.flatMap(({ warnings }) => warnings)))
     lines.push(colors.warn(`   warning: ${warning}`));
   const shownRuns = (full || showsFailure) && !hasShownFailures ? runsToShow(batch) : [];
-  // A table, or the report of a single failure, says more than a list of findings.
+  // Omit the list of findings if a result table or a single failure's report follows, because those say more.
   const isObvious = detail === 'title' || (full && only !== undefined);
   if (!isObvious) lines.push(...findingTexts(findingsToReport(batch), '✗ ').map((text) => `  ${colors.bad(text)}`));
   if (detail !== 'title') lines.push(...(shownRuns.length === 0 ? waivedLines : waivedLabels)(batch, colors));
@@ -123,7 +128,8 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   const needsExample = full && !hasShownFailures && notableRuns.length === 0 && divergedRun === undefined;
   const reruns = (needsExample ? runs.slice(0, 1) : notableRuns).map((run) => options.rerun(run));
   if (divergedRun !== undefined) {
-    // `tutti run` repeats only the first of several seeds.
+    // Make the command execute the run twice. `tutti run` checks determinism only if it has several seeds, and only for
+    // the first.
     const { options: repeated, ...call } = options.rerun(divergedRun);
     const twice = call.command === 'explore' ? { selfCheck: '100%' } : { seeds: '2' };
     reruns.unshift({ ...call, options: { ...repeated, ...twice } });
@@ -168,7 +174,7 @@ export function verdictCounts(batches: readonly Batch[], colors: Colors = noColo
   const counts = ['passed', failedAsExpected, 'failed', 'inconclusive'].flatMap((words) => {
     const alike = batches.filter((batch) => verdictInWords(batch) === words);
     const [first] = alike;
-    // Commas separate the counts.
+    // Remove the comma from "failed, as expected", because commas separate the counts.
     const text = `${formatCount(alike.length)} ${words.replace(',', '')}`;
     return first === undefined ? [] : colors[verdictStyles[first.verdict].color](text);
   });
@@ -204,7 +210,7 @@ function batchHeadline(batch: Batch, { colors, widths, extent, wallMs }: BatchTe
   return formatRow(row, widths, [coloured, coloured, name, left, left, figure, figure, figure]);
 }
 
-/** One run for each key. Beside findings without a waiver, the others are left out. */
+/** Chooses one run for each finding key. If the batch failed, runs that have only waived findings are left out. */
 function runsToShow({ runs, verdict }: Batch): readonly RunResult[] {
   const byKey = new Map<string, RunResult>();
   for (const run of verdict === 'failed' ? runs.filter((each) => each.verdict === 'failed') : runs) {
@@ -214,7 +220,7 @@ function runsToShow({ runs, verdict }: Batch): readonly RunResult[] {
   return [...byKey.values()].slice(0, maxRunsShown);
 }
 
-/** Warns about faults that exceed the model. */
+/** Warns about faults beyond those that the system claims to survive. */
 function outsideModelLines({ protocol, runs }: Batch, colors: Colors): string[] {
   const names = new Set(runs.flatMap((run) => run.outsideModel));
   if (names.size === 0) return [];
@@ -227,7 +233,7 @@ function waivedLines({ findings }: Judgement, colors: Colors): string[] {
   return findingTexts(findings.filter(isWaivedCause)).map((text) => colors.faint(`   ${text}`));
 }
 
-/** Above a report that describes the findings. */
+/** Lists only the labels of the waived findings, for use above a report that describes them in full. */
 function waivedLabels({ findings }: Judgement, colors: Colors): string[] {
   const labels = new Set(findings.filter(isWaivedCause).map(findingLabel));
   return labels.size === 0 ? [] : [colors.faint(`   ${[...labels].join(', ')}`)];
@@ -249,7 +255,7 @@ export function runTitle(
   run: Pick<RunResult, 'scenario' | 'protocol' | 'mutant'> & { readonly seed?: string | undefined },
   colors: Colors = noColors,
 ): string {
-  // `defaults` stands for no seed.
+  // The seed `defaults` means that the run has no seed.
   const { scenario, protocol, seed = 'defaults' } = run;
   return [
     colors.strong(scenario),
@@ -269,7 +275,7 @@ function formatWallTime(wallMs: number): string {
   return shortDuration(Math.round(wallMs) * 1000);
 }
 
-/** One run: verdict, violations, and what it exercised. Without a final line end. */
+/** Formats one run: its verdict, its violations, and what it exercised. There is no trailing newline. */
 export function runText(run: RunResult, colors: Colors = noColors): string {
   return [
     runHeadline(run, colors),
@@ -281,7 +287,7 @@ export function runText(run: RunResult, colors: Colors = noColors): string {
   ].join('\n');
 }
 
-/** The runs of a test that passed: what was checked, and under which faults. Without a final line end. */
+/** Formats the runs of a passed test: what was checked, and under which faults. There is no trailing newline. */
 export function passText(runs: readonly RunResult[]): string {
   const scenarios = [...new Set(runs.map(({ scenario }) => scenario))];
   const deliveries = runs.reduce((total, run) => total + run.deliveries, 0);
@@ -298,7 +304,7 @@ export function passText(runs: readonly RunResult[]): string {
 }
 
 export interface CounterexampleTextOptions {
-  /** Default: none. */
+  /** Default: no colours. */
   readonly colors?: Colors | undefined;
   /** The failure file, if there is one. */
   readonly file?: string | undefined;
@@ -309,7 +315,7 @@ export function counterexampleText(
   { failure, result }: Pick<Replay, 'failure' | 'result'>,
   { colors = noColors, file }: CounterexampleTextOptions = {},
 ): string {
-  // A protocol that was passed as a value has no fingerprint, and no file for the command to load.
+  // A protocol that was passed as an object has no fingerprint and no known file, so the command gets a placeholder.
   const options = failure.fingerprint === '' ? { protocol: 'FILE' } : {};
   const commands = file === undefined ? [] : [commandLine({ command: 'replay', file, options })];
   return [

@@ -1,4 +1,4 @@
-/** The replay of a scenario's run that has no failure file, as text. */
+/** Formats the replay of a run that was selected by scenario and seed or test, instead of by a failure file. */
 import { escapeLineBreaks } from '../base/escape.ts';
 import type { RunResult, TimelineStep } from '../run/index.ts';
 import { checkedLines } from './checked-lines.ts';
@@ -17,7 +17,7 @@ interface SeedReplayOptions {
   readonly isVerbose: boolean;
 }
 
-/** Without a final line end. */
+/** The returned text has no trailing newline. */
 export function seedReplayText(result: RunResult, { colors, listing, command, isVerbose }: SeedReplayOptions): string {
   const shown = listing === undefined ? result : { ...result, timeline: [] };
   const hasFinding = result.findings.length > 0;

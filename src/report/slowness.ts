@@ -1,15 +1,18 @@
-/** Says why runs of programs are slow: a timer that makes most events, and the CPU time of tutti and of each program. */
+/**
+ * Explains why runs of programs are slow: a timer that causes most of the events, and the CPU time of tutti and of each
+ * program.
+ */
 import type { RunUsage } from '../run/index.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
 
 const slowRunMs = 5_000;
 
-/** Fewer events take less than a second. */
+/** Timers with fewer events are not reported, because they cost less than a second. */
 const minTimerEvents = 10_000;
 
 const maxPrograms = 3;
 
-/** At most two lines. Of several runs, they describe the slowest, and the one with the most timer events. */
+/** Returns at most two lines: one about the run with the most timer events, and one about the slowest run. */
 export function slownessLines(runs: readonly RunUsage[]): string[] {
   return [timerLine(runs), wallTimeLine(runs)].filter((line) => line !== undefined);
 }

@@ -1,6 +1,6 @@
 /**
- * The table of a plan: tests by programs, with the bounds of what was tried, and advice. `resultTable` chooses the
- * words, so that the terminal, Markdown and HTML only lay them out.
+ * The result table of a test plan, with tests as rows and programs as columns, followed by coverage facts and advice.
+ * `resultTable` chooses the wording, so that the terminal, Markdown and HTML output only do the layout.
  */
 
 import { defined } from '../base/assert.ts';
@@ -25,38 +25,38 @@ export interface ResultTable {
   readonly title: string;
   /** `all` for tests of the whole system, and then the programs. */
   readonly columns: readonly string[];
-  /** Without the rows in which nothing has run. */
+  /** Rows in which no test has run are omitted. */
   readonly rows: readonly TableRow[];
   /** The lines below the table, such as `plan`, `checked` and `tried`. A label may have no lines. */
   readonly facts: readonly { readonly label: string; readonly lines: readonly string[] }[];
-  /** The most useful comes first. */
+  /** The most useful advice comes first. */
   readonly advice: readonly Advice[];
-  /** The list of the findings whose numbers the cells have, as plain text. */
+  /** The list of findings, as plain text. The cells refer to these findings by number. */
   readonly entries: readonly string[];
 }
 
 interface TableRow {
-  /** A traffic, a condition or an event, or `pairs`, `final crash` or `random runs`. */
+  /** The traffic pattern, condition or event that the row tests, or else `pairs`, `final crash` or `random runs`. */
   readonly name: string;
   readonly cells: readonly TableCell[];
 }
 
 interface TableCell {
-  /** Empty if no such test applies. */
+  /** Empty if the plan has no test for this row and column. */
   readonly text: string;
-  /** The number of runs behind a tick. 0 for any other text. */
+  /** The number of passed runs, if `text` is a check mark with a count. 0 for any other text. */
   readonly runs: number;
   /** The number of inconclusive results that `text` counts beside other results. */
   readonly inconclusive: number;
-  /** `warn`: some are inconclusive, or only waived findings. `faint`: not all has run. */
+  /** `warn`: some results are inconclusive, or all findings are waived. `faint`: no test of this cell has run. */
   readonly mark: 'good' | 'warn' | 'bad' | 'faint';
-  /** The path of the failure file of each finding with which `text` begins. */
+  /** The failure file paths of the findings whose numbers begin `text`, in the same order. */
   readonly files: readonly string[];
 }
 
-/** One line. */
+/** One line of advice below the table. */
 interface Advice {
-  /** Has code in backticks. Ends with a colon if a command follows. */
+  /** Code is marked with backticks. The text ends with a colon if a command follows. */
   readonly text: string;
   readonly command?: string;
 }
@@ -136,12 +136,16 @@ function cellOfResults(results: readonly Judgement[], table: PlanTable, out: str
   return { ...cell, text, inconclusive, mark: cell.mark === 'bad' ? 'bad' : 'warn' };
 }
 
-/** Undefined without findings. New findings hide waived ones. */
+/**
+ * Returns a cell with the labels of the findings, or undefined if there are none. Waived findings are shown only if
+ * there are no new ones.
+ */
 function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCell | undefined {
   if (cell.verdict === 'failed') {
     const entries = entriesOf(table, cell);
     const files = entries.map(({ file }) => pathInFolder(out, file.name));
-    // The later findings of a mutant have no entries.
+    // For a mutant (a protocol with a deliberate bug), later findings get no numbered entry, so the cell just says
+    // "failed".
     return otherCellOf(entries.map(entryLabel).join(' ') || 'failed', 'bad', files);
   }
   const labels = cell.findings.flatMap(({ waiver, comparison }) => {
@@ -152,8 +156,9 @@ function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCe
 }
 
 /**
- * Such as `smoke 58 of 58, steps 40 of 310, pairs 21 of 420, 3 random runs; the rest of the plan would take about 12m`. A test
- * without effect has run too. The line `plan` counts those.
+ * Says how much of the test plan has run, such as `smoke 58 of 58, steps 40 of 310, pairs 21 of 420, 3 random runs; the
+ * rest of the plan would take about 12m`. A test that had no effect counts as run; the report's `plan` line counts it
+ * as inconclusive.
  */
 export function extentText(table: PlanTable): string {
   const { tests, totals, randomRuns, selection } = table;
@@ -165,7 +170,10 @@ export function extentText(table: PlanTable): string {
   return `${selection === undefined ? '' : 'a selection: '}${parts.join(', ')}${rest}`;
 }
 
-/** The CPU time of the tests that have not run, at the speed of those that have. 0 after a finding. */
+/**
+ * Estimates the seconds that the remaining tests would take, from the speed of those that have run. Returns 0 if a run
+ * has failed.
+ */
 function restSecondsOf({ tests, totals, runs }: PlanTable): number {
   if (totals === undefined || runs.some(({ verdict }) => verdict === 'failed')) return 0;
   const doneUs = tests.reduce((sum, { hasRun, costUs }) => sum + (hasRun ? costUs : 0), 0);
@@ -194,7 +202,7 @@ function nameTests([first, ...others]: readonly TriedTest[]): string {
   return others.length === 0 ? `${first?.name}` : `${first?.name} and ${others.length} more`;
 }
 
-/** Each reason with its tests, and then its remedy. */
+/** Lists each reason for an inconclusive verdict with the tests that it affects, followed by its remedy. */
 function inconclusiveLines(tests: readonly TriedTest[]): string[] {
   const byReason = new Map<string, { readonly remedy: string; readonly own: TriedTest[] }>();
   for (const test of withVerdict(tests, 'inconclusive')) {
@@ -266,7 +274,7 @@ function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: 
       tests.some(({ hasVirtualUsers }) => hasVirtualUsers) &&
       hasPrograms &&
       runs.every(({ backlogs }) => backlogs.length === 0) && {
-        text: 'Not tested: overload. Servers are infinitely fast, so each storm ends. Give one a `capacity`.',
+        text: 'Not tested: overload. Simulated servers are infinitely fast unless you give them a `capacity`.',
       },
   ];
   return advice.filter((each) => each !== false);
@@ -282,13 +290,13 @@ function isPowerLossHarmless(runs: readonly RunResult[]): boolean {
   return own.length > 0 && own.every(isHarmless);
 }
 
-/** A longer table is folded. */
+/** In a table with more rows than this, similar rows are merged. */
 const maxUnfoldedRows = 20;
 const maxNamesLength = 60;
 
 /**
- * Rows whose cells differ only in their counts share those cells. Their names fill as many lines as they need, so that
- * none is hidden.
+ * Merges rows whose cells differ only in their pass counts. The names of the merged rows wrap over as many lines as
+ * needed, so that no name is hidden.
  */
 function folded(rows: readonly TableRow[]): readonly TableRow[] {
   if (rows.length <= maxUnfoldedRows) return rows;
@@ -320,7 +328,7 @@ function wrapNames(names: readonly string[]): readonly string[] {
   return lines;
 }
 
-/** Without the title, the entries, and a final line end. */
+/** Formats the table for the terminal, without its title, its list of findings or a trailing newline. */
 export function tableText({ columns, rows, facts, advice }: ResultTable, colors: Colors): string {
   const header = { name: '', cells: columns.map((text) => otherCellOf(text, 'faint')) };
   const grid = rows.length === 0 ? [] : [header, ...folded(rows)];

@@ -35,7 +35,7 @@ interface CrashGroup {
   readonly runs: Set<RunResult>;
 }
 
-/** The most common error comes first. Errors that differ only in numbers form one group. */
+/** Groups the crashes of programs by error, most common first. Errors that differ only in numbers form one group. */
 export function crashGroups(runs: readonly RunResult[]): CrashGroup[] {
   const byPattern = new Map<string, CrashGroup>();
   for (const run of runs) {

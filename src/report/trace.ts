@@ -22,16 +22,16 @@ const traceVersion = 1;
 
 const maxBytesShown = 256;
 
-/** A message is printed again with each delivery, and there may be a million deliveries. */
+/** Caches the text of byte arrays, because a message is printed with each of up to a million deliveries. */
 const cachedTexts = new Map<Uint8Array, string>();
 const maxCachedTexts = 1_000;
 
-/** The first line, without a line end. */
+/** Returns the first line of a trace, without a newline. */
 export function traceHeaderLine(header: TraceHeader): string {
   return JSON.stringify({ format: 'tutti-trace', version: traceVersion, ...header });
 }
 
-/** One event, without a line end. Nodes have names, and times are in microseconds. */
+/** Returns the line for one trace entry, without a newline. Nodes are given by name, and times are in microseconds. */
 export function traceLine(
   entry: TraceEntry,
   nameOf: (node: number) => string,
@@ -54,7 +54,7 @@ export function traceLine(
   );
 }
 
-/** The last line, without a line end. */
+/** Returns the last line of a trace, without a newline. */
 export function traceEndLine({ verdict, digest, events }: RunResult): string {
   return JSON.stringify({ format: 'tutti-trace-end', verdict, digest, events });
 }

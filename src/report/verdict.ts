@@ -1,4 +1,4 @@
-/** The judge's answer as text. */
+/** Formats verdicts, finding labels, and the reasons for an inconclusive verdict. */
 
 import {
   type Finding,
@@ -20,7 +20,10 @@ export const verdictStyles = {
 
 export const failedAsExpected = 'failed, as expected';
 
-/** A run with the findings that its scenario expects passes, but its guarantees have not held. */
+/**
+ * A run passes if it has the findings that its scenario expects. It is shown as "failed, as expected", because its
+ * guarantees were violated.
+ */
 export function verdictInWords({ verdict, findings }: Pick<Judgement, 'verdict' | 'findings'>): string {
   const isExpected = verdict === 'passed' && findings.some(({ waiver }) => waiver?.by === 'expect');
   return isExpected ? failedAsExpected : verdict;
@@ -32,7 +35,10 @@ export function verdictText(judgement: Pick<Judgement, 'verdict' | 'findings'>, 
   return `${colors[color](mark)}  ${colors[color](verdictInWords(judgement))}`;
 }
 
-/** Each reason with its remedy. Empty unless the verdict is `inconclusive`: a finding comes first. */
+/**
+ * Lists each reason for an inconclusive verdict, with its remedy. For other verdicts, lists only nondeterminism,
+ * because findings take priority.
+ */
 export function questionLines({ verdict, questions }: Omit<Judgement, 'findings'>, colors: Colors): string[] {
   const shown = questions.filter(({ kind }) => verdict === 'inconclusive' || kind === 'diverged');
   return shown.flatMap(({ reason, remedy }) => [`  ${colors.warn(`? ${reason}`)}`, `    ${remedy}`]);
@@ -52,7 +58,7 @@ export function findingLabel(finding: Finding): string {
   return waiver === null ? name : `${waiverWords[waiver.by]}: ${name}`;
 }
 
-/** The first finding of each label. Its description follows `prefix` and the label. */
+/** Describes the first finding with each label, as `prefix`, label and description, followed by its explanation. */
 export function findingTexts(findings: readonly Finding[], prefix = ''): string[] {
   const labels = findings.map(findingLabel);
   return findings.flatMap((finding, index) => {

@@ -44,7 +44,10 @@ export function findingLines(run: FailureReport, colors: Colors, { source, repea
   ];
 }
 
-/** All findings of a run: the first as a block, the others by name, then the counts. Without one, its open questions. */
+/**
+ * Formats all findings of a run: the first in full, the others briefly, and then the message counts. Without findings,
+ * lists the reasons for an inconclusive verdict.
+ */
 export function violationLines(run: FailureReport, colors: Colors): string[] {
   if (run.findings.length === 0) return questionLines(run, colors);
   return [...findingLines(run, colors), '', ...remainderLines(run, colors)];
@@ -74,7 +77,7 @@ function remainderLines(run: FailureReport, colors: Colors): string[] {
 }
 
 export function countsSection({ counts }: Pick<FailureReport, 'counts'>, colors: Colors): string[] {
-  return section('messages', countsLines(counts), colors.strong);
+  return section('messages', countsLines(counts, ' (including any probe messages)'), colors.strong);
 }
 
 function lastOutputLines({ stuck }: FailureReport, colors: Colors): string[] {
@@ -95,7 +98,10 @@ export function checkedSection({ guarantees }: Pick<FailureReport, 'guarantees'>
 
 type ShrunkFailure = Partial<Pick<Failure, 'counterexample' | 'cluster' | 'found'>>;
 
-/** The elements that a shrunk failure needs, and the failure as it was found. Empty if the failure was not shrunk. */
+/**
+ * Lists the faults, operations and random choices that a shrunk failure needs, and the failure before shrinking.
+ * Returns no lines if it was not shrunk.
+ */
 export function counterexampleSection(failure: ShrunkFailure, colors: Colors): string[] {
   if (failure.counterexample === undefined) return [];
   const { cluster, found } = failure;
@@ -111,12 +117,15 @@ export function counterexampleSection(failure: ShrunkFailure, colors: Colors): s
   ];
 }
 
-/** Elements are long, so that the usual width would fit only one. */
+/** Wider than other sections, because the usual width would fit only one fault or operation per line. */
 const neededColumns = 110;
 
 const maxNeeded = 8;
 
-/** The few elements that a shrunk failure needs, wrapped: `lost needs: c1 sends c1-7; db crashes`. Many are counted. */
+/**
+ * Lists what a shrunk failure needs, such as `lost needs: c1 sends c1-7; db crashes`. For more than `maxNeeded` items,
+ * gives only their number.
+ */
 export function neededLines(title: string, { elements, values = [], isMinimal }: Counterexample): string[] {
   const needs = `${title} needs${isMinimal ? '' : ' at most'}`;
   const [first, ...others] = elements.map(({ description }) => description);
@@ -138,17 +147,23 @@ function describeCluster(counts: NodeCounts): string {
   );
 }
 
-/** The most elements that are listed. A failure can have more if shrinking was interrupted. */
+/**
+ * The maximum number of faults, operations and random choices to list. A failure can have more if shrinking was
+ * interrupted.
+ */
 const maxElements = 30;
 
-/** More messages are only counted, unless each one is known to be needed. */
+/**
+ * If there are more messages than this, only their number is printed, unless shrinking has proved that each one is
+ * needed.
+ */
 const maxUnprovenMessages = 3;
 
 function counterexampleLines(failure: ShrunkFailure): string[] {
   if (failure.counterexample === undefined) return [];
   const { elements, values = [], size = elements.length, sizeBeforeShrinking, isMinimal } = failure.counterexample;
   if (!isMinimal && elements.length >= sizeBeforeShrinking)
-    return [`not yet: it has all ${pluralize(sizeBeforeShrinking, 'element')}`];
+    return [`not yet: the run still has all ${pluralize(sizeBeforeShrinking, 'element')}`];
   const minimal = isMinimal ? ', and each one is needed' : ', which may not all be needed';
   const needed =
     elements.length === 0
@@ -157,7 +172,7 @@ function counterexampleLines(failure: ShrunkFailure): string[] {
   // Before shrinking is done there can be hundreds of delays and random numbers, and most of them do not matter.
   const others = elements.filter(({ kind }) => kind !== 'random');
   const listed = isMinimal || elements.length - others.length === 1 ? elements : others;
-  // The same holds for messages, and the timeline shows those that matter.
+  // Most messages do not matter either, and the timeline shows those that do.
   const messages = listed.filter(({ isMessage }) => isMessage);
   const counted = isMinimal || messages.length <= maxUnprovenMessages ? [] : messages;
   const elementLines = listed
@@ -202,7 +217,10 @@ function consequenceLines({ findings }: FailureReport): string[] {
   return keys.length === 1 ? [] : [`consequences: ${keys.slice(1).map(describeKey).join('; ')}`];
 }
 
-/** Each key and variant but the first, in groups. A consequence is listed only if it fails the run by itself. */
+/**
+ * Lists the findings after the first one, once per key and variant, with related findings together. A consequence of
+ * another finding is listed only if it would fail the run by itself.
+ */
 function otherFindingLines(run: FailureReport): string[] {
   const causes = run.findings.filter(({ causedBy }, index) => index === 0 || causedBy === undefined);
   const byKey = new Map<string, Finding[]>();
@@ -223,7 +241,10 @@ function otherFindingLines(run: FailureReport): string[] {
   });
 }
 
-/** `findings` have one key. Those without a variant of their own count for the first. */
+/**
+ * Counts the findings of each variant. All `findings` must have the same key. A finding that matches no variant counts
+ * toward the first.
+ */
 function countedVariants(findings: readonly Finding[]) {
   const variants = variantsAmong(findings, differenceOf);
   const owners = findings.map(

@@ -1,16 +1,16 @@
 /** A run as plain data, ready to be drawn. This file also runs in the browser, so it imports nothing. */
 
 export interface DiagramData {
-  /** Names. Rows and spans refer to nodes by their index here. */
+  /** The node names. Rows and spans refer to a node by its index in this list. */
   readonly nodes: readonly string[];
-  /** In the order of the trace. The index of a row is the moment that the panes of a page select. */
+  /** The rows in trace order. The viewer's panes share one selected index into this list. */
   readonly rows: readonly Row[];
   /** The lines of the timeline, as the terminal prints them. */
   readonly timeline: readonly TimelineLine[];
   /** The rows that `replay --logs` prints, and the violation. */
   readonly log: readonly number[];
   readonly spans: readonly Span[];
-  /** By node, in the order of events. Empty for a node without `state()`. */
+  /** The state history of each node, in event order. Empty for a node without `state()`. */
   readonly states: readonly (readonly NodeState[])[];
   /** Sentences about the events and nodes that are left out. */
   readonly omitted: readonly string[];
@@ -25,7 +25,7 @@ export type Level = (typeof levels)[number];
 export interface Row {
   readonly event: number;
   readonly atUs: number;
-  /** The sender, for an arrow. -1: no single node. */
+  /** The index of the node, or of the sender for an arrow. -1 if the row belongs to no single node. */
   readonly node: number;
   /** The receiver, for an arrow. */
   readonly to?: number | undefined;
@@ -47,7 +47,10 @@ export interface TimelineLine {
   readonly text: string;
 }
 
-/** Holds from the end of `event` until the node's next state. `change` and `isChanged` compare with the previous one. */
+/**
+ * A node's state from the end of `event` until its next state. `change` and `isChanged` are relative to the previous
+ * state.
+ */
 export type NodeState = { readonly event: number } & (
   | { readonly kind: 'up'; readonly fields: readonly StateField[]; readonly change: string }
   | { readonly kind: 'down' }
@@ -64,7 +67,7 @@ interface StateField {
 export interface Span {
   /** `slow`: the node is paused, slowed down or offline, or its disk is stalled or full. */
   readonly kind: 'down' | 'slow' | 'link';
-  /** For a fault of links between two groups of nodes: the smaller group. */
+  /** The affected nodes. For a link fault between two groups of nodes, this is the smaller group. */
   readonly nodes: readonly number[];
   /** Indices of rows. `to` is undefined if the fault lasts until the end. */
   readonly from: number;
@@ -77,12 +80,12 @@ export function columnsOf(rows: readonly Row[]): readonly number[] {
   return [...nodes].filter((node) => node >= 0).sort((one, other) => one - other);
 }
 
-/** The latest fault that a node has between a row and the one above it. */
+/** Returns the kind of the latest fault that is active at the node between this row and the previous one. */
 export function faultAt({ spans }: DiagramData, node: number, row: number): Span['kind'] | undefined {
   return spans.findLast(({ nodes, from, to = row }) => from < row && row <= to && nodes.includes(node))?.kind;
 }
 
-/** In milliseconds, as in a timeline. */
+/** Formats a time in seconds with millisecond precision, as in a timeline. */
 export function formatTime(atUs: number): string {
   return `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`;
 }

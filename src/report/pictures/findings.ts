@@ -1,4 +1,4 @@
-/** A finding in a report: its card in the list, and its own page. Both are complete without scripts. */
+/** Renders a finding in the HTML report: its card in the list, and its detail page. Both work without JavaScript. */
 import { describeKeyUnder } from '../../checker/index.ts';
 import type { Counterexample } from '../../failures/failure.ts';
 import { type FailureReport, nameOfRun, type RunResult } from '../../run/index.ts';
@@ -16,14 +16,14 @@ export interface PageRun {
   readonly result: FailureReport & Pick<RunResult, 'scenario' | 'protocol' | 'mutant' | 'seed' | 'planned'>;
   /** The command line that repeats the run. */
   readonly command: string;
-  /** The path of its failure file. */
+  /** The path of the run's failure file. */
   readonly file?: string | undefined;
-  /** Its entry in the report of a search. A finding with a waiver has none. */
+  /** The finding's numbered entry in the report of a search. Undefined for a waived finding. */
   readonly entry?: FoundFailure | undefined;
   readonly counterexample?: Counterexample | undefined;
-  /** From `pictureOf`. Without it, the page names the command that draws the run. */
+  /** The diagram, from `pictureOf`. If it is missing, the page shows the command that draws it. */
   readonly picture?: Markup | undefined;
-  /** From `screensSvg`, for a run with pages. */
+  /** The screenshots, from `screensSvg`. Only a run with browser clients has them. */
   readonly screens?: Markup | undefined;
   /** Set if the run has not ended as the original one did, or could not be executed again. */
   readonly warning?: string | undefined;
@@ -36,7 +36,7 @@ ${summaryOf(run)}${run.screens}${factsOf(run)}
 </article>\n`;
 }
 
-/** `above` leads back to the report. */
+/** Renders the detail page of a finding. `above` is the navigation above the headline. */
 export function findingPageOf(run: PageRun, above: Markup, below?: Markup): Markup {
   const { result, picture, command, counterexample, screens } = run;
   const details = detailLines(result, colors);

@@ -26,7 +26,7 @@ function textOf(value: Value): string {
     .replace(/(?!\n)[\p{Cc}\p{Cs}\p{Bidi_Control}\ufffe\uffff]/gu, '·');
 }
 
-/** SVG wraps no text. A word that is longer than a line is split. */
+/** Splits a line to fit `maxLength`, because SVG does not wrap text. A word that is longer than a line is split too. */
 export function wrapLine(line: string, maxLength: number): readonly string[] {
   return line.match(new RegExp(`\\S.{0,${maxLength - 1}}(?= |$)|\\S.{${maxLength - 1}}`, 'gmu')) ?? [];
 }

@@ -1,4 +1,7 @@
-/** The parts of a page that describe many runs: verdict and table, and the bounds and advice of each scenario. */
+/**
+ * The parts of the HTML report that summarize many runs: the verdict, and each scenario's result table, coverage and
+ * advice.
+ */
 
 import type { Batch } from '../../run/index.ts';
 import type { KnownEntry } from '../../search/entries.ts';
@@ -16,16 +19,16 @@ import { colors, terminalText } from './terminal-text.ts';
 export interface Overview {
   /** One batch per scenario. */
   readonly batches: readonly Batch[];
-  /** Only a scenario with a plan has a table. */
+  /** The result table of each scenario that has a test plan. */
   readonly tables?: ReadonlyMap<Batch, ResultTable>;
   readonly known: readonly KnownEntry[];
-  /** Of a search, for the findings that its base has too. */
+  /** The results of a search, used to list the findings that the base revision has too. */
   readonly results?: ExplorationResults;
   /** Problems that belong to no scenario. */
   readonly notes: readonly string[];
 }
 
-/** The address of a failure file's section, if the page has one. */
+/** Returns the link to a failure file's section, or undefined if the report has no such section. */
 type LinkTo = (file: string) => string | undefined;
 
 export function answerOf(name: string, { batches, notes }: Overview): Markup {
@@ -42,7 +45,7 @@ ${[...notes, ...questions].map((note) => markup`<p class="warn">${note}</p>`)}
 </header>`;
 }
 
-/** The known findings, and the table, the bounds and the advice of each scenario. */
+/** Renders the known findings, and each scenario's result table, coverage and advice. */
 export function coverageOf({ batches, tables, known, results }: Overview, linkTo: LinkTo): Markup {
   const passed = batches.filter(({ verdict }) => verdict === 'passed');
   const others = batches.filter(({ verdict }) => verdict !== 'passed');
@@ -78,7 +81,7 @@ function tableOf({ title, columns, rows }: ResultTable, linkTo: LinkTo): Markup 
   return markup`<div class="table"><table class="results" aria-label="${title}"><tr><td>${titles}${body}</table></div>`;
 }
 
-/** The first words of a cell are the numbers of its files. */
+/** Links the finding numbers in a table cell. The cell's first words are those numbers, in the order of `files`. */
 function linked(text: string, files: readonly string[], linkTo: LinkTo): Markup[] {
   return text.split(' ').map((part, nth) => {
     const file = files[nth];

@@ -1,6 +1,7 @@
 /**
- * A report as one self-contained HTML file: the findings, then the table, and a page for each finding. The fragment of
- * the address chooses the page. A script turns the picture of the visible page into the viewer of `browser/`.
+ * Builds a report as one self-contained HTML file: the findings, the result table, and a page for each finding. The URL
+ * fragment selects the visible page. A script replaces that page's static diagram with the interactive viewer in
+ * `browser/`.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -22,7 +23,10 @@ export function runPageOf(project: string, run: PageRun & { readonly result: Run
   return documentOf(title, markup`<main class="run">${findingPageOf(run, markup`<nav>${title}</nav>`, bounds)}</main>`);
 }
 
-/** A page about many runs. `runs` are its findings, worst first. Those without an entry have a waiver, or no finding. */
+/**
+ * Builds the report of many runs. `runs` are the runs to list, worst first. A run without an `entry` has a waived
+ * finding or no finding.
+ */
 export function reportPageOf(project: string, runs: readonly PageRun[], overview: Overview): string {
   const idOf = (run: PageRun) => `finding-${runs.indexOf(run) + 1}`;
   const linkTo = (file: string) => {
@@ -44,13 +48,15 @@ export function reportPageOf(project: string, runs: readonly PageRun[], overview
   return documentOf(title, markup`${body}\n${pages}`);
 }
 
-/** The SVG serves print, and a browser without scripts. */
+/**
+ * Embeds a diagram twice: as data for the viewer, and as a static SVG for printing and for browsers without JavaScript.
+ */
 export function pictureOf(diagram: DiagramData): Markup {
   const packed = gzipSync(JSON.stringify(diagram)).toString('base64');
   return markup`<div class="static">${svgOf(diagram, 'The timeline')}</div><div class="viewer" data-diagram="${packed}"></div>`;
 }
 
-/** The scenario `tutti/tutti.yaml` is called `tutti`, which says nothing. */
+/** Returns the page title. Omits the scenario name `tutti` (from `tutti/tutti.yaml`), because it is uninformative. */
 function titleOf(project: string, scenarios: readonly string[]): string {
   const [only = project] = scenarios.length === 1 ? scenarios : [];
   return only === project || only === 'tutti' ? project : `${project}: ${only}`;

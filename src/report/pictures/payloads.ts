@@ -1,10 +1,13 @@
-/** The whole content of an event as text. */
+/** Formats the complete payload of an event as text. */
 import { maskedPayloads } from '../../explain/trace/mentions.ts';
 
 /** The first bytes of WebSocket frames with text or binary data (RFC 6455, 5.2). */
 const dataFrames = [0x01, 0x02, 0x81, 0x82];
 
-/** Bytes stay as they were on the wire or the disk. Any other value becomes JSON. */
+/**
+ * Shows bytes as they were on the wire or on disk, without decompressing them. Other values, except strings, become
+ * JSON.
+ */
 export function payloadOf(content: unknown): string | undefined {
   if (typeof content === 'string') return content;
   if (!(content instanceof Uint8Array)) return JSON.stringify(content, toJson, 2);
@@ -13,7 +16,9 @@ export function payloadOf(content: unknown): string | undefined {
   return ['Unmasked, if these are WebSocket frames:', ...unmasked, '', 'On the wire:', textOf(content)].join('\n');
 }
 
-/** A `Buffer` has already become JSON in `value`. */
+/**
+ * A replacer for `JSON.stringify`. It reads `this[key]`, because `toJSON` has already converted a `Buffer` in `value`.
+ */
 function toJson(this: Record<string, unknown>, key: string, value: unknown): unknown {
   const original = this[key];
   if (original instanceof Uint8Array) return textOf(original);
@@ -22,10 +27,10 @@ function toJson(this: Record<string, unknown>, key: string, value: unknown): unk
   return typeof value === 'bigint' ? String(value) : value;
 }
 
-/** In Latin-1: the bytes of one character of UTF-8, or any other byte that is no plain text. */
+/** Matches, in Latin-1 text, the bytes of one multi-byte UTF-8 character, or any other non-printable byte. */
 const special = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|(?!\r\n)[^ -~\n\t]/g;
 
-/** UTF-8 where the bytes are valid. Each byte that cannot be printed becomes `\x00`. */
+/** Decodes valid UTF-8, and shows each non-printable byte as a hex escape such as `\x00`. */
 function textOf({ buffer, byteOffset, length }: Uint8Array): string {
   const latin1 = Buffer.from(buffer, byteOffset, length).toString('latin1');
   return latin1.replace(special, (sequence) => {

@@ -1,6 +1,6 @@
 /**
- * Executes a run again, and turns its trace into a `DiagramData`, up to the end of a finding's timeline. A long run
- * keeps its timeline, its faults, and its last events.
+ * Executes a run again, and turns its trace into a `DiagramData`, up to the end of a finding's timeline. For a long
+ * run, only the timeline, the faults and the last events are kept.
  */
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
 import type { NodeId } from '../../contract/index.ts';
@@ -30,15 +30,20 @@ import { spansOf } from './spans.ts';
 import { statesOf } from './states.ts';
 
 export interface DiagramLimits {
-  /** An event has two or three rows. The logs get as many again. */
+  /**
+   * The maximum number of event rows; one event takes two or three. Log lines have a separate limit of the same size.
+   */
   readonly rows: number;
   readonly nodes: number;
-  /** Of all payloads together. The states of the nodes get a quarter as much again. */
+  /**
+   * The maximum total length of all payloads, in characters. Node states have a separate limit of a quarter of this.
+   */
   readonly payloadLength: number;
 }
 
 /**
- * `key` selects one of several findings. `isShrunk`: it needs each fault and operation of the run.
+ * Executes the run and returns its diagram. `key` selects one of several findings. `isShrunk` means that the finding
+ * needs every fault and operation of the run.
  *
  * @throws SetupError as `run` does.
  */
@@ -64,7 +69,7 @@ function involvedNodes({ timeline, findings }: RunResult): ReadonlySet<NodeId> {
   return new Set([...(findings[0]?.nodes ?? []), ...timeline.flatMap(({ nodes = [] }) => nodes)]);
 }
 
-/** The nodes of the timeline, and the first ones of each role. */
+/** Chooses the nodes to draw: those in the timeline, and then the first nodes of each role, up to `maxCount`. */
 function shownNodes(details: RunDetails, result: RunResult, maxCount: number): readonly NodeId[] {
   const involved = involvedNodes(result);
   const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
@@ -85,7 +90,10 @@ interface RecordedRun {
   readonly log: RunLog;
 }
 
-/** A row, with the index of its entry. A line of the timeline may have no entry, and then lies between two. */
+/**
+ * A row with the index of its trace entry. A timeline step without an entry gets a fractional index between two
+ * entries.
+ */
 interface Placed {
   readonly index: number;
   readonly draft: Draft;
@@ -96,7 +104,7 @@ export function diagramOf({ trace, timeline, lastEvent, nodes, log }: RecordedRu
   const graph = HopGraph.of(trace);
   const entries = graph.entries.filter(({ event }) => event <= lastEvent);
   const narrator = new Narrator(graph);
-  // A process with several users has a column too, for the traffic that belongs to none of them.
+  // A process that runs several virtual users gets its own column, for the traffic that belongs to no single user.
   const columns = [...new Set(nodes.flatMap((id) => [graph.processOf(id), id]))];
   const isShown = ({ what, node, other }: TraceEntry) =>
     eventKinds[what].fault === 'link' || [node, other].every((id) => id === 0 || columns.includes(id));
@@ -147,7 +155,7 @@ export function diagramOf({ trace, timeline, lastEvent, nodes, log }: RecordedRu
   };
 }
 
-/** Replaces the indices of entries with those of rows, and the ids of nodes with columns. */
+/** Converts trace entry indices to row indices, and node ids to column indices. */
 function renumber(placed: readonly Placed[], spans: readonly Span[], nodes: readonly NodeId[], limits: DiagramLimits) {
   const rowOf = new Map<number | undefined, number>(placed.map(({ index }, row) => [index, row]));
   const payloads = payloadsOf(placed, limits.payloadLength);
@@ -172,7 +180,10 @@ function renumber(placed: readonly Placed[], spans: readonly Span[], nodes: read
   };
 }
 
-/** An arrow keeps its label, because that says what was sent. */
+/**
+ * Converts a timeline step to a row labelled with the step's text. An arrow keeps its own label, which says what was
+ * sent.
+ */
 function placeStep(step: TimelineStep, entries: readonly TraceEntry[], narrator: Narrator): Placed {
   const { index, event, atUs, text, mark } = step;
   if (index === undefined) {
@@ -208,9 +219,12 @@ function outputLines(entries: readonly TraceEntry[], isShown: (entry: TraceEntry
   });
 }
 
-const omittedPayload = '(left out, because the page is full)';
+const omittedPayload = '(left out, to limit the size of the report)';
 
-/** The timeline gets its payloads first, then the other traffic. A download must not push out many requests. */
+/**
+ * Formats payloads until `maxLength` is used up: the timeline's first, then the other traffic. Within each level, small
+ * payloads come first, so that one large download cannot displace many requests.
+ */
 function payloadsOf(placed: readonly Placed[], maxLength: number): ReadonlyMap<Draft, string> {
   const payloads = new Map<Draft, string>();
   const sizeOf = ({ content }: Draft) => (content instanceof Uint8Array ? content.length : 0);

@@ -11,12 +11,15 @@ import { diskArgumentsOf, isFault, isPacketEntry, type TraceEntry } from '../../
 import { shortDuration } from '../format.ts';
 import type { Level, Row } from './diagram-data.ts';
 
-/** A row that still has ids of nodes, the index of an entry as its counterpart, and its payload as a value. */
+/**
+ * An unfinished row. It still has node ids instead of columns, a trace entry index as `counterpart`, and an unformatted
+ * payload.
+ */
 export interface Draft extends Omit<Row, 'payload'> {
   readonly content?: unknown;
 }
 
-/** About three lines. The payload has the rest. */
+/** Labels are truncated to about three lines. The payload has the full content. */
 const maxLabelLength = 240;
 
 export class Narrator {
@@ -26,12 +29,15 @@ export class Narrator {
     this.#graph = graph;
   }
 
-  /** The index of the arrow that an entry reads. */
+  /** Returns the index of the write whose data this trace entry reads, if any. */
   arrowOf(index: number): number | undefined {
     return this.#graph.readAt(index).at(-1)?.index;
   }
 
-  /** A TCP segment has a row only where it arrives, or is lost. States have a pane of their own. */
+  /**
+   * Whether a trace entry gets a row. A TCP segment gets one only where it arrives or is lost. States get none, because
+   * they have their own pane.
+   */
   hasRow(index: number): boolean {
     const { what } = itemAt(this.#graph.entries, index);
     return what === 'send' ? this.#graph.writtenAt(index) !== undefined : what !== 'state';
@@ -66,7 +72,7 @@ export class Narrator {
     const { from, to, ids, content, readIndex } = transfer;
     const messageIds = [...new Set(ids)];
     const text = shorten(textOf(this.#graph, transfer).trim()) || '(white space)';
-    // An encoding or the cut may hide an id.
+    // Encoding or truncation may hide a message id, so list the hidden ids after the text.
     const hiddenIds = messageIds.filter((id) => !text.includes(id));
     const remarks = [hiddenIds.length > 0 && `with ${shorten(hiddenIds.join(', '))}`, this.#fateOf(transfer)];
     const remark = remarks.filter(Boolean).join('; ');
@@ -84,7 +90,7 @@ export class Narrator {
     };
   }
 
-  /** Undefined if the receiver reads it at once. */
+  /** Says that a transfer was read late, partly or not at all. Returns undefined if the receiver read it promptly. */
   #fateOf(transfer: Transfer): string | undefined {
     if (this.#isInFlight(transfer)) return 'not read yet';
     if (transfer.readIndex === undefined) return transfer.reads.length === 0 ? 'not read' : 'read only in part';
@@ -106,7 +112,8 @@ export class Narrator {
 
 function kindOf(entry: TraceEntry): Row['kind'] {
   const { what } = entry;
-  // One fault of a link loses many packets.
+  // Only a random drop is a fault of its own. Other losses are ordinary steps, because one link fault causes many of
+  // them.
   if (what === 'lost') return entry.name === 'drop' ? 'fault' : 'step';
   if (isFault(entry) || what === 'data-loss' || what === 'exit-reason') return 'fault';
   if (what === 'operation') return 'request';
@@ -119,7 +126,7 @@ function levelOf(entry: TraceEntry): Level {
   return isPacketEntry(entry) || ['timer', 'disk', 'preemption'].includes(entry.what) ? 'all' : 'traffic';
 }
 
-/** The arrow has the content of a read. */
+/** Returns the payload of a row. A read has none, because the arrow of the matching write has it. */
 function contentOf(entry: TraceEntry): unknown {
   if (entry.what === 'disk') return diskArgumentsOf(entry);
   if (entry.what === 'socket') return entry.name === 'write' ? entry.detail.bytes : undefined;

@@ -1,4 +1,7 @@
-/** The screens of a run's pages, side by side in one SVG. The marks lie on top of the unchanged screenshots. */
+/**
+ * Draws the screenshots of a run's browser clients side by side in one SVG. Highlights are overlaid on the unmodified
+ * screenshots.
+ */
 import { itemAt } from '../../base/lists.ts';
 import type { PageScreen, Screens } from '../../run/screens.ts';
 import type { Box, Sighting } from '../../simulator/index.ts';
@@ -10,7 +13,7 @@ const maxColumns = 3;
 const margin = 16;
 const lineHeight = 22;
 const fontSize = 15;
-/** Of a monospaced font of that size. */
+/** The width in pixels of one character of a monospaced font at `fontSize`. */
 const characterWidth = 9.1;
 const sizeWithoutScreenshot = { width: 480, height: 120 };
 
@@ -42,7 +45,7 @@ export function screensSvg({ pages, atUs, event }: Screens, headline: string | u
 ${textAt(margin, margin, title)}${cells}</svg>\n`;
 }
 
-/** Its name, its state, and a line for each marked message. */
+/** Returns a screenshot's caption: the client's name, its state, and a line for each highlighted message. */
 function captionOf({ name, isFreshClient, sent, remark, sightings }: PageScreen): readonly string[] {
   const role = isFreshClient ? ', a fresh client' : sent.length > 0 ? `, the sender of ${sent.join(' and ')}` : '';
   return [`${name}${role}`, ...(remark === undefined ? [] : [remark]), ...sightings.map(describeSighting)];
@@ -64,7 +67,7 @@ function describeSighting({ id, elements, gap, elsewhere }: Sighting): string {
   ].join(', ');
 }
 
-/** The inner `svg` cuts off the marks that lie outside the screenshot. */
+/** The nested `svg` element clips highlights that lie outside the screenshot. */
 function screenAt({ x, y, width, height }: Box, { png, sightings }: PageScreen): Markup {
   const size = png === undefined ? undefined : sizeOfPng(png);
   const image =

@@ -3,7 +3,7 @@ import type { NodeId } from '../../contract/index.ts';
 import { eventKinds, type TraceEntry } from '../../simulator/index.ts';
 import type { Span } from './diagram-data.ts';
 
-/** The spans have ids of nodes, and indices of entries. */
+/** The returned spans contain node ids and trace entry indices. The caller converts them to columns and rows. */
 export function spansOf(entries: readonly TraceEntry[], isShown: (entry: TraceEntry) => boolean): readonly Span[] {
   const spans: Span[] = [];
   const open = new Map<{ to?: number | undefined }, TraceEntry>();
@@ -23,7 +23,7 @@ export function spansOf(entries: readonly TraceEntry[], isShown: (entry: TraceEn
   return spans;
 }
 
-/** Undefined if the entry begins no span. */
+/** Returns undefined if the entry does not start a fault with a duration. */
 function spanKindOf({ what, name, detail }: TraceEntry): Span['kind'] | undefined {
   if (eventKinds[what].endsProcess) return 'down';
   if (eventKinds[what].fault === 'link') return 'link';
@@ -33,7 +33,7 @@ function spanKindOf({ what, name, detail }: TraceEntry): Span['kind'] | undefine
   return what === 'pause' || what === 'degrade' ? 'slow' : undefined;
 }
 
-/** For a link fault, the smaller side. */
+/** Returns the nodes that a fault affects. For a link fault, returns the side with fewer nodes. */
 function spannedNodes({ what, node, detail }: TraceEntry): readonly NodeId[] {
   if (what !== 'cut' && what !== 'clog' && what !== 'grey') return [node];
   const { from, to } = detail;
@@ -42,7 +42,7 @@ function spannedNodes({ what, node, detail }: TraceEntry): readonly NodeId[] {
 
 function endsSpan({ what, node, name, detail }: TraceEntry, start: TraceEntry): boolean {
   const kind = spanKindOf(start);
-  // A node that is down stays down until it boots.
+  // `heal` ends all faults, but a crashed node stays down until its `boot` entry.
   if (what === 'heal') return kind !== 'down';
   if (kind === 'link') return what === 'link-restored' && JSON.stringify(detail) === JSON.stringify(start.detail);
   if (node !== start.node) return false;

@@ -6,12 +6,15 @@ import type { NodeState } from './diagram-data.ts';
 
 interface Transition {
   readonly event: number;
-  /** Snapshots. Undefined while the node is down. */
+  /** The state snapshots before and after the event. A snapshot is undefined while the node is down. */
   readonly before: unknown;
   readonly after: unknown;
 }
 
-/** In the order of `nodes`. The states at `timelineEvents` get their share of `maxLength` first, then the latest ones. */
+/**
+ * Returns the state history of each of `nodes`, limited to `maxLength` characters of JSON in total. The states at
+ * `timelineEvents` are kept first, and then the most recent ones.
+ */
 export function statesOf(
   entries: readonly TraceEntry[],
   nodes: readonly NodeId[],

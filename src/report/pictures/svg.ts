@@ -1,4 +1,7 @@
-/** The timeline of a run as a small sequence diagram. Each row has its own lines, so distances show order and not time. */
+/**
+ * Draws the timeline of a run as a small sequence diagram. Rows are stacked, so vertical distance shows order and not
+ * elapsed time.
+ */
 import { columnsOf, type DiagramData, faultAt, formatTime, type Row } from './diagram-data.ts';
 import { Markup, markup, wrapLine } from './markup.ts';
 import { type Color, colorOfKind, font, palette } from './style.ts';
@@ -11,7 +14,9 @@ const markHeight = 16;
 const letterWidth = 7.25;
 const maxLineLength = Math.floor((width - gutterWidth) / letterWidth) - 1;
 
-/** Light colours are attributes, for viewers without style sheets. */
+/**
+ * CSS overrides for dark mode. The light colours are SVG attributes, so that they work in viewers without CSS support.
+ */
 const darkStyle = Object.values(palette)
   .map(
     ([light, dark]) =>

@@ -1,4 +1,4 @@
-/** Shows lines of the terminal's report in a page, so that both have the same words. */
+/** Converts lines of the terminal report to HTML, so that both reports use the same wording. */
 import type { Colors } from '../format.ts';
 import { Markup, markup } from './markup.ts';
 
@@ -6,7 +6,7 @@ import { Markup, markup } from './markup.ts';
 const paint = (name: keyof Colors) => (text: string) => `\ufdd0${name} ${text}\ufdd1`;
 const marks = /\ufdd0(good|bad|warn|strong|faint) |\ufdd1/g;
 
-/** For the lines that `terminalText` takes. */
+/** Colour functions that insert markers, which `terminalText` turns into HTML spans. */
 export const colors: Colors = {
   good: paint('good'),
   bad: paint('bad'),
@@ -21,7 +21,7 @@ function inColors(line: string): Markup {
   return new Markup(escaped.replace(marks, (_, name) => (name ? `<span class="${name}">` : '</span>')));
 }
 
-/** A long line wraps to the right of its label or time. */
+/** Renders terminal lines as HTML. A long line wraps with a hanging indent after its label or timestamp. */
 export function terminalText(lines: readonly string[]): Markup {
   const blocks = lines.map((indented) => {
     const line = indented.replace(/^ {2}/, '');

@@ -34,7 +34,7 @@ it('says that a replay ignores changes to the scenario file, and how to test the
   expect(await replayWith(`# A comment.\n${text}`)).not.toContain('.yaml');
   const fixed = text.replace('broken', 'fixed');
   expect(await replayWith(fixed)).toMatch(
-    /my\.yaml now differs in `programs`, but .*\n +to test the change, .*: npx tutti keep \S+failure\.json\n/,
+    /my\.yaml now differs in `programs`, but .*\n +to test the changed scenario, .*: npx tutti keep \S+failure\.json\n/,
   );
   const { changedScenario } = JSON.parse(await replayWith(`${fixed}guarantees: { order: none }`, true));
   expect(changedScenario.sections).toEqual(['programs', 'guarantees']);

@@ -69,16 +69,16 @@ describe('an exploration as text', () => {
   repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-426d40.json
 
 ✗  failed        leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
-   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 1,600 possible deliveries: 1,592 delivered, 8 not expected
+   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; 1,600 possible deliveries: 1,592 delivered, 8 not expected
   ✗ twice  with 1 of 2 seeds (2)
 ?  inconclusive  steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
-   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; ledger of 800 possible deliveries: 796 delivered, 4 not expected; persistence was not exercised: no server restarted while it had to keep a message
+   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; 800 possible deliveries: 796 delivered, 4 not expected; persistence was not exercised: no server restarted while it had to keep a message
 
   faults      crash 9, drop 636
   waits       slowest delivery 412ms (leader-crash, seed 1)
               after a fault, no receiver waited more than 1s
   sometimes   leader-changed 3
-  never       rooms: torn
+  unreached   coverage points of rooms: torn
   no result   steady seed 2: out of memory, with 64 MB of heap
               raise --timeout, lower --workers, or see where it hangs with \`tutti run\`
 
@@ -86,7 +86,7 @@ describe('an exploration as text', () => {
   ? steady  rooms
 2 scenarios: 1 failed, 1 inconclusive, 3 runs, 2s
 
-Findings, worst first. To live with one: npx tutti accept FILE --reason TEXT
+Findings, worst first. To accept one as known: npx tutti accept FILE --reason TEXT
   #1  a node violates exactly-once/twice   leader-crash
       in 1 run, and needs no fault
       exactly-once/twice needs: crash-leader #1 happens
@@ -144,8 +144,8 @@ describe('an exploration for JUnit', () => {
 #1 a node violates ordered/gap
 in 1 run, and needs no fault
 
-messages    400 sent, 398 acknowledged: 0 lost, 0 duplicated, 0 out of order
-            ledger of 800 possible deliveries: 796 delivered, 4 not expected
+messages    400 sent (including any probe messages), 398 acknowledged: 0 lost, 0 duplicated, 0 out of order
+            800 possible deliveries: 796 delivered, 4 not expected
 checked     atomic broadcast: exactly-once, all four orders, to all members, persisted
 npx tutti replay f/leader-crash-rooms-ordered-a3da5b.json</failure>
     </testcase>
@@ -174,8 +174,8 @@ describe('an exploration for GitHub', () => {
     expect(wrong).toBe('::error file=a%2Cb%3Ac.yaml,line=3,col=7,title=tutti::100%25%0Awrong');
     expect(failure).toBe(
       '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
-        '%0A#1 a node violates exactly-once/twice%0Ain 1 run, and needs no fault%0A%0Amessages    400 sent, 398 acknowledged: 0 lost, 0 duplicated, 0 out of order' +
-        '%0A            ledger of 800 possible deliveries: 796 delivered, 4 not expected' +
+        '%0A#1 a node violates exactly-once/twice%0Ain 1 run, and needs no fault%0A%0Amessages    400 sent (including any probe messages), 398 acknowledged: 0 lost, 0 duplicated, 0 out of order' +
+        '%0A            800 possible deliveries: 796 delivered, 4 not expected' +
         '%0Achecked     atomic broadcast: exactly-once, all four orders, to all members, persisted' +
         '%0Ashrunk      from 120 elements to 1, and each one is needed' +
         '%0A            crash-leader #1 happens (without this: passed)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-426d40.json',
@@ -189,7 +189,7 @@ describe('an exploration for GitHub', () => {
     expect(summary).toContain('| ❌ | leader-crash | rooms | failed | 2 seeds |');
     expect(summary).toContain('### leader-crash, rooms: exactly-once/twice\n\nc7 delivered general\\#41 twice\n');
     expect(summary).toContain(
-      '```text\n#1 a node violates exactly-once/twice\nin 1 run, and needs no fault\n\nmessages    400 sent',
+      '```text\n#1 a node violates exactly-once/twice\nin 1 run, and needs no fault\n\nmessages    400 sent (including any probe messages)',
     );
     expect(summary).toContain('- a,b:c.yaml: 100% wrong');
   });

@@ -14,7 +14,7 @@ it('counts exempted anomalies apart from violations, with their reason', () => {
   const exempted = [{ kind: 'duplicated', reason: 'at-least-once', count: 3 }] as const;
   expect(countsLines(countsWith({ sent: 40, acknowledged: 39, violated: { altered: 1 }, exempted }))).toEqual([
     '40 sent, 39 acknowledged: 0 lost, 0 out of order, 1 altered',
-    'ledger of 800 possible deliveries: 796 delivered, 4 not expected',
+    '800 possible deliveries: 796 delivered, 4 not expected',
     'tolerated: 3 duplicated (at-least-once allows it)',
   ]);
 });

@@ -93,7 +93,7 @@ describe('a batch that passed', () => {
         '',
         '  checked     atomic broadcast: exactly-once, all four orders, to all members, persisted',
         '              model: fair-loss links, crash-recovery of any number of nodes',
-        '              ledger of 800 possible deliveries: 796 delivered, 4 not expected',
+        '              800 possible deliveries: 796 delivered, 4 not expected',
         '              persistence was not exercised: no server restarted while it had to keep a message',
         '  exercised   400 broadcasts: 398 acknowledged, 0 rejected, 2 unknown',
         '              4,800 deliveries, half within 2.1ms, 99% within 19ms, all within 412ms',
@@ -102,7 +102,7 @@ describe('a batch that passed', () => {
         '              12s of virtual time, 81,234 events',
         '  faults      crash 3, drop 212',
         '  sometimes   leader-changed 3',
-        '  never       retry-after-failover',
+        '  unreached   coverage points: retry-after-failover',
         '  digest      9f31c2d40b77aa01',
         `  repeat      npx tutti run ${shellQuoted('x y.yaml')} --seed 1 --set network.loss=5%`,
       ),
@@ -111,8 +111,8 @@ describe('a batch that passed', () => {
 
   it('keeps only its gaps in coverage without --verbose', () => {
     const brief = text(batchOf(passed, [resultWith()]), { detail: 'full' });
-    expect(brief).toMatch(/model: .*persistence was not exercised.*never /s);
-    expect(brief).not.toMatch(/ledger|packets|sometimes|digest/);
+    expect(brief).toMatch(/model: .*persistence was not exercised.*unreached /s);
+    expect(brief).not.toMatch(/possible deliveries|packets|sometimes|digest/);
   });
 
   it('lists what the protocol ignores', () => {
@@ -125,7 +125,7 @@ describe('a batch that passed', () => {
     const told = text(batchOf(passed, [run]), { detail: 'full' });
     expect(told).toContain('\n  faults      none\n');
     expect(told).toContain('\n  note        newsfeed ignores settings.batchUs\n');
-    expect(told).not.toContain('never');
+    expect(told).not.toMatch(/unreached|never/);
   });
 
   it('lists unchecked parts only if everything is requested', () => {
@@ -145,7 +145,7 @@ describe('a batch that passed', () => {
     expect(told).toContain('9,600 deliveries, the slowest after 412ms');
     expect(told).toContain('crash 6, drop 424');
     expect(told).toContain('leader-changed 3, retry-after-failover 1');
-    expect(told).not.toContain('never');
+    expect(told).not.toMatch(/unreached|never/);
     expect(told).not.toContain('digest');
   });
 
@@ -190,8 +190,8 @@ describe('a batch that has not passed', () => {
         '  ✗ 11.207s  c7 receives page from g1',
         '',
         '  also        ordered/gap: c7 jumped from 41 to 43 (and in 1 more test)',
-        '  messages    400 sent, 398 acknowledged: 0 lost, 0 duplicated, 0 out of order',
-        '              ledger of 800 possible deliveries: 796 delivered, 4 not expected',
+        '  messages    400 sent (including any probe messages), 398 acknowledged: 0 lost, 0 duplicated, 0 out of order',
+        '              800 possible deliveries: 796 delivered, 4 not expected',
         '  checked     atomic broadcast: exactly-once, all four orders, to all members, persisted',
       ),
     );

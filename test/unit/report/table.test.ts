@@ -212,7 +212,7 @@ describe('the table', () => {
       { findings: [violationOf('contract/threw')], broadcasts: 9_000 },
     ];
     expect(textOf(calm, runs)).toMatch(
-      /tried +up to 3 clients and 2,400 messages, the largest 1.5 MB, with quotes and no line breaks\s+clients away for 2 h, clock steps of 3 d$/m,
+      /tried +up to 3 clients and 2,400 messages, the largest 1.5 MB, with quotes and no line breaks\s+clients offline for 2 h, clock steps of 3 d$/m,
     );
   });
 });
@@ -244,7 +244,7 @@ describe('the list of findings', () => {
       keysAlone: [{ check: 'another bug' }],
     }));
     expect(textOf(states, [], { recorded })).toMatch(
-      /alone does not show it.*\n.*also shows: a node violates another bug\n.*tutti run chat.yaml --test is-paused\/db/,
+      /does not occur when its test runs alone.*\n.*also finds: a node violates another bug\n.*tutti run chat.yaml --test is-paused\/db/,
     );
   });
 
@@ -359,7 +359,7 @@ describe('other reports of a plan', () => {
     const summary = summaryOf(calm, [{ uncheckedEntries: { count: 2, example: 'Today' } }], { plans });
     for (const text of [explorationText(summary, options), jobSummary(summary, [], 'f'), junitText(summary, [], 'f')]) {
       expect(text).toMatch(/reduced.* no second room/);
-      expect(text).toMatch(/not checked: up to 2 entries of a page .*Today/);
+      expect(text).toMatch(/not checked: up to 2 entries without a message id .*Today/);
     }
     expect(reportSchema.parse(explorationReport(summary, { exitCode: 0, errors: [], out: 'f' }))).toMatchObject({
       plans: [{ omissions: ['no second room'] }],

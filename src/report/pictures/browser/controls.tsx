@@ -20,7 +20,7 @@ export function Filters({ diagram, filter, onFilter }: FiltersProps) {
     const ids = new Set(diagram.rows.flatMap(({ messageIds }) => messageIds));
     return Array.from(ids, (id) => <option key={id}>{id}</option>);
   }, [diagram]);
-  // The timeline has only a few events of a message or a node.
+  // The timeline level has only a few events per message or node, so switch to all traffic when the user filters.
   const follow = (change: Partial<Filter>) =>
     onFilter({ ...filter, ...change, level: filter.level === 'timeline' ? 'traffic' : filter.level });
   return (

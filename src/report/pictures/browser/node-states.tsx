@@ -1,4 +1,7 @@
-/** The `state()` of each node after an event, with the changes of that event marked. It needs no diagram. */
+/**
+ * Shows the `state()` of each node after an event, and highlights what that event changed. It can be used without a
+ * diagram.
+ */
 import type { DiagramData, NodeState } from '../diagram-data.ts';
 
 export function NodeStates({
@@ -27,7 +30,7 @@ export function NodeStates({
 function Fields({ state, event }: { readonly state: NodeState | undefined; readonly event: number }) {
   if (state === undefined) return <span class="faint">not started</span>;
   if (state.kind === 'down') return <span class="warn">down</span>;
-  if (state.kind === 'omitted') return <span class="faint">left out, because the page is full</span>;
+  if (state.kind === 'omitted') return <span class="faint">left out, to limit the size of the report</span>;
   const isNew = state.event === event;
   return (
     <>

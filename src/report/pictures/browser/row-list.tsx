@@ -11,7 +11,7 @@ interface RowListProps extends RowSelection {
   children(row: Row, index: number): ComponentChildren;
 }
 
-/** On each side of the selected row, up to twice as many rows are elements. */
+/** Up to twice this many rows are rendered on each side of the selected row. */
 const pageLength = 100;
 
 export function RowList({ name, indices, header, children, diagram, selected, select }: RowListProps) {
@@ -73,7 +73,7 @@ export function RowList({ name, indices, header, children, diagram, selected, se
   );
 }
 
-/** `scrollIntoView` would also scroll the window. */
+/** Sets `scrollTop` directly, because `scrollIntoView` would also scroll the window. */
 function scrollToSelected(box: HTMLElement | null): void {
   if (box === null) return;
   const { offsetTop = 0, offsetHeight = 0 } = box.querySelector<HTMLElement>('[aria-selected=true]') ?? {};

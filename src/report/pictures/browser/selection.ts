@@ -1,7 +1,7 @@
-/** Chooses rows by their indices, which are always in ascending order. */
+/** Filters and searches the rows of a diagram. Lists of row indices are always in ascending order. */
 import { type DiagramData, type Level, levels, type Row } from '../diagram-data.ts';
 
-/** Each pane shows the selected row, or else its own last row before it. */
+/** The selection that all panes share. A pane that lacks the selected row highlights its last row before it. */
 export interface RowSelection {
   readonly diagram: DiagramData;
   readonly selected: number;
@@ -10,9 +10,9 @@ export interface RowSelection {
 
 export interface Filter {
   readonly level: Level;
-  /** Empty for all. */
+  /** The id of the message to show, or an empty string for all messages. */
   readonly message: string;
-  /** -1 for all. */
+  /** The index of the node to show, or -1 for all nodes. */
   readonly node: number;
 }
 
@@ -36,7 +36,7 @@ export function logOf({ rows, log }: DiagramData, { node }: Filter): readonly nu
   return log.filter((index) => rows[index]?.kind !== 'output' || rows[index].node === node);
 }
 
-/** Searches hidden rows too. */
+/** Returns the indices of the rows that match the query, including rows that the filter hides. */
 export function matchesOf(diagram: DiagramData, query: string): readonly number[] {
   if (query === '') return [];
   const pattern = patternOf(query);

@@ -6,7 +6,7 @@ import type { RowSelection } from './selection.ts';
 
 export function Sequence({ shown, ...rowSelection }: RowSelection & { readonly shown: readonly number[] }) {
   const { diagram, selected } = rowSelection;
-  // No filter hides the selected row.
+  // Always show the selected row, even if the filter would hide it.
   const added = shown.includes(selected) ? undefined : selected;
   const indices = useMemo(
     () => (added === undefined ? shown : [...shown, added].sort((one, other) => one - other)),

@@ -4,7 +4,7 @@ import { type DiagramData, formatTime, type Row } from '../diagram-data.ts';
 import { indicesOf, next, previous, type RowSelection } from './selection.ts';
 import { type TimeScale, timeScaleOf } from './time-scale.ts';
 
-/** Positions are percent of the width. */
+/** The extent of a fault on the time bar. `left` and `right` are percentages of the width. */
 interface Bar {
   readonly index: number;
   readonly left: number;
@@ -13,10 +13,10 @@ interface Bar {
 
 const dotRadiusPx = 5;
 const maxLanes = 3;
-/** In percent. */
+/** The width of a fault's label, in percent of the time bar. */
 const labelWidth = 24;
 
-/** For a cursor that can also stand between two rows. */
+/** An external clock, which lets the cursor stand at any time instead of only at a row. */
 interface Clock {
   readonly scale: TimeScale;
   readonly atUs: number;
@@ -104,20 +104,23 @@ function isAtEnd({ left }: Bar): boolean {
   return left + labelWidth > 100;
 }
 
-/** The room that a bar takes with its label. */
+/** Returns the extent of a bar including its label. */
 function withLabel(bar: Bar): Bar {
   if (isAtEnd(bar)) return { ...bar, left: bar.left - labelWidth };
   return { ...bar, right: Math.max(bar.right, bar.left + labelWidth) };
 }
 
-/** The faults of the timeline get their labels first. A fault without room for one is only a mark on the track. */
+/**
+ * Assigns faults to labelled lanes, starting with the faults in the timeline. A fault that fits in no lane becomes an
+ * unlabelled mark on the track.
+ */
 function arrangeFaults(diagram: DiagramData, { percentOf }: TimeScale) {
   const ends = new Map(diagram.spans.map(({ from, to = diagram.rows.length - 1 }) => [from, to]));
   const faults = ['timeline', 'traffic'].flatMap((wanted) =>
     indicesOf(diagram, ({ kind, level }) => kind === 'fault' && level === wanted),
   );
   const lanes: Bar[][] = Array.from({ length: maxLanes }, () => []);
-  // Many faults share a pixel.
+  // Keyed by rounded position, so that many faults on the same pixel are drawn once.
   const unlabeled = new Map<string, Bar>();
   for (const index of faults) {
     const bar = { index, left: percentOf(index), right: percentOf(ends.get(index) ?? index) };

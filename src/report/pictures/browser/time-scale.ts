@@ -1,6 +1,6 @@
 /**
- * The scale of the time bar. A timeline of milliseconds may lie in a run of minutes, so time gets only half of the width.
- * The steps of the timeline share the other half equally.
+ * The non-linear scale of the time bar. The steps of a timeline may span milliseconds in a run of minutes. So only half
+ * of the width is proportional to time, and the other half is divided equally among the gaps between steps.
  */
 import type { DiagramData } from '../diagram-data.ts';
 
@@ -18,7 +18,7 @@ export function timeScaleOf({ rows, timeline }: DiagramData): TimeScale {
   return scaleThrough(rows, times, percents);
 }
 
-/** Linear between the given points, which ascend. */
+/** Returns a scale that interpolates linearly between the given points, which must be in ascending order. */
 export function scaleThrough(
   rows: DiagramData['rows'],
   times: readonly number[],
@@ -31,7 +31,7 @@ export function scaleThrough(
   };
 }
 
-/** `xs` ascends. */
+/** `xs` must be in ascending order. */
 function interpolate(x: number, xs: readonly number[], ys: readonly number[]): number {
   const start = xs.findLastIndex((each) => each < x);
   if (start < 0) return 0;

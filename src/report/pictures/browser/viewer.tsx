@@ -13,8 +13,8 @@ import { Sequence } from './sequence.tsx';
 import { TimeBar } from './time-bar.tsx';
 
 const legend =
-  'The time bar stretches the timeline. ' +
-  'A dashed arrow is not read. A dashed node is down; a thick one is offline, cut off, paused or slow. ' +
+  'The time bar is not to scale: it spreads out the steps of the timeline. ' +
+  'A dashed arrow is data that the receiver did not read. A dashed node is down; a thick one is offline, cut off, paused or slow. ' +
   'Keys: Tab changes the pane, arrows step, / searches, Enter finds the next match.';
 
 export function Viewer({ diagram }: { readonly diagram: DiagramData }) {

@@ -208,9 +208,9 @@ describe('tutti replay', () => {
   });
 
   it.each([
-    [undefined, 'it is unknown how many failed before'],
-    [countsOf(3, 8), 'so few failed before'],
-    [countsOf(1, 1), 'so few failed before'],
+    [undefined, 'it is unknown how many variations failed before'],
+    [countsOf(3, 8), 'so few variations failed before'],
+    [countsOf(1, 1), 'so few variations failed before'],
   ])('calls a fix weak if the variations before it were %j', async (variations, reason) => {
     const { code, printed } = await replayed({ ...repaired, ...(variations && { variations }) });
     expect(code).toBe(0);
