@@ -106,13 +106,16 @@ function performCommand(name: string, query: URLSearchParams, { cluster, self, p
   ];
 }
 
-/** Gives the value the type that it has in a simulation. An undeclared argument of only digits is a number. */
+/**
+ * Converts a query parameter to the type that it has in a simulation. An undeclared argument becomes a number if it has
+ * only digits.
+ */
 function parseArgument(text: string, kind: CommandArgument | undefined): unknown {
   if (typeof kind === 'object') return kind.find((choice) => String(choice) === text);
   return kind === 'shard' || (kind === undefined && /^\d+$/.test(text)) ? Number(text) : text;
 }
 
-/** Undefined if any value is allowed. */
+/** Returns the allowed values of a command's argument, or undefined if any value is allowed. */
 function choicesOf(kind: CommandArgument, { topology, servers }: Cluster, self: Server): readonly string[] | undefined {
   const upTo = (length: number) => Array.from({ length }, (_, nth) => `${nth + 1}`);
   if (kind === 'room') return topology.rooms;

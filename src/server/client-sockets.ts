@@ -18,7 +18,7 @@ import { corkUntilNextTick, type OnPacket } from './peers.ts';
 /** The send buffer of one client. Further packets are dropped, and the protocol retransmits them. */
 const maxBufferedBytes = 1 << 20;
 const maxMissedPings = 3;
-/** The limit before authentication. It is enough for a token and a close frame. */
+/** The number of bytes that a client may send before it is authenticated. Enough for a token and a close frame. */
 const maxLoginBytes = 1_024;
 /** The rate limit counts this many bytes, sent or received, as one packet: a small request can get a large response. */
 const bytesPerPacket = 8 << 10;
@@ -90,7 +90,7 @@ export class ClientSockets {
     return this.#connections.size;
   }
 
-  /** False if the packet is dropped. */
+  /** Returns false if the packet is dropped, because the client is not connected or its send buffer is full. */
   send(to: NodeId, bytes: Uint8Array): boolean {
     const connection = this.#connections.get(to);
     if (connection === undefined || connection.socket.bufferedAmount > maxBufferedBytes) return false;
@@ -224,7 +224,9 @@ export class ClientSockets {
     }
   }
 
-  /** Browsers answer pings, but scripts cannot see them. So clients also get an empty frame. */
+  /**
+   * Browsers answer pings, but do not show them to scripts. So each client also gets an empty frame as a keep-alive.
+   */
   #keepAlive(): void {
     for (const connection of this.#connections.values()) {
       const { socket } = connection;

@@ -37,7 +37,7 @@ const address = scalar<Address>(
   { type: 'string' },
 );
 
-/** Error messages never quote a secret. */
+/** A secret or token. Its error message does not quote the value, so that secrets stay out of logs. */
 const secret = text().refine(
   (value) => /^[!-~]{16,200}$/.test(value),
   'expected 16 to 200 random characters; generate them with openssl rand -hex 16',
@@ -52,7 +52,8 @@ const configSchema = mapping({
     shards: count(1, 64).prefault(1),
     replicas: count(1, 7).prefault(3),
     gateways: count(0, 1_000).prefault(2),
-    // The number of client nodes, and so the most users. A user's `slot` says which of them it is, from 1.
+    // The number of client nodes, which is the maximum number of users. Each user's `slot` selects one, counting from
+    // 1.
     slots: count(1, 1_000_000).prefault(100),
     rooms: list('room names', roomName())
       .refine(
@@ -87,9 +88,9 @@ const configSchema = mapping({
     message: quantity(size)
       .refine((bytes) => bytes <= 256 << 10, 'expected at most 256KiB')
       .prefault('4KiB'),
-    // The size of a WebSocket frame.
+    // The maximum size of a WebSocket frame.
     frame: quantity(size).prefault('128KiB'),
-    // Packets per user and second.
+    // The maximum number of packets per second for each user.
     rate: count(10, 1_000_000).prefault(500),
     connections: count(1, 1_000_000).prefault(10_000),
   }).prefault({}),
@@ -122,7 +123,7 @@ export interface Cluster extends Pick<Config, 'file' | 'secret' | 'origins' | 'l
   readonly codec: Codec<AnyPacket>;
   /** The topology, with the protocol's settings. */
   readonly topology: ClusterTopology;
-  /** The values that are fixed at the first start. Stored data and packets depend on them. */
+  /** The settings that cannot change after the first start, because stored data and packets depend on them. */
   readonly identity: Readonly<Record<string, unknown>>;
   readonly servers: readonly Server[];
   readonly users: readonly User[];
@@ -158,7 +159,12 @@ export function urlOf(
 export function clusterOf(config: Config, protocol: Protocol): Cluster {
   const { file, secret, origins, limits, errorAt } = config;
   const { codec } = protocol;
-  if (codec === undefined) throw errorAt(['protocol'], `${protocol.name} has no codec`, 'a real network carries bytes');
+  if (codec === undefined)
+    throw errorAt(
+      ['protocol'],
+      `${protocol.name} has no codec`,
+      'add a codec, because a real network needs packets as bytes',
+    );
   // A frame must hold the largest message, or a client's keep-alive packet with a cursor for each room.
   const minFrame = Math.max(limits.message, 100 * config.topology.rooms.length) + 1_024;
   if (limits.frame < minFrame)
@@ -262,7 +268,10 @@ function tlsOf({ tls, pathOf, errorAt }: Config): Cluster['tls'] {
   return tls && { cert: read('cert', tls.cert), key: read('key', tls.key), ca: tls.ca && read('ca', tls.ca) };
 }
 
-/** As a browser sends it. Apps and extensions have schemes of their own, such as `capacitor://localhost`. */
+/**
+ * Whether the value has the form of a browser's `Origin` header. Apps and extensions have their own schemes, such as
+ * `capacitor://localhost`.
+ */
 function isOrigin(value: string): boolean {
   if (!URL.canParse(value) || /^wss?:|[*A-Z]/.test(value)) return false;
   const { protocol, host } = new URL(value);

@@ -89,8 +89,8 @@ async function readIdentity(file: string): Promise<Readonly<Record<string, unkno
     if (error instanceof SyntaxError) return {};
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     const remedy =
-      'before the first start, run this command with --init; if a replica has lost its data, let a spare replace it';
-    throw InputError.of(dirname(file), `is no data folder of tutti: it has no ${identityFile}`, remedy);
+      'before the first start, run this command with --init; if a replica has lost its data, replace it with a spare replica';
+    throw InputError.of(dirname(file), `is not a tutti data folder: it has no ${identityFile}`, remedy);
   }
 }
 

@@ -9,7 +9,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Disk, DiskCallback, DiskError } from '../contract/index.ts';
 
-/** Further operations wait, so that a burst cannot use up the file descriptors. Reads have a limit of their own. */
+/**
+ * The limit for concurrent operations, so that a burst cannot use up the file descriptors. Reads and all other
+ * operations are counted separately.
+ */
 const maxOpenFiles = 16;
 
 /** Data files hold the messages of users, so only their owner may read them. */
@@ -36,7 +39,7 @@ export type OnDiskResult = (
 ) => void;
 
 export function realDisk(folder: string, onResult: OnDiskResult): Disk {
-  // Clients can cause any number of reads. A commit must not wait behind them.
+  // Reads have their own queue, because clients can cause any number of reads, and a commit must not wait for them.
   const newQueue = () => ({ running: 0, waiting: [] as (() => void)[] });
   const reads = newQueue();
   const others = newQueue();

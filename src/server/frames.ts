@@ -1,8 +1,8 @@
-/** Splits a byte stream into frames: a length, a checksum and a payload each. */
+/** Splits a byte stream into frames. Each frame has a length, a checksum and a payload. */
 import { frameOverheadBytes, readFrame } from '../contract/bytes/index.ts';
 
 export class FrameReader {
-  /** A longer payload is an error as soon as its length is known. */
+  /** The maximum payload size. A larger frame is rejected as soon as its header arrives. */
   maxBytes: number;
   #chunks: Buffer[] = [];
   #length = 0;

@@ -55,7 +55,7 @@ export class HistoryFile {
     };
   }
 
-  /** @throws FileError if lines are missing. */
+  /** Closes the file. @throws FileError if an earlier write failed, so that the history is incomplete. */
   close(): void {
     closeSync(this.#handle);
     if (this.#error !== undefined) throw this.#error;

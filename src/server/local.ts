@@ -24,7 +24,7 @@ export interface LocalOptions {
 
 const defaultUsers = ['ann', 'bob', 'cleo', 'dan', 'eve', 'finn', 'gus', 'hana'];
 
-/** Returns the path of the configuration. An existing cluster stays as it is. @throws InputError */
+/** Creates a local cluster in `folder`, unless one exists. Returns the path of its configuration. @throws InputError */
 export function ensureLocalCluster(folder: string, options: LocalOptions): Promise<string> {
   return withFolderErrors(folder, async () => {
     const file = join(folder, configName);
@@ -66,7 +66,7 @@ ${users.map((name, nth) => `  ${name}: { slot: ${nth + 1}, token: ${secret()} }`
 
 export interface ServerProcess {
   readonly child: ChildProcess;
-  /** False if the process exits before it listens. */
+  /** Resolves to true when the server listens, or to false if the process exits first. */
   readonly isListening: Promise<boolean>;
   /** The exit code, or the signal. */
   readonly ended: Promise<number | string>;

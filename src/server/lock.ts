@@ -1,10 +1,11 @@
 /**
- * An exclusive lock on a folder. The holder listens on a Unix socket in the folder. The kernel closes it when the
- * process dies, so a dead process never holds the lock, and a paused one keeps it. Each process first creates its own
- * socket, and then looks for other sockets. So if two processes start together, at least one sees the other.
+ * An exclusive lock on a folder. The holder listens on a Unix socket in the folder. The kernel closes the socket when
+ * the process dies, so a dead process never holds the lock, and a paused one keeps it. Each process first creates its
+ * own socket, and then looks for other sockets. So if two processes start together, at least one sees the other.
  *
- * A socket refuses connections between `bind` and `listen`, so it may be removed as if its process were dead. Only the
- * holder removes sockets. A process that then sees no holder, and still has its socket, cannot lose the socket later.
+ * A socket refuses connections between `bind` and `listen`, so the holder may mistake it for a dead process's socket
+ * and remove it. A process therefore checks that its own socket still exists after it has found no live socket, and
+ * starts over if not. After that check the socket is safe, because only the lock holder removes sockets.
  */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -15,7 +16,7 @@ import { join } from 'node:path';
 
 export const isLockFile = (name: string): boolean => /^lock-\d+-[\da-f]+$/.test(name);
 
-/** The whole path of a Unix socket has at most 104 bytes. */
+/** The path of a Unix socket is limited to 104 bytes, and the socket's own name needs the rest. */
 const maxFolderBytes = 80;
 
 export type Lock = { readonly release: () => Promise<void> } | { readonly holderPid: number };

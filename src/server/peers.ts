@@ -29,7 +29,9 @@ const mismatch = 'another secret, cluster or topology';
 
 export type OnPacket = (from: NodeId, packet: AnyPacket) => void;
 
-/** Joins all writes until `process.nextTick` into one system call. A server that falls behind makes many of them. */
+/**
+ * Batches all writes until `process.nextTick` into one system call. An overloaded server makes many writes per tick.
+ */
 export function corkUntilNextTick(socket: Socket): void {
   if (socket.writableCorked > 0) return;
   socket.cork();
@@ -60,7 +62,7 @@ export class Peers {
     );
   }
 
-  /** The names of the other servers without a connection. */
+  /** The names of the other servers to which this server has no connection. */
   get unreachable(): readonly string[] {
     return this.#cluster.servers.flatMap(({ id, spec }) =>
       id === this.#self.id || this.#ready.has(id) ? [] : spec.name,
@@ -71,7 +73,7 @@ export class Peers {
     for (const peer of this.#cluster.servers) if (peer.id !== this.#self.id) this.#dial(peer, backoffMs.min);
   }
 
-  /** False if the packet is dropped. */
+  /** Returns false if the packet is dropped, because the peer is not connected or its send buffer is full. */
   send(to: NodeId, bytes: Uint8Array): boolean {
     const socket = this.#ready.get(to);
     if (socket === undefined || socket.writableLength > maxBufferedBytes) return false;
@@ -138,8 +140,8 @@ export class Peers {
   }
 
   /**
-   * Also closes a silent connection. The timeout counts keep-alive intervals, not time, so a pause of this process does
-   * not trigger it.
+   * Calls `onFrame` for each frame, sends keep-alives, and closes the connection if the peer stays silent. The timeout
+   * counts keep-alive intervals, not elapsed time, so a pause of this process does not trigger it.
    */
   #readFrames(socket: Socket, onFrame: (payload: Uint8Array) => void): FrameReader {
     const frames = new FrameReader(maxHandshakeBytes);

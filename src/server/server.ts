@@ -41,7 +41,7 @@ export async function serve(cluster: Cluster, self: Server, options: ServeOption
   checkEncryption(cluster, self, options);
   const files = await openFolder(cluster, self);
   const monitor = new Monitor(options.log);
-  /** Undefined before the boot and after the shutdown. */
+  /** The protocol's process. Undefined before the boot and after the shutdown. */
   let running: Process<AnyPacket> | undefined;
   const receive: OnPacket = (from, packet) => {
     monitor.packets.inc({ fate: 'received' });
@@ -50,7 +50,9 @@ export async function serve(cluster: Cluster, self: Server, options: ServeOption
   const peers = new Peers(cluster, self, monitor, receive);
   const clients = self.websocket && new ClientSockets(cluster, self, monitor, receive);
   if (clients && cluster.protocol.admits === undefined)
-    options.log(`${cluster.protocol.name} has no admits: users can send any packet, also in the name of others`);
+    options.log(
+      `${cluster.protocol.name} has no admits() check: users can send any packet, even in the name of others`,
+    );
   const admin = adminListener({
     cluster,
     self,
@@ -104,7 +106,10 @@ export async function serve(cluster: Cluster, self: Server, options: ServeOption
   }
 }
 
-/** A server may send one packet to many clients, so it is encoded once. Sent packets never change. */
+/**
+ * Caches the encoding of the last packet, because a server often sends one packet to many clients. This is safe because
+ * a packet is never modified after it is sent.
+ */
 function encodingSender({ codec }: Cluster, sendBytes: (to: NodeId, bytes: Uint8Array) => void) {
   let latest: { readonly packet: AnyPacket; readonly bytes: Uint8Array } | undefined;
   return (to: NodeId, packet: AnyPacket): void => {
@@ -165,7 +170,7 @@ async function listen(
       throw errorAt(
         path,
         `cannot listen on ${address.text}: ${message}`,
-        'if this machine has another address inside, pass --bind',
+        'if this is not a local address, as in a container or behind NAT, pass --bind',
       );
     }
   }
@@ -173,7 +178,7 @@ async function listen(
 
 function stopError(folder: string, failure: string, error: DiskError | undefined): InputError {
   if (error?.code === 'full')
-    return InputError.of(folder, `the disk is full: ${error.message}`, 'make room, and start the node again');
+    return InputError.of(folder, `the disk is full: ${error.message}`, 'free some space, and start the node again');
   if (error?.code === 'io')
     return InputError.of(folder, `the disk has failed: ${error.message}`, 'check the disk, and start the node again');
   return InputError.of(folder, failure, error?.message);

@@ -30,13 +30,13 @@ export async function loadSocketClass(): Promise<SocketClass> {
 export interface ConnectionEvents {
   onWelcome(welcome: Welcome): void;
   onBytes(from: NodeId, bytes: Uint8Array): void;
-  /** `isFinal`: a retry would fail in the same way. */
+  /** Reports a failed or closed connection. `isFinal` is true if a retry would fail in the same way. */
   onProblem(description: string, isFinal: boolean): void;
 }
 
 interface Connection {
   readonly socket: Socket;
-  /** Known after the handshake. */
+  /** The server's node id. Undefined until the handshake is complete. */
   server?: NodeId;
   /** Packets that wait for the handshake. */
   readonly waiting: Uint8Array[];
@@ -136,10 +136,10 @@ export class Connections {
       for (const [id, announced] of welcome.urls) if (isFirst) this.#urls.set(id, announced);
     } catch {
       this.#drop(url);
-      this.#events.onProblem(`${url}: this is no server of tutti`, false);
+      this.#events.onProblem(`${url}: this is not a tutti server`, false);
       return;
     }
-    // A URL that has worked is better than the announced one.
+    // Prefer the URL that has just worked to the URL that the server announces.
     this.#urls.set(welcome.server, url);
     connection.server = welcome.server;
     for (const bytes of connection.waiting.splice(0)) connection.socket.send(bytes);

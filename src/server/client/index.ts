@@ -1,6 +1,6 @@
 /**
- * `tutti/client`: a chat client for Node and browsers. It runs the client of the protocol, the same code as in the
- * simulator. That code retries, changes gateways, and delivers each message once and in order.
+ * `tutti/client`: a chat client for Node and browsers. It runs the protocol's client code, the same as in the
+ * simulator. That code retries, fails over to other gateways, and delivers each message once and in order.
  */
 import {
   type AnyPacket,
@@ -24,15 +24,20 @@ export type { Outcome };
 
 export interface ChatMessage {
   readonly room: string;
-  /** Its place in the room, from 1. All clients see the same numbers. */
+  /** The message's position in the room, from 1. All clients see the same positions. */
   readonly position: number;
   readonly id: string;
-  /** Authenticated by the gateway. */
+  /** The name of the sending user, authenticated by the gateway. */
   readonly sender: string;
   readonly text: string;
 }
 
-/** `acknowledged`: a majority of disks has it. `rejected`: nobody will get it. `unknown`: it may still appear, once. */
+/**
+ * The result of `ChatClient.send`. `outcome` is one of:
+ * - `acknowledged`: the message is durable on a majority of the replicas.
+ * - `rejected`: no client will receive the message. `reason` says why.
+ * - `unknown`: the client stopped waiting. The message may still be delivered, but at most once.
+ */
 export interface SendResult {
   readonly id: string;
   readonly outcome: Outcome;
@@ -40,20 +45,26 @@ export interface SendResult {
 }
 
 export interface ConnectOptions {
-  /** The URL of one or more gateways. The client discovers the others. */
+  /** The URL of one or more gateways, such as `ws://127.0.0.1:7400`. The client discovers the other gateways. */
   readonly url: string | readonly string[];
   readonly token: string;
-  /** For each room, the last position that the application has. Default: 0, which delivers all retained messages. */
+  /**
+   * For each room, the position of the last message that the application already has. Delivery resumes after that
+   * position. Default: 0, which delivers all retained messages.
+   */
   readonly after?: Readonly<Record<string, number>>;
   /** Called once for each message, in order, including the user's own messages. */
   readonly onMessage?: (message: ChatMessage) => void;
   /** Called if the room no longer retains the positions `from` to `to`, inclusive. */
   readonly onGap?: (room: string, from: number, to: number) => void;
-  /** While `offline`, sent messages are queued. `closed`: the server has rejected the client permanently. */
+  /**
+   * Called when the connection status changes. While `offline`, sent messages are queued. `closed` is final: the server
+   * has rejected the client, or a position in `after` is beyond the end of its room.
+   */
   readonly onStatus?: (status: 'online' | 'offline' | 'closed', reason?: string) => void;
-  /** The timeout of `connect`. Default: 10,000. Reconnects have no timeout. */
+  /** The timeout of `connect`, in milliseconds. Default: 10,000. Reconnects have no timeout. */
   readonly timeoutMs?: number;
-  /** The cluster's protocol, if it is not `rooms`, the built-in Raft chat. Its clients get no disk. */
+  /** The cluster's protocol, if it is not `rooms`, the built-in Raft chat. Its client code must not use `host.disk`. */
   readonly protocol?: Protocol;
   /** Receives all events that the protocol reports, for example to record them for `tutti check`. */
   readonly observer?: Partial<Observer>;
@@ -63,17 +74,18 @@ export interface ChatClient {
   readonly user: string;
   readonly rooms: readonly string[];
   /**
-   * Retries until the outcome is known, or `timeoutMs` has passed. Never rejects. Messages to a room keep their order.
+   * Sends a message, and retries until the outcome is known. After `timeoutMs` (default: no limit), the outcome is
+   * `unknown`. The promise never rejects. This client's messages to one room keep their order.
    */
   send(room: string, text: string, options?: { readonly timeoutMs?: number }): Promise<SendResult>;
-  /** Messages without an outcome become `unknown`. */
+  /** Closes all connections. Each pending `send` resolves with the outcome `unknown`. */
   close(): void;
 }
 
 /**
- * Resolves when a gateway has accepted the token.
+ * Connects to a cluster. Resolves when a gateway has accepted the token.
  *
- * @throws Error if none does in time.
+ * @throws Error if an option is invalid, the token is rejected, or no gateway answers within `timeoutMs`.
  * @example
  * const client = await connect({ url: 'ws://127.0.0.1:7400', token, onMessage: ({ text }) => console.log(text) });
  * const { outcome } = await client.send('general', 'hello');
@@ -151,7 +163,8 @@ class Session implements ChatClient {
       observers: [options.observer ?? {}, this.#observer(options)],
     });
     this.#process = boot(this.#host, welcome, options);
-    // A position from another cluster would silently skip messages. So read each room's last position, and compare.
+    // A position in `after` that came from another cluster would silently skip messages. So read each room's last
+    // position; `readReturned` closes the client if `after` is beyond it.
     for (const [readId, [room, from]] of Object.entries(options.after ?? {}).entries()) {
       if (from > 0) this.#process.perform?.({ kind: 'read', read: readId, room, from, limit: 1 });
     }
@@ -167,7 +180,7 @@ class Session implements ChatClient {
     const message = makeMessage(id, text);
     const reason =
       typeof text !== 'string'
-        ? 'the text is no string'
+        ? 'the text is not a string'
         : this.#rejectionReason(room, message.bytes.length - id.length - 1);
     if (reason !== undefined) return { id, outcome: 'rejected', reason };
     return new Promise((resolve) => {
@@ -249,7 +262,7 @@ function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }:
     rooms: topology.rooms,
     isDurable: false,
     gateways: urls.map(([gateway]) => gateway),
-    // Every user is a member from the start, which has `joinNumber` 0.
+    // Every user is a member of every room from the start, and that initial membership has `joinNumber` 0.
     cursors: Object.entries(after).map(([room, position]) => ({ room, joinNumber: 0, position })),
   });
 }

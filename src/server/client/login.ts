@@ -9,10 +9,12 @@ export const subprotocol = 'tutti.1';
 
 export const keepAliveMs = 3_000;
 
-/** The id of a message is `USER:RANDOM`. */
+/** The maximum length of a message id, which has the form `USER:RANDOM`. */
 export const maxIdBytes = 100;
 
-/** Why a server closes a connection. A retry can succeed only after `taken`: the token is in use. */
+/**
+ * The server's WebSocket close codes. A retry can succeed only after `taken`: another connection is using the token.
+ */
 export const closeCodes = { token: 4001, version: 4002, packet: 4003, taken: 4004 } as const;
 
 /** A topology with a fixed number of client nodes, called slots. Every slot is a member of every room. */

@@ -55,5 +55,5 @@ it.each([
 it('--bind goes beyond loopback only with --insecure', async () => {
   await expect(start(text, { bind: '0.0.0.0' })).rejects.toThrow('--bind: 0.0.0.0 is not loopback');
   await expect(start(text, { bind: '' })).rejects.toThrow('is not loopback');
-  await expect(start(text, { bind: '0.0.0.0', isInsecure: true })).rejects.toThrow('is no data folder');
+  await expect(start(text, { bind: '0.0.0.0', isInsecure: true })).rejects.toThrow('is not a tutti data folder');
 });

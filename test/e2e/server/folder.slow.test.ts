@@ -31,7 +31,7 @@ it('a node leaves a foreign folder as it is', async () => {
     expect(readFileSync(marker, 'utf8')).toBe(wrong);
   }
   rmSync(marker);
-  await expect(cluster.start('s1r1')).rejects.toThrow('is no data folder of tutti');
+  await expect(cluster.start('s1r1')).rejects.toThrow('is not a tutti data folder');
   await expect(initFolder(cluster.config, node)).rejects.toThrow('is not empty');
   expect(readdirSync(node.folder)).toEqual(['files']);
 });
@@ -129,7 +129,10 @@ it('a replica with a full disk says so and ends, and catches up when it has room
   await cluster.startAll(['s1r2', 's1r3', 'gw1']);
   const texts = numbered(40, 500);
   await (await cluster.join('ann')).say(...texts);
-  expect(await full.ended).toMatchObject({ code: 2, err: expect.stringMatching(/the disk is full.*\n {2}make room/) });
+  expect(await full.ended).toMatchObject({
+    code: 2,
+    err: expect.stringMatching(/the disk is full.*\n {2}free some space/),
+  });
   await cluster.start('s1r1');
   await applies(cluster, 's1r1', texts.length);
   await (await cluster.join('bob')).hears(...texts);
