@@ -1,4 +1,4 @@
-/** The user's actions as data. A link may come from a stranger, so the schema bounds each value. */
+/** The user's actions as data. They are read from a URL that may be untrusted, so the schema bounds each value. */
 import { z } from 'zod';
 import { decisionSchema } from '../failures/decision-schema.ts';
 
@@ -16,7 +16,7 @@ const editSchema = z.discriminatedUnion('kind', [
     room: name,
     text: z.string().max(maxTextLength),
   }),
-  // The fault lasts until the heal. `after` names an event, which then replaces the time.
+  // The fault lasts until all faults end. If `after` names an event, the fault begins after that event, not at `atUs`.
   z.strictObject({
     kind: z.enum(['crash', 'power-loss', 'partition']),
     atUs: timeUs,
@@ -31,7 +31,7 @@ const editSchema = z.discriminatedUnion('kind', [
 
 const actionSchema = z.strictObject({
   label: name,
-  /** For each run of the setup. */
+  /** One list of edits for each run that the page shows: one run, or two side by side. */
   edits: z.array(z.array(editSchema).max(100)).max(2),
 });
 
@@ -46,7 +46,7 @@ export function fragmentOf(link: Link): string {
   return `#${encodeURIComponent(JSON.stringify(link))}`;
 }
 
-/** Undefined if the fragment is damaged. */
+/** Parses the fragment of the page's URL. Returns undefined if it is malformed. */
 export function readFragment(fragment: string): Link | undefined {
   try {
     return linkSchema.parse(JSON.parse(decodeURIComponent(fragment.slice(1))));

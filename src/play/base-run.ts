@@ -1,4 +1,7 @@
-/** Runs a scenario in Node, and lists its operations, its faults and the time of its heal, so that no action moves them. */
+/**
+ * Runs a scenario in Node, and records its operations, its faults and the time at which all faults end. With these
+ * fixed in the schedule, the user's actions in the page cannot shift them.
+ */
 import { failureFormat, relativeToFolder } from '../failures/failure.ts';
 import type { SavedRun } from '../failures/saved-run.ts';
 import { scheduleToJson } from '../failures/schedule-json.ts';
@@ -10,7 +13,7 @@ import { InputError } from '../scenario/errors.ts';
 import type { Schedule } from '../simulator/random/index.ts';
 import { drawingLimits } from './scene.ts';
 
-/** @throws InputError for a scenario of programs. */
+/** @throws InputError if the scenario runs programs rather than a protocol. */
 export function requireProtocol({ file, scenario }: PreparedScenario): void {
   if (scenario.programs === undefined) return;
   const remedy = 'to see their run, use tutti replay with --html run.html';
@@ -51,11 +54,15 @@ export function baseRunOf(
   };
 }
 
-/** It keeps the seed, so the packets that an action causes get random latencies too. */
+/**
+ * Returns a schedule that lists the run's operations and faults. It keeps the seed, so that the packets caused by a
+ * user's action also get random latencies.
+ */
 function listedScheduleOf(schedule: Schedule, details: RunDetails): Schedule {
   const recorded = decisionsOf(details).schedule;
   const nameOf = nodeNamerOf(details);
-  // A script extends its faults, and a schedule with operations runs no script.
+  // The script of a generated test can extend its faults while it runs. A schedule with listed operations runs no
+  // script, so copy the recorded fault decisions as overrides.
   const hasScript = details.tests.length > 0;
   const ofScript = hasScript ? recorded.overrides.filter(({ decision }) => decision.about === 'fault') : [];
   return {

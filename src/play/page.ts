@@ -1,4 +1,7 @@
-/** The page of `tutti play` as one HTML file. Its content security policy allows no request, also in the worker. */
+/**
+ * Builds the page of `tutti play` as one HTML file. Its content security policy blocks all network requests, including
+ * the worker's.
+ */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';

@@ -1,4 +1,4 @@
-/** The plain data that the command, the page and its workers exchange. Nodes have their names here. */
+/** The plain data that the command, the page and its workers exchange. Nodes are identified by name, not by id. */
 import type { Model, Role } from '../contract/index.ts';
 import type { SavedRun } from '../failures/saved-run.ts';
 import type { ProtocolModule } from '../harness/protocol-modules.ts';
@@ -11,12 +11,12 @@ export const drawingLimits = { nodes: 32, events: 30_000 };
 
 export interface PageData {
   readonly setups: readonly Setup[];
-  /** Empty unless the protocol is the user's own. */
+  /** The source code of the user's protocol. Empty for a built-in protocol. */
   readonly modules: readonly ProtocolModule[];
   readonly workerCode: string;
 }
 
-/** One run, or two side by side. Each has its digest from Node. */
+/** One entry of the page's protocol menu: one run, or two side by side. Each run has the digest computed in Node. */
 export interface Setup {
   readonly name: string;
   readonly summary: string;
@@ -24,14 +24,17 @@ export interface Setup {
 }
 
 export interface WorkerRequest {
-  /** Each reply repeats it. */
+  /** Each reply carries this id, so that the page can ignore replies to earlier requests. */
   readonly id: number;
   readonly base: SavedRun;
   readonly edits: readonly Edit[];
   readonly modules: PageData['modules'];
 }
 
-/** In their order. `edited` precedes the run, so that the user can also save a run that never ends. */
+/**
+ * The worker's replies, in the order of sending. `edited` is sent before the run starts, so that the user can save even
+ * a run that never ends.
+ */
 export type WorkerReply =
   | { readonly kind: 'edited'; readonly saved: SavedRun; readonly switches: readonly FaultSwitch[] }
   | { readonly kind: 'running'; readonly handlerMs: number }
@@ -41,7 +44,7 @@ export type WorkerReply =
   | ({ readonly kind: 'explained' } & Pick<Scene, 'diagram' | 'findings'>)
   | { readonly kind: 'error'; readonly message: string };
 
-/** A fault of the schedule, or an override that harms a packet or a disk. */
+/** A fault that the user can turn on and off: a scheduled fault, or an override for a packet, a disk or a clock. */
 export interface FaultSwitch {
   readonly id: string;
   readonly label: string;
@@ -58,19 +61,22 @@ export function hasHappened(instant: Instant | undefined, now: Instant): boolean
   return instant !== undefined && instant.event <= now.event && instant.atUs <= now.atUs;
 }
 
-/** A whole run. The page draws any instant of it without the worker. */
+/** All data for drawing a run. With it, the page can draw any instant without asking the worker. */
 export interface Scene extends Picture {
   readonly diagram: DiagramData;
 }
 
-/** The part of a scene that needs only one execution. It arrives first, after about a third of the time. */
+/**
+ * The part of a scene that is available after one execution of the run. The worker sends it first, after about a third
+ * of the time that the complete scene takes.
+ */
 export interface Picture {
   readonly protocol: string;
   readonly summary: string;
   readonly model: Pick<Model, 'links' | 'failures'>;
   readonly healUs: number;
   readonly endUs: number;
-  /** By event. */
+  /** The virtual time of each event, indexed by event number. */
   readonly eventTimesUs: readonly number[];
   readonly nodes: readonly SceneNode[];
   readonly flights: readonly Flight[];
@@ -85,7 +91,7 @@ export interface SceneNode {
   readonly name: string;
   readonly role: Role | 'server';
   readonly screen: readonly ScreenLine[];
-  /** For a client, the rooms of the scenario. Its own come first. */
+  /** For a client, all rooms of the scenario, beginning with those in which it is a member. Empty for a server. */
   readonly rooms: readonly string[];
 }
 
@@ -96,13 +102,13 @@ export interface ScreenLine extends Instant {
   readonly text: string;
 }
 
-/** One copy of a packet, from the instant of its sending. */
+/** A packet in flight; a duplicate is a separate flight. The inherited `event` and `atUs` are those of the send. */
 export interface Flight extends Instant {
   readonly packet: PacketId;
-  /** The name by which a fault can wait for this send. */
+  /** The event name of this send, which a fault can use as its `after` trigger. */
   readonly sendName: string;
   readonly endUs: number;
-  /** `dropped`: the network has lost it at once. `endUs` then only says how long the page shows it. */
+  /** `dropped`: the network lost the packet when it was sent. `endUs` then only says how long the page shows it. */
   readonly fate: 'sent' | 'duplicated' | 'dropped';
   readonly messageIds: readonly string[];
   readonly isHeartbeat: boolean;
@@ -110,11 +116,14 @@ export interface Flight extends Instant {
 
 export interface Outage extends Instant {
   readonly kind: Span['kind'];
-  /** For links, the senders. */
+  /** The affected nodes. For a link fault, these are the senders. */
   readonly nodes: readonly string[];
   readonly receivers: readonly string[];
   readonly end: Instant | undefined;
-  /** The decision about its duration. Undefined if the user cannot end it. */
+  /**
+   * The decision that sets the fault's duration. The page overrides it to end the fault early. Undefined if the user
+   * cannot end the fault.
+   */
   readonly duration: FaultDecision | undefined;
 }
 

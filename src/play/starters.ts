@@ -1,4 +1,6 @@
-/** The scenario for a protocol that comes without one: a short conversation on slow links, and no faults. */
+/**
+ * The default scenario of `tutti play` if only a protocol is given: a short conversation on slow links, without faults.
+ */
 import { registry } from '../harness/built-in-protocols.ts';
 import { chooseProtocol, type PreparedScenario, prepare } from '../harness/prepare.ts';
 import { InputError } from '../scenario/errors.ts';
@@ -6,7 +8,7 @@ import { scheduleOfSeed } from '../simulator/random/index.ts';
 import { baseRunOf } from './base-run.ts';
 import type { Setup } from './scene.ts';
 
-/** The first message waits for an election. The gaps are long enough that even gossip keeps the order. */
+/** The first message leaves time for a leader election. The gaps are long enough that even gossip delivers in order. */
 const conversation = [
   { at: '1s', client: 'c1', text: 'Lunch?' },
   { at: '1.5s', client: 'c2', text: 'Yes! Where?' },
@@ -23,7 +25,8 @@ export function prepareStarter(protocolSpecifier: string, set?: readonly string[
     name: 'play',
     topology: { shards: 1, replicas: 3, gateways: 2, clients: 3, rooms: ['general'] },
     network: { latency: { p50: '20ms', p90: '24ms', p99: '28ms', max: '30ms' } },
-    // Simultaneous probes break the total order of gossip without any fault. The user should have to break something.
+    // The probe messages at the end of a run are sent simultaneously, so gossip would violate total order without any
+    // fault. Claim only per-sender order, so that the run passes until the user injects a fault.
     ...(protocolSpecifier === 'newsfeed' && { guarantees: { order: 'per-sender' } }),
     operations: conversation.map((line) => ({ ...line, broadcast: 'general' })),
   };

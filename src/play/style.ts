@@ -1,4 +1,4 @@
-/** The style sheet of the page. It adds to that of the report, whose colours have a light and a dark theme. */
+/** The style sheet of the page. It extends the HTML report's style sheet, which defines the light and dark colours. */
 import { font, tint } from '../report/pictures/style.ts';
 
 const messageColor = 'oklch(65% 0.16 var(--hue))';

@@ -16,7 +16,7 @@ import {
 
 interface BarProps {
   readonly frames: Frames;
-  /** The frames are then out of date. */
+  /** Whether a run is being recomputed, which means that `frames` is out of date. */
   readonly isBusy: boolean;
   onAct(offer: Offer): void;
 }
@@ -42,7 +42,9 @@ export function ActionBar({
         {isBeforeHeal(frame) ? (
           <span class="faint">{hintOf(frame, selection.nodes, flight !== undefined)}</span>
         ) : (
-          <span class="warn">Faults end at {formatTime(frame.scene.healUs)}. Go back to act.</span>
+          <span class="warn">
+            Faults end at {formatTime(frame.scene.healUs)}. Go back before that time to add an action.
+          </span>
         )}
       </p>
       <SendForm frame={frame} {...bar} />
@@ -59,7 +61,7 @@ function hintOf(frame: Frame, nodes: readonly string[], hasPacket: boolean): str
   return staysDown ? 'In this model, no node restarts.' : 'Shift+click adds a node.';
 }
 
-/** `disabled` would take the keyboard's focus away after each action. */
+/** Uses `aria-disabled`, because a `disabled` button would lose the keyboard focus after each action. */
 function OfferButton({ offer, isBusy, onAct }: BarProps & { readonly offer: Offer }) {
   const isPossible = !isBusy && offer.action.edits.flat().length > 0;
   return (

@@ -1,4 +1,7 @@
-/** The user's actions, the switches of the faults, and the panes of the report. */
+/**
+ * The list of the user's actions, the checkboxes that turn faults on and off, and the panes shared with the HTML
+ * report.
+ */
 import { useMemo, useState } from 'preact/hooks';
 import { EventDetails } from '../../report/pictures/browser/event-details.tsx';
 import { NodeStates } from '../../report/pictures/browser/node-states.tsx';
@@ -54,7 +57,7 @@ export function Details({ frame, seek }: Pick<Playback, 'seek'> & { readonly fra
   const steps = useMemo(() => diagram.timeline.map(({ row }) => row), [diagram]);
   const shown = useMemo(() => indicesOf(diagram, (row) => showsAll || isNotable(row)), [diagram, showsAll]);
   const rowSelection = { ...rowSelectionOf(frame, seek), selected: previous(shown, frame.row + 1) ?? 0 };
-  // The diagram has thousands of elements, and most frames of the animation leave it as it is.
+  // Memoized, because the diagram has thousands of elements and does not change in most animation frames.
   const sequence = useMemo(() => <Sequence shown={shown} {...rowSelection} />, [shown, rowSelection.selected]);
   if (diagram.rows.length === 0) return null;
   return (

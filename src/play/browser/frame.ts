@@ -1,8 +1,11 @@
-/** One instant of a scene. */
+/** Computes the state of a run at the playback cursor: the packets in flight, the active faults and the leaders. */
 import { itemAt } from '../../base/lists.ts';
 import { type Flight, hasHappened, type Instant, type Outage, type Scene } from '../scene.ts';
 
-/** All runs share the time. `step` chooses among the rows of one scene that have this time; the default is the last. */
+/**
+ * The playback position. All runs share `atUs`. If several diagram rows of a run have that time, `step` selects one of
+ * them; the default is the last.
+ */
 export interface Cursor {
   readonly atUs: number;
   readonly step?: { readonly diagram: Scene['diagram']; readonly row: number };
@@ -15,7 +18,7 @@ export interface Frame extends Instant {
   readonly outages: readonly Outage[];
 }
 
-/** Nodes are selected in all runs, by name. A packet belongs to one scene. */
+/** The user's selection. Nodes are selected by name in all runs, while a selected packet belongs to one run. */
 export interface Selection {
   readonly nodes: readonly string[];
   readonly flight?: Flight;
@@ -40,7 +43,10 @@ export function hasOutage({ outages }: Frame, node: string, kind: Outage['kind']
   return outages.some((outage) => outage.kind === kind && outage.nodes.includes(node));
 }
 
-/** Protocols report no resignation. So a node leads until it crashes, or until its shard has a later epoch. */
+/**
+ * Protocols do not report when a leader steps down. So a node counts as leader until it crashes, or until its shard
+ * elects a leader in a later epoch.
+ */
 export function isLeader(frame: Frame, node: string): boolean {
   const elections = frame.scene.elections.filter((election) => hasHappened(election, frame));
   const own = elections.findLast((election) => election.node === node);
@@ -49,7 +55,7 @@ export function isLeader(frame: Frame, node: string): boolean {
   return !crashes.some((crash) => crash.event > own.event && hasHappened(crash, frame));
 }
 
-/** A message has the same colour in each packet, on each screen and in each run. Red is left for violations. */
+/** Derives a colour from the message id, so a message looks the same everywhere. Red is reserved for violations. */
 export function colorOf(messageId: string) {
   const hash = [...messageId].reduce((sum, letter, index) => sum + letter.charCodeAt(0) * (29 + 50 * index), 0);
   return { '--hue': String(55 + (hash % 290)) };

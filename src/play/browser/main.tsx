@@ -1,4 +1,6 @@
-/** The script of the page. The fragment of its address holds the setup and the actions, so a reload loses nothing. */
+/**
+ * The page's entry point. The URL fragment holds the chosen protocol and the user's actions, so a reload loses nothing.
+ */
 import '../jitless.ts';
 import { render } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
@@ -35,7 +37,7 @@ function Page({ data }: { readonly data: PageData }) {
   const show = (next: PageState) => {
     if (next.actions.length > maxActions)
       return setState({ ...state, problem: `The limit is ${maxActions} actions. Save the run, and play that file.` });
-    // The browser's Back button returns to the actions of the previous setup.
+    // Choosing another protocol adds a history entry, so that Back restores the previous protocol with its actions.
     const method = next.setup === setup ? 'replaceState' : 'pushState';
     history[method](null, '', fragmentOf({ setup: next.setup.name, actions: [...next.actions] }));
     setState(next);

@@ -12,7 +12,7 @@ export interface NetworkProps {
   onSelect(selection: Selection): void;
 }
 
-/** In percent of the picture. */
+/** A position, in percent of the picture's width and height. */
 interface Point {
   readonly x: number;
   readonly y: number;
@@ -84,7 +84,7 @@ function statusOf(frame: Frame, node: string): string | undefined {
   return hasOutage(frame, node, 'slow') ? 'impaired' : undefined;
 }
 
-/** The part of a link that the node at each end covers. */
+/** The fraction of a link's length that is hidden under the node at each end. */
 const margin = 0.22;
 
 function Packet({
@@ -110,7 +110,7 @@ function Packet({
       title={[describeFlight(flight), ...messageIds].join(', ')}
       aria-label={describeFlight(flight)}
       aria-pressed={selection.flight === flight}
-      // A moving packet is gone before the click ends.
+      // Select on pointer down, because a moving packet has left the pointer before the click completes.
       onPointerDown={select}
       onClick={select}
     >
@@ -128,7 +128,10 @@ function linksOf({ flights }: Scene) {
   return [...new Map(flights.map(({ packet }) => [[packet.from, packet.to].sort().join(), packet])).values()];
 }
 
-/** Peers form a ring. Otherwise each role has a row, and replicas zigzag, so that the links among them stay apart. */
+/**
+ * Positions the nodes. If all have the same role, they form a ring. If not, each role gets a row, and replicas zigzag
+ * so that the links between them do not overlap.
+ */
 function layOut({ nodes }: Scene): ReadonlyMap<string, Point> {
   const rows = ['replica', 'gateway', 'client']
     .map((wanted) => nodes.filter(({ role }) => role === wanted))

@@ -7,13 +7,13 @@ import { type Frame, hasOutage } from './frame.ts';
 export interface Offer {
   readonly name: string;
   readonly help: string;
-  /** Without edits, the action is not possible now. */
+  /** If the action has no edits, it is not possible at the cursor, and its button is disabled. */
   readonly action: Action;
-  /** The cursor after the action. */
+  /** The time to which the cursor moves after the action. */
   readonly atUs: number;
 }
 
-/** Undefined for a run without a scene. */
+/** One frame per run. An element is undefined while its run has no result to draw. */
 export type Frames = readonly (Frame | undefined)[];
 
 const delayUs = 600_000;
@@ -24,7 +24,7 @@ export function isBeforeHeal({ atUs, scene }: Frame): boolean {
   return atUs + 1 < scene.healUs;
 }
 
-/** An action takes the microsecond after the cursor, and so follows each event that the user has seen. */
+/** An action happens one microsecond after the cursor, so it comes after every event that the user has seen. */
 function offerOf(
   frames: Frames,
   { name, help, label }: { readonly name: string; readonly help: string; readonly label: string },

@@ -1,29 +1,34 @@
-/** Moves the cursor in wall time. Networks differ by orders of magnitude, so the speed follows from the latency. */
+/**
+ * Advances the playback cursor in wall time. Network latencies differ by orders of magnitude between scenarios, so the
+ * playback speed is scaled to the median latency.
+ */
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Scene } from '../scene.ts';
 import type { Cursor } from './frame.ts';
 
 export interface Playback {
   readonly cursor: Cursor;
-  /** Of the longest run. */
+  /** The end time of the longest run. */
   readonly endUs: number;
   readonly isPlaying: boolean;
   readonly speed: number;
   setSpeed(speed: number): void;
   toggle(): void;
-  /** Also pauses. */
+  /** Moves the cursor, and pauses the playback. */
   seek(cursor: Cursor): void;
 }
 
 export const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
-/** The wall time of a typical packet's flight. */
+/** The wall time that a packet with the median latency takes to cross the picture. */
 const flightMs = 500;
 /** While only heartbeats travel, time passes this much faster. */
 const idleFactor = 4;
-/** The longest wall time that idle waiting takes in all, before the heal and after it. */
+/** The maximum total wall time for playing idle periods, during the fault-injection phase and during the recovery. */
 const maxIdleMs = { chaos: 15_000, recovery: 3_000 };
-/** A hidden tab gets no frames, and must not jump ahead. */
+/**
+ * Caps the time of one animation frame. A hidden tab gets no frames, and must not jump ahead when it is shown again.
+ */
 const maxFrameMs = 100;
 
 export function usePlayback(scenes: readonly Scene[], isBusy: boolean): Playback {

@@ -1,4 +1,7 @@
-/** Joins the runs of a setup, one cursor and one selection. Text from a run reaches the page only as text nodes. */
+/**
+ * Shows one or two runs with a shared cursor and selection. Text from a run is rendered only as text nodes, never as
+ * HTML.
+ */
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Action } from '../actions.ts';
 import type { PageData, Setup } from '../scene.ts';

@@ -126,7 +126,7 @@ function Findings({ frame, onSeek }: PartProps) {
 
 const maxScreenLines = 50;
 
-/** Deliveries in their order, then the member's own messages that it has not got back. */
+/** A client's chat window: the delivered messages in order, then its own sent messages that are not delivered yet. */
 function Screen({ node: { name, screen, rooms }, frame }: { readonly node: SceneNode; readonly frame: Frame }) {
   const past = screen.filter((line) => hasHappened(line, frame));
   const received = past.filter(({ kind }) => kind !== 'sent');

@@ -1,4 +1,7 @@
-/** Gives each run a Web Worker. A worker cannot abort a handler, so the page ends a worker that stays silent. */
+/**
+ * Executes each run in its own Web Worker. A worker cannot abort a protocol handler that hangs, so the page terminates
+ * a worker that stops reporting progress.
+ */
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { defined } from '../../base/assert.ts';
 import type { SavedRun } from '../../failures/saved-run.ts';
@@ -6,7 +9,7 @@ import type { Action, Edit } from '../actions.ts';
 import type { FaultSwitch, PageData, Picture, Scene, Setup, WorkerReply, WorkerRequest } from '../scene.ts';
 
 export interface RunState {
-  /** `running`: the scene is still the previous one. `explaining`: only its diagram is. */
+  /** `running`: `scene` is still from the previous run. `explaining`: `scene` is new, except for its diagram. */
   readonly stage: 'running' | 'explaining' | 'done';
   /** Undefined after an error. */
   readonly scene?: Scene;
@@ -17,9 +20,9 @@ export interface RunState {
 
 /** The watchdog counts ticks, so that a suspended machine does not look like an endless handler. */
 const tickMs = 250;
-/** For the start of the worker, and for drawing. */
+/** The timeout while no protocol code runs: during the worker's startup, and while it builds the diagram. */
 const ownWorkMs = 60_000;
-/** Wall time on a busy machine, beyond the CPU time that a handler may take. */
+/** Extra wall time on top of a handler's CPU time limit, to allow for a busy machine. */
 const graceMs = 2_000;
 
 class RunWorker {
@@ -41,7 +44,7 @@ class RunWorker {
     this.#onChange = onChange;
   }
 
-  /** Abandons a run in progress. */
+  /** Executes the run with these edits, unless they are unchanged. A run in progress is abandoned. */
   run(edits: readonly Edit[]): void {
     if (JSON.stringify(edits) === this.#editsJson) return;
     this.#editsJson = JSON.stringify(edits);
@@ -119,7 +122,7 @@ class RunWorker {
   }
 }
 
-/** `data` and `setup` must not change. */
+/** Keeps one worker per run. The workers are created once, so `data` and `setup` must not change between renders. */
 export function useRuns(data: PageData, setup: Setup, actions: readonly Action[]): readonly RunState[] {
   const [, setVersion] = useState(0);
   const redraw = () => setVersion((version) => version + 1);

@@ -7,7 +7,7 @@ import { formatTime, type Row } from '../../report/pictures/diagram-data.ts';
 import type { Cursor, Frame } from './frame.ts';
 import type { Playback } from './playback.ts';
 
-/** The time before the heal always gets this much of the bar, so that no action moves the scale. */
+/** The fault-injection phase always takes this share of the time bar, so that the user's actions do not rescale it. */
 const healPercent = 75;
 
 export function Transport({ frame, playback }: { readonly frame: Frame; readonly playback: Playback }) {
@@ -64,13 +64,13 @@ function cursorAt({ scene }: Frame, row: number): Cursor {
   return { atUs: scene.diagram.rows[row]?.atUs ?? 0, step: { diagram: scene.diagram, row } };
 }
 
-/** Leaves out timers, reads, disks, and packets without a message. */
+/** Whether stepping stops at this row. It skips timers, reads, disk operations, and packets that carry no message. */
 export function isNotable({ level, kind, to, messageIds }: Row): boolean {
   if (level === 'timeline') return true;
   return to === undefined ? kind !== 'step' : messageIds.length > 0;
 }
 
-/** One step is one event, with all its rows. */
+/** Returns the cursor at the next or previous notable event. An event with several rows counts as one step. */
 export function stepFrom(frame: Frame, direction: 'back' | 'forward'): Cursor {
   const { rows } = frame.scene.diagram;
   const target =

@@ -1,4 +1,7 @@
-/** Turns edits into ordinary entries of the scenario and the schedule. `../README.md` says why the past stays the same. */
+/**
+ * Turns the user's edits into ordinary entries of the scenario and the schedule. `../README.md` explains why an edit
+ * does not change earlier events.
+ */
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { Protocol } from '../../contract/index.ts';
@@ -16,13 +19,15 @@ import type { FaultSwitch } from '../scene.ts';
 type FaultEdit = Extract<Edit, { nodes: unknown }>;
 
 export interface EditedRun {
-  /** Without a digest. */
+  /** The edited run. It has no digest, because it has not been executed yet. */
   readonly saved: SavedRun;
   readonly scenario: Scenario;
   readonly switches: readonly FaultSwitch[];
 }
 
-/** `others` are the further protocols that the scenario may name. @throws Error if the edits do not fit the run. */
+/**
+ * `others` are other protocols whose names the scenario may use. @throws Error if the edits are invalid for the run.
+ */
 export function applyEdits(
   base: SavedRun,
   edits: readonly Edit[],
@@ -67,7 +72,9 @@ export function applyEdits(
   };
 }
 
-/** The scenario's expectations are about its own run, so an edited one drops them. */
+/**
+ * Adds the user's faults to the scenario. Drops `expect`, `sometimes` and `at-least`, which describe the unedited run.
+ */
 function withRules(data: SavedRun['scenario'], edits: readonly FaultEdit[], protocol: Protocol, healUs: number) {
   const { expect, sometimes, 'at-least': atLeast, ...kept } = data;
   const { model, faults = [] } = data as { readonly model?: StatedModel; readonly faults?: readonly object[] };
@@ -86,7 +93,10 @@ function withRules(data: SavedRun['scenario'], edits: readonly FaultEdit[], prot
   };
 }
 
-/** Ids count in the order of the actions, so a message in the past renames no other one. */
+/**
+ * Adds the user's messages. Their ids are numbered in the order of the actions, not by time, so that a message inserted
+ * at an earlier time does not change the ids of others.
+ */
 function withMessages(planned: ScheduleJson['operations'] = [], edits: readonly Edit[]) {
   const operations = [...planned];
   const isUsed = (id: string) =>

@@ -1,4 +1,7 @@
-/** Joins the packets of a trace with the ids of their decisions, so that a click can drop or delay exactly one. */
+/**
+ * Matches each packet in a trace with the id that its loss and latency decisions use, so that the user can drop or
+ * delay exactly that packet.
+ */
 import { itemAt } from '../../base/lists.ts';
 import { HopGraph } from '../../explain/graph/hop-graph.ts';
 import type { Trace } from '../../run/index.ts';
@@ -9,7 +12,9 @@ import type { Flight } from '../scene.ts';
 
 export class FlightRecorder {
   readonly #maxEvents: number;
-  /** Invariant: one for each entry that `isDeparture`, in the same order. `delayUs` is -1 for a lost packet. */
+  /**
+   * Invariant: one element per trace entry that satisfies `isDeparture`, in order. `delayUs` is -1 for a lost packet.
+   */
   #sends: { readonly packet: PacketId; readonly delayUs: number }[] = [];
 
   constructor(maxEvents: number) {
@@ -45,7 +50,10 @@ export class FlightRecorder {
   }
 }
 
-/** A packet of a node to itself has no decisions. */
+/**
+ * Whether the entry is the send of a packet, even one that is lost at once. A packet that a node sends to itself does
+ * not count, because it has no loss or latency decision.
+ */
 function isDeparture({ what, name, node, other }: TraceEntry): boolean {
   const isLostAtOnce = what === 'lost' && name !== 'down' && name !== 'sender-down';
   return node !== other && (what === 'send' || isLostAtOnce);

@@ -1,4 +1,7 @@
-/** Sorts the result of a run into the four guarantees. One holds only if it is claimed, and the run has tested it. */
+/**
+ * Derives the status of each of the four guarantees from a run's result. A guarantee is shown as holding only if the
+ * system claims it and the run has tested it.
+ */
 import { type Check, messageChecks } from '../../checker/messages/checks.ts';
 import { type Guarantees, withoutImpliedClaims } from '../../contract/guarantees.ts';
 import { type Finding, isCoverageGap } from '../../judge/verdict.ts';
@@ -23,7 +26,10 @@ export function guaranteesOf(run: FinishedRun): readonly GuaranteeStatus[] {
   });
 }
 
-/** One finding may stand for the failed checks of several guarantees. */
+/**
+ * Returns the first finding that violates the guarantee. That may be a finding listed under another guarantee, because
+ * one finding can cover the failed checks of several.
+ */
 function firstFindingOf(name: Name, { findings, failedChecks }: RunResult): Finding | undefined {
   const inOrder = findings.toSorted((one, other) => one.event - other.event);
   const own = inOrder.find(({ property }) => property === name);
@@ -41,7 +47,7 @@ function isClaimed(name: Name, { order, delivery, to, persisted }: Guarantees): 
   }[name];
 }
 
-/** Names a claim that is weaker than atomic broadcast. */
+/** Returns "holds", with a qualifier if the claimed guarantee is weaker than in atomic broadcast. */
 function describeClaim(name: Name, { order, to, uniform }: Guarantees): string {
   if (name === 'ordered' && order.length < 4) return `holds: ${withoutImpliedClaims(order).join(', ')}`;
   if (name !== 'all-or-nothing') return 'holds';
@@ -49,7 +55,7 @@ function describeClaim(name: Name, { order, to, uniform }: Guarantees): string {
   return uniform ? 'holds' : 'holds for correct nodes';
 }
 
-/** Undefined if the run has tested the guarantee. */
+/** Returns the reason why the run does not confirm the guarantee, or undefined if it does. */
 function gapOf(name: Name, { result, details }: FinishedRun): string | undefined {
   const isOpen = result.questions.some((question) => !isCoverageGap(question));
   const isBroken = result.stuck !== null || result.findings.some(({ property }) => property === 'contract');
@@ -57,7 +63,7 @@ function gapOf(name: Name, { result, details }: FinishedRun): string | undefined
   if (!details.isFinished || isBroken) return 'inconclusive: unfinished run';
   if (isOpen) return 'inconclusive';
   if (result.outsideModel.length > 0) return 'outside the model';
-  // The checker charges a loss to one of these two, which does not clear the other.
+  // The checker attributes a lost message to only one of these two guarantees, but the other may be violated too.
   const forbidsLoss = name === 'all-or-nothing' || name === 'persisted';
   if (forbidsLoss && result.findings.some(({ kind }) => kind === 'lost')) return 'inconclusive after a loss';
   if (isSilent) return 'not tested: no delivery';

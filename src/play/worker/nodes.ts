@@ -1,4 +1,4 @@
-/** Reads the screens, the outages and the leaders of a scene from the trace. */
+/** Extracts the clients' chat windows, the periods of faults and the leader elections from a run's trace. */
 import { itemAt } from '../../base/lists.ts';
 import type { Message } from '../../contract/index.ts';
 import { perNode } from '../../faults/decisions.ts';
@@ -12,7 +12,10 @@ import type { Election, Outage, SceneNode, ScreenLine } from '../scene.ts';
 const maxShownBytes = 600;
 const decoder = new TextDecoder();
 
-/** The probes that test the recovery are on the screens only if a finding names one. */
+/**
+ * Returns the nodes with their chat windows. The probe messages that test the recovery are hidden, unless a finding is
+ * about one of them.
+ */
 export function sceneNodesOf({ details, result }: FinishedRun): readonly SceneNode[] {
   const { entries } = traceOf(details);
   const { rooms } = details.scenario.topology;

@@ -12,7 +12,7 @@ type ModuleFunction = (exports: object, require: (name: string) => unknown, modu
 
 declare const self: { readonly tuttiModule: ModuleFunction; importScripts(url: string): void };
 
-/** Each call of the result evaluates all modules again, which resets their variables. */
+/** Returns a function that loads the protocol. Each call evaluates all modules again, which resets their variables. */
 export function protocolLoaderOf(modules: readonly ProtocolModule[]): () => contract.Protocol {
   const functions = modules.map(functionOf);
   return () => {
@@ -32,7 +32,7 @@ export function protocolLoaderOf(modules: readonly ProtocolModule[]): () => cont
       return module;
     };
     const { exports } = evaluate(0);
-    // The command has validated it.
+    // The cast is safe, because `tutti play` validated the protocol when it wrote the page.
     return (exports.default ?? exports) as contract.Protocol;
   };
 }

@@ -27,10 +27,13 @@ import { electionsOf, outagesOf, sceneNodesOf } from './nodes.ts';
 
 const diagramLimits = { rows: Number.POSITIVE_INFINITY, nodes: drawingLimits.nodes, payloadLength: 64_000_000 };
 
-/** Actions need room beyond the largest run that the command accepts. */
+/** Twice the limit for the unedited run, because the user's actions add events. */
 const maxEvents = 2 * drawingLimits.events;
 
-/** Reports up to the picture. The result reports the rest. @throws Error with a message for the user. */
+/**
+ * Executes the run, and reports all replies up to `picture`. Returns a function that does the slower work, and reports
+ * the diagram and the explanations. @throws Error with a message for the user.
+ */
 export function playRun(
   base: SavedRun,
   edits: readonly Edit[],
