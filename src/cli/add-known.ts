@@ -1,6 +1,6 @@
 /**
- * Adds a known finding to the text of a scenario file. `yaml` keeps comments, but changes the layout. So it prints only
- * the section `known` again, and the other sections keep their bytes.
+ * Adds a known finding to the text of a scenario file. The `yaml` package keeps comments but reformats what it prints.
+ * So only the section `known` is printed again, and the other sections stay byte for byte the same.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isMap, isNode, isScalar, isSeq, parseDocument, visit, YAMLSeq } from 'yaml';
@@ -13,7 +13,7 @@ import { sections } from '../scenario/schema.ts';
 
 export interface AddedKnown {
   readonly text: string;
-  /** `widened`: an entry for the key has got further classes, and keeps its reason. */
+  /** `widened`: the finding was already listed, and its entry got more fault classes. The entry keeps its `reason`. */
   readonly change: 'added' | 'widened' | 'none';
   /** The entry as it is in `text`. */
   readonly entry: KnownFinding;
@@ -33,7 +33,7 @@ export function addKnown(content: string, file: string, wanted: KnownFinding): A
   const expected = { ...data, known: known.toSpliced(index, 1, entry) };
   const edit = (document: Document) => (existing ? addFaults(document, index, missing) : addEntry(document, entry));
   const text = withSameEncoding(content, (plain) => withEditedSection(plain, edit));
-  // An anchor may carry the edit to another place.
+  // Checks that nothing else has changed: through a YAML anchor, the edit could also affect another part of the file.
   const read = readSections(text, file, []);
   if ('data' in read && isDeepStrictEqual(read.data, expected))
     return { text, change: existing === undefined ? 'added' : 'widened', entry };
@@ -47,7 +47,7 @@ function dataOf(text: string, file: string): Readonly<Record<string, unknown>> {
   const keys = Object.keys(read.data);
   const hasSystem = ['programs', 'compose', 'protocol'].some((key) => keys.includes(key));
   const hasForeignKey = keys.some((key) => !Object.hasOwn(sections, key));
-  if (!hasSystem || hasForeignKey) throw InputError.of(file, 'is no valid scenario', `tutti run ${file} says why`);
+  if (!hasSystem || hasForeignKey) throw InputError.of(file, 'is not a valid scenario', `tutti run ${file} says why`);
   return read.data;
 }
 
@@ -57,7 +57,7 @@ function missingFaults(entries: readonly KnownFinding[], wanted: AcceptedFaults)
   return wanted === 'any' ? 'any' : wanted.filter((name) => !accepted.includes(name));
 }
 
-/** The lines of an entry in a block list, without the dash. */
+/** Formats an entry of `known` as YAML lines, without the leading dash of a list item. */
 export function entryLines(entry: KnownFinding): readonly string[] {
   return print(new Document(nodeOf(entry))).split('\n');
 }
@@ -81,7 +81,7 @@ function addEntry(document: Document, entry: KnownFinding): void {
 function addFaults(document: Document, index: number, missing: AcceptedFaults): void {
   const path = ['known', index, 'faults'];
   const list = document.getIn(path, true);
-  // An alias stays as it is, and fails the check of the result.
+  // A YAML alias is not edited. `addKnown` then sees that the result is wrong, and reports an error.
   if (!isSeq(list)) return;
   if (missing !== 'any') list.items.push(...missing);
   else document.setIn(path, Object.assign(document.createNode(missing), { comment: commentsIn(list).join('\n') }));
@@ -93,7 +93,7 @@ function commentsIn(node: unknown): readonly string[] {
   return [node.commentBefore ?? [], inner, node.comment ?? []].flat();
 }
 
-/** `change` gets the text without a byte order mark and carriage returns. */
+/** Calls `change` on the text without its byte order mark and carriage returns, and restores both in the result. */
 function withSameEncoding(content: string, change: (plain: string) => string): string {
   const mark = content.startsWith('\uFEFF') ? '\uFEFF' : '';
   const changed = change(content.slice(mark.length).replaceAll('\r\n', '\n'));
@@ -132,14 +132,17 @@ function isJson(text: string): boolean {
   }
 }
 
-/** Prints `[a, b]` beside `{ a: b }`. The options of `yaml` pad either both or none. */
+/** Prints a list as `[a, b]`, while maps stay `{ a: b }`. The options of `yaml` can only pad both or neither. */
 class UnpaddedList extends YAMLSeq {
   override toString(...[context, ...callbacks]: Parameters<YAMLSeq['toString']>): string {
     return super.toString(context && { ...context, flowCollectionPadding: '' }, ...callbacks);
   }
 }
 
-/** Without the last line end. An alias may have its anchor in another section. */
+/**
+ * Prints YAML without the final newline. Aliases are not verified, because their anchors may be in a section that is
+ * not part of `document`.
+ */
 function print(document: Document): string {
   visit(document, {
     Seq(_, list) {

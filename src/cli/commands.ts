@@ -45,7 +45,7 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'explore',
     group: 'Simulate:',
-    summary: 'run the plan or many seeds on all cores, and shrink the failures',
+    summary: 'run the test plan or many seeds on all cores, and shrink failures',
     load: async () => (await import('./commands/explore.ts')).exploreCommand,
   },
   {
@@ -69,13 +69,13 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'keep',
     group: 'Simulate:',
-    summary: 'test a fix, and keep its failure as a regression',
+    summary: 'verify a fix, and save the failure as a regression test',
     load: async () => (await import('./commands/keep.ts')).keepCommand,
   },
   {
     name: 'accept',
     group: 'Simulate:',
-    summary: 'list the finding of a failure as known in its scenario',
+    summary: 'mark a failure as a known issue in its scenario file',
     load: async () => (await import('./commands/accept.ts')).acceptCommand,
   },
   {
@@ -93,7 +93,7 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'init',
     group: 'Get started:',
-    summary: 'write a start: for a compose file, a Node service (--program) or a protocol',
+    summary: 'create a starter project for a compose file, a Node service or a protocol',
     load: async () => (await import('./commands/init.ts')).initCommand,
   },
   {
@@ -117,7 +117,7 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'merge',
     group: 'Work with results:',
-    summary: 'combine the shards of an exploration on several machines',
+    summary: 'combine the results of a search that ran on several machines',
     load: async () => (await import('./commands/merge.ts')).mergeCommand,
   },
   {
@@ -136,7 +136,8 @@ const commands: readonly CommandEntry[] = [
 
 /** Runs the command line of this process. */
 export function main(words: readonly string[]): Promise<ExitCode> {
-  // The sandbox records a nondeterministic call of a protocol, and throws. In async code, that rejects a promise.
+  // When a protocol makes a nondeterministic call, the sandbox records the call and throws. In async code that causes
+  // an unhandled rejection, which must not end the process.
   ignoreSandboxRejections();
   return runCommandLine(words, processTerminal());
 }
@@ -179,7 +180,7 @@ export async function runCommandLine(words: readonly string[], terminal: Termina
   }
 }
 
-/** The command that the first unknown word may mean. Commander would look only among the commands of one level. */
+/** Suggests a command for a mistyped one. Unlike Commander's suggestion, this searches commands and subcommands. */
 function nearestCommand(words: readonly string[]): string | undefined {
   const lines = new Map(
     commands.flatMap(({ name, subcommands = [] }) => [
@@ -191,7 +192,7 @@ function nearestCommand(words: readonly string[]): string | undefined {
   return lines.get(nearest(unknown ?? '', [...lines.keys()]) ?? '');
 }
 
-/** Loads its modules only if they are needed, so that the error of a wrong option comes fast. */
+/** Saves the screenshots attached to errors. The imports are lazy, so that a plain usage error is printed quickly. */
 async function saveScreenshots(errors: InputError['errors']): Promise<InputError['errors']> {
   if (errors.every(({ screenshot }) => screenshot === undefined)) return errors;
   const { defaultFolder } = await import('./options.ts');
@@ -209,12 +210,12 @@ function requireCurrentFolder(): void {
   }
 }
 
-/** @throws InputError. No argument may be empty, and most empty ones come from an unset shell variable. */
+/** @throws InputError if an argument is empty. The usual cause is an unset shell variable. */
 function requireNoEmptyWord(words: readonly string[]): void {
   const index = words.findIndex((word) => /^(--[a-z-]+=)?$/.test(word));
   if (index < 0) return;
   const commandLine = ['tutti', ...words.slice(0, index), words[index] || '""'].join(' ');
-  throw InputError.of(commandLine, 'the last word is empty', 'is a shell variable not set?');
+  throw InputError.of(commandLine, 'the last argument shown is empty', 'is a shell variable not set?');
 }
 
 function createProgram(): Command {

@@ -1,4 +1,4 @@
-/** Replays a failure for `tutti accept`, and finds the key and the fault classes of its entry. */
+/** Replays a failure for `tutti accept`, to get the finding's key and the fault classes for its entry in `known`. */
 import { isSameKey } from '../contract/finding-key.ts';
 import { changesSinceRecording } from '../failures/changes.ts';
 import { asFound } from '../failures/failure.ts';
@@ -11,11 +11,15 @@ import { InputError } from '../scenario/errors.ts';
 import type { KnownFinding } from '../scenario/index.ts';
 import { openFailure, type PreparedFailure, withErrorsInFile } from './inputs.ts';
 
-/** `set` changes the current scenario. @throws InputError if the finding is gone, or its faults cannot be tested. */
+/**
+ * `set` holds the `--set` overrides for the current scenario.
+ * @throws InputError if the finding no longer occurs, or if the fault classes that it needs cannot be determined.
+ */
 export function entryToAccept(file: string, set: readonly string[]): Pick<KnownFinding, 'finding' | 'faults'> {
   const opened = openFailure(file, {});
   const { failure, prepared } = opened;
-  // After an edit, a shrunk run may miss a bug that is still there.
+  // After a code change, the shrunk run may miss a bug that still exists. So also try the run as it was before
+  // shrinking.
   const shown = showFinding(opened) ?? (failure.found && showFinding(openFailure(file, { found: true })));
   if (shown === undefined)
     throw InputError.of(file, 'its finding is gone', 'delete the file if the bug is fixed, or else explore again');
@@ -25,13 +29,18 @@ export function entryToAccept(file: string, set: readonly string[]): Pick<KnownF
     const message = `its finding is gone with the current ${changedScenario.sections.join(', ')} of its scenario`;
     throw InputError.of(file, message, 'delete the file if the bug is fixed, or else repeat the --set of the search');
   }
-  // The search has tested the whole run, which may need more classes than its shrunk form.
+  // Prefer the fault classes that the search recorded. It tested the original run, which may need more classes than the
+  // shrunk run.
   const faults = (shown.isRecordedRun ? failure.faults : undefined) ?? shown.testFaults();
   if (faults !== undefined) return { finding: current.failure.violation.key, faults };
-  throw InputError.of(file, 'its control run without faults reaches a limit', 'raise `limits`, and explore again');
+  throw InputError.of(
+    file,
+    'the control run without faults, which shows whether the finding needs them, reaches a limit',
+    'raise `limits`, and explore again',
+  );
 }
 
-/** Undefined if the run lacks the recorded finding. */
+/** Replays the failure. Returns undefined if the recorded finding does not occur. */
 function showFinding(opened: PreparedFailure) {
   const { failure, prepared } = opened;
   const options = withErrorsInFile(opened, () => replayOptionsOf(failure, prepared));

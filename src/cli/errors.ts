@@ -22,7 +22,7 @@ export function fileProblem(error: unknown, remedy?: string): ScenarioError {
   return usageError(error.path, error.description, remedy);
 }
 
-/** @throws InputError with the most similar known word. */
+/** Returns `word` if it is in `known`. @throws InputError if it is not, suggesting the most similar known word. */
 export function pickOne<Word extends string>(option: string, word: string, known: readonly Word[]): Word {
   const chosen = known.find((one) => one === word);
   if (chosen !== undefined) return chosen;
@@ -56,7 +56,9 @@ export async function reportBug(error: Error, json: boolean, terminal: Terminal)
   return ExitCode.bug;
 }
 
-/** With `--json`, errors are part of the one printed object. It has no batches of runs, because nothing has run. */
+/**
+ * With `--json`, errors are printed inside the usual report object. Its `batches` are empty, because nothing has run.
+ */
 async function printErrorJson(errors: readonly ScenarioError[], exitCode: ExitCode, terminal: Terminal): Promise<void> {
   const { reportOf } = await import('../report/index.ts');
   const { incomplete, merge } = await import('../judge/index.ts');

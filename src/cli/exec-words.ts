@@ -1,6 +1,6 @@
-/** Finds the command of `replay --exec NODE COMMAND` in a command line. Its words may look like options of tutti. */
+/** Extracts COMMAND from `replay --exec NODE COMMAND`, whose arguments may look like tutti's own options. */
 
-/** The options that go with `--exec`, `--copy`, `--screens` and `--playwright`. */
+/** The options that can be combined with `--exec`, `--copy`, `--screens` and `--playwright`. */
 export const optionsOfVisit = ['until', 'found', 'set', 'protocol'];
 
 /** `--exec db ls -l` becomes `--exec=db --exec=ls --exec=-l`, which commander reads as a list. */
@@ -15,7 +15,10 @@ export function withExecWordsAsValues(words: readonly string[]): readonly string
   return [...words.slice(0, start), ...values.map((value) => `--exec=${value}`), ...rest.slice(end)];
 }
 
-/** After `--`, the command takes all words. A line in quotes is complete. Other words run up to an option of ours. */
+/**
+ * Returns the index at which the command ends. After `--`, all arguments belong to the command. A first argument with
+ * spaces is the entire command. In other cases the command ends before the first option in `optionsOfVisit`.
+ */
 function endOfCommand(words: readonly string[]): number {
   const [first = ''] = words;
   if (first === '--') return words.length;

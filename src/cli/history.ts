@@ -9,12 +9,12 @@ import type { Terminal } from './terminal.ts';
 export function historyLines(options: RunOptions): Iterable<string> {
   const events: HistoryEvent[] = [];
   const onHistoryEvent = (event: HistoryEvent) => {
-    // A run starts over if the real machine was suspended.
+    // A run restarts from its first event if the real machine was suspended. Drop the events of the earlier attempt.
     events.length = event.seq;
     events.push(event);
   };
   const { result, details } = runWithDetails(options, { onHistoryEvent });
-  // Damage outside the model may keep messages in flight forever.
+  // Disk damage beyond the fault model may block messages forever, so such a run is exported as unfinished.
   const isBlockedByDamage = result.counts.exempted.some(({ reason }) => reason === 'outside-model');
   return exportHistory({
     events,

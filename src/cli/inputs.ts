@@ -43,8 +43,8 @@ export interface ScenarioFiles {
 }
 
 /**
- * A folder expands to every `*.yaml` and `regressions/*.json` in it and in its subfolders. A word that is no file
- * or folder is the name of a scenario.
+ * A folder expands to every `*.yaml` and `regressions/*.json` in it and in its subfolders. An argument that is neither
+ * a file nor a folder is looked up as the name of a scenario.
  */
 export function findScenarioFiles(given: readonly string[]): ScenarioFiles {
   const files: string[] = [];
@@ -84,7 +84,7 @@ function isScenarioName(word: string): boolean {
   return /^[\w-]+$/.test(word) && kindOf(word) === 'missing';
 }
 
-/** The file of the scenario. @throws FileError */
+/** Returns the file of the scenario with this name, or an error if there is none or several. @throws FileError */
 function findByName(name: string): string | ScenarioError {
   const byName = scenariosByName(findScenarioFiles(ownScenarioPaths()).files);
   const [file, ...others] = byName.get(name) ?? [];
@@ -105,7 +105,7 @@ export function orDefaultScenarios(given: readonly string[]): readonly string[] 
 
 function ownScenarioPaths(): readonly string[] {
   const hasFile = kindOf('tutti.yaml') === 'file';
-  // Beside tutti.yaml, a folder of this name may serve another purpose.
+  // If tutti.yaml exists, `scenarios/` may be unrelated to tutti. Then use it only if it has scenarios or regressions.
   const hasFolder =
     kindOf('scenarios') === 'folder' &&
     (!hasFile || filesIn('scenarios').some((path) => isScenario(path) || isRegression(path)));
@@ -126,7 +126,7 @@ export function filesIn(folder: string): string[] {
   ];
 }
 
-/** A scenario with this name that comes with tutti, or else the most similar path. */
+/** Suggests a replacement for a missing path: a built-in scenario of that name, or else the most similar path. */
 function suggestPath(path: string): string | undefined {
   const name = basename(path);
   const packagePath =
@@ -168,7 +168,10 @@ export interface Plan {
   readonly skippedNote: string | undefined;
 }
 
-/** The given paths, and the regressions of the scenario files among them that no given folder has. @throws FileError */
+/**
+ * Adds the regression files of the given scenarios to the given paths, unless the paths already cover them. @throws
+ * FileError
+ */
 export function withOwnRegressions(given: readonly string[]): readonly string[] {
   const { files, regressions } = findScenarioFiles(given);
   const listed = new Set([...files, ...regressions].map((file) => resolve(file)));
@@ -249,7 +252,10 @@ export interface PreparedFailure extends FailureFile {
 /** The syntax of a run on the command line, for `--help`. */
 export const scenarioRunSyntax = 'SCENARIO[+MUTANT][:SEED]';
 
-/** The parts of a run's name. `file` may be the name of a scenario. Undefined if it names no scenario. */
+/**
+ * Parses `SCENARIO[+MUTANT][:SEED]`. `file` is a path or a scenario name. Returns undefined if the argument is
+ * something else, such as a failure file.
+ */
 export function parseScenarioAndSeed(
   given: string,
 ): { readonly file: string; readonly mutant: string | undefined; readonly seed: string | undefined } | undefined {
@@ -259,7 +265,7 @@ export function parseScenarioAndSeed(
   return isScenarioRun ? { file, mutant, seed } : undefined;
 }
 
-/** A command needs a failure, and the named run has none. */
+/** Thrown if a command needs a failure, but the given run does not fail. */
 export class NoFailureError extends InputError {}
 
 /** The scenario and the seed that a name such as `my.yaml:55` stands for. @throws InputError */
@@ -270,7 +276,7 @@ export function prepareSeed(
   const { file = given, mutant, seed } = parseScenarioAndSeed(given) ?? {};
   const request = { ...(mutant !== undefined && { mutant }), ...(protocol !== undefined && { protocol }) };
   const [planned] = planScenarios([file], { ...request, ...(set && { set }) }).scenarios;
-  if (planned === undefined) throw InputError.of(given, 'is no scenario');
+  if (planned === undefined) throw InputError.of(given, 'is not a scenario');
   const { prepared } = planned;
   const chosenSeed = seed ?? prepared.scenario.seed;
   const problem = seedError(chosenSeed);
@@ -279,7 +285,8 @@ export function prepareSeed(
 }
 
 /**
- * Writes the failure of a run to its file in `failures`. Returns the path. @throws InputError if the run does not fail.
+ * Runs `SCENARIO:SEED`, writes its failure file to `failures`, and returns the path.
+ * @throws NoFailureError if the run does not fail.
  */
 function recordFailure(given: string, protocol: string | undefined): string {
   const { prepared, seed: chosenSeed } = prepareSeed(given, { protocol });
@@ -294,7 +301,10 @@ function recordFailure(given: string, protocol: string | undefined): string {
   throw new NoFailureError([error]);
 }
 
-/** For a saved run of `tutti play`, works like `recordFailure`. Any other file stands for itself. */
+/**
+ * If `file` is a run saved by `tutti play`, runs it, writes its failure file, and returns that path. For any other
+ * file, returns `file`.
+ */
 function failureFileOf(file: string, protocol: string | undefined): string {
   const saved = openSavedRun(readText(file), file, { protocol });
   if (saved === undefined) return file;
@@ -307,7 +317,7 @@ function failureFileOf(file: string, protocol: string | undefined): string {
   throw new NoFailureError([usageError(file, 'is a run without a finding', 'repeat it with tutti replay')]);
 }
 
-/** Writes the failure beside the files of a search. Returns the path. @throws InputError if it cannot be written. */
+/** Writes a failure file to `failures`, and returns the path. @throws InputError if it cannot be written. */
 function writeFailure(failure: Failure, prepared: PreparedScenario, seed: string): string {
   const output = new OutputFolder(defaultFolder, (problem) => {
     throw new InputError([problem]);
@@ -344,7 +354,7 @@ export function openFailure(
   return { file, text, failure, prepared, original: read };
 }
 
-/** If the scenario's protocol cannot be set up, throws an InputError with a line of the failure file. */
+/** Runs `action`, and converts a SetupError to an InputError that points to a line of the failure file or scenario. */
 export function withErrorsInFile<Value>(
   opened: RunFile & Pick<PreparedFailure, 'prepared'>,
   action: () => Value,

@@ -24,7 +24,7 @@ try {
   if (prepared.scenario.programs === undefined) link.send(port, { type: 'protocol', threadId });
   digest = runUnderDebugger(options);
 } catch (error) {
-  // The replay reports this error, with its line in the failure file.
+  // Ignore input errors here. The normal replay that follows reports them, with their line in the failure file.
   if (!(error instanceof SetupError || error instanceof InputError)) throw error;
 }
 link.send(port, { type: 'ended', digest });

@@ -15,7 +15,7 @@ import { filesIn, type openFailure, type PreparedFailure } from './inputs.ts';
 import type { OptionValues } from './options.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Chrome and VS Code look here first. */
+/** The default port of Node's inspector, which Chrome and VS Code try without configuration. */
 const defaultPort = 9229;
 
 export const inspectOptions = {
@@ -53,7 +53,7 @@ export async function inspectIfAsked(
     onListening: (address, url) => terminal.log(instructions(address, url)),
     startRun(memory) {
       const workerData: InspectThreadData = { file, request, trust: currentTrust(), memory };
-      // The replay prints the output of a protocol again.
+      // Discard the thread's stdout, because the replay that follows prints the protocol's output again.
       const worker = new Worker(new URL('./inspect-thread.js', import.meta.url), { workerData, stdout: true });
       worker.stdout.resume();
       return worker;
@@ -70,7 +70,10 @@ interface Selection {
   readonly nodes: readonly string[];
 }
 
-/** Empty for a protocol. `name` is that of a program or a node. @throws InputError */
+/**
+ * Returns the programs and nodes to debug, or an empty list if the scenario runs a protocol. `name` is a program or a
+ * node, or true for all. @throws InputError
+ */
 function selectPrograms({ scenario }: PreparedScenario, name: string | true): readonly Selection[] {
   if (scenario.programs === undefined) {
     if (name === true) return [];
@@ -101,17 +104,21 @@ function selectPrograms({ scenario }: PreparedScenario, name: string | true): re
   );
 }
 
-/** A debugger takes seconds to list more. */
+/** The limit for source files announced to the debugger. With more files, the debugger takes seconds to list them. */
 const maxListedFiles = 2_000;
 
-/** A program in JavaScript may be compiled from TypeScript, which the debugger then finds by source maps. */
+/**
+ * Lists the source files to show in the debugger. For a JavaScript entry point it leaves out TypeScript files, because
+ * the debugger finds those through source maps.
+ */
 function sourceFilesOf(program: ProgramPlan, { folder }: PreparedScenario): readonly string[] {
   const endings = /\.[cm]?js$/.test(program.run ?? '') ? /\.[cm]?js$/ : /\.[cm]?[jt]sx?$/;
   try {
     const files = filesIn(projectFolderOf(program, defined(folder, 'the folder of the programs')));
     return files.filter((path) => endings.test(path)).slice(0, maxListedFiles);
   } catch (error) {
-    // The project may hold the unreadable folder of a database. Each file then appears when it is loaded.
+    // The project may contain an unreadable folder, such as a database's. The debugger then shows each file once it is
+    // loaded.
     if (error instanceof FileError) return [];
     throw error;
   }

@@ -10,13 +10,17 @@ import { runInterruptible } from '../simulator/sandbox/time-limit.ts';
 import type { Interrupts } from './terminal.ts';
 
 export interface InterruptibleRuns extends Interrupts {
-  /** Runs long synchronous code that a signal ends at once. Returns undefined then, and after an earlier signal. */
+  /**
+   * Runs synchronous code so that a signal aborts it at once. Returns undefined if a signal arrives during the call, or
+   * has arrived before.
+   */
   withInterrupts<Value>(action: () => Value): Value | undefined;
 }
 
 /**
- * The SIGINT handler of `node:vm`, which Node's REPL also keeps installed between scripts. Otherwise each script swaps
- * the handler twice, and a signal at that moment is lost or kills the process: one in eight did, with short runs.
+ * The SIGINT handler of `node:vm`. Like Node's REPL, we keep it installed between scripts. If we did not, each script
+ * would swap the handler twice, and a signal during a swap would be lost or kill the process. With short runs, that
+ * happened to one signal in eight.
  */
 interface SigintWatchdog {
   startSigintWatchdog(): void;
@@ -26,7 +30,10 @@ interface SigintWatchdog {
   stopSigintWatchdog(): boolean;
 }
 
-/** libuv delivers a signal to each event loop that has a handle for it. Only an internal binding opens one in a thread. */
+/**
+ * The code of a worker thread that turns SIGTERM into SIGINT. libuv delivers a signal to each event loop that has a
+ * handle for it, but a worker thread can open such a handle only through an internal binding.
+ */
 const forwardSigterm = `
   const { Signal } = require('internal/test/binding').internalBinding('signal_wrap');
   const onsignal = () => process.kill(process.pid, 'SIGINT');

@@ -5,7 +5,7 @@ import type { RunOptions, TimelineStep } from '../run/index.ts';
 import { nearest } from '../scenario/index.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Undefined if neither option is given. @throws InputError if `follow` matches no event. */
+/** Returns undefined without `--until` and `--follow`. @throws InputError if `follow` matches no event. */
 export function listEvents(
   options: RunOptions,
   violatingEvent: number | undefined,

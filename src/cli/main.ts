@@ -6,7 +6,7 @@ if (!process.features.require_module) {
   process.stderr.write(`tutti needs Node 20.19, 22.12 or newer; this is Node ${process.versions.node}.\n`);
   process.exitCode = 2;
 } else {
-  // Since Node 22.8. It saves a seventh of a short run, but cached code has no exact coverage.
+  // The compile cache (Node 22.8 and later) saves a seventh of a short run's time, but makes code coverage inexact.
   const loader: object & { enableCompileCache?(): void } = await import('node:module');
   if (!process.env.NODE_V8_COVERAGE) loader.enableCompileCache?.();
   const { main } = await import('./commands.ts');

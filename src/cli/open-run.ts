@@ -1,4 +1,7 @@
-/** The run that the tools of `replay`, such as `--logs` and `--exec`, look into: that of a failure file, or of a scenario and a seed. */
+/**
+ * Opens the run that `replay --logs`, `--exec` and similar options inspect. It comes from a failure file, a saved run,
+ * or a scenario with a seed.
+ */
 import { withInputErrors } from '../api/inputs.ts';
 import { changesSinceRecording } from '../failures/changes.ts';
 import type { Failure } from '../failures/failure.ts';
@@ -14,10 +17,12 @@ export type RunChoice = Parameters<typeof openFailure>[1];
 
 export interface OpenedRun {
   readonly prepared: PreparedScenario;
-  /** Undefined for a seed or a saved run, which need not fail, and leaves no failure file. */
+  /**
+   * Undefined if the run comes from a seed or from `tutti play`. Such a run may pass, and no failure file is written.
+   */
   readonly failure: Failure | undefined;
   readonly options: RunOptions;
-  /** Turns a mistake of the scenario into an InputError with its line. */
+  /** Runs `action`, and converts an error in the scenario to an InputError with a line number. */
   withErrors<Value>(action: () => Value): Value;
 }
 
@@ -44,7 +49,7 @@ function runOfSaved(saved: OpenedSavedRun): OpenedRun {
   return { prepared, failure: undefined, withErrors, options };
 }
 
-/** The warning for a run that is not the recorded one. */
+/** Returns the warning for a replay that differs from the recorded run, with the likely cause. */
 export function differenceText(failure: Failure, prepared: PreparedScenario): string {
   const { isChanged, sets, changedBinaries, isOnlyEnvironment } = changesSinceRecording(failure, prepared);
   const text = 'the run differs from the recorded one';

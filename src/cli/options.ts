@@ -1,7 +1,7 @@
 /**
- * Commands and their options as data. Each command lists its options in a table, from which commander gets the flags,
- * `--help` its text, and the command's code the types of the values: reading an option that no table declares does not
- * compile. Options that several commands share are defined here.
+ * Commands and their options as data. Each command lists its options in a table. The table provides Commander's flags,
+ * the text of `--help`, and the types of the values, so code that reads an undeclared option does not compile. Options
+ * that several commands share are defined here.
  */
 
 import { type Command, Option } from 'commander';
@@ -20,11 +20,11 @@ interface OptionSpec {
   readonly short?: string;
   /** The name of the value in `--help`; an option without one is a switch. */
   readonly value?: string;
-  /** Whether the value may be left out. It is then true. */
+  /** Whether the flag may be given without a value. The option's value is then `true`. */
   readonly isValueOptional?: true;
-  /** Whether it may be given several times. */
+  /** Whether the option may be given several times. Its value is then a list. */
   readonly isList?: true;
-  /** Whether it switches something off: `shrink` is then `--no-shrink`, and false when given. */
+  /** Whether the flag turns something off: the key `shrink` becomes `--no-shrink`, which sets the value to false. */
   readonly isNegated?: true;
   /** The heading of the option in `--help`. */
   readonly group?: string;
@@ -81,9 +81,10 @@ export function defineCommand<const Arguments extends readonly ArgumentSpec[], c
     const details = definition.details === undefined ? '' : `\n\n${definition.details}`;
     command.addHelpText('after', `\nExample:\n  ${definition.example}${details}`).action(async (...given) => {
       const { showSecrets = false, ...own } = command.opts();
-      // This option goes with all others, and no command reads it.
+      // `--show-secrets` is handled here and not passed to the command, so it can be combined with any other option.
       setShowsSecrets(showSecrets);
-      // Commander passes the options and the command last. Its defaults are dropped, or `allowOnly` would reject them.
+      // Keep only the options that the user typed, because `allowOnly` would reject Commander's defaults. Commander
+      // appends the options and the command to the positional arguments, so drop the last two of `given`.
       const typed = Object.entries(own).filter(([name]) => command.getOptionValueSource(name) === 'cli');
       const values = given.slice(0, -2).map(expandArgument) as ArgumentValues<Arguments>;
       onExit(await definition.action(...values, Object.fromEntries(typed) as OptionValues<Options>, terminal));
@@ -114,7 +115,7 @@ export function optionGroup<const Table extends OptionTable>(group: string, tabl
   ) as OptionTable as Table;
 }
 
-/** @throws InputError if an option is given that does not go with the option `mode`, such as `--exhaustive`. */
+/** @throws InputError if an option other than those in `allowed` is combined with `mode`, such as `--exhaustive`. */
 export function allowOnly<Request extends object>(
   request: Request,
   mode: keyof Request & string,
@@ -138,7 +139,7 @@ export function requireMode<Request extends object>(
 }
 
 export function conflictError(flag: string, other: string, remedy = 'leave one of them out'): InputError {
-  return InputError.of(flag, `cannot go with ${other}`, remedy);
+  return InputError.of(flag, `cannot be used with ${other}`, remedy);
 }
 
 export const protocolOption = {
@@ -166,7 +167,10 @@ export const scenarioOptions = optionGroup('Scenario:', {
   mutant: mutantOption,
 });
 
-export const verboseOption = { short: 'v', help: 'print all details, such as the ledger' } as const;
+export const verboseOption = {
+  short: 'v',
+  help: 'print all details, such as the delivery state of each message',
+} as const;
 
 export const jsonOption = { help: 'print one JSON object instead of text' } as const;
 
@@ -200,13 +204,13 @@ export const runAndExploreOptions = {
     seeds: {
       short: 'n',
       value: 'count',
-      help: 'number of runs for each scenario (default: 1 for run, 100 for explore); under chaos, explore counts the runs of the plan too',
+      help: 'number of runs for each scenario (default: 1 for run, 100 for explore); for explore, this includes the runs of the test plan',
     },
     seed: { short: 's', value: 'seed', help: "the first seed (default: 1; for a single run, the scenario's own)" },
     test: {
       value: 'name',
       isList: true,
-      help: 'only this test, all that begin with NAME/, or smoke, steps, pairs or random; explore adds the first run (repeatable)',
+      help: 'run only this test, the tests that begin with NAME/, or a stage: smoke, steps, pairs or random; explore also makes the first (profiling) run (repeatable)',
     },
   }),
   ...scenarioOptions,

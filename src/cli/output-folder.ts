@@ -1,6 +1,6 @@
 /**
- * Writes failure files and reports. An error does not end the command: it is reported once, results are still printed,
- * and the exit code shows it.
+ * Writes failure files and reports. A write error does not end the command: the error is reported once, the results are
+ * still printed, and the exit code shows the error.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,14 +23,17 @@ export class OutputFolder {
   readonly failedFiles = new Set<string>();
   /** Files that this command has written, with their texts. */
   readonly #written = new Map<string, string>();
-  /** Those of them that did not exist before. */
+  /** The written files that did not exist before this command. */
   readonly #created = new Set<string>();
   readonly #appended = new Set<string>();
   readonly #problems = new Map<string, ScenarioError>();
   readonly #onProblem: (problem: ScenarioError) => void;
   readonly #projects: readonly string[];
 
-  /** `onProblem` is called once for each kind of problem. The programs of `projects` do not see the files. */
+  /**
+   * `onProblem` is called once for each kind of write error. `projects` are the project folders of the simulated
+   * programs. Files written inside them are marked as output, which hides them from the programs.
+   */
   constructor(folder: string, onProblem: (problem: ScenarioError) => void, projects: readonly string[] = []) {
     this.path = folder;
     this.#projects = projects;
@@ -46,7 +49,7 @@ export class OutputFolder {
     return pathInFolder(this.path, name);
   }
 
-  /** Creates nothing. @throws InputError if the folder, or the one to create it in, is not writable. */
+  /** @throws InputError if the folder is not writable, or is missing and could not be created. Creates nothing. */
   requireWritable(): void {
     try {
       requireWritableFolder(this.path);
@@ -83,7 +86,7 @@ export class OutputFolder {
     });
   }
 
-  /** Removes all files that this command has created, except these. */
+  /** Removes the files that this command has created, except those in `names`. */
   removeCreatedExcept(names: ReadonlySet<string>): void {
     for (const name of this.#created) {
       if (names.has(name)) continue;
@@ -122,15 +125,17 @@ function* withLineEnds(lines: Iterable<string>): Generator<string> {
   for (const line of lines) yield `${line}\n`;
 }
 
-/** The first free name of `NAME-shrunk.json`, `NAME-shrunk-2.json` and so on. Shrinking overwrites no other failure. */
+/**
+ * Returns the first unused name of `NAME-shrunk.json`, `NAME-shrunk-2.json` and so on, so no failure is overwritten.
+ */
 export function unusedFileName(file: string): string {
   for (const each of possibleFileNames(file)) if (!existsSync(each)) return each;
   throw new Error('there is always another number');
 }
 
-/** The given file or one of its `-shrunk` siblings, if it has the same shrunk failure. */
+/** Returns `file` or one of its `-shrunk` siblings if it already holds the failure `given`, or else undefined. */
 export function fileWithSameFailure(given: Failure, file: string): string | undefined {
-  // Reading gives the keys the order in which they are compared.
+  // Serialize and parse the failure, so that its JSON keys have the same order as in a failure read from a file.
   const shrunk = readFailure(failureText(given), file) as Failure;
   if (hasSameFailure(file, shrunk)) return file;
   for (const each of possibleFileNames(file)) {
@@ -141,8 +146,8 @@ export function fileWithSameFailure(given: Failure, file: string): string | unde
 }
 
 /**
- * Writes a failure file in place of an earlier one of its key. If that has the same run of the same code in a
- * smaller form, it stays. Returns the name, which has a number if the preferred one is taken.
+ * Writes a failure file, replacing an earlier file for the same finding. The earlier failure is kept if it is a smaller
+ * form of the same run of the same code. Returns the file name, which gets a number if the preferred name is taken.
  */
 export function saveFailure(output: OutputFolder, preferredName: string, failure: Failure): string {
   const name = availableFileName(output.path, preferredName, failure);
@@ -153,7 +158,7 @@ export function saveFailure(output: OutputFolder, preferredName: string, failure
   return name;
 }
 
-/** Undefined if the file is missing or no valid failure file. */
+/** Returns undefined if the file is missing or is not a valid failure file. */
 function readExisting(file: string): Failure | undefined {
   try {
     const failure = readFailure(readText(file), file);
@@ -163,7 +168,9 @@ function readExisting(file: string): Failure | undefined {
   }
 }
 
-/** Only a shrunk failure has a `counterexample`. */
+/**
+ * Whether `existing` is the same run as `failure`, but shrunk further. Only a shrunk failure has a `counterexample`.
+ */
 function isSmaller(existing: Failure, failure: Failure): boolean {
   const { counterexample, fingerprint, files = {}, variations } = failure;
   if (Object.entries(files).some(([path, hash]) => (existing.files?.[path] ?? hash) !== hash)) return false;

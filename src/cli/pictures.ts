@@ -36,14 +36,17 @@ type Format = keyof typeof pictureOptions;
 const pageLimits: DiagramLimits = { rows: 300_000, nodes: 40, payloadLength: 32_000_000 };
 
 export interface RunToDraw extends Omit<PageRun, 'result'> {
-  /** The folder of its scenario. It gives the page its name. */
+  /** The folder of the run's scenario. The project name in the page's title is derived from it. */
   readonly folder: string;
   readonly options: RunOptions;
-  /** Undefined if the run passes. The run is executed again for the picture, and has to end in the same way. */
+  /**
+   * The key of the run's finding, or undefined if the run passed. Drawing repeats the run, and checks that the result
+   * still has this key.
+   */
   readonly key: FindingKey | undefined;
 }
 
-/** A run of a report, with the result that the search has found. */
+/** A run in the HTML report, with its result from the search. It can be drawn if it also is a `RunToDraw`. */
 export type ReportedRun = PageRun | (PageRun & RunToDraw);
 
 interface RecordedRun extends RunToDraw {
@@ -106,7 +109,7 @@ function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
   const { options, key } = run;
   const recorded = { ...run, ...recordDiagram(options, limits, key, run.counterexample?.isMinimal) };
   if (isSameKey(firstKeyOf(recorded.result), key)) return recorded;
-  const warning = `This is not the original run, whose result was ${key === undefined ? 'passed' : describeKey(key)}: the code has changed, or is not deterministic.`;
+  const warning = `This is not the original run, which ${key === undefined ? 'passed' : `had the finding "${describeKey(key)}"`}: the code has changed, or is not deterministic.`;
   return { ...recorded, counterexample: undefined, file: undefined, warning };
 }
 
@@ -121,20 +124,22 @@ export function runPage(run: RunToDraw): string {
   return pageOfRun(record(run, pageLimits));
 }
 
-/** Each picture costs a run or two. */
+/** The limit for pictures in one report, because drawing each one repeats its run once or twice. */
 const maxPictures = 20;
 
 interface ReportOptions {
-  /** That of the scenarios. */
+  /** The folder of the scenarios. */
   readonly folder: string;
   readonly terminal: Terminal;
-  /** A finding that is not drawn by then has only its timeline. The worst finding is always drawn. */
+  /**
+   * After this deadline, the remaining findings get a text timeline but no picture. The worst finding is always drawn.
+   */
   readonly deadline?: Deadline | undefined;
 }
 
 /**
- * The report with all its runs, and then again after each picture. A picture executes its run again, so a signal may
- * end the process at any time.
+ * Yields the HTML report without pictures, and then a new version after each picture. Drawing repeats a run and is
+ * slow, so the caller saves each version in case a signal ends the process.
  */
 export function* reportPages(
   runs: readonly ReportedRun[],
@@ -157,11 +162,14 @@ export function* reportPages(
   }
 }
 
-/** The finding of the search stays in the report, also if the run now ends in another way. */
+/**
+ * Adds a picture to a run of the report. If the replay has a different result, the original finding stays, with a
+ * warning.
+ */
 function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
   try {
     const { diagram, warning, result, hasPages } = record(run, limits);
-    if (warning !== undefined) return { ...run, warning: 'Not drawn: the replay ends in another way.' };
+    if (warning !== undefined) return { ...run, warning: 'Not drawn: the replay has a different result.' };
     const { timeline } = result;
     const screens = run.screens ?? (hasPages ? drawScreens(run.options, result) : undefined);
     return { ...run, result: { ...run.result, timeline }, screens, picture: pictureOf(diagram) };
@@ -173,7 +181,7 @@ function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
 
 export function failureToDraw(failure: Failure, prepared: PreparedScenario, command: string): RunToDraw {
   const { violation, counterexample, expect } = failure;
-  // A saved failure expects `passed` once its bug is fixed.
+  // A regression file has `expect: passed`, because its bug is fixed. Its run should have no finding.
   const key = expect === 'passed' ? undefined : violation.key;
   return {
     options: replayOptionsOf(failure, prepared),
@@ -184,7 +192,7 @@ export function failureToDraw(failure: Failure, prepared: PreparedScenario, comm
   };
 }
 
-/** The files that the user has written for a run, as far as the scenario names them. */
+/** Returns the user's source files that the scenario names, so that no output file overwrites one. */
 export function inputFilesOf({ file, folder = '.', scenario, protocolSpecifier }: PreparedScenario) {
   const paths = [
     ...[scenario.compose].flat(),

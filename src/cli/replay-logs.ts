@@ -22,7 +22,7 @@ interface LogsRequest extends RunChoice {
 
 type Until = EventFilter['until'];
 
-/** The exit code says nothing about the run, so that a pipeline with `pipefail` works. */
+/** Returns exit code 0 even if the run fails, so that `tutti replay --logs | grep` works with `pipefail`. */
 export function replayLogs(given: string, request: LogsRequest, until: Until, terminal: Terminal): ExitCode {
   allowOnly(request, 'logs', ['found', 'protocol', 'set', 'until', 'json']);
   terminal.progress(`${given}  replaying`);
@@ -41,7 +41,10 @@ export function replayLogs(given: string, request: LogsRequest, until: Until, te
   return ExitCode.ok;
 }
 
-/** The faults of all nodes stay: the crash of a database explains the log of its client. */
+/**
+ * Runs and collects the output of the chosen nodes. Faults are kept for all nodes, because the crash of a database, for
+ * example, explains the log of its client.
+ */
 function record(options: RunOptions, { logs }: LogsRequest, until: Until) {
   const names = nodeNamesOf(options);
   const nameOf = (id: number) => names[id - 1] ?? 'the environment';
@@ -73,7 +76,7 @@ function nodesOf(name: string, nodes: readonly string[], options: RunOptions): s
   throw InputError.of('--logs', message, `it has ${listNames(known)}`);
 }
 
-/** One object, in pieces: a whole log may exceed the longest string. */
+/** Yields one JSON object in pieces, because the complete log may exceed the maximum string length. */
 function* jsonLines(head: object, lines: Iterable<LogLine>): Generator<string> {
   let previous = `${JSON.stringify(head).slice(0, -1)},"logs":[`;
   let separator = '';

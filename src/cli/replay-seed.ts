@@ -1,6 +1,6 @@
 /**
- * `tutti replay SCENARIO.yaml` for a run that does not fail, and so has no failure file. It shows what the faults have
- * hit, which a user needs to aim them. With `--set`, the run may still have a finding.
+ * `tutti replay SCENARIO.yaml` for a run that does not fail, and so has no failure file. It shows what each fault hit,
+ * which helps the user to adjust the faults' times and targets. With `--set`, the run may still have a finding.
  */
 
 import { withExplanations, withTimeline } from '../explain/index.ts';

@@ -73,13 +73,13 @@ export interface ReportRequest {
   readonly environment: Environment;
   /** Errors that were printed before, for the JSON report. */
   readonly knownErrors?: readonly ErrorJson[];
-  /** The failures were not printed when they were found. */
+  /** Whether to print the failures with the summary, because they were not printed when they were found. */
   readonly showsFailures?: boolean;
-  /** The pictures with screens that were written, by their names. */
+  /** The screenshots of browser clients that were written, by file name. */
   readonly screens?: ReadonlyMap<string, Markup> | undefined;
   /** Runs that the HTML report shows after the findings, such as those with an expected finding. */
   readonly otherRuns?: readonly ReportedRun[];
-  /** The end of `--for`. */
+  /** The time at which the limit of `--for` expires. */
   readonly deadline?: Deadline;
 }
 
@@ -102,7 +102,7 @@ function printExploration(
 ): void {
   const { results, batches } = exploration;
   const { colors } = terminal;
-  // Without any run, the summary is still useful, unless an error explains it.
+  // Print the summary even if nothing ran, unless an error already explains why nothing ran.
   if (batches.length > 0 || (results.errors.length === 0 && results.bug === undefined)) {
     const options = { colors, out: output.path, unwritten: output.failedFiles, screens, isVerbose };
     if (showsFailures) for (const text of foundTexts(exploration, options)) terminal.print(text);
@@ -147,7 +147,7 @@ export function writeReports(exploration: ExplorationSummary, request: ReportReq
   if (request.reporters.has('github') && summary !== '') {
     appendSummary(summary, jobSummary(exploration, errors(), output.path), terminal);
   }
-  // Last, because its pictures execute the failures again.
+  // The HTML report comes last, because drawing its pictures repeats the failing runs, which is slow.
   if (request.reporters.has('html')) {
     const page = reportFiles(results.shard).html;
     const errorTexts = errors().map(({ file, message }) => `${file}: ${message}`);
@@ -172,11 +172,11 @@ function writeFiles(
   if (wanted.has('blob')) output.writeChunks(files.blob, joinLines(blobLines(results)));
   if (wanted.has('ndjson')) output.writeChunks(files.ndjson, joinLines(runLines(exploration)));
   if (wanted.has('junit')) output.write(files.junit, junitText(exploration, errors(), output.path));
-  // Last, because it lists files that could not be written.
+  // The JSON report comes last, because it lists the files that could not be written.
   if (wanted.has('json')) output.writeChunks(files.json, json());
 }
 
-/** Each version of the page has more pictures than the one before. */
+/** Returns successive versions of the HTML report, each with one more picture. */
 function htmlPages(
   { batches, failures, known, results, tables: planTables }: ExplorationSummary,
   errors: readonly string[],
@@ -201,7 +201,7 @@ function htmlPages(
     ),
   );
   const overview = { batches: batches.map(({ batch }) => batch), notes, tables, known, results };
-  // A shard may name any folder.
+  // This path may come from an untrusted shard file, so it is checked below.
   const folder = dirname(results.suites.at(-1)?.file ?? '.');
   return reportPages([...runs, ...otherRuns], overview, {
     folder: isTrustedPath(folder) ? folder : '.',
@@ -238,11 +238,14 @@ function appendSummary(path: string, text: string, terminal: Terminal): void {
 
 export interface ShardOption {
   readonly shard: Shard;
-  /** `--shard`, or the names of environment variables. */
+  /** Where the shard was set: `--shard`, or the names of environment variables. */
   readonly from: string;
 }
 
-/** The shard from `--shard` or the environment. Undefined: run all seeds. @throws InputError for a wrong shard. */
+/**
+ * Reads the shard from `--shard` or the environment. Returns undefined if the search is not sharded. @throws InputError
+ * for an invalid shard.
+ */
 export function readShardOption(option: string | undefined, environment: Environment): ShardOption | undefined {
   if (option !== undefined) return { shard: parseShard(option, '--shard'), from: '--shard' };
   const { TUTTI_SHARD: shard, JOB_COMPLETION_INDEX: podIndex, TUTTI_SHARDS: pods } = environment;

@@ -19,9 +19,10 @@ import type { Terminal } from './terminal.ts';
 
 export type DrawnRun = PageRun & RunToDraw;
 
-/** The first run of each key. If the command makes only one run, that one. */
+/** Returns the first run for each distinct finding. If the command makes only one run, returns it even if it passed. */
 export function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): DrawnRun[] {
-  // A variation has another scenario and schedule. `tutti replay` saves it as a failure, which can be drawn.
+  // For a regression, only the recorded run can be drawn here, because each variation has its own scenario and
+  // schedule. `tutti replay` saves a failing variation as a failure file, which can then be drawn.
   const drawable = one.regression === undefined ? runs : runs.filter(({ seed }) => seed === one.runs[0]?.seed);
   const findings = drawable.flatMap((run, nth) => {
     const planned = defined(one.runs[nth], 'the plan of a run');

@@ -22,11 +22,11 @@ interface RunSelection {
 /** A scenario with its runs, or a regression with its recorded run and its variations. */
 export interface ScenarioRuns {
   readonly prepared: PreparedScenario;
-  /** The name in results. */
+  /** The name under which the results are reported. */
   readonly name: string;
   readonly runs: readonly PlannedRun[];
   readonly regression?: Regression;
-  /** Has only this scenario or regression. */
+  /** The input for `explore`, with only this scenario or regression. */
   readonly plan: ExplorePlan;
 }
 
@@ -60,12 +60,19 @@ function runsOf(prepared: PreparedScenario, seed: string, { test }: RunSelection
   }));
 }
 
-/** @throws InputError unless the scenario has a plan. `what` is the option or command that needs one. */
+/**
+ * @throws InputError if the scenario lacks `chaos`, and so has no test plan. `what` is the option or command to name in
+ * the error.
+ */
 export function requireChaos({ scenario, file }: PreparedScenario, what: string): void {
-  if (scenario.chaos === undefined) throw InputError.of(what, `${file} has no plan`, 'add chaos: everything to it');
+  if (scenario.chaos === undefined)
+    throw InputError.of(what, `${file} has no test plan`, 'add chaos: everything to it');
 }
 
-/** Makes the plan's first run. @throws InputError if the scenario has no plan, or does not fit its system. */
+/**
+ * Profiles the system in one run, and builds the test plan. @throws InputError if the scenario has no test plan, or
+ * does not match its system.
+ */
 export function measurePlan(prepared: PreparedScenario, what: string, hooks?: ProfilingHooks): TestPlan {
   requireChaos(prepared, what);
   try {
@@ -76,10 +83,10 @@ export function measurePlan(prepared: PreparedScenario, what: string, hooks?: Pr
 }
 
 /**
- * The seeds to run. Without `count`, that is `start` or the scenario's own seed. With it, the seeds are
- * consecutive numbers from `start` or 1.
+ * Returns the seeds to run. Without `count`, the only seed is `start` or the scenario's own seed. With `count`, the
+ * seeds are consecutive numbers from `start` or 1.
  *
- * @throws InputError for a wrong seed or count.
+ * @throws InputError for an invalid seed or count.
  */
 export function batchSeeds(
   scenarioSeed: string,

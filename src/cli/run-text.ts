@@ -86,7 +86,10 @@ export function rerunOf(
   return repeatCall(file, result, Object.fromEntries(repeated));
 }
 
-/** Each scenario was printed when it was done. `reachedUs` is the virtual time of an interrupted run. */
+/**
+ * Prints the final summary, after the results of all scenarios. `reachedUs` is the virtual time that an interrupted run
+ * had reached.
+ */
 export function printEnd(
   summary: ExplorationSummary,
   reachedUs: number,

@@ -4,7 +4,9 @@ import { readText } from '../files/read.ts';
 import { shippedScenarios } from '../installation/shipped-scenarios.ts';
 import { nameOfScenario } from '../scenario/parse.ts';
 
-/** The files of each name. The user's own files hide a scenario of the same name that comes with tutti. @throws FileError */
+/**
+ * Maps each scenario name to its files. A scenario of the user hides a built-in one of the same name. @throws FileError
+ */
 export function scenariosByName(ownFiles: readonly string[]): ReadonlyMap<string, readonly string[]> {
   const byName = new Map<string, readonly string[]>();
   for (const file of ownFiles) {
@@ -15,7 +17,7 @@ export function scenariosByName(ownFiles: readonly string[]): ReadonlyMap<string
   return byName;
 }
 
-/** Relative if the path is inside the current folder. */
+/** Returns a relative path if the file is inside the current folder, and the absolute path if it is not. */
 export function shortPath(absolutePath: string): string {
   const near = relative('.', absolutePath);
   return near.startsWith('..') ? absolutePath : near;

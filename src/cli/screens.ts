@@ -1,4 +1,4 @@
-/** The pictures of pages: beside each failure file of a search, and beside the error of a page that does not work. */
+/** Writes screenshots of browser clients: one beside each failure file, and one for an error in a page. */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { prepareFailure } from '../failures/file.ts';
@@ -16,7 +16,10 @@ import type { InterruptibleRuns } from './interruptible-runs.ts';
 import type { OutputFolder } from './output-folder.ts';
 import type { Terminal } from './terminal.ts';
 
-/** The screens at the first finding of the report, or at `stopPoint`. Undefined if no page has started by then. */
+/**
+ * Draws the browser screens at `stopPoint`, by default at the first finding. Returns undefined if no browser page has
+ * started by then.
+ */
 export function drawScreens(
   options: RunOptions,
   report: FailureReport,
@@ -29,8 +32,8 @@ export function drawScreens(
 }
 
 /**
- * Each picture costs a run, so the worst findings come first. Only the worst may begin after the deadline. Returns the
- * written pictures, by the names of their files.
+ * Writes a screenshot for each failure with browser clients, and returns the pictures by file name. Each one repeats a
+ * run, so the worst findings come first. The deadline applies only once the first picture is written.
  */
 export function writeScreensOfFailures(
   failures: readonly FoundFailure[],

@@ -16,7 +16,7 @@ export type StreamName = 'stdout' | 'stderr';
 
 /** The output of a command. Control characters in the texts are escaped. */
 export interface Terminal {
-  /** For `print`. Errors have no colours, so that terminals recognize their `file:line`. */
+  /** The colours for `print`. Errors are not coloured, so that terminals recognize their `file:line`. */
   readonly colors: Colors;
   /** Prints results to stdout and adds a line end. */
   print(text: string): void;
@@ -24,11 +24,14 @@ export interface Terminal {
   log(text: string): void;
   /** Prints one workflow command for GitHub Actions. `print` and `log` escape such commands. */
   annotate(stream: StreamName, command: string): void;
-  /** Writes bytes unchanged. Undefined unless the stream is redirected to a file: a pipe may end at a terminal. */
+  /**
+   * Returns a function that writes raw bytes, if the stream is redirected to a file. Returns undefined for a terminal,
+   * and for a pipe, which may lead to a terminal.
+   */
   fileWriter(stream: StreamName): ((bytes: Uint8Array) => void) | undefined;
   /** Shows a progress line on stderr. The next output replaces it. Without a terminal it is printed once a minute. */
   progress(text: string): void;
-  /** Returns the line that the user types. It is absent if nobody can answer. */
+  /** Returns the line that the user types. This method is absent if the terminal is not interactive. */
   ask?(question: string): Promise<string>;
 }
 
@@ -68,7 +71,7 @@ export function processTerminal(): Terminal {
     },
     ...(isInteractive && isatty(0) && { ask }),
   };
-  // Protocol code prints to stderr, so that the output of `--json` stays one object.
+  // Redirect console output of protocol code to stderr, so that stdout has only the one object of `--json`.
   for (const method of ['log', 'info', 'debug', 'warn', 'error'] as const) {
     console[method] = (...values: unknown[]) => terminal.log(format(...values));
   }
@@ -76,7 +79,7 @@ export function processTerminal(): Terminal {
   return terminal;
 }
 
-/** The terminal itself edits the line, so Ctrl-C ends the process as usual. The end of the input is an empty answer. */
+/** Reads a line without raw mode, so that Ctrl-C ends the process as usual. At the end of the input, returns ''. */
 async function ask(question: string): Promise<string> {
   const { createInterface } = await import('node:readline');
   process.stderr.write(safeOutput(question));
@@ -90,7 +93,7 @@ async function ask(question: string): Promise<string> {
 const progressEveryMs = 60_000;
 
 function exitOnWriteError(error: NodeJS.ErrnoException): void {
-  // The reader has closed the pipe, as `head` does: this is no error.
+  // The reader has closed the pipe, as `head` does. This is not an error.
   if (error.code === 'EPIPE') process.exit();
   process.stderr.write(`tutti: cannot write results to stdout (${error.code ?? error.message})\n`);
   process.exit(ExitCode.usage);
@@ -117,7 +120,7 @@ function isEnabled(name: 'NO_COLOR' | 'CI'): boolean {
 }
 
 export interface Interrupts {
-  /** The first signal interrupts it. */
+  /** The first signal marks this deadline as interrupted. */
   readonly deadline: Deadline;
   /** Restores the default effect of the signals. */
   stop(): void;
@@ -129,7 +132,10 @@ export const stopSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM'];
 /** One Ctrl-C may arrive twice, from the terminal and from npx. */
 const duplicateSignalMs = 1_000;
 
-/** After an interrupt, call this before signals get their default effect back. */
+/**
+ * Waits until a duplicate of the Ctrl-C signal can no longer arrive. Call it after an interrupt and before
+ * `Interrupts.stop`, or the duplicate would kill the process.
+ */
 export function awaitDuplicateSignal(): Promise<void> {
   return setTimeout(duplicateSignalMs);
 }

@@ -1,6 +1,7 @@
 /**
- * The files of `--trace` and `--pcap`. They are written while the run happens, and survive a crash of this process. But
- * masking needs whole streams, so masked entries are written when the run ends or is interrupted.
+ * Writes the files of `--trace` and `--pcap`. Entries are written during the run, so they survive a crash of this
+ * process. The exception is a run with secrets: masking needs complete streams, so its entries are written when the run
+ * ends or is interrupted.
  */
 
 import type { Secrets } from '../base/secrets.ts';
@@ -45,7 +46,9 @@ export interface TraceFile {
   close(): ScenarioError | undefined;
 }
 
-/** Makes one run, and writes the requested files. @throws InputError if one is incomplete. */
+/**
+ * Makes one run, and writes the requested trace files. @throws InputError if a file could not be written completely.
+ */
 export function withTrace<Ran extends { readonly result: RunResult }>(
   request: TraceRequest,
   { scenario, system, mutant, schedule }: RunOptions,
@@ -64,7 +67,7 @@ export function withTrace<Ran extends { readonly result: RunResult }>(
 }
 
 /**
- * Undefined if no file is requested.
+ * Opens the files of `--trace` and `--pcap`. Returns undefined if neither is requested.
  *
  * @throws InputError if the system has no traffic to capture; FileError if a file cannot be written.
  */
@@ -122,7 +125,7 @@ class MaskingTracer implements Tracer {
     else this.#isCutShort = true;
   }
 
-  /** Returns an error if entries are missing. */
+  /** Masks and writes the buffered entries. Returns an error if the buffer overflowed, so that entries are missing. */
   flush(): ScenarioError | undefined {
     for (const entry of maskedEntries(this.#held.splice(0), this.#secrets)) this.#write(entry);
     if (!this.#isCutShort) return undefined;
@@ -148,7 +151,7 @@ function openBuffered(path: string, consequence: string) {
     }
   };
   const flush = () => {
-    // Cleared first: an interrupt may end this function, and no record must be written twice.
+    // Empty the buffer before writing, so that no record is written twice if an interrupt aborts this function.
     const records = pending.splice(0);
     pendingBytes = 0;
     attempt(() => file.write(Buffer.concat(records)));

@@ -1,4 +1,4 @@
-/** Runs the variations of a replay in this thread, and saves those that fail. */
+/** Runs the variations of a replayed failure (the same faults with other timing), and saves those that fail. */
 import { dirname } from 'node:path';
 import type { ExplainedFailure, Failure } from '../failures/failure.ts';
 import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
@@ -20,14 +20,19 @@ import { type Terminal, toolVersion } from './terminal.ts';
 
 export interface DecidedReplay {
   readonly replayed: Replay;
-  /** The paths of the files with the findings of variations. */
+  /** The path of the failure file that was written for each failing variation. */
   readonly saved: ReadonlyMap<ExplainedFailure, string>;
-  /** The path of the file with `Replay.recordedAgain`. */
+  /**
+   * The path of the new failure file, if the finding recurred in a run that differs only because of the environment.
+   */
   readonly recordedAgain: string | undefined;
   readonly exitCode: ExitCode;
 }
 
-/** After an interrupt, the result has the variations so far. */
+/**
+ * Runs variations if the replay needs them, and computes the exit code. After an interrupt, the result covers the
+ * variations that have finished.
+ */
 export async function decideReplay(
   opened: PreparedFailure,
   recorded: Replay,

@@ -12,7 +12,7 @@ import type { TraceFile } from './trace-file.ts';
 interface WatchContext {
   readonly terminal: Terminal;
   readonly trace: TraceFile | undefined;
-  /** Gets the virtual time that the run in progress has reached, and 0 once the run has a result. */
+  /** Called with the virtual time that the current run has reached, and with 0 once that run has finished. */
   readonly onReached: (virtualUs: number) => void;
 }
 
@@ -42,7 +42,7 @@ export function watchRuns(planned: ScenarioRuns, context: WatchContext): TaskWra
   };
 }
 
-/** A traced command makes only one run. */
+/** Starts the trace of the first run. `--trace` and `--pcap` are allowed only if the command makes a single run. */
 function beginTrace(trace: TraceFile, { prepared, runs }: ScenarioRuns) {
   const run = defined(runs[0], 'the traced run');
   const { scenario, system, mutant } = scenarioOfRun(prepared, run);

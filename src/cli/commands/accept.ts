@@ -22,19 +22,20 @@ import type { Terminal } from '../terminal.ts';
 
 const acceptOptions = {
   reason: { value: 'text', help: 'why the findings are acceptable, or their ticket (required)' },
-  set: { ...setOption, help: 'the --set of the search, if the findings need it (repeatable)' },
+  set: { ...setOption, help: 'the --set values of the search, if the findings need them (repeatable)' },
 } as const;
 
 export const acceptCommand = defineCommand({
-  arguments: [{ syntax: '<files...>', help: 'failure files of bugs that you live with' }],
+  arguments: [{ syntax: '<files...>', help: 'failure files of bugs that you will not fix now' }],
   options: acceptOptions,
   example: "tutti accept failures/FILE.json --reason 'ticket 123'",
   details: `Replays each failure, and adds its finding to \`known\` in its scenario, with the fault classes that it needs.
-Comments stay. A finding that has an entry only gets the further classes. After an error, nothing is written.
+Comments in the scenario are kept. If the finding is already listed, only the missing fault classes are added.
+If there is an error, no file is changed.
 
 Exit codes:
-  0   the findings are known
-  2   wrong options, or a finding that is gone or cannot be known
+  0   the findings are now listed as known
+  2   wrong options, or a finding that no longer occurs or cannot be accepted
   70  a bug in tutti`,
   action: acceptFailures,
 });
@@ -62,7 +63,7 @@ function acceptFailures(
 
 interface Addition {
   readonly scenarioFile: string;
-  /** The real path of that file. */
+  /** `scenarioFile` with symbolic links resolved. */
   readonly path: string;
   readonly entry: KnownFinding;
 }
@@ -86,38 +87,42 @@ function isOneLine(text: string): boolean {
   return text.trim() !== '' && !hasControls;
 }
 
-/** A search writes their files beside those of its findings. @throws InputError if there are no others. */
+/**
+ * Drops the files that only record a process exit that the injected fault allows. A search writes them to the same
+ * folder as real failures, so a glob matches both.
+ * @throws InputError if no file remains.
+ */
 function withoutAllowedExits(all: readonly { readonly file: string; readonly failure: Failure }[]) {
   const findings = all.filter(({ failure }) => !isAllowedExit(failure.violation));
   if (findings.length > 0) return findings;
   throw InputError.of(
     itemAt(all, 0).file,
-    'is an exit that a fault allows, so it fails no search',
+    'records a process exit that the injected fault allows, so there is nothing to accept',
     'leave this file out',
   );
 }
 
-/** @throws InputError unless an entry of `known` can waive the file's finding. */
+/** Reads a failure file. @throws InputError if its finding cannot be listed under `known`. */
 function readAcceptable(file: string): Failure {
   const failure = readFailure(readText(file), file);
   if (!('schedule' in failure)) throw new InputError([failure]);
   if (failure.expect === 'passed') {
-    const remedy = 'to live with its bug again, delete the regression, and accept the failure of a new search';
-    throw InputError.of(file, 'is a regression, and no known finding exempts a regression', remedy);
+    const remedy = 'to accept this bug, delete the regression file, run tutti explore, and accept the new failure file';
+    throw InputError.of(file, 'is a regression test, and `known` does not apply to regression tests', remedy);
   }
   if (!isOneLine(Object.values(failure.violation.key).join()))
-    throw InputError.of(file, 'the key is not one line of text', 'use the file as tutti wrote it');
+    throw InputError.of(file, 'the key of its finding is not one line of text', 'use the file as tutti wrote it');
   return failure;
 }
 
-/** @throws InputError if the scenario is missing, or is not the user's. */
+/** Returns the scenario file of a failure. @throws InputError if it is missing or not in the user's project. */
 function writableScenarioOf(failure: Failure, file: string): string {
   if (failure.scenarioFile === undefined)
     throw InputError.of(file, 'names no scenario file', 'put the scenario in a file, and explore that file');
   trustProjectAround(file);
   const scenarioFile = findScenarioFile(failure, file);
   if (scenarioFile === undefined || !isUsersFile(scenarioFile)) {
-    const message = `its scenario ${JSON.stringify(failure.scenarioFile)} is no file of your project`;
+    const message = `its scenario ${JSON.stringify(failure.scenarioFile)} is not a file of your project`;
     throw InputError.of(file, message, 'run tutti in the project of the failure, or explore your own scenario again');
   }
   if (isProtocolModule(scenarioFile)) {
@@ -127,7 +132,7 @@ function writableScenarioOf(failure: Failure, file: string): string {
   return scenarioFile;
 }
 
-/** @throws InputError if writing the text back would change other bytes. */
+/** @throws InputError if the file is not valid UTF-8, because writing the text back would then corrupt it. */
 function readScenario(file: string): string {
   const text = readText(file);
   if (text.includes('\uFFFD')) throw InputError.of(file, 'has bytes that are not UTF-8', 'save the file as UTF-8');
@@ -136,7 +141,7 @@ function readScenario(file: string): string {
 
 const changeTexts: Readonly<Record<AddedKnown['change'], string>> = {
   added: 'has a new known finding',
-  widened: 'now accepts a known finding under further faults',
+  widened: 'now accepts a known finding under more fault classes',
   none: 'accepts this finding already',
 };
 

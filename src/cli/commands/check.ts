@@ -14,14 +14,17 @@ import { type Terminal, toolVersion } from '../terminal.ts';
 const checkOptions = {
   delivery: { value: 'guarantee', help: 'exactly-once (default), at-least-once or at-most-once' },
   order: { value: 'claims', help: 'none, or some of total,per-sender,causal,real-time (default: all)' },
-  uniform: { value: 'true|false', help: 'whether the deliveries of `stopped` nodes count (default: true)' },
+  uniform: {
+    value: 'true|false',
+    help: 'whether a message that a `stopped` node delivered must reach the others (default: true)',
+  },
   to: { value: 'receivers', help: 'members (default), subscribed, connected (pub/sub) or one (a work queue)' },
   persisted: { value: 'true|false', help: 'whether messages survive restarts of servers (default: true)' },
   history: { value: 'extent', help: 'what a final read returns: all, the newest (100), the recent (1d) or none' },
   latency: { value: 'duration', help: 'the longest time from sending to delivery; lines need a `time`' },
   healWithin: { value: 'duration', help: 'the time to recover from each fault (default: 3m)' },
-  complete: { help: 'the log has every broadcast, join and fault: nothing else explains a delivery or a loss' },
-  unfinished: { help: 'messages are under way when the recording begins or ends: do not expect those everywhere' },
+  complete: { help: 'assume that the log records every broadcast, join and fault' },
+  unfinished: { help: 'do not require delivery of messages that are in flight when the log begins or ends' },
   json: jsonOption,
 } as const;
 
@@ -33,12 +36,12 @@ export const checkCommand = defineCommand({
   0   passed
   1   failed
   2   wrong options, or a file that cannot be read
-  3   inconclusive: nothing was delivered, or an acknowledged message is undecided
+  3   inconclusive: nothing was delivered, or the log does not show whether an acknowledged message was lost
   70  a bug in tutti`,
   action: checkAndPrint,
 });
 
-/** @throws InputError or FileError if a file is no history. */
+/** @throws InputError or FileError if a file cannot be read as a history. */
 function checkFiles(files: readonly string[], options: CheckOptions, terminal: Terminal): CheckResult {
   const recording = new Recording();
   for (const file of files) {

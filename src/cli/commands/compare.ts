@@ -1,4 +1,6 @@
-/** `tutti compare`: one table of the guarantees that several protocols keep under three models, and of their costs. */
+/**
+ * `tutti compare`: prints a table of the guarantees that each protocol keeps under three fault models, with its costs.
+ */
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { failureText } from '../../failures/file-text.ts';
@@ -43,11 +45,13 @@ const compareOptions = {
 } as const;
 
 export const compareCommand = defineCommand({
-  arguments: [{ syntax: '[protocol...]', help: 'names or files, each as PROTOCOL[+MUTANT] (default: all of tutti)' }],
+  arguments: [
+    { syntax: '[protocol...]', help: 'names or files, each as PROTOCOL[+MUTANT] (default: all built-in protocols)' },
+  ],
   options: compareOptions,
   example: 'tutti compare ./my-protocol.ts skeen rooms',
-  details: `Each protocol is tested for all guarantees under the same three models, whatever it claims and assumes.
-A violated guarantee is a result, so the exit code is 0. It is 3 if a cell is inconclusive.`,
+  details: `Each protocol is tested for all guarantees under the same three fault models, whatever it claims and assumes.
+The exit code is 0 even if a guarantee is violated. It is 3 if a cell of the table is inconclusive.`,
   action: compareProtocols,
 });
 
@@ -94,7 +98,10 @@ async function compareProtocols(
   }
 }
 
-/** A protocol and its flawed twin often share a name, so the second gets a number. @throws InputError */
+/**
+ * Loads the protocols to compare. If names repeat, as with a protocol and a modified copy, the later ones get a number:
+ * `rooms_2`. @throws InputError
+ */
 function candidatesOf(given: readonly string[]): readonly Candidate[] {
   const counts = new Map<string, number>();
   return [...new Set(given)].map((word) => {

@@ -43,7 +43,7 @@ export const exhaustiveOptions = optionGroup('Exhaustive search:', {
   deviations: {
     short: 'd',
     value: 'count',
-    help: 'delayed or lost packets, crashes and power losses in one run, at most (default: 2)',
+    help: 'maximum number of delayed or lost packets, crashes and power losses per run (default: 2)',
   },
 });
 

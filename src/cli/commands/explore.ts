@@ -1,6 +1,6 @@
 /**
- * `tutti explore`: replays regressions, runs the plan and many seeds on all cores, and shrinks the failures. In CI,
- * each machine may run one shard of the seeds.
+ * `tutti explore`: replays the regression tests, runs the test plan and many seeds on all cores, and shrinks the
+ * failures. In CI, the search can be split into shards, one per machine.
  */
 
 import { availableParallelism } from 'node:os';
@@ -59,20 +59,23 @@ const exploreOptions = {
       value: 'time',
       help: 'search and shrink for this time, such as 10m',
     },
-    stopOnFirst: { help: 'end with the first failure' },
-    shard: { value: 'i/n', help: 'run only the i-th of n parts of the plan and the seeds (default: TUTTI_SHARD)' },
-    selfCheck: { value: 'fraction', help: 'fraction of the runs to repeat and compare (default: 2%)' },
+    stopOnFirst: { help: 'stop at the first failure' },
+    shard: { value: 'i/n', help: 'run only the i-th of n parts of the tests and seeds (default: TUTTI_SHARD)' },
+    selfCheck: { value: 'fraction', help: 'fraction of the runs to repeat as a determinism check (default: 2%)' },
     shrink: { isNegated: true, help: 'do not shrink failures' },
   }),
   ...optionGroup('Pull requests:', {
-    base: { value: 'dir', help: 'fail only for findings that are new or worse than in this built checkout' },
+    base: {
+      value: 'dir',
+      help: 'fail only for findings that are new or worse than in this checkout of the base branch (build it first)',
+    },
   }),
   ...optionGroup('Output:', { reporter: reporterOption }),
   ...optionGroup('Workers:', {
     workers: workersOption,
     timeout: {
       value: 'time',
-      help: 'give up a run that takes so long (default: 5m for programs, more with many tests)',
+      help: 'abort a run after this much wall time (default: 5m for programs, more with many tests)',
     },
   }),
   ...exhaustiveOptions,
@@ -84,11 +87,12 @@ export const exploreCommand = defineCommand({
   arguments: [scenariosArgument],
   options: exploreOptions,
   example: 'tutti explore tutti.yaml --for 5m',
-  details: `Under chaos, the default is the smoke tests, and as much more as about five minutes of CPU time buy.
+  details: `For a scenario with the key chaos, the default is the smoke tests, plus as many other tests as fit into
+about five minutes of CPU time.
 
 Exit codes:
   0    passed
-  1    failed: a finding has no waiver
+  1    failed: there is a finding that the scenario neither expects nor lists as known
   2    wrong options, scenario or protocol, or a report could not be written
   3    inconclusive: the report gives the reason and the remedy
   4    a repeated run differs from the first one
@@ -117,7 +121,7 @@ export async function exploreScenarios(
 
   const projects = plan.scenarios.flatMap(({ prepared }) => prepared.system.projects ?? []);
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)), projects);
-  // Fails now rather than after hours of exploring.
+  // Check the output folder now, so that the command does not fail after hours of searching.
   if (request.out !== undefined) output.requireWritable();
   if (plan.scenarios.every(({ prepared }) => !prepared.system.cost.needsCodeCache)) setV8Flags();
   // Without workers the runs block this thread.
@@ -130,7 +134,7 @@ export async function exploreScenarios(
   const seeds = total && Math.ceil((total - shard.index + 1) / shard.of);
   const progress = new ExplorationProgress({ ...settings, seeds }, plan.scenarios.length, () => performance.now());
   const show = () => terminal.progress(progress.text());
-  // A single run may take minutes.
+  // Also update the progress line on a timer, because a single run may take minutes.
   const progressTimer = setInterval(show, 1_000);
   try {
     const results = await explore(plan, {
@@ -144,7 +148,7 @@ export async function exploreScenarios(
         ...watchFailures(output, terminal, json),
         onPlan: (results) => {
           const { entries, jobCount } = results;
-          // With only a time limit, the bar shows the smoke tests.
+          // If the search has only a time limit, it has no total, so the progress bar counts the smoke tests.
           const due = entries.filter(({ job, stage }) => (jobCount === undefined ? stage === 'smoke' : job < jobCount));
           progress.setPlan({ ...results, entries: due.filter(({ job }) => job === 0 || isInShard(job, shard)) });
         },
@@ -166,7 +170,7 @@ export async function exploreScenarios(
     const timing = { ...results.timing, wallMs: performance.now() - startedMs };
     const summary = saveExploration({ ...results, timing }, output);
     const screens = await takeScreens(summary, output, interrupts, deadline, terminal);
-    // Pictures take long, and a signal must end them.
+    // Drawing the HTML report is slow. Restore the default signal handling, so that Ctrl-C can end it.
     if (reporters.has('html')) {
       if (results.ended === 'interrupted') await awaitDuplicateSignal();
       interrupts.stop();
@@ -185,10 +189,16 @@ function logShard(option: ShardOption | undefined, environment: Environment, ter
     terminal.log(`running shard ${option.shard.index} of ${option.shard.of}, as set by ${option.from}`);
 }
 
-/** The summary waits for the screens. For those that it leaves out, it prints the command. */
+/**
+ * The time limit for screenshots, which delay the summary: `shareOfSearch` of the search time, but at least `minMs`.
+ * For each screenshot that is skipped, the summary prints the command that takes it.
+ */
 const screensBudget = { minMs: 60_000, shareOfSearch: 0.1 };
 
-/** The runs block this thread, so a listener for signals could not end them. */
+/**
+ * Replays the failures that have browser clients, to take screenshots. The replays block this thread, so the signal
+ * listener of the search is replaced with a watcher that can interrupt synchronous code.
+ */
 async function takeScreens(
   { failures, results }: ExplorationSummary,
   output: OutputFolder,

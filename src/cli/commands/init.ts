@@ -149,10 +149,10 @@ const initOptions = {
   service: { value: 'name', help: 'with a compose file, the service that the client talks to' },
   client: {
     value: 'name',
-    help: `the client: ${Object.keys(skeletons).join(', ')}, or a server such as redis; all but page need a compose file`,
+    help: `the client: ${Object.keys(skeletons).join(', ')}, or a server such as redis; all except page need a compose file`,
   },
   program: { help: 'write a small Node service and its client, as an example' },
-  ci: { value: 'system', help: 'also write a workflow, or only that if the scenario exists: github' },
+  ci: { value: 'system', help: 'add a CI workflow for this system (github); an existing scenario is kept' },
 } as const;
 
 export const initCommand = defineCommand({
@@ -198,13 +198,16 @@ function hasChaos({ templates }: Start, folder: string): boolean {
   return source instanceof SourceDocument && source.has(['chaos']);
 }
 
-/** The command that the client needs in CI. An earlier `init` may have written the client. */
+/**
+ * Returns the command that prepares the client in CI, such as `go build`. Also looks at the existing files, because an
+ * earlier `init` may have written the client.
+ */
 function preparationOf(client: string | undefined, folder: string): string | undefined {
   if (client === 'go' || exists(join(folder, 'client.go'))) return skeletons.go?.build;
   return client === 'page' || exists(join(folder, 'user.mjs')) ? installBrowser : undefined;
 }
 
-/** Overwrites no file. */
+/** Writes all files or none. @throws InputError if one of them exists already. */
 function writeTemplates(files: readonly Template[], { colors, print }: Terminal): void {
   const existing = files.filter(({ path }) => exists(path));
   if (existing.length > 0) {
@@ -221,7 +224,7 @@ function writeTemplates(files: readonly Template[], { colors, print }: Terminal)
       writeAtomically(path, [text]);
     }
   } catch (error) {
-    // Without these files, the same command works once the disk has space again.
+    // Remove the files written so far, so that the user can repeat the command, for example after freeing disk space.
     for (const { path } of files) removeIfPossible(path);
     throw error;
   }

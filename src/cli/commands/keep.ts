@@ -1,4 +1,4 @@
-/** `tutti keep`: tests a fix with the scenario as it is now, and saves the failure as a regression. */
+/** `tutti keep`: replays a failure with the current scenario to verify a fix, and saves it as a regression test. */
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { changesSinceRecording } from '../../failures/changes.ts';
 import { isInRegressionFolder, regressionFolderName, regressionFoldersOf } from '../../failures/file.ts';
@@ -22,15 +22,15 @@ export const keepCommand = defineCommand({
   arguments: [{ syntax: '<files...>', help: 'failure files of fixed bugs' }],
   options: keepOptions,
   example: 'tutti keep failures/FILE.json',
-  details: `Runs the failure and its variations with the scenario's current programs. If they pass, it writes the
-failure to regressions/ beside the scenario. tutti explore then runs it with that scenario.
+  details: `Replays the failure with the scenario's current programs, and then runs variations: the same faults with other timing.
+If all pass, it saves the failure in regressions/ beside the scenario, where tutti explore picks it up.
 
 Exit codes:
   0    passed, and kept
-  1    failed: the run or a variation has the recorded finding
+  1    failed: the recorded finding still occurs, in the run or in a variation
   2    wrong options, or a file that cannot be replayed
   3    inconclusive: the runs do not show that the bug is gone
-  4    there is another finding that is not known
+  4    there is a different finding, which is not listed as known
   70   a bug in tutti
   130  interrupted`,
   action: keepFailures,
@@ -52,7 +52,8 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
   const { file, failure, prepared } = opened;
   terminal.progress(`${file}  replaying`);
   const recorded = withErrorsInFile(opened, () => replay(failure, prepared));
-  // A regression has no record of its environment, but another environment is no fix here either.
+  // A run that passes only because the environment has changed proves no fix. The regression file does not record the
+  // environment, so compare with the original failure file.
   const changes = changesSinceRecording(opened.original, prepared);
   const hasOtherPrograms = changes.changedScenario?.sections.some((name) => name === 'programs' || name === 'compose');
   const isUnfixed = changes.isOnlyEnvironment && !hasOtherPrograms;
@@ -74,7 +75,7 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
     const kept = isInRegressionFolder(file)
       ? file
       : join(folder, availableFileName(folder, basename(file).replace(/(\.json)?$/, '.json'), regression));
-    // Unlike the files in `failures`, it is a source file of the project, and so is not marked as output.
+    // A regression file is a source file of the project. So, unlike the files in `failures`, it gets no output marker.
     createFolder(dirname(kept));
     writeAtomically(kept, [failureText(regression)]);
     next = `kept as ${kept}: commit it; it runs with ${commandLine({ command: 'explore', file: scenarioFile ?? 'scenarios' })}`;
@@ -83,7 +84,7 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
   return exitCode;
 }
 
-/** Undefined for a scenario that comes with a package, where a regression would get lost. */
+/** Returns undefined for a scenario inside `node_modules`, because a regression saved there would be lost. */
 function ownScenarioFile(file: string | undefined): string | undefined {
   return file === undefined || relative('.', file).split(sep).includes('node_modules') ? undefined : file;
 }

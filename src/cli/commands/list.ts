@@ -118,11 +118,11 @@ function keyItems(system: SystemKind): readonly Item[] {
   }));
 }
 
-/** How a fault counts against the model. */
+/** Describes which limit of the fault model a fault counts toward. */
 const limitTexts = {
-  'bad-copy': 'counts for model.damaged; drawn at random only within that limit',
-  'lost-node': 'counts for model.lost if it hits a replica',
-  beyond: 'outside every model; never drawn at random',
+  'bad-copy': 'counts toward the limit model.damaged; random faults stay within that limit',
+  'lost-node': 'counts toward the limit model.lost if it hits a replica',
+  beyond: 'outside every fault model; never injected at random',
 } as const;
 
 function scenarioItems(folders: readonly string[]): readonly Item[] {
@@ -166,7 +166,7 @@ function protocolItem(protocol: Protocol): Item {
     details: [
       ['claims', guaranteesText(completeGuarantees(protocol.guarantees ?? {}))],
       ['model', modelText({ model: completeModel({}, protocol.model), protocol: name })],
-      // Every protocol reports the first three.
+      // Every protocol reports `broadcast`, `outcome` and `delivered`, so it does not declare them.
       ...about('observes', ['broadcast', 'outcome', 'delivered', ...observes]),
       ...Object.entries(commands).flatMap(([role, words]) => about(`${role} commands`, words.map(commandName))),
       ...about('sometimes', sometimes),

@@ -1,4 +1,4 @@
-/** `tutti merge`: combines the blobs of an exploration that several machines ran, each with one shard of the seeds. */
+/** `tutti merge`: combines the result files (`--reporter blob`) of a search that was sharded across machines. */
 import { InputError } from '../../api/inputs.ts';
 import { readLines } from '../../files/read.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
@@ -98,8 +98,9 @@ function readShard(file: string): ExplorationResults | ScenarioError {
 const wrongTypeCodes = ['invalid_type', 'invalid_value', 'invalid_union'];
 
 /**
- * Builds the reports without writing them, and checks the JSON report against its schema. This finds wrong content
- * without a second description of all results. The machine that wrote the shard has built its report from the same data.
+ * Validates results that were read from shard files, and returns the problem, if any. It builds all reports without
+ * writing them, and checks the JSON report against its schema, so the results need no schema of their own. Intact
+ * results pass, because the machine that wrote the shard built its report from the same data.
  */
 function whyNotReportable(results: ExplorationResults): string | undefined {
   const out = defaultFolder;

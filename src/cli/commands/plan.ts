@@ -1,4 +1,4 @@
-/** `tutti plan` says what `tutti explore` would try and why, lists tests, or prints one as an ordinary scenario. */
+/** `tutti plan`: summarizes the test plan of `tutti explore`, lists its tests, or prints one test as a scenario. */
 
 import { InputError } from '../../api/inputs.ts';
 import { itemAt } from '../../base/lists.ts';
@@ -17,13 +17,14 @@ import { type Terminal, toolVersion } from '../terminal.ts';
 export const planCommand = defineCommand({
   arguments: [{ syntax: '[file]', help: 'a scenario with the key chaos', default: 'tutti.yaml' }],
   options: {
-    list: { value: 'name', help: 'list the tests that --test NAME means, such as smoke or crashes' },
+    list: { value: 'name', help: 'list the tests that --test NAME selects, such as smoke or crashes' },
     print: { value: 'name', help: 'print this test as a scenario; save it beside the file' },
     json: jsonOption,
     ...scenarioOptions,
   },
   example: 'tutti plan --print crashes/server > crash.yaml',
-  details: 'The plan depends on its first run. This command makes that run, but does not judge it.',
+  details:
+    'The test plan is built from a first run that profiles the system. This command makes that run, but does not check it.',
   action(file, options, terminal) {
     const { scenarios } = planScenarios([file], options);
     if (scenarios.length !== 1)
@@ -43,12 +44,15 @@ function jsonText({ entries, omissions }: TestPlan): string {
   return JSON.stringify({ toolVersion, smokeCostUs: smokeCostUsOf(entries), omissions, tests: entries }, undefined, 2);
 }
 
-/** The estimate follows from counts of the first run, so it is the same on each machine. */
+/**
+ * Estimates the CPU time of the smoke tests. The estimate is based on counts from the profiling run, not on measured
+ * time, so it is the same on every machine.
+ */
 function smokeCostUsOf(entries: TestPlan['entries']): number {
   return entries.filter(({ stage }) => stage === 'smoke').reduce((sum, { costUs }) => sum + costUs, 0);
 }
 
-/** Each generator that applies, with the number of its tests and the mistake that it finds. */
+/** Lists each test generator that applies, with its number of tests and an example of a bug that it finds. */
 function overviewText({ entries, parts, omissions }: TestPlan, { colors }: Terminal): string {
   const width = Math.max(...parts.flatMap(({ generators }) => generators.map(({ name }) => name.length)));
   const sections = parts.map(({ title, generators }) => [

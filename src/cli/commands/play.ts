@@ -40,13 +40,14 @@ export const playCommand = defineCommand({
   options: playOptions,
   example: 'tutti play ./my-protocol.ts',
   details: `The page is one file that works offline. It contains the simulator and the protocol's code.
-Save in the page gives a file for tutti replay. Programs cannot run in a browser.`,
+Its Save button downloads a file for tutti replay. Programs cannot run in a browser.`,
   action: writePage,
 });
 
 function writePage(file: string | undefined, request: PlayRequest, terminal: Terminal): ExitCode {
   const { out = defaultPage } = request;
-  if (!/\.html?$/.test(out)) throw InputError.of('--out', `${out} is no HTML file`, 'give a name that ends in .html');
+  if (!/\.html?$/.test(out))
+    throw InputError.of('--out', `${out} is not an HTML file`, 'give a name that ends in .html');
   const given = file ?? request.protocol;
   const opened = given === undefined ? undefined : openSetup(given, request);
   requireDistinctFiles([['out', out]], opened ? inputFilesOf(opened.prepared) : []);
@@ -73,7 +74,10 @@ function openSetup(given: string, request: PlayRequest): { prepared: PreparedSce
   return { prepared, setup: { name, summary, runs: [withErrors(() => baseRunOf(prepared, options))] } };
 }
 
-/** `openRun` would start programs to generate their scenario, and would end a run earlier than `tutti run` does. */
+/**
+ * Opens `SCENARIO:SEED`. It does not use `openRun`, which would start a scenario's programs to generate the run, and
+ * would stop at the first finding where `tutti run` may continue.
+ */
 function openSeed(given: string, request: PlayRequest) {
   const { prepared, seed } = prepareSeed(given, request);
   const withErrors = <Value>(action: () => Value) => withInputErrors(prepared, action);

@@ -85,25 +85,25 @@ export const replayCommand = defineCommand({
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
   details: `If the recorded run passes after a change, eight variations follow: the same faults, with other timing.
-Harder ones then move the fault to each step of a message, and raise counts, lengths and sizes.
-For a scenario whose run passes, it shows the faults and the messages next to them.
+Harder variations then move the fault to each step of a message's path, and raise counts, lengths and sizes.
+If you give a scenario and its run passes, replay shows each fault and the messages sent around that time.
 
 Exit codes:
   0   passed: the finding is gone, also from the variations, and there is no new one
-  1   failed: the run or a variation has the recorded finding, even if that is known
+  1   failed: the recorded finding occurs in the run or in a variation, even if it is listed as known
   2   wrong options, or a file that cannot be replayed
   3   inconclusive: the runs do not show whether the finding is gone
-  4   there is a new finding that is not known, or the run differs although the code has not changed
+  4   there is a new finding that is not listed as known, or the run differs although the code has not changed
   70  a bug in tutti
 
 With --exec, 0 and 1 say whether the command has succeeded.`,
   action: replayFailures,
 });
 
-/** All other options are about one run. */
+/** The options that are allowed with several failure files. All other options need a single run. */
 const optionsOfSeveralFiles = ['found', 'protocol', 'set', 'verbose'];
 
-/** One bug often has several files. The exit code is the most severe one. */
+/** Replays each file, since one bug often has several failure files. Returns the most severe exit code. */
 export async function replayFailures(
   files: readonly string[],
   options: ReplayRequest,
@@ -173,7 +173,8 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
       }),
     );
   }
-  // Pictures execute the run again. If they fail, their error is the one object that `--json` prints.
+  // Write the pictures before the JSON result. Drawing repeats the run and may fail, and then the error must be the
+  // only object that `--json` prints.
   writePictures({ ...failureToDraw(failure, prepared, command), file }, options, terminal);
   if (json)
     terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing, saved, recordedAgain }), undefined, 2));

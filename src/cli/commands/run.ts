@@ -1,6 +1,6 @@
 /**
- * `tutti run`: explores one scenario after another with the given seeds, in this thread, and shrinks nothing. Prints
- * each key as soon as it is found, and each scenario as soon as it is done.
+ * `tutti run`: runs one scenario after another with the given seeds, in this thread and without shrinking. Prints each
+ * distinct finding as soon as it occurs, and each scenario's result as soon as the scenario is done.
  */
 
 import { markOutputFile } from '../../files/output-marker.ts';
@@ -34,12 +34,12 @@ export const runCommand = defineCommand({
   arguments: [scenariosArgument],
   options: runOptions,
   example: 'tutti run tutti.yaml --protocol ./my-room.ts --seeds 100',
-  details: `Exit codes; if several apply, the first of 130, 70, 2, 4, 1, 3, 0:
+  details: `Exit codes (if several apply, the first of 130, 70, 2, 4, 1, 3, 0 is used):
   0    passed
-  1    failed: a finding has no waiver
+  1    failed: there is a finding that the scenario neither expects nor lists as known
   2    wrong options, scenario or protocol
   3    inconclusive: the report gives the reason and the remedy
-  4    a failure or the first of several seeds was run twice, and the runs differ
+  4    not deterministic: a repeated run differs from the first one
   70   a bug in tutti
   130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,
   action: (files, request, terminal) => runScenarios(files, request, terminal, process.env, rerunWithMoreHeap),
@@ -50,15 +50,15 @@ interface RunOutcome {
   readonly summaries: ExplorationSummary[];
   readonly toDraw: DrawnRun[];
   readonly screens: Map<string, Markup>;
-  /** Traces and pictures that could not be written. */
+  /** Errors from writing trace files and pictures. */
   readonly errors: ScenarioError[];
   /** The virtual time at which an interrupt ended a run. */
   reachedUs: number;
 }
 
 /**
- * Runs every scenario with every seed, one after another in this thread. If a scenario is large, `rerun`
- * may run the whole command in another process, and gives its exit code.
+ * Runs every scenario with every seed, one after another in this thread. If a scenario is marked `large`, `rerun` may
+ * run the command in a new process with more heap, and its exit code is returned.
  */
 export async function runScenarios(
   files: readonly string[],
@@ -140,7 +140,7 @@ export async function runScenarios(
   );
 }
 
-/** Undefined if no scenario is large. */
+/** Returns the V8 flags for a new process with more heap, or undefined if no scenario is marked `large`. */
 function flagsIfLarge(all: readonly ScenarioRuns['prepared'][]): readonly string[] | undefined {
   if (!all.some(({ scenario }) => scenario.large === true)) return undefined;
   return all.some(({ system }) => system.cost.needsCodeCache) ? [] : largeRunFlags;
@@ -154,12 +154,13 @@ function runScenario(
     ...defaultOptions,
     seeds: runs,
     shrinkRuns: 0,
-    // The finding of a single run waits for no control run. `tutti accept` tests the faults itself.
+    // For a single run, skip the control runs that find out which fault classes a finding needs, so that the result
+    // comes sooner. `tutti accept` makes these runs when it needs them.
     testsFaults: runs.length > 1,
     buildsTimelines: true,
-    // The smallest fraction repeats only the first run.
+    // Check determinism with the smallest possible sample, which repeats only the first run.
     selfCheckPpm: runs.length > 1 ? 1 : 0,
-    // This command shows what a seed does that `tutti explore` has given up.
+    // No timeout, so that the user can examine a seed that timed out in `tutti explore`.
     timeoutMs: Number.POSITIVE_INFINITY,
     ...hooks,
   });

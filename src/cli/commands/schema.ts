@@ -20,7 +20,7 @@ export const schemaCommand = defineCommand({
   arguments: [{ syntax: '[format]', help: schemaNames.join(' | '), default: 'scenario' }],
   options: {},
   example: 'tutti schema > scenario.schema.json',
-  details: '`report` is what run, explore and merge print with --json, `history` a line that check reads.',
+  details: '`report` is the --json output of run, explore and merge. `history` is one input line of tutti check.',
   action: (format, _options, terminal) => printSchema(format, terminal),
 });
 

@@ -27,7 +27,7 @@ import { fileWithSameFailure, tryWrite, unusedFileName } from '../output-folder.
 import { type Terminal, toolVersion } from '../terminal.ts';
 
 const shrinkOptions = {
-  runs: { short: 'r', value: 'count', help: 'number of runs to try at most' },
+  runs: { short: 'r', value: 'count', help: 'maximum number of runs to try' },
   out: { short: 'o', value: 'file', help: 'file for the result (default: NAME-shrunk.json beside the given file)' },
   protocol: protocolOption,
   json: jsonOption,
@@ -76,14 +76,14 @@ function shrinkAndReport(
     throw InputError.of('--out', `${file} is the file to shrink`, 'give another file');
   }
   const target = options.out ?? unusedFileName(file);
-  // Fails now rather than after minutes of shrinking.
+  // Check the output file now, so that the command does not fail after minutes of shrinking.
   requireWritable(target);
   markOutputFile(target, prepared.system.projects ?? []);
   const changes = { failure, toolVersion, ...changesSinceRecording(failure, prepared) };
   const common = { toolVersion, file, codeChanged: changes.isChanged };
   const shrunk = shrinkUntilInterrupted(opened, { runs, target, interrupts, terminal });
   if (shrunk === undefined) {
-    // A replay reports a file that does not fit its scenario.
+    // Replay the failure, so that a file that does not match its scenario is reported as an input error.
     if (deadline.isInterrupted || !withErrorsInFile(opened, () => withInterrupts(() => replay(failure, prepared))))
       return reportUnchanged(file, options, terminal);
     if (options.json) {
@@ -95,7 +95,7 @@ function shrinkAndReport(
     }
     return ExitCode.diverged;
   }
-  // The given file, or one beside it, may have had the same result before.
+  // If the given file or an earlier `-shrunk` file already holds this result, use that file and keep no second one.
   const out = (options.out === undefined ? fileWithSameFailure(shrunk.failure, file) : undefined) ?? target;
   if (out !== target) removeIfPossible(target);
   const problem = out === target ? tryWrite(out, failureText(shrunk.failure)) : undefined;
@@ -122,13 +122,16 @@ function reportUnchanged(file: string, { json }: ShrinkRequest, terminal: Termin
 
 interface ShrinkContext {
   readonly runs: number | undefined;
-  /** The file for each smaller failure. */
+  /** The file that is overwritten each time a smaller failure is found. */
   readonly target: string;
   readonly interrupts: InterruptibleRuns;
   readonly terminal: Terminal;
 }
 
-/** The smallest failure found. Undefined if the run no longer fails, or after an interrupt before the first reduction. */
+/**
+ * Returns the smallest failure found. Returns undefined if the run no longer fails, or if an interrupt comes before the
+ * first reduction.
+ */
 function shrinkUntilInterrupted(
   { file, failure, prepared }: PreparedFailure,
   { runs, target, interrupts: { deadline, withInterrupts }, terminal }: ShrinkContext,
@@ -143,7 +146,7 @@ function shrinkUntilInterrupted(
   };
   const save = (smaller: Failure) => {
     smallest = smaller;
-    // The final write reports an error.
+    // Ignore a write error here. The caller writes the final result, and reports the error then.
     tryWrite(target, failureText(smaller));
   };
   const shrunk = withInterrupts(() => shrinkAndSave(prepared, failure, { runs, deadline, onRunProgress }, save));

@@ -1,4 +1,7 @@
-/** `tutti tour`, which `npm start` runs: a newsfeed beside a chat, a large room, and a bug in a Node service. */
+/**
+ * `tutti tour`, also run by `npm start`: a demo that compares a newsfeed with a chat, simulates a large room, and finds
+ * a bug in a Node service.
+ */
 
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,7 +46,7 @@ topology: { rooms: [general] }
 chaos: [disconnects, crashes, power-loss]
 `;
 
-/** The plan's first run adds four more. */
+/** The tests that the tour selects. The first run of the test plan covers four more. */
 const tests = ['loses-power/server', 'loses-power-when-idle/server'];
 
 const largeRoom: ScenarioData = {
@@ -80,7 +83,7 @@ async function showNewsfeed(terminal: Terminal): Promise<void> {
   terminal.print('');
 }
 
-/** Returns a new folder. It stays, so that the user can read it. */
+/** Writes the example chat to a new temporary folder, and returns the path. The folder is kept for the user to read. */
 function writeChat(): string {
   const folder = mkdtempSync(join(tmpdir(), 'tutti-tour-'));
   const files = {
@@ -138,7 +141,7 @@ async function showLargeRoom(terminal: Terminal): Promise<void> {
   terminal.print(`  ${verdictText(run, colors)}  ${formatCount(run.deliveries)} deliveries checked in ${duration}\n`);
 }
 
-/** Runs are synchronous, so the title must reach a pipe first. */
+/** Prints a title and yields to the event loop, so that a pipe gets the title before a synchronous run blocks it. */
 async function showTitle(title: string, terminal: Terminal): Promise<void> {
   terminal.print(`${terminal.colors.strong(title)}\n`);
   await nextTurn();

@@ -1,7 +1,7 @@
 /**
- * Chooses the service that users talk to, and the services that run with it, from the structure of the project.
- * Names decide nothing. A needless service only costs time, while a missing one breaks the system. So each service
- * stays, except for a proxy that the client bypasses.
+ * Chooses the compose service that users talk to, and the services to run with it. It looks only at the structure of
+ * the project, never at service names. An unneeded service only costs time, while a missing one breaks the system. So
+ * every service is kept, except a proxy that the client bypasses.
  */
 import { isStorePort, isTlsPort } from './ports.ts';
 import { type ComposeService, isUsed, needsEngine, type Services, usedBy, writesFor } from './services.ts';
@@ -9,7 +9,7 @@ import { type ComposeService, isUsed, needsEngine, type Services, usedBy, writes
 /** The services that users may talk to, the likeliest first. Empty only if there are no services. */
 export function candidatesOf(all: Services): Services {
   const open = all.filter(isOpen);
-  // A closed service with the code of an open one is its worker, or a job.
+  // A service that is not exposed but runs the same code as an exposed service is a background worker or a job.
   const isWorker = (service: ComposeService) => open.some(({ origin }) => origin === service.origin);
   const mayBeEntry = (service: ComposeService) =>
     open.includes(service) || (!isWorker(service) && (service.published.length > 0 || !isUsed(service, all)));
@@ -18,12 +18,13 @@ export function candidatesOf(all: Services): Services {
   const criteria: readonly ((service: ComposeService) => boolean | number)[] = [
     isOpen,
     (service) => !service.published.some(isStorePort),
-    // A service without back ends serves pages, or leaves the data to another open service.
+    // Prefer a service with back ends. One without them only serves pages, or leaves the data to another exposed
+    // service.
     (service) => backEndsOf(service, all).length > 0,
     ({ routes }) => routes.some(({ isDefault }) => isDefault),
     (service) => backEndsOf(service, all).length,
     exposureOf,
-    // An add-on uses the service that it extends.
+    // Prefer a service that another exposed service uses, because the other one is probably an add-on.
     (service) => isUsed(service, open),
     ({ definition }) => definition.build !== undefined,
   ];
@@ -34,7 +35,7 @@ export function candidatesOf(all: Services): Services {
 
 const Exposure = { closed: 0, loopback: 1, public: 2 };
 
-/** Who can reach it, directly or through a proxy. A database or broker counts as closed. */
+/** Returns how widely the service is exposed, directly or through a proxy. A database or broker counts as closed. */
 function exposureOf({ published, routes, definition: { ports = [] } }: ComposeService): number {
   if (routes.some(({ port }) => !isStorePort(port))) return Exposure.public;
   if (published.length === 0 || published.some(isStorePort)) return Exposure.closed;
@@ -55,14 +56,15 @@ function forwardsTo(proxy: ComposeService, { routes }: ComposeService): boolean 
   return routes.some((route) => (route.proxy === undefined ? readsLabels : route.proxy === proxy.name));
 }
 
-/** An application may also forward some paths, but it has back ends. */
+/** Whether the service is a pure proxy. An application may also forward some paths, but it has back ends of its own. */
 function onlyForwards(service: ComposeService, all: Services): boolean {
   return all.some((other) => other !== service && forwardsTo(service, other)) && backEndsOf(service, all).length === 0;
 }
 
 /**
- * The proxy through which the client reaches the application, or else the application. A proxy with TLS needs a
- * certificate and a domain, and redirects plain HTTP. So the client bypasses it, unless the application has no HTTP.
+ * Returns the service that the client connects to: a proxy in front of the application, or else the application itself.
+ * A proxy with TLS needs a certificate and a domain, and redirects plain HTTP. So the client bypasses such a proxy,
+ * unless the application does not speak HTTP (for example, FastCGI).
  */
 export function entryOf(application: ComposeService, all: Services): ComposeService {
   const speaksHttp = application.routes.some(({ isHttp }) => isHttp);
@@ -73,11 +75,11 @@ export function entryOf(application: ComposeService, all: Services): ComposeServ
 export interface Selection {
   /** Proxies that the client bypasses, and that no other service uses. */
   readonly leftOut: Services;
-  /** They stay, although nothing shows that the client needs them. */
+  /** Services that are kept, although nothing in the compose file shows that the client needs them. */
   readonly doubtful: Services;
 }
 
-/** The client talks to `targets`. */
+/** Decides which services to leave out, given that the client talks to `targets`. */
 export function selectionFor(targets: Services, all: Services): Selection {
   const needed = new Set(targets);
   for (const service of needed)

@@ -1,4 +1,7 @@
-/** The clients in `scenarios/clients`: what each needs, and what its server claims in its safest settings. */
+/**
+ * Describes the client templates in `scenarios/clients`: the packages that each needs, and the guarantees that its
+ * server claims when configured for maximum safety.
+ */
 import { type FaultClass, faultClasses } from '../../scenario/index.ts';
 import { instructionsOf } from './mentions.ts';
 import { type ComposeService, repositoryOf } from './services.ts';
@@ -6,9 +9,9 @@ import { type ComposeService, repositoryOf } from './services.ts';
 /** A service of a compose file. */
 interface Endpoint {
   readonly host: string;
-  /** The value of the first of these settings that the service has. Never use it for a secret. */
+  /** Returns the value of the first of these settings that the service has. For a secret, use `reference` instead. */
   value(...names: readonly string[]): string | undefined;
-  /** A reference to that setting, which the scenario resolves when it is loaded. */
+  /** Like `value`, but returns a placeholder, `${service.NAME}`, that is resolved when the scenario is loaded. */
   reference(...names: readonly string[]): string | undefined;
 }
 
@@ -23,11 +26,13 @@ export function endpointOf({ name: host, settings }: ComposeService): Endpoint {
 }
 
 export interface Client {
-  /** The name in the project, and the path in the package, of each file. The first is the client itself. */
+  /**
+   * Maps each file's name in the user's project to its path in tutti's package. The first file is the client itself.
+   */
   readonly files: Readonly<Record<string, string>>;
   readonly start: { readonly run: string } | { readonly exec: string };
   readonly packages: Readonly<Record<string, string>>;
-  /** The command that must run after each change. */
+  /** The command that builds the client. The user must run it after each change to the client. */
   readonly build?: string;
 }
 
@@ -37,9 +42,9 @@ export interface Server extends Pick<Client, 'packages'> {
   url(service: Endpoint): string;
   /** Whether the client takes the URLs of all members of a cluster. */
   readonly takesList?: true;
-  /** The user's task, if the client cannot use the service as it is. */
+  /** Returns an instruction for the user if the service must be reconfigured, or its URL completed, for the client. */
   todo?(service: Endpoint): string | undefined;
-  /** As YAML. Default: atomic broadcast. */
+  /** The scenario's `guarantees`, as YAML text. Default: atomic broadcast. */
   readonly guarantees?: string | undefined;
   readonly chaos: readonly FaultClass[];
 }
@@ -139,7 +144,7 @@ export const servers: Readonly<Record<string, Server>> = {
   },
 };
 
-/** The key in `servers`. Only the image shows which protocol a service speaks, and so which client it takes. */
+/** Returns the service's key in `servers`, based on its image name, or undefined for an unknown image. */
 export function serverOf({ definition: { image = '', build } }: ComposeService): string | undefined {
   const base = build === undefined ? image : (instructionsOf(build, 'FROM').at(-1) ?? '');
   const name = repositoryOf(base).replace(/.*\//, '');
@@ -163,7 +168,7 @@ export const pageSkeleton = {
 export const installBrowser = 'npx playwright-core install --with-deps --only-shell chromium';
 export const browserHint = `If this machine has no Chromium, install one after the packages:\n  ${installBrowser}`;
 
-/** The user adapts these to an application. The first is the default. */
+/** Client templates that the user adapts to an application. The first is the default. */
 export const skeletons: Readonly<Record<string, Client>> = {
   sse: nodeClient('sse', {}),
   polling: nodeClient('polling', {}),

@@ -4,13 +4,13 @@ import { parseEnv } from 'node:util';
 import { kindOf, readText } from '../../files/read.ts';
 import { InputError } from '../../scenario/errors.ts';
 
-/** As the key `compose` of a scenario: one path gets its override, and a list is complete. */
+/** Like the scenario key `compose`: a single path also loads its override file, while a list names all files. */
 export type ComposeFiles = string | readonly string[];
 
 /** In the order in which Compose tries them. */
 const defaultNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 
-/** `stated` has the values of `-f`. Without them, it looks in `folder`, and then in the working directory. */
+/** `stated` holds the values of `-f`. Without them, tries `COMPOSE_FILE`, `folder`, and then the working directory. */
 export function composeFilesFor(folder: string, stated: readonly string[] | undefined): ComposeFiles | undefined {
   if (stated !== undefined) return existing('--file', stated);
   return namedBy(process.env, '.') ?? filesIn(folder) ?? filesIn('.');

@@ -1,6 +1,6 @@
 /**
- * The start for a project with a compose file. It is an npm package in a folder of its own: a dependency in the
- * project's `package.json` would become part of the project's images.
+ * Creates the starter files for a project with a compose file. They form a separate npm package in their own folder,
+ * because a dependency in the project's `package.json` would end up in the project's images.
  */
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { exists, readText } from '../../files/read.ts';
@@ -18,7 +18,7 @@ import { type Services, servicesOf } from './services.ts';
 import { type Start, shippedText, startDateLine, type Template } from './template.ts';
 
 const profilesNote = 'A service with a profile runs only if COMPOSE_PROFILES names it. Set that in .env, before init.';
-const otherwise = 'To choose otherwise, delete these files, and repeat the command with --service NAME.';
+const otherwise = 'To choose another service, delete these files, and repeat the command with --service NAME.';
 const bypassed = 'a proxy that the client bypasses';
 
 export async function composeStart(
@@ -48,7 +48,7 @@ export async function composeStart(
     own(
       '.gitignore',
       `/node_modules\n/failures\n${build ? '/client\n' : ''}`,
-      'keeps them and the failures out of Git',
+      'keeps packages and failure files out of Git',
     ),
     ...ignoreFiles.filter(({ path }) => !exists(path)),
   ];
@@ -61,7 +61,7 @@ export async function composeStart(
     otherwise,
     ...(doubtful === ''
       ? []
-      : [`Question: ${needQuestion(doubtful)} Each stays until you leave it out in tutti.yaml.`]),
+      : [`Question: ${needQuestion(doubtful)} Each service runs unless you set its count to 0 in tutti.yaml.`]),
     ...(composeFiles.some((file) => /\bprofiles:/.test(readText(file))) ? [profilesNote] : []),
     '',
     ...ignoreFiles
@@ -131,7 +131,7 @@ function scenarioOf(project: string, compose: string, all: Services, proposal: P
       : '# guarantees: { to: connected, delivery: at-least-once, order: per-sender, persisted: false }',
     '# If a fresh client gets only the newest messages, add `history: 100` or `history: 1d` to the guarantees.',
     '',
-    '# The faults that it should survive, with its servers in their safest settings. `everything` has all classes.',
+    '# The faults that it should survive, with its servers in their safest settings. `everything` means all fault classes.',
     `chaos: ${chaos.length === faultClasses.length ? 'everything' : `[${chaos.join(', ')}]`}`,
   ];
   return `${lines.flat().join('\n')}\n`;
@@ -142,7 +142,10 @@ function manifestOf(folder: string, packages: Client['packages']): string {
   return `${JSON.stringify({ private: true, type: 'module', devDependencies }, undefined, 2)}\n`;
 }
 
-/** The archive from which npm or npx has installed tutti, or else its folder. On npm, the name is another package's. */
+/**
+ * Returns the archive from which npm or npx installed tutti, or else tutti's folder. The starter project cannot depend
+ * on tutti by name, because that name belongs to another package on npm.
+ */
 function originOfTutti(): string {
   const root = dirname(shippedFolder);
   const lockFile = join(root, '../.package-lock.json');
@@ -152,7 +155,10 @@ function originOfTutti(): string {
   return archive && exists(archive) ? archive : root;
 }
 
-/** Without it, `COPY . .` would copy the packages, and each new failure file would change the image. */
+/**
+ * Returns a `.dockerignore` that excludes the starter folder. Without it, `COPY . .` would copy tutti's packages, and
+ * each new failure file would change the image.
+ */
 function dockerignoreOf(context: string, folder: string): readonly Template[] {
   const line = relative(context, folder);
   if (line.startsWith('..') || isAbsolute(line)) return [];

@@ -14,9 +14,9 @@ export function linesOf(service: TranslatedService): readonly string[] {
     ...Object.values(service.keys.files ?? {}),
     ...pathsOf(service).flatMap((path) => configsAt(path)),
   ].join('\n');
-  // A template gets the values of variables: `${NAME}`, or `{$NAME}` in a Caddyfile.
+  // Expand variables as a configuration template would: `${NAME}`, or `{$NAME}` in a Caddyfile.
   const expanded = text.replace(/(?:\$\{|\{\$)(\w+)[^{}\n]*\}/g, (all, name) => environment[name] ?? all);
-  // Patterns can take quadratic time, and a long line is data.
+  // Skip very long lines: they are data rather than configuration, and our regexes can take quadratic time on them.
   return expanded.split('\n').filter((line) => line.length < 5000 && !/^\s*(#|\/\/|;)/.test(line));
 }
 
@@ -26,7 +26,7 @@ function pathsOf({ definition: { build }, keys }: TranslatedService): readonly s
   const copied = instructionsOf(build, '(?:COPY|ADD)')
     .flatMap((paths) => paths.trim().split(/\s+/).slice(0, -1))
     .map((path) => join(build?.context ?? '.', path));
-  // The whole context is source code, whose files also describe other services.
+  // Skip the build context itself: it holds source code, with files that also describe other services.
   return [...mounted, ...copied].filter((path) => resolve(path) !== build?.context);
 }
 
@@ -34,7 +34,7 @@ const configFile = /^Caddyfile|^(?!.*compose).*\.(conf|cfg|ya?ml|toml|h?json|ini
 const maxConfigBytes = 200_000;
 const maxEntries = 20;
 
-/** The text of a file, or those of the configuration files in a folder. `depth` counts subfolders. */
+/** Returns the text of a file, or the texts of the configuration files in a folder, down to `depth` subfolders. */
 function configsAt(path: string, depth = 2): readonly string[] {
   try {
     const stats = statSync(path);
@@ -53,8 +53,8 @@ function configsAt(path: string, depth = 2): readonly string[] {
 const hostKey = String.raw`(?:host|addr|server|url|uri|broker|endpoint|node|seed|upstream|proxy)\w*["']?[\s:=]+["'[]*`;
 
 /**
- * The port of each address of `service` in the lines, or undefined for an address without one. A name counts only
- * where a host can stand: `POSTGRES_USER=chat` does not mention the service `chat`.
+ * Finds each mention of `service` as a host in the lines, and returns its port, or undefined if it has no port. A name
+ * counts only where a host name is expected: `POSTGRES_USER=chat` does not mention the service `chat`.
  */
 export function mentionsOf(service: TranslatedService, lines: readonly string[]): readonly (number | undefined)[] {
   const hosts = [service.name, service.keys.hostname ?? [], service.keys.aliases ?? []].flat().map(String);
@@ -67,7 +67,7 @@ export function mentionsOf(service: TranslatedService, lines: readonly string[])
     .flatMap((line) => Array.from(line.matchAll(pattern), ([, port]) => (port === undefined ? port : Number(port))));
 }
 
-/** The arguments of each such instruction in the Dockerfile, up to the end of the stage that is built. */
+/** Returns the arguments of each `instruction` (a regex) in the Dockerfile, up to the end of the target stage. */
 export function instructionsOf(build: Build | undefined, instruction: string): readonly string[] {
   if (build === undefined) return [];
   const [dockerfile = ''] = configsAt(resolve(build.context, build.dockerfile ?? 'Dockerfile'));

@@ -1,4 +1,4 @@
-/** The start for a web application without a compose file. */
+/** Creates the starter files for a web application without a compose file. */
 import { join } from 'node:path';
 import { shellQuoted } from '../../report/command.ts';
 import { browserHint, except, pageSkeleton } from './clients.ts';
@@ -26,7 +26,7 @@ ${startDateLine()}
 # What the system claims. The default is atomic broadcast: ordered, exactly once, to all members, persisted.
 # guarantees: { to: connected, delivery: at-least-once, order: per-sender, persisted: false }
 
-# The faults that it should survive. \`everything\` has all classes.
+# The faults that it should survive. \`everything\` means all fault classes.
 chaos: [${except('posix-power-loss', 'disk-errors').join(', ')}]
 `;
 

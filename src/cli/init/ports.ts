@@ -24,11 +24,12 @@ export function isStorePort(port: number | undefined): boolean {
 }
 
 /**
- * The ports of the first source that has any, beginning with those that another source confirms. A port with TLS is
- * the last choice, because the client would need the certificate and its domain.
+ * Returns the likely HTTP ports of a service, best first. They come from the first source in `sourcesOf` that yields a
+ * port, and ports that a second source confirms come first. A TLS port is the last choice, because the client would
+ * need the certificate and its domain.
  */
 export function httpPortsOf(service: ComposeService): readonly number[] {
-  // A port for both TCP and UDP carries calls or DNS, unless it is HTTP/3.
+  // A port that is also published for UDP carries audio, video or DNS. The exception is 443, for HTTP/3.
   const udp = (service.definition.ports ?? []).filter(({ protocol, target }) => protocol === 'udp' && target !== 443);
   const cgi = service.routes.filter(({ isHttp }) => !isHttp);
   const excluded = [...otherPorts, ...storePorts, ...udp.map(({ target }) => target), ...cgi.map(({ port }) => port)];

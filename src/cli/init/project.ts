@@ -1,12 +1,12 @@
 /**
- * Finds out how a project installs its packages, and which version of Node it uses. It reads only the folders from the
- * scenario up to the root of the repository. Their paths are absolute, and the nearest comes first.
+ * Finds out how a project installs its packages, and which version of Node it uses. The parameter `folders` lists the
+ * absolute paths from the scenario's folder up to the root of the repository. No other folder is read.
  */
 import { join, relative, sep } from 'node:path';
 import { parseDocument } from 'yaml';
 import { z } from 'zod';
 
-/** Undefined for a missing file. */
+/** Returns the text of a file, or undefined if the file is missing. */
 export type ReadFile = (path: string) => string | undefined;
 
 interface Installation {
@@ -16,7 +16,7 @@ interface Installation {
   readonly install: string;
 }
 
-/** The package manager reports a malformed value better than `init` could. */
+/** Treats a malformed value as missing. The package manager will report it better than `init` could. */
 const lenient = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined);
 const versions = lenient(z.record(z.string(), z.string()));
 const tool = z.object({ name: z.string(), version: z.string().optional() });
@@ -39,7 +39,7 @@ const lockFiles = {
   'package-lock.json': 'npm',
   'npm-shrinkwrap.json': 'npm',
 };
-/** These files show the package manager before the first installation. */
+/** These files identify the package manager in a project that has no lock file yet. */
 const settingsFiles = { 'pnpm-workspace.yaml': 'pnpm', '.yarnrc.yml': 'yarn' };
 const pnpmForOldLockFile: Readonly<Record<string, string>> = { 5: '7', 6: '8' };
 
@@ -51,7 +51,7 @@ const versionFiles = {
   'mise.toml': /^node\s*=[^"'[]*["']([^"']+)/m,
 };
 
-/** The outermost comes first. The root of a workspace installs its members. */
+/** Returns the install commands, outermost folder first. Workspace members are skipped: their root installs them. */
 export function installationsOf(folders: readonly string[], read: ReadFile): readonly Installation[] {
   const packages = folders.filter((folder) =>
     ['package.json', 'pnpm-workspace.yaml'].some((name) => read(join(folder, name)) !== undefined),
@@ -82,7 +82,8 @@ function installationIn(folder: string, above: readonly string[], read: ReadFile
   const isBerry = version === undefined ? hasBerryFiles : !/^\D*1\b/.test(version);
   // Simulated programs load their packages from node_modules, which Plug'n'Play does not write.
   const install = isBerry ? 'YARN_NODE_LINKER=node-modules yarn install --immutable' : 'yarn install --frozen-lockfile';
-  // Node 25 has no Corepack, and that of Node 22.12 has expired keys. This version runs on each supported Node.
+  // Node 25 has no Corepack, and the Corepack of Node 22.12 has expired keys. Version 0.34 runs on every supported
+  // Node.
   return { folder, setUp: 'npm install --global corepack@0.34', install };
 }
 
@@ -103,7 +104,10 @@ function isMember(folder: string, root: string, read: ReadFile): boolean {
   return matching.length > 0 && !matching.some((pattern) => pattern.startsWith('!'));
 }
 
-/** Matches a path that ends with a slash. It supports `*`, `**` and `{a,b}`, and ignores a leading `!`. */
+/**
+ * Converts a workspace glob to a regex for paths that end with a slash. Supports `*`, `**` and `{a,b}`, and ignores a
+ * leading `!`.
+ */
 function expressionFor(pattern: string): RegExp {
   const source = `${pattern.replace(/^!?(\.\/)?|\/$/g, '')}/`
     .replace(/[.+?^$()|[\]\\]/g, '\\$&')
@@ -112,7 +116,10 @@ function expressionFor(pattern: string): RegExp {
   return new RegExp(`^${source}$`);
 }
 
-/** A pinned version precedes a range in `engines`. Undefined if there is neither, or if tutti cannot run on it. */
+/**
+ * Returns the file that sets the project's Node version, preferring a pinned version to a range in `engines`. Returns
+ * undefined if there is no such file, or if the version is too old for tutti.
+ */
 export function nodeVersionFileOf(folders: readonly string[], read: ReadFile): string | undefined {
   const pins = folders.flatMap((folder) => {
     const { volta, devEngines } = manifestOf(folder, read);

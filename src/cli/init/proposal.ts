@@ -1,4 +1,4 @@
-/** Decides what the client talks to, which client that takes, and what the system claims. */
+/** Decides which service the client talks to, which client template to use, and which guarantees to check. */
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { InputError } from '../../scenario/errors.ts';
@@ -27,20 +27,20 @@ export interface Wishes {
 
 interface Connection extends Pick<Server, 'guarantees' | 'chaos'> {
   readonly client: Client;
-  /** Completes a line that begins with the client's file. */
+  /** The description that `init` prints after the name of the client's file. */
   readonly about: string;
   /** The services that the client talks to. */
   readonly targets: Services;
   readonly url: string;
-  /** Chromium's `--host-resolver-rules`, which lead the published ports to their services. */
+  /** Chromium's `--host-resolver-rules`, which map each published port on localhost to its service. */
   readonly hostRules?: string;
   readonly todo: string | undefined;
-  /** Lines that say what was chosen, and how to choose otherwise. */
+  /** Lines that tell the user what was chosen, and how to change the choice. */
   readonly explanation: readonly string[];
 }
 
 export interface Proposal extends Connection, Selection {
-  /** Which service users talk to, if that is a guess. */
+  /** If the target service is a guess, a question that asks the user to confirm it. */
   readonly question: string | undefined;
 }
 
@@ -68,23 +68,31 @@ export async function proposalFor(
     question: rivals.length > 0 ? question : undefined,
     explanation: [
       ...connection.explanation,
-      ...(wanted === undefined && client in skeletons ? [`--client has ${Object.keys(skeletons).join(', ')}.`] : []),
+      ...(wanted === undefined && client in skeletons
+        ? [`--client accepts ${Object.keys(skeletons).join(', ')}.`]
+        : []),
     ],
   };
 }
 
-/** Candidates behind one proxy are one choice, and so are the members of one server. */
+/**
+ * Returns the services to offer to the user. Services behind the same proxy count as one choice, and so do the members
+ * of one cluster, such as three Kafka brokers.
+ */
 function choicesOf(all: Services): Services {
   const candidates = candidatesOf(all).map((service) => membersOf(serverOf(service) ?? '', all)[0] ?? service);
   const entries = candidates.map((service) => entryOf(service, all));
   return candidates.filter((_, nth) => entries.indexOf(itemAt(entries, nth)) === nth);
 }
 
-/** The services of one known server. The primary is first: a replica uses it. */
+/**
+ * Returns the services that run a known server, such as `redis`, with the primary first. A service that uses another of
+ * these services is taken for a replica.
+ */
 function membersOf(server: string, all: Services): Services {
   const services = all.filter((service) => serverOf(service) === server);
   const isReplica = (service: ComposeService) => usedBy(service, services).length > 0;
-  // A job that creates topics or users runs in the image of its server.
+  // A setup job that creates topics or users has the same image as its server, but is not a member of the cluster.
   const isJob = (service: ComposeService) =>
     services.some((other) => service.definition.depends_on?.[other.service]) &&
     service.published.length === 0 &&
@@ -105,7 +113,7 @@ function serviceNamed(word: string, all: Services): ComposeService {
   return defined(found, 'the named service');
 }
 
-/** Undefined without a terminal. */
+/** Asks the user to choose a service. Returns undefined if the terminal is not interactive. */
 async function askFor(
   choices: Services,
   all: Services,
@@ -162,7 +170,7 @@ function skeletonConnection(name: string, target: ComposeService, entry: Compose
     ...(otherPorts.length > 0 ? [`check the port in SERVER, which may also be ${otherPorts.join(' or ')}`] : []),
   ];
   const place = port === undefined ? `${entry.name}, whose HTTP port the compose file does not show` : url;
-  // A client may need them too, for example to receive.
+  // Also mention the other exposed services. The client may need them, for example to receive messages.
   const others = candidatesOf(all)
     .filter((service) => isOpen(service) && service !== target && entryOf(service, all) !== entry)
     .flatMap((service) => httpPortsOf(service).map((each) => `${service.name}:${each}`));
@@ -173,7 +181,7 @@ function skeletonConnection(name: string, target: ComposeService, entry: Compose
     url,
     ...(isPage && { hostRules: hostRulesOf(all) }),
     todo: tasks.join(', and '),
-    // Few applications claim to survive the two harshest classes, and their findings would hide all others.
+    // Few applications claim to survive these two fault classes, and their findings would hide all other findings.
     chaos: except('posix-power-loss', 'disk-errors').filter((each) =>
       behind.every(({ chaos }) => chaos.includes(each)),
     ),

@@ -5,7 +5,7 @@
 import type { Service } from '../../scenario/compose/project.ts';
 
 export interface Route {
-  /** It gets `/`, and so each path without a route of its own. */
+  /** Whether the route handles `/`, and therefore every path that has no route of its own. */
   readonly isDefault: boolean;
   /** False for FastCGI and uWSGI, which only the proxy speaks. */
   readonly isHttp: boolean;
@@ -13,7 +13,7 @@ export interface Route {
 }
 
 export interface Forward extends Omit<Route, 'port'> {
-  /** They have the addresses of its destinations. */
+  /** The configuration lines that contain the destination addresses. */
   readonly lines: readonly string[];
 }
 
@@ -48,7 +48,7 @@ function isRoot(path = '/'): boolean {
   return /^\/\*?$/.test(path);
 }
 
-/** The upstream, backend or variable that the argument of a directive names. */
+/** Returns the lines that define the upstream, backend or variable named in a directive's argument. */
 function definitionOf(argument: string, lines: readonly string[]): readonly string[] {
   const name = /^(?:\w+:\/\/)?\$?([\w.-]+)/.exec(argument)?.[1];
   return lines.flatMap((line, index) => {
@@ -57,7 +57,7 @@ function definitionOf(argument: string, lines: readonly string[]): readonly stri
   });
 }
 
-/** A line, with the indented lines below it. A table of TOML need not be indented. */
+/** Returns the line at `start` with the indented lines below it. A TOML table instead ends at the next table header. */
 function blockAt(start: number, lines: readonly string[]): readonly string[] {
   const [first = '', ...rest] = lines.slice(start);
   const isOutside = (line: string) =>
@@ -66,7 +66,7 @@ function blockAt(start: number, lines: readonly string[]): readonly string[] {
   return [first, ...rest.slice(0, end < 0 ? undefined : end)];
 }
 
-/** The route that a service asks of Traefik, caddy-docker-proxy or nginx-proxy. */
+/** Returns the route that a service's labels or variables set up in Traefik, caddy-docker-proxy or nginx-proxy. */
 export function labelledRouteOf({ labels = {}, environment = {} }: Service): Route | undefined {
   const valuesOf = (key: RegExp) =>
     Object.entries({ ...labels, ...environment }).flatMap(([name, value]) => (value && key.test(name) ? value : []));

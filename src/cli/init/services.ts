@@ -5,15 +5,15 @@ import { forwardsIn, labelledRouteOf, type Route } from './routes.ts';
 
 export interface ComposeService extends TranslatedService {
   readonly lines: readonly string[];
-  /** Its image without the tag, or the context of its build. Services of one origin run the same code. */
+  /** The service's build context, or its image without the tag. Services with the same origin run the same code. */
   readonly origin: string;
   /** The ports inside the container that it publishes for TCP. */
   readonly published: readonly number[];
-  /** The ports in its addresses, as other services have them. */
+  /** The ports at which the configurations of other services address this service. */
   readonly mentioned: readonly number[];
   /** The names of the programs that it depends on or mentions. Compose adds `links` to the dependencies. */
   readonly uses: readonly string[];
-  /** The routes that lead to it. A route in a label has no `proxy`: any proxy on the real machine may read it. */
+  /** The proxy routes to this service. A route from a label has no `proxy`, because any proxy may read the label. */
   readonly routes: readonly (Route & { readonly proxy?: string })[];
 }
 

@@ -6,17 +6,17 @@ import { formatDate } from '../../scenario/index.ts';
 export interface Template {
   readonly path: string;
   readonly text: string;
-  /** Completes a line that begins with the path. */
+  /** The description that `init` prints after the path. */
   readonly about: string;
 }
 
 export interface Start {
   readonly templates: readonly Template[];
-  /** What the user does next. */
+  /** The instructions that `init` prints after it has written the files. */
   readonly next: string;
 }
 
-/** `path` starts at the root of the package. */
+/** Reads a file of tutti's package. `path` is relative to the package root. */
 export function shippedText(path: string): string {
   return readText(shippedPath(path));
 }

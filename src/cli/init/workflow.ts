@@ -1,4 +1,4 @@
-/** The workflow for GitHub Actions: a short comparison with the base for pull requests, and a long search at night. */
+/** Generates a GitHub Actions workflow: a short comparison of each pull request with its base, and a nightly search. */
 import { join, relative, resolve } from 'node:path';
 import { ancestorsOf, contains, repositoryOf } from '../../files/folders.ts';
 import { kindOf, readText } from '../../files/read.ts';
@@ -8,9 +8,9 @@ import type { Template } from './template.ts';
 interface WorkflowOptions {
   /** The other files that `init` is about to write. */
   readonly templates: readonly Template[];
-  /** A command that the client needs after its packages. */
+  /** A command that the client needs after the packages are installed, such as `go build`. */
   readonly prepare: string | undefined;
-  /** Only `chaos` has smoke tests. */
+  /** Whether the scenario has the key `chaos`. Without it there is no test plan, so `--test smoke` would fail. */
   readonly hasChaos: boolean;
 }
 
@@ -36,7 +36,7 @@ function toolchainOf(root: string, folder: string, { templates, prepare }: Workf
   return { node, managers, build, binaryRoots };
 }
 
-/** `folder` has the scenario. */
+/** `folder` is the folder of the scenario file. */
 export function githubWorkflow(folder: string, options: WorkflowOptions): Template {
   const root = repositoryOf(resolve(folder)) ?? resolve('.');
   const inRepository = (path: string) => JSON.stringify(portablePath(root, join(folder, path)));

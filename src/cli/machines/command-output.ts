@@ -1,6 +1,6 @@
 /**
- * Passes on one stream of the command of `replay --exec`. A file gets the exact bytes. A terminal or a pipe gets lines of
- * text with escapes, because the failure file decides what the machine prints.
+ * Forwards stdout or stderr of the command that `replay --exec` runs. A file gets the exact bytes. A terminal or a pipe
+ * gets text with control characters escaped, because an untrusted failure file determines what the command prints.
  */
 import { StringDecoder } from 'node:string_decoder';
 import { escapeOutput } from '../../base/escape.ts';
@@ -18,7 +18,8 @@ export function commandOutput(stream: StreamName, terminal: Terminal): CommandOu
   const writeToFile = terminal.fileWriter(stream);
   if (writeToFile !== undefined) return { write: (bytes) => writeToFile(new Uint8Array(bytes)), end() {} };
   const decoder = new StringDecoder('utf8');
-  // Only whole lines can be escaped: a workflow command may arrive in pieces.
+  // Buffer until the end of the line, because a GitHub Actions workflow command can only be escaped once it is
+  // complete.
   let openLine = '';
   let isAltered = false;
   const printLines = (lines: string) => {

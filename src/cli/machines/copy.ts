@@ -1,6 +1,6 @@
 /**
- * `replay --copy`: copies files from a machine of a run, as `docker compose cp` does. It only creates new files and
- * folders, so it overwrites nothing, and follows no symbolic link of the machine on the real disk.
+ * `replay --copy`: copies files from a simulated machine, like `docker compose cp`. It only creates new files and
+ * folders. So it overwrites nothing, and never follows a copied symbolic link on the real disk.
  */
 import { closeSync, lstatSync, mkdirSync, openSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
@@ -41,7 +41,8 @@ export function copyFromMachine(
   if (tree === undefined)
     throw InputError.of(flag, `${node.name} has no ${path} ${when}`, describeNearestFolder(stoppedNode, path));
   if (!['file', 'directory'].includes(tree.kind)) throw InputError.of(flag, `${source} is a ${tree.kind}, not a file`);
-  // A program that found the copy in its project would run differently in the next replay.
+  // Mark the copy as output to hide it from simulated programs. A program that saw it could behave differently in the
+  // next replay.
   markOutputPath(target, options.system.projects ?? []);
   createFolder(dirname(target));
   const count = writeTree(tree, target, (skipped, kind) => terminal.log(`${skipped}: skipped, it is a ${kind}`));
@@ -49,7 +50,10 @@ export function copyFromMachine(
   return ExitCode.ok;
 }
 
-/** As with cp(1), the copy goes into a destination that is a folder. @throws InputError if the path is taken. */
+/**
+ * Returns the path of the copy: inside `destination` if that is a folder, as with cp(1). @throws InputError if the path
+ * exists.
+ */
 function targetOf(destination: string, name: string): string {
   return withFileErrors(destination, 'written', () => {
     const isFolder = destination.endsWith('/') || statSync(destination, { throwIfNoEntry: false })?.isDirectory();
@@ -71,7 +75,10 @@ function describeNearestFolder(node: SimNode, path: string): string | undefined 
   return `${folder === '.' ? 'its working directory' : folder} has ${listNames([...tree.entries().keys()]) || 'no files'}`;
 }
 
-/** Returns the number of files. The user may read and delete each copy, whatever its mode was. @throws FileError */
+/**
+ * Returns the number of files written. Adds owner permissions, so that the user can read and delete every copy. @throws
+ * FileError
+ */
 function writeTree(tree: FileTree, path: string, onSkip: (path: string, kind: string) => void): number {
   return withFileErrors(path, 'written', () => {
     if (tree.kind === 'file') writeFile(tree, path);

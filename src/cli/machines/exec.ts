@@ -1,4 +1,4 @@
-/** `replay --exec`: runs a command on a machine of a run, as `docker compose exec` does. */
+/** `replay --exec`: runs a command on a simulated machine, like `docker compose exec`. */
 import { InputError } from '../../api/inputs.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { formatTimestamp } from '../../report/format.ts';
@@ -62,12 +62,13 @@ function errorOf(outcome: Exclude<ExecOutcome, { type: 'exited' }>, visit: Visit
     }
     case 'timeout': {
       const message = `the command does not end within ${formatDuration(outcome.afterUs)} of virtual time`;
-      const remedy = 'give a command that ends by itself; a stalled disk or a partition of that moment also blocks it';
+      const remedy =
+        'give a command that ends by itself; a disk stall or a network partition at that time can also block it';
       return InputError.of(flag, message, remedy);
     }
     case 'program-ended': {
       const message = `the program of ${name} has ended before the command: ${outcome.reason}`;
-      return InputError.of(flag, message, `choose another moment with --until; ${copyRemedy(name)}`);
+      return InputError.of(flag, message, `choose another time with --until; ${copyRemedy(name)}`);
     }
     case 'limit':
       return InputError.of(flag, `the command was cut short: ${outcome.reason}`, copyRemedy(name));

@@ -1,4 +1,4 @@
-/** `replay --screens` and `replay --playwright`: what the users in browsers have seen. */
+/** `replay --screens` and `replay --playwright`: screenshots and Playwright traces of the browser clients. */
 
 import { InputError } from '../../api/inputs.ts';
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';

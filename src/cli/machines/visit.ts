@@ -1,6 +1,6 @@
 /**
- * Finds the run, the node and the stop point that `replay --exec`, `--copy` and `--screens` look at. That takes a complete
- * execution, because changed code may move the violation and the end of the run.
+ * Finds the run, the node and the stop point for `replay --exec`, `--copy` and `--screens`. It first executes the run
+ * to its end, because after a code change the violation and the end may be at other events than recorded.
  */
 import { InputError } from '../../api/inputs.ts';
 import { defined } from '../../base/assert.ts';
@@ -24,7 +24,7 @@ export const machineOptions = {
   copy: {
     value: 'node:path destination...',
     isList: true,
-    help: 'copy a file or folder from a machine, also if it is down, for example --copy db:/data out',
+    help: 'copy a file or folder from a machine, even if it is down, for example --copy db:/data out',
   },
 } as const;
 
@@ -41,10 +41,10 @@ export interface Visit {
 }
 
 interface Target {
-  /** The option, for errors. */
+  /** The command-line flag to name in error messages. */
   readonly flag: string;
   readonly name: string;
-  /** Default: the violation, or else the end of the run. */
+  /** Where to stop the run. Default: at the violation, or else at the end of the run. */
   readonly until: StopPoint | undefined;
   /** Called before the first event. @throws InputError */
   readonly checkNode?: (node: SimNode) => void;
@@ -71,7 +71,10 @@ export function planVisit(given: string, request: MachineRequest, target: Target
   return { options: opened.options, node, stopPoint, when, history: history.filter((entry) => entry.node === node.id) };
 }
 
-/** Executes the whole run, and warns if it is not the recorded one. @throws InputError if it ends before `until`. */
+/**
+ * Executes the run to its end, and returns the stop point. Warns if the run differs from the recording before that
+ * point. @throws InputError if the run ends before `until`.
+ */
 export function planStopPoint(
   { prepared, failure, options, withErrors }: OpenedRun,
   until: StopPoint | undefined,
@@ -98,7 +101,7 @@ export function planStopPoint(
   return { ...finished, stopPoint };
 }
 
-/** A program with one instance stands for its node, and a user for its machine. */
+/** Finds the machine for a name: that of a node, of a program with a single instance, or of a virtual user. */
 function findNode({ nodes, participants }: Simulator, { flag, name }: Target): SimNode {
   const instances = participants.filter(({ spec }) => spec.program?.name === name);
   const node = nodes.find((each) => each?.name === name) ?? (instances.length === 1 ? instances[0] : undefined);
@@ -116,10 +119,10 @@ function requireWithinRun(stopPoint: StopPoint, { events, virtualUs }: RunDetail
   if ('event' in stopPoint && stopPoint.event === 0) throw InputError.of('--until', 'events count from 1');
   if ('event' in stopPoint ? stopPoint.event <= events : stopPoint.atUs <= virtualUs) return;
   const message = `the run ends before that, at ${formatTimestamp(virtualUs)} and event ${events}`;
-  throw InputError.of('--until', message, 'give an earlier moment, or leave the option out');
+  throw InputError.of('--until', message, 'give an earlier time or event, or leave the option out');
 }
 
-/** The number of events for which the run is known to be the recorded one. */
+/** Returns how many events at the start of the run are known to match the recording. */
 function equalEvents({ digest, checkpoints: recorded }: Failure, details: RunDetails): number {
   if (digest === undefined || digest === details.digest) return Number.POSITIVE_INFINITY;
   if (recorded === undefined) return 0;

@@ -47,7 +47,7 @@ it('selects a program or a node, ends at --until, and suggests a name', async ()
   expect((await logs('db2')).out.match(/^\w+/gm)).toEqual(['db2']);
   expect((await logs('api', '--until', '5ms')).out).toMatch(/^api \| 0\.000\d+s hel\n(?!.*api)/s);
   expect(await logs('apu')).toMatchObject({ code: 2, err: expect.stringContaining('did you mean "api"?') });
-  expect(await logs('--follow', 'api')).toMatchObject({ code: 2, err: expect.stringContaining('cannot go with') });
+  expect(await logs('--follow', 'api')).toMatchObject({ code: 2, err: expect.stringContaining('cannot be used with') });
 });
 
 it('has an uncaught error and the violation, and says if the run is not the recorded one', async () => {

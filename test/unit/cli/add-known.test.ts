@@ -81,8 +81,8 @@ it('refuses an edit that an anchor carries to another entry', () => {
 });
 
 it.each([
-  ['{ "name": "a-package" }', 'is no valid scenario'],
-  ['protocol: https\nhost: example.org', 'is no valid scenario'],
+  ['{ "name": "a-package" }', 'is not a valid scenario'],
+  ['protocol: https\nhost: example.org', 'is not a valid scenario'],
   ['- a', 'expected'],
   [`${start}known: 3`, 'tutti.yaml:2:8: '],
 ])('refuses %j', (text, message) => expect(() => textWith(text)).toThrow(message));

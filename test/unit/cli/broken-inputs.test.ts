@@ -88,7 +88,7 @@ describe('a folder of scenarios', () => {
 it('an empty argument is reported, because it often comes from a variable that is not set', async () => {
   expect(await told('run', 'a.yaml', '--trace', '')).toMatchObject({
     code: 2,
-    logged: 'tutti run a.yaml --trace "": the last word is empty\n  is a shell variable not set?',
+    logged: 'tutti run a.yaml --trace "": the last argument shown is empty\n  is a shell variable not set?',
   });
-  expect((await told('explore', '--out=')).logged).toContain('tutti explore --out=: the last word is empty');
+  expect((await told('explore', '--out=')).logged).toContain('tutti explore --out=: the last argument shown is empty');
 });

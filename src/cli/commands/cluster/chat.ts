@@ -46,7 +46,7 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
   const { url, token, file, release } = await claimUser(request);
   const { after, recent } = readSeen(file);
   const screen = new Screen(terminal);
-  /** If an error ends the chat, it is the abort reason. */
+  /** Aborted to end the chat. If an error ends the chat, that error is the abort reason. */
   const stop = new AbortController();
   let wasOffline = false;
   if (process.stderr.isTTY) terminal.progress(`connecting to ${url.join(', ')}`);
@@ -56,7 +56,7 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
     after,
     onMessage(message) {
       try {
-        // Begins with a line end, because a kill may have torn the line before.
+        // The record begins with a newline, because a killed process may have left the previous line incomplete.
         appendText(file, `\n${JSON.stringify(message)}`, privateFileMode);
         screen.show(lineOf(message));
       } catch (error) {
@@ -66,7 +66,7 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
     onGap: (room, from, to) => screen.note(`${room} no longer keeps the messages ${from} to ${to}`),
     onStatus(status, reason = '') {
       if (status === 'closed') stop.abort(InputError.of('tutti cluster chat', reason));
-      else if (status === 'offline') screen.note('offline; your messages wait');
+      else if (status === 'offline') screen.note('offline; your messages are queued');
       else if (wasOffline) screen.note('online again');
       wasOffline = status === 'offline';
     },
@@ -103,7 +103,10 @@ function helpOf({ rooms }: ChatClient): string {
   return `"/room NAME" changes the room (${rooms.join(', ')}). Ctrl-D ends the chat.`;
 }
 
-/** The unacknowledged lines, in a file. A new process cannot retransmit them without risking a duplicate. */
+/**
+ * Saves unacknowledged lines in a file, so that the next chat process can show them to the user. That process does not
+ * retransmit them, because it could create duplicates.
+ */
 class UnacknowledgedLines {
   readonly #file: string;
   readonly #lines: string[] = [];
@@ -112,7 +115,7 @@ class UnacknowledgedLines {
     this.#file = file;
   }
 
-  /** The lines that a killed chat left behind. */
+  /** Returns the lines that a killed chat process left in the file, and clears the file. */
   takeEarlier(): readonly string[] {
     const lines = exists(this.#file) ? [...readLines(this.#file)].filter((line) => line !== '') : [];
     this.#save();
@@ -186,7 +189,7 @@ class Screen {
     const editor = createInterface({ input, output, terminal, signal: stop.signal });
     if (!terminal) return editor;
     this.#editor = editor;
-    // The typed line is erased. It comes back as a message, at its position in the room.
+    // Erases the typed line. It is printed again when the server delivers it, in the order of the room.
     editor.on('line', (line) =>
       this.#erase(1 + Math.floor((editor.getPrompt().length + line.length) / (output.columns || 80))),
     );
@@ -205,7 +208,7 @@ class Screen {
   show(line: string, write = this.#terminal.print): void {
     const rows = this.#editor?.getCursorPos().rows ?? 0;
     this.#erase(rows);
-    // The editor moves up by the rows of its input before it draws.
+    // readline moves the cursor up by `rows` before it redraws the prompt, so add that many empty lines.
     write(line + '\n'.repeat(rows));
     this.#editor?.prompt(true);
   }
@@ -219,7 +222,7 @@ class Screen {
   }
 }
 
-/** A message takes one line, so that its sender cannot forge the lines of others. */
+/** Formats a message as one line. Control characters are replaced, so a sender cannot forge lines of other users. */
 function lineOf({ room, position, sender, text }: ChatMessage): string {
   return `${room}#${position} ${sender}: ${text}`.replace(/\p{Cc}/gu, '·');
 }
@@ -233,7 +236,7 @@ function readSeen(file: string) {
       after[message.room] = message.position;
       if (recent.push(message) > 10) recent.shift();
     } catch {
-      // A torn line was never shown, and its message comes again.
+      // Skip an incomplete line. Its message was never shown, and the server delivers it again.
     }
   }
   return { after, recent };
@@ -252,13 +255,13 @@ async function claimUser(request: ChatRequest) {
       throw InputError.of(
         'tutti cluster chat',
         `this user is chatting in process ${lock.holderPid}`,
-        'end that chat, or be another user',
+        'end that chat, or choose another user',
       );
   }
   throw InputError.of(
     'tutti cluster chat',
     `all ${users.length} users are chatting`,
-    `add one to ${configName}, and start the cluster again`,
+    `add a user to ${configName}, and start the cluster again`,
   );
 }
 

@@ -34,10 +34,10 @@ const localOptions = {
 const serveOptions = {
   ...localOptions,
   node: { value: 'name', help: 'the node of the configuration to run' },
-  init: { help: 'create the data folder of a new node, and end' },
-  bind: { value: 'host', help: 'listen on this host, not on those of the configuration' },
+  init: { help: 'create the data folder of a new node, and exit' },
+  bind: { value: 'host', help: 'listen on this host instead of the configured hosts' },
   insecure: { help: 'allow addresses beyond loopback without TLS' },
-  history: { value: 'file', help: 'append a line for tutti check for each message that the node applies' },
+  history: { value: 'file', help: 'log each message that the node applies to this file, for tutti check' },
   mutant: { value: 'name', help: 'run a variant with a known bug; only for data that you can lose' },
 } as const;
 
@@ -60,7 +60,7 @@ export const serveCommand = defineCommand({
       );
     const misplaced = Object.keys(request).find((name) => name in localOptions !== isLocal);
     if (misplaced !== undefined)
-      throw InputError.of(`--${misplaced}`, isLocal ? 'cannot go with --local' : 'needs --local');
+      throw InputError.of(`--${misplaced}`, isLocal ? 'cannot be used with --local' : 'needs --local');
     const stop = new AbortController();
     const interrupts = watchInterrupts(stopSignals, () => stop.abort());
     try {
@@ -90,7 +90,7 @@ async function serveNode(
     terminal.print(`${self.folder} is ready. Start ${name} without --init.`);
     return ExitCode.ok;
   }
-  // A child of --local ends with its parent, even if that is killed.
+  // A node started by --local exits when its parent process does, even if the parent is killed.
   process.on('disconnect', () => stop.abort()).channel?.unref();
   if (process.send !== undefined && !process.connected) stop.abort();
   const log = (line: string) => terminal.log(`${new Date().toISOString()} ${name} ${line}`);
@@ -152,7 +152,7 @@ async function serveLocal(
   const failures = (await Promise.all([...servers.values()].map(({ isListening }) => isListening))).filter(
     (is) => !is,
   ).length;
-  // The cluster works without any one node, and `supervise` restarts that node.
+  // One failed node is tolerated: the cluster works without it, and `supervise` restarts it.
   if (failures > 1 || signal.aborted) {
     killAll();
     if (signal.aborted) return ExitCode.ok;

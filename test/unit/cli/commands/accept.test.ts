@@ -56,9 +56,9 @@ it.each<[string, Partial<Failure>]>([
   ['is a regression', { expect: 'passed' }],
   ['is not one line', withKey('a\nprograms: {}')],
   ['is not one line', withKey('a\u202eb')],
-  ['is no file of your project', { scenarioFile: 'gone.yaml' }],
-  ['is no file of your project', { scenarioFile: 'node_modules/other/chat.yaml' }],
-  ['is no valid scenario', { scenarioFile: 'package.json' }],
+  ['is not a file of your project', { scenarioFile: 'gone.yaml' }],
+  ['is not a file of your project', { scenarioFile: 'node_modules/other/chat.yaml' }],
+  ['is not a valid scenario', { scenarioFile: 'package.json' }],
   ['is a protocol', { scenarioFile: 'chat.ts' }],
 ])('writes nothing if one file %s', async (message, change) => {
   const { accept, text } = project({}, change);
@@ -70,7 +70,10 @@ it('skips the file of an allowed exit, unless it is the only one', async () => {
   const exit = { violation: { ...found.violation, key: { check: 'an exit' }, property: allowedExitProperty } };
   const { accept, text } = project({}, exit);
   expect([(await accept()).code, text().includes('an exit')]).toEqual([0, false]);
-  expect(await project(exit).accept()).toMatchObject({ code: 2, err: expect.stringContaining('a fault allows') });
+  expect(await project(exit).accept()).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('the injected fault allows'),
+  });
 });
 
 it.skipIf(isWindows)('writes no file outside the project, also through a link', async () => {
@@ -79,7 +82,7 @@ it.skipIf(isWindows)('writes no file outside the project, also through a link', 
   symlinkSync(outside, join(folder, 'link.yaml'));
   for (const scenarioFile of [outside, relative(folder, outside), relative(resolve(), outside), 'link.yaml']) {
     writeFileSync(join(folder, 'failures/0.json'), failureText({ ...found, scenarioFile }));
-    expect(await accept()).toMatchObject({ code: 2, err: expect.stringContaining('is no file of your project') });
+    expect(await accept()).toMatchObject({ code: 2, err: expect.stringContaining('is not a file of your project') });
   }
   expect(readFileSync(outside, 'utf8')).toBe(scenario);
 });
