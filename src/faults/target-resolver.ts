@@ -209,7 +209,7 @@ export class TargetResolver {
 
   #nodeNamed(name: string): FaultTarget {
     const node = this.#nodes.find((candidate) => candidate.name === name);
-    if (node === undefined) throw new Error(`a fault needs a node of the layout, none is named '${name}'`);
+    if (node === undefined) throw new Error(`a fault targets '${name}', but the layout has no node with this name`);
     return node;
   }
 }

@@ -194,10 +194,14 @@ export class ProgramDiagnosis implements Diagnosis {
         return {
           ...allowed,
           check: 'exit-at-startup',
-          description: `${text}; before the workload, this fails no run`,
+          description: `${text}; an exit before the workload starts does not fail the run`,
         };
       if (isAllowed({ node: id, isClient }, crash.atUs))
-        return { ...allowed, check: 'exit-after-fault', description: `${text}; after a fault, this fails no run` };
+        return {
+          ...allowed,
+          check: 'exit-after-fault',
+          description: `${text}; an exit after a fault does not fail the run`,
+        };
       return fatalExit(id, crash, `${text}, without a recent fault on it or on a server that it depends on`);
     });
   }

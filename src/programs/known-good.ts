@@ -62,7 +62,7 @@ export function tryKnownGood(failed: ProgramPlan, run: (plan: ProgramPlan) => st
   const machine = `Node ${process.versions.node}, ${process.platform} on ${process.arch}`;
   return [
     `tutti cannot start ${kind} programs on this machine (${machine}), so your system was not tested.`,
-    `${failed.name} did not start, and a known good program of tutti also ${failure}`,
+    `${failed.name} did not start, and tutti's own known-good test program also ${failure}`,
     `To fix this, ${knownGoodPrograms[kind].remedy}. If that does not help, please report this message`,
   ].join('\n');
 }

@@ -288,7 +288,7 @@ function checkReadOnly({ name, setup, shared, 'read-only': paths }: Program, dis
     disk.initialFiles.some(([file]) => `${file}/`.startsWith(posix.join(path, '/')));
   const missing = paths.find((path) => !exists(path));
   if (missing === undefined) return;
-  const remedy = 'name a path that exists at the start; `files` can create a folder';
+  const remedy = 'name a path that exists when the program starts; `files` can create a folder';
   throw new ProgramError(name, 'read-only', `its machine has no ${missing}`, remedy);
 }
 

@@ -7,9 +7,9 @@ type Chaos = 'everything' | readonly FaultClass[];
 
 const everything: z.ZodType<Chaos> = keyword<'everything'>(
   ['everything'],
-  ', or a list of classes such as [network, disconnects]',
+  ', or a list of fault classes such as [network, disconnects]',
 );
-const someClasses: z.ZodType<Chaos> = list('classes of faults', keyword(faultClasses));
+const someClasses: z.ZodType<Chaos> = list('fault classes', keyword(faultClasses));
 
 export const chaosSchema = oneOf([everything, someClasses], (value) =>
   Array.isArray(value) ? someClasses : everything,

@@ -20,7 +20,7 @@ export function checkProgramsOrProtocol(source: SourceDocument): readonly Scenar
   if (alternatives.some((key) => given.includes(key))) return [];
   // A misspelled key is reported as unknown.
   if (given.some((key) => !keys.includes(key) && alternatives.includes(nearest(key, keys) ?? ''))) return [];
-  const remedy = 'programs are your services as they are, a protocol is written for tutti';
+  const remedy = 'use `programs` to run your services unchanged, or `protocol` for code written against the tutti API';
   return [errorAt(source.locationAt(0), '"programs" or "protocol" is missing', remedy)];
 }
 
@@ -129,7 +129,7 @@ function dependencyPath(from: string, to: string, programs: Programs, seen: Set<
 
 function upgradeIssue(target: Target, programs: Programs): Issue | undefined {
   if (!('names' in target))
-    return { problem: 'upgrade takes a program or its instances', remedy: 'name a program that has the key upgrade' };
+    return { problem: 'upgrade takes a program or its instances', remedy: 'name a program that has an `upgrade` key' };
   const isHit = (program: ProgramPlan) => target.names.some((each) => each === program.name || hasNode(program, each));
   const name = programs.find((program) => isHit(program) && program.upgrade === undefined)?.name;
   if (name === undefined) return undefined;

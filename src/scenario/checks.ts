@@ -88,7 +88,7 @@ class SectionChecker {
         const path = this.#source.has(['workload', key]) ? ['workload', key] : ['topology', 'clients'];
         this.#addError(path, message, 'topology.clients is 0');
       } else if (this.#scenario.programs !== undefined) {
-        const remedy = 'give the program that simulates users role: client; it uses tutti/user';
+        const remedy = 'add `role: client` to the program that simulates users with tutti/user';
         this.#addError(['programs'], message, remedy);
       }
     }
@@ -155,7 +155,7 @@ class SectionChecker {
     const { timing } = rule;
     if (rule.test !== startupTest) this.#checkTest(rule.test, path);
     else if (timing.kind !== 'after')
-      this.#addError([...path, 'in'], 'a fault in the startup must wait for an event', 'add after: { synced: db }');
+      this.#addError([...path, 'in'], 'a fault with `in: startup` must wait for an event', 'add after: { synced: db }');
     if (timing.kind === 'at') this.#checkTime(timing.atUs, [...path, 'at']);
     else if (timing.kind === 'every') this.#checkTime(timing.fromUs, [...path, 'from']);
     for (const [target, keyPath] of targetsOf(rule)) {
@@ -165,11 +165,11 @@ class SectionChecker {
         const remedy = 'name the node: { synced: leader }';
         this.#addError(
           [...path, ...keyPath],
-          '"it" means the node of this same event, so it matches every node',
+          '"it" means the node where the event happens, so inside the event itself it would match every node',
           remedy,
         );
       } else if (timing.kind !== 'after') {
-        const message = '"it" is the node of the event after which a fault happens, and this fault waits for no event';
+        const message = '"it" means the node of the event in `after`, but this fault has no `after`';
         this.#addError([...path, ...keyPath], message, 'add after: { synced: leader }');
       }
     }
@@ -251,7 +251,10 @@ class SectionChecker {
   #checkTime(us: number, path: Path): void {
     const bound = this.#scenario.limits?.virtualUs;
     if (bound === undefined || us <= bound) return;
-    this.#addError(path, `${formatDuration(us)} is past the end: limits.virtual is ${formatDuration(bound)}`);
+    this.#addError(
+      path,
+      `${formatDuration(us)} is past the end of the run: limits.virtual is ${formatDuration(bound)}`,
+    );
   }
 
   #addError(path: Path, message: string, remedy?: string): void {

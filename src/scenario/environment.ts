@@ -80,7 +80,7 @@ const nodeGroups: ReadonlyMap<string, RegionMember> = new Map<string, RegionMemb
 /** Words that stand for several nodes of a region. */
 export const nodeGroupKeywords: readonly string[] = [...nodeGroups.keys()];
 
-export const regionRemedy = `nodes of a region are written r1, c1..c20 or ${nodeGroupKeywords.join(', ')} (all that no other region names)`;
+export const regionRemedy = `nodes of a region are written r1, c1..c20 or ${nodeGroupKeywords.join(', ')} (all such nodes that no other region lists)`;
 const maxNodesPerRange = 100_000;
 
 const regionMember = scalar<RegionMember>(
@@ -215,11 +215,11 @@ export const networkSchema = mapping({
   loss: faultFraction('Fraction of packets lost'),
   duplicate: faultFraction('Fraction of packets that arrive twice'),
   reorder: faultFraction('Fraction of packets that later packets overtake'),
-  straggle: faultFraction('Fraction of packets of which a duplicate arrives much later'),
+  straggle: faultFraction('Fraction of packets that arrive a second time, much later'),
   'straggle-delay': quantityRange(duration)
     .refine(({ min }) => min > 0, 'expected more than 0s')
     .prefault('10s..10m')
-    .describe('How much later such a duplicate arrives.'),
+    .describe('Delay of the late duplicates that straggle causes.'),
   wire: keyword(['plain', 'encoded'] as const)
     .prefault('plain')
     .describe('encoded: every packet is encoded to bytes and decoded. plain: packets stay objects.'),
@@ -270,7 +270,7 @@ export const diskSchema = mapping({
     .describe('Sector size. A power loss keeps or loses whole sectors.'),
   'fail-read': diskFraction('Fraction of reads that fail.'),
   'fail-write': diskFraction(
-    'Fraction of writes, truncations, renames and removals that fail. A failed one may have been done.',
+    'Fraction of writes, truncations, renames and removals that fail. A failed operation may still have taken effect.',
   ),
   'fail-sync': diskFraction('Fraction of syncs that fail. The cache marks the data as clean, and may evict it.'),
   lie: diskFraction('Fraction of syncs that report success but write nothing.'),
@@ -298,17 +298,21 @@ export const clocksSchema = mapping({
 }).transform((input) => ({ skewUs: input.skew, driftPpm: input.drift }));
 
 export const limitsSchema = mapping({
-  events: count(1, 1_000_000_000).prefault(20_000_000).describe('Largest number of events.'),
-  virtual: quantity(duration).prefault('30m').describe('Longest virtual time. Unless it is stated, chaos raises it.'),
+  events: count(1, 1_000_000_000).prefault(20_000_000).describe('Maximum number of simulator events in a run.'),
+  virtual: quantity(duration)
+    .prefault('30m')
+    .describe('Maximum virtual time of a run. With chaos, tutti raises the default as needed.'),
   absence: quantity(duration)
     .refine((us) => us >= 1_000, 'expected at least 1ms; for a plan without faults, state `chaos: []`')
     .prefault('14d')
-    .describe('For the plan and for variations: longest fault, such as the absence of a client, and longest silence.'),
-  'clock-step': quantity(duration).prefault('14d').describe('For chaos: largest step of a wall clock.'),
+    .describe(
+      'Maximum length of a fault (such as a client being offline) or of an idle period, in generated tests and in variations of a failure.',
+    ),
+  'clock-step': quantity(duration).prefault('14d').describe('Largest jump of a wall clock that chaos may inject.'),
   handler: quantity(duration)
     .refine((us) => us >= 1_000 && us % 1_000 === 0, 'expected whole milliseconds, at least 1ms')
     .prefault('10s')
-    .describe('Longest CPU time for one event, such as a packet or a timer.'),
+    .describe('Maximum CPU time for handling one event, such as a packet or a timer.'),
 }).transform((input) => ({
   events: input.events,
   virtualUs: input.virtual,

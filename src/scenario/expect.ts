@@ -26,7 +26,9 @@ const verdictWord: z.ZodType<Expectation> = keyword(
 const violated: z.ZodType<Expectation> = mapping({
   violated: list('properties', text())
     .refine((input) => input.length > 0, 'expected at least one property, found none')
-    .describe('Kinds of findings, or properties. At least one must be found, and no other.'),
+    .describe(
+      'The kinds of findings, or the violated properties, to expect. The run must show at least one of them, and no others.',
+    ),
 }).transform((input): Expectation => ({ kind: 'violated', names: input.violated }));
 
 /** `passed`, a finding such as `lost` or `stuck`, or `{ violated: [duplicated, persisted] }`. */

@@ -88,7 +88,7 @@ const networkFaults = entriesOf('network', [
   },
   {
     name: 'straggler',
-    summary: 'A duplicate of a packet arrives seconds or minutes later, even after heal.',
+    summary: 'A duplicate of a packet arrives seconds or minutes later, even after the faults have ended.',
     keys: ['network.straggle', 'network.straggle-delay'],
     rate: onAnyLink(({ stragglePpm }) => stragglePpm),
     chaosClass: 'network',
@@ -204,7 +204,7 @@ const diskFaults = entriesOf('disk', [
   },
   {
     name: 'disk-landed',
-    summary: 'A disk operation in flight when its process crashed takes effect, or not.',
+    summary: 'A disk operation that was in flight when its process crashed may or may not take effect.',
     decisionId: 'OPERATION NODE FILES #n landed',
     isCounted: false,
     causes: ['crash', 'power-loss'],
@@ -267,7 +267,7 @@ const diskFaults = entriesOf('disk', [
   },
   {
     name: 'lying-sync',
-    summary: 'A sync reports success but syncs nothing. It is outside every model.',
+    summary: 'A sync reports success but syncs nothing. No fault model requires a system to survive this.',
     keys: ['disk.lie'],
     rate: ({ disk }) => disk.liePpm,
     chaosClass: 'disk-errors',
@@ -291,7 +291,8 @@ const diskFaults = entriesOf('disk', [
   },
   {
     name: 'rot-of-last-batch',
-    summary: 'With exempt: nothing, rot hits the latest sync of files such as log-#. It is outside every model.',
+    summary:
+      'With exempt: nothing, rot corrupts the most recently synced data of files such as log-#. No fault model requires a system to survive this.',
     causes: ['rot'],
     decisionId: 'fault rot-TARGET #n place',
     budget: 'beyond',
@@ -302,7 +303,7 @@ const diskFaults = entriesOf('disk', [
 const clockFaults = entriesOf('clock', [
   {
     name: 'clock-skew',
-    summary: "A node's wall clock is wrong by a constant.",
+    summary: "A node's wall clock is off by a constant offset.",
     keys: ['clocks.skew'],
     chaosClass: 'clocks',
     decisionId: 'clock NODE skew',

@@ -19,7 +19,7 @@ export const guaranteesSchema = mapping({
     .meta({ default: guaranteeValues.order }),
   uniform: flag()
     .optional()
-    .describe('false exempts the deliveries of clients that crash and never return, from all-or-nothing and order.')
+    .describe('false: the all-or-nothing and order checks ignore deliveries at clients that crash and never restart.')
     .meta({ default: true }),
   to: keyword(guaranteeValues.to)
     .optional()
@@ -34,7 +34,7 @@ export const guaranteesSchema = mapping({
   history: historySchema
     .optional()
     .describe(
-      'Messages that a fresh client gets: all, the newest (100), the recent (1d) or none. The default is none unless a room of members is persisted. For a protocol, set topology.retention.',
+      'The old messages that a client without stored state must get: all, a number of the newest (100), those of a recent period (1d), or none. The default is none, unless messages go to members and are persisted. For a protocol, set topology.retention.',
     )
     .meta({ default: 'all' }),
 });

@@ -8,11 +8,11 @@ import { count, flag, keyword, list, mapping, oneOf, text, textMatching } from '
 /** `any`: under all faults, and without one. */
 export type AcceptedFaults = 'any' | readonly FaultClass[];
 
-const anyFaults: z.ZodType<AcceptedFaults> = keyword(['any'] as const, ', or a list of classes of faults');
+const anyFaults: z.ZodType<AcceptedFaults> = keyword(['any'] as const, ', or a list of fault classes');
 
-const someClasses: z.ZodType<AcceptedFaults> = list('classes of faults', keyword(faultClasses)).refine(
+const someClasses: z.ZodType<AcceptedFaults> = list('fault classes', keyword(faultClasses)).refine(
   (classes) => classes.length > 0,
-  'expected at least one class of faults, or any',
+  'expected at least one fault class, or any',
 );
 
 const exitCode: z.ZodType<number | string> = count(0, 255);
@@ -20,7 +20,7 @@ const signal: z.ZodType<number | string> = textMatching('an exit code, or a sign
 
 const keySchema: z.ZodType<FindingKey> = mapping({
   check: text().describe('The check that fails, such as undelivered, lost or threw.'),
-  at: keyword(viewpoints).optional().describe('The client that shows the violation.'),
+  at: keyword(viewpoints).optional().describe('The kind of client at which the violation is observed.'),
   acknowledged: flag().optional().describe('For a message that no client got: whether it was acknowledged.'),
   program: text().optional().describe('The program that fails.'),
   status: oneOf([exitCode, signal], (value) => (typeof value === 'number' ? exitCode : signal))
@@ -31,12 +31,14 @@ const keySchema: z.ZodType<FindingKey> = mapping({
 });
 
 const entrySchema = mapping({
-  finding: keySchema.describe('The key of the finding, as `tutti accept` writes it. All fields must be equal.'),
+  finding: keySchema.describe(
+    'The fields that identify the finding, as `tutti accept` writes them. All fields must match.',
+  ),
   faults: oneOf([anyFaults, someClasses], (value) => (Array.isArray(value) ? someClasses : anyFaults)).describe(
-    'The classes of faults under which the finding is accepted, or any.',
+    'The fault classes under which the finding is accepted, or any.',
   ),
   reason: text()
-    .refine((reason) => reason.trim() !== '', 'expected why this finding is acceptable, found nothing')
+    .refine((reason) => reason.trim() !== '', 'expected a reason why this finding is acceptable, found nothing')
     .describe('Why the finding is acceptable, or its ticket.'),
 });
 

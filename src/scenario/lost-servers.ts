@@ -76,5 +76,8 @@ function nameIssue(name: string, programs: readonly ProgramPlan[]): Issue | unde
   if (program === undefined) return { problem: `there is no server "${name}"${didYouMean(name, servers)}`, remedy };
   if (program.role === 'client') return { problem: `${name} is a client, and only servers may be lost`, remedy };
   if (!program.isReliable) return undefined;
-  return { problem: `${name} is reliable, so it is never lost`, remedy: 'remove it here, or remove its key reliable' };
+  return {
+    problem: `${name} is reliable, so it is never lost`,
+    remedy: 'remove it here, or remove its `reliable` key',
+  };
 }

@@ -51,15 +51,15 @@ export const modelSchema = mapping({
   )
     .optional()
     .describe(
-      'How many servers may be lost for good, with their disks. For a protocol: a number or minority, of each shard. For programs: { count: 1, of: [primary, standby] }, or a list of these.',
+      'How many servers may be lost permanently, with their disks. For a protocol: a number or minority, of each shard. For programs: { count: 1, of: [primary, standby] }, or a list of these.',
     )
     .meta({ default: defaultModel.lost }),
   damaged: onlyFor(
     'protocols',
-    'remove it, or add a rot to faults',
+    'remove it, or add a `rot` fault to `faults`',
     nodeCount
       .optional()
-      .describe("On how many of a shard's voters stored data may be corrupted.")
+      .describe('How many voting replicas of a shard may have corrupted data on disk.')
       .meta({ default: defaultModel.damaged }),
   ),
 });

@@ -19,22 +19,24 @@ export function awaitsOwnMessages(until: PhaseEnd | undefined): boolean {
 
 const endWord: z.ZodType<PhaseEnd> = keyword(endWords, ', or { reconnected: [NODE] }');
 const reconnected: z.ZodType<PhaseEnd> = mapping({
-  reconnected: list('nodes', nodeName()).describe('Each of these nodes has opened or accepted a connection.'),
+  reconnected: list('nodes', nodeName()).describe(
+    'The phase ends when each of these nodes has opened or accepted a connection.',
+  ),
 });
 
 export const phaseSchema = mapping({
-  in: text().describe('The test. Its phases count from 1, in the order of this list.'),
+  in: text().describe('The test that this phase belongs to. The phases of a test are numbered from 1, in list order.'),
   lasts: quantity(duration).prefault('0s').describe('Shortest length of the phase.'),
-  trips: tripsKey.describe('Round trips that add to lasts.'),
+  trips: tripsKey.describe('Number of round-trip times to add to lasts.'),
   until: oneOf([endWord, reconnected], (value) => (isMapping(value) ? reconnected : endWord))
     .optional()
     .describe(
-      'The event that ends it: first-acknowledged, acknowledged, delivered, healed, or { reconnected: [NODE] }.',
+      'The event that ends the phase: first-acknowledged, acknowledged, delivered, healed, or { reconnected: [NODE] }.',
     ),
   patience: quantity(duration)
     .optional()
     .describe(
-      'After this time without progress, the script goes on without the event. Default: it ends after heal.within, and is inconclusive.',
+      'After this time without progress, the test continues without the event. By default, the test stops after heal.within without progress, and is inconclusive.',
     ),
 }).transform((input) => ({
   test: input.in,

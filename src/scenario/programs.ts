@@ -85,7 +85,7 @@ const volumeUse = mapping({
   subpath: textMatching('a path within the volume, such as a/b', /^(?!(.*\/)?\.\.(\/|$))[^/]/)
     .optional()
     .describe('The folder of the volume to mount. Default: all of it.'),
-  nocopy: flag().optional().describe("true: the volume does not begin with this program's files."),
+  nocopy: flag().optional().describe("true: this program's files at the mount path are not copied into the volume."),
 });
 const volumeName = text().transform((volume) => ({ volume }));
 const sharedVolume = oneOf<z.output<typeof volumeUse>>([volumeName, volumeUse], (value) =>
@@ -135,11 +135,13 @@ const programSchema = mapping({
   memory: quantity(memory)
     .refine((megabytes) => megabytes >= minMemoryMb, `a program needs at least ${minMemoryMb}MB`)
     .optional()
-    .describe('Memory of each instance. More ends the run. Default: 512MB of heap with run, and otherwise 2GB.'),
+    .describe(
+      'Memory limit of each instance. Exceeding it ends the run. Default: 512MB of heap with run, and otherwise 2GB.',
+    ),
   capacity: count(1, maxCapacity)
     .optional()
     .describe(
-      'Events per second that each instance handles: new connections, arrivals of data, and closes. The others wait. Default: no limit.',
+      'Events per second that each instance handles: new connections, arrivals of data, and closes. Further events wait in a queue. Default: no limit.',
     ),
   count: count(0, maxInstances)
     .optional()
@@ -148,19 +150,23 @@ const programSchema = mapping({
     ),
   users: count(1, maxUsers)
     .optional()
-    .describe('For a client of defineClient: number of users, spread over its instances. Default: one per instance.'),
+    .describe(
+      'For a client program that uses defineClient: number of virtual users, spread over its instances. Default: one per instance.',
+    ),
   devices: count(1, maxDevices)
     .optional()
-    .describe('With users: number of clients of each user. They log in with the name of the first. Default: 1.'),
+    .describe(
+      'With users: number of devices per user. Each device is a client, and all log in with the name of the first device. Default: 1.',
+    ),
   balance: keyword(['sticky', 'round-robin', 'dns'])
     .prefault('sticky')
     .describe(
-      'With count. sticky: a client keeps its instance while that listens. round-robin: each connection gets the next. dns: the name resolves to all instances.',
+      'With count: how connections are spread over the instances. sticky: a client stays with one instance while that instance listens. round-robin: each connection goes to the next instance. dns: the name resolves to all instances.',
     ),
   role: keyword(['server', 'client'])
     .prefault('server')
     .describe(
-      'client: it sends or receives messages, and reports through tutti/user. Its instances are always numbered: worker1, worker2. The name client is shortened: c1, c2.',
+      'client: the program sends or receives messages, and reports through tutti/user. Its instances are always numbered: worker1, worker2. The name client is shortened: c1, c2.',
     ),
   cwd: text()
     .optional()
@@ -170,24 +176,26 @@ const programSchema = mapping({
   after: dependencies()
     .prefault([])
     .describe(
-      'The program starts once these programs are ready. A client can also wait for the logins of another one. As a mapping, each has its condition: started, ready or completed.',
+      'The program starts once these programs are ready. A client can also wait until another client has logged in. A mapping gives a condition for each program: started, ready or completed.',
     ),
   ready: readyCheck()
     .optional()
     .describe(
-      'A port, an http URL, or with exec a command, that shows when it is ready. Default: any port. Exit code 0 always counts.',
+      'A port, an http URL, or with exec a command, that shows when the program is ready. Default: any open port. A program that exits with code 0 also counts as ready.',
     ),
   commands: mapOf('commands', lineOrRequest)
     .prefault({})
     .describe(
-      "Commands of operators, by name, for operations and chaos. Each is a line to execute on the program's machine, or the word request.",
+      "Administrative commands, by name, that operations and chaos can run. Each is a command line to execute on the program's machine, or the word request to pass the command to the program through tutti/user.",
     ),
   hostname: hostName(maxHostNameLength)
     .optional()
-    .describe('The name that the program sees for its machine, and one more alias. Default: the name of its node.'),
+    .describe('The host name that the program sees. It is also a DNS alias. Default: the name of its node.'),
   aliases: list('host names', hostName(maxDnsNameLength)).prefault([]).describe('More names for the program in DNS.'),
-  'stop-signal': keyword(stopSignals).optional().describe('The signal with which a deploy stops it. Default: SIGTERM.'),
-  'stop-grace': quantity(duration).optional().describe('Time from that signal to SIGKILL. Default: 10s.'),
+  'stop-signal': keyword(stopSignals)
+    .optional()
+    .describe('The signal with which a deploy stops the program. Default: SIGTERM.'),
+  'stop-grace': quantity(duration).optional().describe('Time from the stop signal to SIGKILL. Default: 10s.'),
   args: list('texts', text()).prefault([]).describe('Arguments of the command line.'),
   env: mapOf('texts', text()).prefault({}).describe('Environment variables. The program sees no others.'),
   files: mapOf('texts', text())
@@ -200,11 +208,13 @@ const programSchema = mapping({
     ),
   volumes: list('paths', textMatching('an absolute path such as /data', absolutePath))
     .prefault([])
-    .describe("With image: folders that exist at the start, and keep the image's files also inside one of the mounts."),
+    .describe(
+      "With image: folders that exist at the start. They keep the image's files, even if they are inside a path of mounts.",
+    ),
   shared: mapOf('volumes', sharedVolume)
     .prefault({})
     .describe(
-      'Volumes that programs and their instances share, as { /path/in/machine: NAME }. Each begins with the files of the first program that has any at its path.',
+      'Volumes that programs and their instances share, as { /path/in/machine: NAME }. A volume starts with the files of the first program that has files at the mount path.',
     ),
   'volumes-from': list('programs', text())
     .prefault([])
@@ -220,14 +230,14 @@ const programSchema = mapping({
     .describe('Delay before a supervisor restarts the program after it has exited by itself. Default: never.'),
   'restart-on': keyword(['exit', 'failure'])
     .optional()
-    .describe('With restart. failure: exit code 0 ends the program. Default: exit.'),
-  upgrade: upgradeSchema.optional().describe('The next version of the program, which the fault upgrade deploys.'),
+    .describe('With restart: which exits cause a restart. exit: all. failure: all but exit code 0. Default: exit.'),
+  upgrade: upgradeSchema.optional().describe('The next version of the program, which an upgrade fault deploys.'),
   reliable: flag()
     .prefault(false)
-    .describe('true: chaos draws no faults for this program, and its disk has no errors.'),
+    .describe('true: chaos injects no faults into this program, and its disk has no errors.'),
   addons: list('names of packages', text())
     .prefault([])
-    .describe('Packages with native code that may be loaded, because it only computes.'),
+    .describe('Packages whose native addons the program may load. List only addons that compute and do no I/O.'),
 });
 
 type StatedProgram = z.output<typeof programSchema>;
@@ -368,7 +378,8 @@ function commandProblem(
     const badPath = sortedKeys(program[key]).find((path) => !absolutePath.test(path));
     if (badPath !== undefined) return `${key}: expected an absolute path such as /data, found "${badPath}"`;
   }
-  if (image === undefined && program.volumes.length > 0) return 'volumes needs image; files makes an empty folder';
+  if (image === undefined && program.volumes.length > 0)
+    return 'volumes needs image; to create an empty folder, use `files`';
   if (run === undefined) return (exec ?? image) === undefined ? '"run", "exec" or "image" is missing' : undefined;
   const other = (['exec', 'image'] as const).find((key) => program[key] !== undefined);
   if (other !== undefined) return `a program has run or ${other}, and this one has both`;

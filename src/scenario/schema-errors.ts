@@ -38,7 +38,7 @@ function unknownKey(path: Path, allowed: readonly string[], source: SourceDocume
     return errorAt(
       location,
       'merge keys ("<<") are not read',
-      'repeat the keys, or name a whole value: &name and *name',
+      'repeat the keys, or reuse a whole value with an anchor: &name and *name',
     );
   }
   const remedy = `keys here are ${allowed.join(', ')}`;

@@ -58,19 +58,22 @@ const deadlinesSchema = mapping({
   ),
   delivery: timeLimit(
     '5s',
-    'Longest time until a connected client has its next message, and until a client is connected. For programs, only a stated limit is checked.',
+    'Maximum time for a connected client to get its next message, and for a client to connect. For programs, it is checked only if the scenario sets it.',
   ),
 }).transform((input): Deadlines => ({ responseUs: input.response, deliveryUs: input.delivery }));
 
 const healSchema = mapping({
-  within: timeLimit('10s', 'Longest wait without progress for a missing delivery or response, after the chaos.'),
+  within: timeLimit(
+    '10s',
+    'After the faults have ended: how long to wait without progress for a missing delivery or response.',
+  ),
   mode: onlyFor(
     'protocols',
     'remove it; model.lost names the servers that may stay down',
     keyword(['all', 'quorum'])
       .prefault('all')
       .describe(
-        'all: everything is healed, except nodes that never return. quorum: only clients, gateways and a quorum of each shard are healed; all other replicas stay broken or crash, and must not be needed.',
+        'Which nodes recover when the faults end. all: every node, except nodes that never return. quorum: only clients, gateways and a quorum of each shard; the other replicas stay faulty or crash, and the system must work without them.',
       ),
   ),
 }).transform((input) => ({ mode: input.mode, withinUs: input.within }));
@@ -100,10 +103,12 @@ export const sections = {
   summary: text().optional().describe('One sentence: what happens, and what must hold.'),
   todo: scalar((task) => ({ problem: `to do: ${task}`, remedy: 'then delete this line' }), { type: 'string' })
     .optional()
-    .describe('A task that is still open. A scenario with one does not run.'),
+    .describe('A note about unfinished work. The scenario does not run until this key is removed.'),
   large: flag()
     .optional()
-    .describe('true: a long scenario, which runs only if its file is named, not with its folder.'),
+    .describe(
+      'true: the scenario takes long. It runs only if you name its file, and is skipped if you name its folder.',
+    ),
   compose: onlyFor(
     'programs',
     systemRemedy,
@@ -113,12 +118,14 @@ export const sections = {
   )
     .optional()
     .describe(
-      'A compose file or a list of them, relative to the folder of this scenario. Each service is a program, and programs adds keys to it.',
+      'A compose file or a list of them, relative to the folder of this scenario. Each service becomes a program. Use programs to add keys to a service.',
     ),
   programs: onlyFor(
     'programs',
     systemRemedy,
-    programsSchema.optional().describe('Services that run as they are. Their names are host names.'),
+    programsSchema
+      .optional()
+      .describe('Services and clients that run unchanged. The name of a program is its host name.'),
   ),
   protocol: onlyFor(
     'protocols',
@@ -156,26 +163,30 @@ export const sections = {
   tests: list('names', text())
     .prefault([])
     .describe(
-      'Parts of the run, one after another. Operations and faults name theirs with `in`. Each begins when the system has recovered from the one before.',
+      'Names of tests that run one after another in the same run. Operations and faults name their test with `in`. Each test begins when the system has recovered from the previous one.',
     ),
   phases: list('phases', phaseSchema)
     .prefault([])
-    .describe('Parts of a test. Each ends on an event, and only after its faults have met traffic.'),
+    .describe(
+      'The consecutive phases of a test. A phase ends when its event has happened and its faults have affected traffic.',
+    ),
   operations: list('operations', operationSchema)
     .prefault([])
     .describe('Scripted operations. Scripted broadcasts replace the default of workload.broadcasts.'),
   faults: list('faults', faultSchema).prefault([]).describe('Planned faults. See tutti list faults.'),
   chaos: chaosSchema
     .optional()
-    .describe(`The faults that the plan and random runs may use: everything, or a list of ${faultClasses.join(', ')}.`),
+    .describe(
+      `The fault classes that generated tests and random runs may inject: everything, or a list of ${faultClasses.join(', ')}.`,
+    ),
   known: knownSchema
     .prefault([])
-    .describe('Accepted findings: { finding, faults, reason }. They fail no run. tutti accept writes them.'),
+    .describe('Accepted findings: { finding, faults, reason }. They do not fail a run. tutti accept writes them.'),
   'event-order': keyword(['fifo', 'random'] as const)
     .prefault('fifo')
     .describe('Order of events in the same microsecond: fifo or random.'),
-  deadlines: deadlinesSchema.prefault({}).describe('Time limits of liveness and bounded-latency.'),
-  heal: healSchema.prefault({}).describe('What is healed after the chaos, and how long recovery may take.'),
+  deadlines: deadlinesSchema.prefault({}).describe('Time limits for the liveness and bounded-latency checks.'),
+  heal: healSchema.prefault({}).describe('Which nodes recover when the faults end, and how long recovery may take.'),
   'final-reads': onlyFor(
     'programs',
     'remove it, or add a crash to faults',
@@ -184,10 +195,14 @@ export const sections = {
   limits: limitsSchema.prefault({}).describe('Limits that end a run, and limits for chaos.'),
   sometimes: sometimesSchema
     .prefault([])
-    .describe('Rare events of the tested code that must happen, by name. Else the run is inconclusive.'),
+    .describe(
+      'Names of rare events that the code under test must report. If one never happens, the run is inconclusive.',
+    ),
   'at-least': atLeastsSchema
     .prefault({})
-    .describe('Minimum counts of faults, by name. Below them the run is inconclusive. 0: the fault need not happen.'),
+    .describe(
+      'Minimum number of times that each named fault must happen. With fewer, the run is inconclusive. 0: the fault need not happen.',
+    ),
   expect: expectSchema
     .prefault('passed')
     .describe(

@@ -168,7 +168,13 @@ export function readSource(text: string, file: string): SourceDocument | readonl
   if (content.includes('\u0000')) return [errorAt(start, 'expected a text file, found binary data')];
   if (content.length > maxLength) {
     const message = `the file has ${content.length} characters; the limit is ${maxLength}`;
-    return [errorAt(start, message, 'a number generates nodes, rooms and operations: see topology and workload')];
+    return [
+      errorAt(
+        start,
+        message,
+        'do not list nodes, rooms and operations one by one; give their numbers in topology and workload',
+      ),
+    ];
   }
   const tokens = tokensOf(content);
   if (tokens === undefined) return [errorAt(start, `more than ${maxDepth} lists or mappings are nested`)];
@@ -187,7 +193,7 @@ export function readSource(text: string, file: string): SourceDocument | readonl
   problems.push(...duplicateKeys(source));
   if (problems.length > 0) return firstOfEachLine(problems);
   if (document.contents === null || (isScalar(document.contents) && document.contents.value === null)) {
-    return [errorAt(start, 'the file is empty', 'a scenario has at least programs or a protocol')];
+    return [errorAt(start, 'the file is empty', 'a scenario needs either programs or a protocol')];
   }
   return source;
 }

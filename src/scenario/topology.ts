@@ -124,7 +124,7 @@ export const topologySchema = mapping({
   clients: count(0, maxClients)
     .prefault(12)
     .describe(
-      'Number of clients. Those of a protocol are c1, c2, … Default with programs: all instances or users of the clients.',
+      'Number of clients. The clients of a protocol are named c1, c2, … Default with programs: all instances or virtual users of the client programs.',
     ),
   rooms: rooms
     .prefault(3)

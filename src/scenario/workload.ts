@@ -95,18 +95,24 @@ export const workloadSchema = mapping({
   'guaranteed-size': quantity(size)
     .optional()
     .describe(
-      'A larger message need not get an answer. `chaos` sets this when it tries sizes that you have not stated.',
+      'The largest message that the system must acknowledge or reject; it may ignore larger ones. `chaos` sets this when it tries sizes that you have not configured.',
     ),
   alphabet: keyword(alphabets)
     .prefault('ascii')
     .describe(
-      'Of generated bodies. Each adds to the one before: ascii, unicode (up to four bytes in UTF-8), punctuation (quotes, backslashes, equal bodies), multiline.',
+      'The characters in generated message bodies. Each value includes the previous ones: ascii, unicode (up to four bytes in UTF-8), punctuation (quotes, backslashes, equal bodies), multiline.',
     ),
-  reads: count(0, 1_000_000).prefault(0).describe('Number of history reads, spread over the same time.'),
+  reads: count(0, 1_000_000)
+    .prefault(0)
+    .describe('Number of history reads, spread over the same period as the broadcasts.'),
   rejected: quantity(fraction)
     .prefault('10%')
-    .describe('Largest fraction of broadcasts that the system may reject. Beyond it the run is inconclusive.'),
-  membership: count(0, 1_000_000).prefault(0).describe('Number of joins and leaves, spread over the same time.'),
+    .describe(
+      'Largest fraction of broadcasts that the system may reject. If it rejects more, the run is inconclusive.',
+    ),
+  membership: count(0, 1_000_000)
+    .prefault(0)
+    .describe('Number of joins and leaves, spread over the same period as the broadcasts.'),
 }).transform((input) => ({
   broadcasts: input.broadcasts,
   everyUs: input.every,
@@ -149,9 +155,9 @@ function timeOf(input: StatedTime): ScriptPlace & Pick<PlannedOperation, 'atUs'>
   return { atUs: input.at, ...placeOf(input) };
 }
 
-const client = clientSchema().describe('The client that does it.');
+const client = clientSchema().describe('The client that performs the operation.');
 
-const changeRemedy = 'remove it; only the clients of programs edit, delete and kick';
+const changeRemedy = 'remove it; edit, delete and kick work only in a scenario with `programs`, not with a protocol';
 
 const broadcast: z.ZodType<PlannedOperation> = mapping({
   ...timeKeys,
@@ -162,7 +168,7 @@ const broadcast: z.ZodType<PlannedOperation> = mapping({
   alphabet: keyword(alphabets).optional().describe('With size. Default: workload.alphabet.'),
   count: count(1, 100_000).optional().describe('Number of messages. Default: 1.'),
   every: quantity(duration).optional().describe('With count: the time between two messages. Default: 0s.'),
-  'every-trips': tripsKey.describe('With count and phase: round trips that add to every.'),
+  'every-trips': tripsKey.describe('With count and phase: number of round-trip times to add to every.'),
   name: onlyFor(
     'programs',
     changeRemedy,
@@ -231,7 +237,7 @@ const kick: z.ZodType<PlannedOperation> = mapping({
     changeRemedy,
     clientSchema().describe('The member that the client removes, with all its devices.'),
   ),
-  room: anyRoomName().describe('The room from which it is removed.'),
+  room: anyRoomName().describe('The room from which the member is removed.'),
 }).transform((input) => ({
   ...timeOf(input),
   node: input.client,

@@ -171,7 +171,7 @@ export class EventDispatcher {
   }
 
   #reportTampering(from: NodeId, packet: AnyPacket): void {
-    const description = `somebody changed the bytes of a packet ${packet.kind} from ${this.#nodes[from]?.name} after it was sent`;
+    const description = `the bytes of a packet ${packet.kind} from ${this.#nodes[from]?.name} were changed after it was sent`;
     this.#log.recordContractViolation(from, { check: 'impure', description });
   }
 }

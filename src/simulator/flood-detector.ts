@@ -53,7 +53,7 @@ export class FloodDetector {
     const connectEvents = eventsPerPair * nodes.length ** 2 + eventsPerConnectionEnd * mostEnds;
     if (events <= baseEvents + connectEvents + (eventsPerReport + mostEnds) * reports) return undefined;
     const pending = this.describePending().join(', ');
-    return `events lead to more events without end: ${events} within ${Math.ceil(elapsedUs / 1000)} ms of virtual time, for ${reports} reports of processes; still to come are ${pending}`;
+    return `events lead to more events without end: ${events} within ${Math.ceil(elapsedUs / 1000)} ms of virtual time, while processes made only ${reports} reports; still queued: ${pending}`;
   }
 
   /** The most frequent events in the queue, in descending order: "812 × appendEntries from s1r2 to s1r3". */

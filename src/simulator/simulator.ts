@@ -239,7 +239,7 @@ export class Simulator {
     // Protocol code must not modify built-ins. That violation takes precedence over an error, which it may have caused.
     // After `Starved` the caller repeats the run.
     if (changes.length > 0 && !(failure?.error instanceof Starved)) {
-      const description = `protocol code changes ${changes.join(', ')}, which the whole program uses`;
+      const description = `protocol code changes ${changes.join(', ')}, which all code in this Node process shares`;
       this.#log.recordContractViolation(0, { check: 'banned', description });
       return 'violation';
     }

@@ -249,7 +249,7 @@ export function verbSchema<Entry>(noun: string, verbs: VerbSchemas<Entry>) {
     if (second === undefined) return defined(verbs.get(first), 'the schema of a verb');
     return {
       problem: `two verbs in one entry, "${first}" and "${second}"`,
-      remedy: 'an entry has one verb: make two entries of it',
+      remedy: 'split this entry into two, each with one verb',
       key: second,
     };
   });

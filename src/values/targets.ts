@@ -167,11 +167,13 @@ const bridge: z.ZodType<CutShape> = mapping({
 const ring: z.ZodType<CutShape> = mapping({
   ring: targetSchema
     .refine(isGroup, 'expected at least 3 nodes')
-    .describe('Each of these nodes reaches a different majority of them.'),
+    .describe('Each of these nodes can reach a majority of them, but no two reach the same majority.'),
 }).transform((input): CutShape => ({ kind: 'ring', target: input.ring }));
 
 const split: z.ZodType<CutShape> = mapping({
-  split: targetSchema.refine(isGroup, 'expected at least 3 nodes').describe('Each of these nodes is on a random side.'),
+  split: targetSchema
+    .refine(isGroup, 'expected at least 3 nodes')
+    .describe('Each of these nodes is put on a random side of the partition.'),
 }).transform((input): CutShape => ({ kind: 'split', target: input.split }));
 
 const zone: z.ZodType<CutShape> = mapping({
@@ -239,7 +241,9 @@ const sent: z.ZodType<EventPattern> = mapping({
 }).transform((input): EventPattern => ({ kind: 'sent', packet: input.sent, from: input.from, to: input.to }));
 
 const received: z.ZodType<EventPattern> = mapping({
-  received: text().describe('A packet of this kind arrives. The fault comes before the process handles it.'),
+  received: text().describe(
+    'A packet of this kind arrives. The fault is injected before the process handles the packet.',
+  ),
   from: targetSchema.optional().describe('Its senders. Default: any.'),
   to: targetSchema.optional().describe('Its receivers. Default: any.'),
 }).transform((input): EventPattern => ({ kind: 'received', packet: input.received, from: input.from, to: input.to }));
@@ -255,7 +259,7 @@ const diskEventTexts: Readonly<Record<DiskEventKind, string>> = {
 };
 
 function diskEventSchema(kind: DiskEventKind): z.ZodType<EventPattern> {
-  const description = `One of these nodes has ${diskEventTexts[kind]}. The fault comes before the process gets the result.`;
+  const description = `One of these nodes has ${diskEventTexts[kind]}. The fault is injected before the process gets the result.`;
   return mapping({ [kind]: targetSchema.describe(description) }).transform(
     (input): EventPattern => ({ kind, of: defined(input[kind], 'the nodes of a disk event') }),
   );
@@ -263,7 +267,7 @@ function diskEventSchema(kind: DiskEventKind): z.ZodType<EventPattern> {
 
 const crashPoint: z.ZodType<EventPattern> = mapping({
   'crash-point': targetSchema.describe(
-    'One of these nodes is about to send, or to call its disk. A crash comes before that call.',
+    'One of these nodes is about to send, or to call its disk. A crash is injected before that call.',
   ),
 }).transform((input): EventPattern => ({ kind: 'crash-point', of: input['crash-point'] }));
 

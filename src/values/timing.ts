@@ -57,7 +57,9 @@ export const atLeastSchema = oneOf<AtLeast>([inEverySeed, inSomeSeeds], (value) 
   typeof value === 'object' && value !== null ? inSomeSeeds : inEverySeed,
 ).meta({ id: 'at-least' });
 
-const testKey = text().optional().describe('One of the tests. Times then count from its start.');
+const testKey = text()
+  .optional()
+  .describe('The test that this entry belongs to. Times then count from the start of the test.');
 
 export const maxTrips = 100_000;
 
@@ -74,8 +76,12 @@ const phaseKey = count(1, 10_000).optional();
 /** The keys that place an operation or a fault in a script. */
 export const placeKeys = {
   in: testKey,
-  phase: phaseKey.describe("One of the test's phases. Times then count from its start."),
-  trips: tripsKey.describe("With phase: a further delay, in round trips. One is the run's fastest acknowledgement."),
+  phase: phaseKey.describe(
+    "The number of the test's phase that this entry belongs to. Times then count from the start of the phase.",
+  ),
+  trips: tripsKey.describe(
+    "With phase: an additional delay, in round trips. One round trip is the run's shortest time from a send to its acknowledgement.",
+  ),
 };
 
 export interface ScriptPlace {
@@ -97,7 +103,9 @@ export const startupTest = 'startup';
 
 export const timingKeys = {
   ...placeKeys,
-  in: testKey.describe('One of the tests, or startup with after. Times and events then count from its start.'),
+  in: testKey.describe(
+    'The test that this fault belongs to; times and events then count from the start of the test. With after, the value startup means the first boot.',
+  ),
   through: phaseKey.describe('With phase: the fault lasts at least until the end of this phase.'),
   at: quantity(duration).optional().describe('Once, at this virtual time.'),
   every: quantityRange(duration)
@@ -107,20 +115,28 @@ export const timingKeys = {
   from: quantity(duration).optional().describe('With every or after: not before this time. Default: 0s.'),
   until: quantity(duration)
     .optional()
-    .describe('With every or after: not after this time. Default: the end of the chaos.'),
+    .describe('With every or after: not after this time. Default: the end of the fault-injection phase.'),
   between: z
     .tuple([eventSchema, eventSchema], {
       error: ({ input }) =>
         `expected a list of two events, found ${Array.isArray(input) ? `one of ${input.length}` : quoteValue(input)}`,
     })
     .optional()
-    .describe('With every: only after the first event, until the second.'),
-  after: eventSchema.optional().describe('After an event of the run: a report, a packet or a sync.'),
-  nth: count(1, 1_000_000).optional().describe('With after: which of these events. Default: the first.'),
-  times: count(1, 1_000_000).optional().describe('With after: after how many of these events. Default: 1.'),
+    .describe('With every: two events. The fault is injected only between the first event and the second.'),
+  after: eventSchema
+    .optional()
+    .describe('Injects the fault after an event, such as a report of a process, a packet or a sync.'),
+  nth: count(1, 1_000_000)
+    .optional()
+    .describe('With after: which occurrence of the event triggers the fault. Default: the first.'),
+  times: count(1, 1_000_000)
+    .optional()
+    .describe('With after: how many occurrences of the event each trigger the fault. Default: 1.'),
   wait: quantityRange(duration)
     .optional()
-    .describe('With after: the delay. Default: none, so a crash comes before the next send or disk call.'),
+    .describe(
+      'With after: the delay between the event and the fault. Default: none, so a crash happens before the next send or disk call.',
+    ),
   'at-least': atLeastSchema
     .optional()
     .describe('Minimum number of these faults in a run; below it the run is inconclusive. Default: 1.'),
@@ -136,7 +152,7 @@ const allowedWith = {
 } as const;
 
 const remedies = {
-  at: 'at means once, every repeatedly, after means after an event',
+  at: 'use only one: `at` (once), `every` (repeatedly) or `after` (after an event)',
   every: 'every goes with from, until and between',
   after: 'after goes with from, until, nth, times and wait',
 };

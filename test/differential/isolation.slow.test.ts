@@ -22,7 +22,7 @@ it('keeps a hostile program from the real machine, and names call, line and reme
   expect(lines).toEqual(['read: ENOENT', 'require: MODULE_NOT_FOUND', 'internals: MODULE_NOT_FOUND', 'done']);
   expect(readdirSync(real)).toEqual(['secret.json']);
   const violation = JSON.stringify(result.findings[0]);
-  expect(violation).toContain('child_process.execSync, which cannot be simulated; write the other process as');
+  expect(violation).toContain('child_process.execSync, which cannot be simulated; add the other process to');
   expect(violation).toContain(`main.cjs:${source.split('\n').findIndex((line) => line.includes('execSync')) + 1}:`);
 });
 

@@ -56,7 +56,7 @@ it('the usage of a fault has the defaults of the schema', () => {
   const usage = (fault: string) => usageOf(catalogue.find(({ name }) => name === fault)!);
   expect(usage('pause')).toEqual([
     ['set by', 'faults: [{ at: 1s, pause: TARGET }]'],
-    ['for', 'Time until it continues. Default: 100ms..1s.'],
+    ['for', 'Time until the process resumes. Default: 100ms..1s.'],
   ]);
   expect(usage('lost-sector')).toEqual([
     ['follows from', 'power-loss'],

@@ -7,7 +7,7 @@ import { tutti } from '../support/command.ts';
 import { twoPeople } from '../support/failures.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
-const tooLarge = 'cannot be written: the file would be larger than the system allows';
+const tooLarge = 'cannot be written: the file would be larger than the operating system allows';
 
 function folderWithScenario(): string {
   const folder = temporaryFolder();

@@ -46,7 +46,9 @@ describeLinux('a Linux guest', ['gcc'], () => {
 
   it('has the limit of its key `memory`', () => {
     const { result } = runAlone(compile('misbehave.c'), 'main allocate', { key: 'exec', program: { memory: '100MB' } });
-    expect(reasonOf(result)).toContain('needs more than 100 MB of memory; its key `memory` raises the limit');
+    expect(reasonOf(result)).toContain(
+      "needs more than 100 MB of memory; raise the limit with the program's `memory` key",
+    );
   });
 
   it('may load files for longer than the limit of a handler', () => {

@@ -43,7 +43,7 @@ describeLinux('/dev/tutti', ['node'], () => {
     ['{"type": "delivered", "text": "x"}', 'room: '],
     ['{"type": "listens", "kind": "brodcast"}', 'kind: '],
   ])('rejects %s', (line, mistake) => {
-    const message = `program client: c1 writes ${line} to /dev/tutti, which is no report: ${mistake}`;
+    const message = `program client: c1 writes ${line} to /dev/tutti, which is not a valid report: ${mistake}`;
     expect(() => runScript(`echo '${line}'`)).toThrow(message);
   });
 
@@ -52,7 +52,7 @@ describeLinux('/dev/tutti', ['node'], () => {
     const { findings } = runScript(lines.map((line) => `echo '${line}'\n`).join(''));
     const descriptions = findings.map(({ description }) => description).join('\n');
     expect(descriptions).toContain('the stock is negative');
-    expect(descriptions).not.toContain('no report');
+    expect(descriptions).not.toContain('not a valid report');
   });
 });
 

@@ -34,8 +34,8 @@ export const clockFaults = [
     keys: {
       clock: keyword(['wall', 'monotonic'])
         .prefault('wall')
-        .describe('Which clock. While the monotonic clock is stopped, no timer fires.'),
-      for: durationKey('200ms..2s', 'Time until it continues from where it stopped.'),
+        .describe('The clock that stops. While the monotonic clock is stopped, no timer fires.'),
+      for: durationKey('200ms..2s', 'Time until the clock resumes from where it stopped.'),
     },
     decisions: ['lasts'],
     inject({ target, clock, for: durationUs }, { context, draw }) {

@@ -64,7 +64,10 @@ export const diskFaults = [
       operation: keyword(['sync', 'write', 'read'])
         .prefault('sync')
         .describe('The kind of operation. It fails as with disk.fail-sync, disk.fail-write or disk.fail-read.'),
-      for: durationKey('100ms..1s', 'If no such operation completes within this time, none fails.'),
+      for: durationKey(
+        '100ms..1s',
+        'If no operation of this kind completes within this time, the fault has no effect.',
+      ),
     },
     decisions: ['mode', 'lasts'],
     needsTraffic: true,
@@ -93,12 +96,14 @@ export const diskFaults = [
     keys: {
       exempt: keyword<RotExemption>(['budget', 'last-batch', 'nothing'])
         .prefault('budget')
-        .describe('Data that does not rot: what model.damaged protects, the last synced batch, or nothing.'),
+        .describe(
+          'Data that is never corrupted. last-batch: the data of the last sync. budget: also data whose corruption would exceed model.damaged. nothing: any data may be corrupted.',
+        ),
     },
     decisions: ['file', 'place', 'bits'],
     check({ verb, exempt }, { hasPrograms }) {
       if (!hasPrograms || exempt !== 'budget') return undefined;
-      const problem = 'programs do not say what damage they survive, so nothing would rot';
+      const problem = 'programs have no `model.damaged` that allows corruption, so nothing would rot';
       return { key: verb, problem, remedy: 'add exempt: nothing, or exempt: last-batch' };
     },
     inject({ target, exempt }, injection) {

@@ -50,7 +50,7 @@ export const linkFaults = [
 
   defineFault({
     verb: 'grey',
-    summary: 'The links of nodes are slow and lossy, not dead.',
+    summary: 'The links of these nodes become slow and lossy, but still work.',
     category: 'network',
     chaosClass: 'network',
     scenario: 'grey-network',

@@ -10,7 +10,7 @@ import { defineFault, durationKey, type InjectionContext } from '../define.ts';
 export const nodeFaults = [
   defineFault({
     verb: 'crash',
-    summary: 'The process is gone. Its written data is kept, synced or not.',
+    summary: 'The process is killed. All data that it wrote is kept, synced or not.',
     category: 'node',
     chaosClass: 'crashes',
     scenario: 'leader-crash',
@@ -29,7 +29,8 @@ export const nodeFaults = [
 
   defineFault({
     verb: 'power-loss',
-    summary: 'Nodes lose power at the same time. Their processes are gone, and any part of their unsynced data.',
+    summary:
+      'Nodes lose power at the same time. Their processes are killed, and any part of their unsynced data may be lost.',
     category: 'node',
     chaosClass: 'power-loss',
     scenario: 'power-loss',
@@ -65,7 +66,7 @@ export const nodeFaults = [
     category: 'node',
     chaosClass: 'clocks',
     scenario: 'stale-routes',
-    keys: { for: durationKey('100ms..1s', 'Time until it continues.') },
+    keys: { for: durationKey('100ms..1s', 'Time until the process resumes.') },
     decisions: ['lasts'],
     inject({ target, for: durationUs }, { context, draw }) {
       const { nodeControl } = context.simulator;
@@ -128,7 +129,7 @@ function restartKey(description: string) {
   const never = keyword(['never']);
   return oneOf<Outage['restart']>([finite, never], (value) => (value === 'never' ? never : finite))
     .prefault('50ms..500ms')
-    .describe(`${description} never: it stays down, also after the chaos.`);
+    .describe(`${description} never: the node stays down, even after all other faults have ended.`);
 }
 
 function longestOutageUs({ restart }: Outage): number {

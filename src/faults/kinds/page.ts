@@ -23,7 +23,7 @@ const ofPage = {
 export const pageFaults = [
   defineFault({
     verb: 'reload',
-    summary: 'The user of definePage reloads the page.',
+    summary: 'The simulated user of a web page (definePage) reloads the page.',
     keys: {},
     decisions: [],
     ...ofPage,
@@ -31,15 +31,16 @@ export const pageFaults = [
 
   defineFault({
     verb: 'second-tab',
-    summary: 'The user of definePage opens a second tab, and works in it. The first is hidden.',
-    keys: { for: durationKey('1s..5s', 'Time until the user closes it, and returns to the first.') },
+    summary:
+      'The simulated user of a web page (definePage) opens a second tab and works in it. The first tab is hidden.',
+    keys: { for: durationKey('1s..5s', 'Time until the user closes the second tab and returns to the first.') },
     decisions: ['lasts'],
     ...ofPage,
   }),
 
   defineFault({
     verb: 'hide-tab',
-    summary: 'The user of definePage leaves the tab in the background, and types nothing.',
+    summary: 'The simulated user of a web page (definePage) leaves the tab in the background, and types nothing.',
     keys: { for: durationKey('1s..15s', 'Time until the user returns.') },
     decisions: ['lasts'],
     ...ofPage,
@@ -47,8 +48,8 @@ export const pageFaults = [
 
   defineFault({
     verb: 'restart-browser',
-    summary: 'The user of definePage quits the browser. Its profile stays on the disk.',
-    keys: { for: durationKey('1s..5s', 'Time until the user starts it again.') },
+    summary: 'The simulated user of a web page (definePage) quits the browser. The browser profile stays on the disk.',
+    keys: { for: durationKey('1s..5s', 'Time until the user starts the browser again.') },
     decisions: ['lasts'],
     ...ofPage,
   }),

@@ -67,14 +67,15 @@ export const programFaults = [
 
   defineFault({
     verb: 'deploy',
-    summary: 'Each instance of a program in turn is stopped and restarts. The next follows once it is ready.',
+    summary:
+      'A rolling restart: the instances of a program are stopped and restarted one by one, each after the previous one is ready.',
     scenario: 'deploy-drains',
     ...rollingDeploy,
   }),
 
   defineFault({
     verb: 'upgrade',
-    summary: "A deploy after which each instance runs the version in the program's key upgrade. Its disk stays.",
+    summary: "A rolling deploy of the version in the program's upgrade key. Each instance keeps its disk.",
     scenario: 'upgrade',
     ...rollingDeploy,
   }),
@@ -84,7 +85,7 @@ export const programFaults = [
     verb: 'reset',
     takes: 'cut',
     summary:
-      'One TCP connection is reset at both ends, or with from and to only at the second. The first learns when it sends.',
+      'One TCP connection is reset at both ends. With { from, to }, only the `to` end is reset, and the `from` end notices when it next sends.',
     category: 'network',
     chaosClass: 'network',
     scenario: 'reset',

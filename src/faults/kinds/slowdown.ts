@@ -10,7 +10,7 @@ import type { IsEligible } from '../target-resolver.ts';
 export const slowdownFaults = [
   defineFault({
     verb: 'slow',
-    summary: 'Each handler of a process takes time, and events queue behind it.',
+    summary: 'A process takes extra time to handle each event, so events queue up.',
     category: 'node',
     chaosClass: 'clocks',
     scenario: 'slow-nodes',
@@ -38,13 +38,14 @@ export const slowdownFaults = [
 
   defineFault({
     verb: 'slow-handler',
-    summary: 'A client of defineClient holds each message before it reports and acknowledges it; all else continues.',
+    summary:
+      'A client that uses defineClient receives messages, but delays reporting and acknowledging them. The rest of the client keeps running.',
     category: 'client',
     // `chaos` holds messages only before the crash of the client.
     chaosClass: 'crashes',
     scenario: 'slow-job',
     needsTraffic: true,
-    keys: { for: durationKey('1s..15s', 'Time until it reports the held messages, in order.') },
+    keys: { for: durationKey('1s..15s', 'Time until the client reports the delayed messages, in order.') },
     decisions: ['lasts'],
     onlyFor: { system: 'programs', remedy: 'use stop-reading' },
     inject: (action, injection) => slowDown(action, canHold, injection),

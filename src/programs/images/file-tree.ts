@@ -62,7 +62,9 @@ export class FileTree {
     const names = namesOf(target);
     const inode = this.#inodeAt([...this.#resolve(names.slice(0, -1)), ...names.slice(-1)]);
     if (inode === undefined || inode.kind === 'directory')
-      throw new DamagedImage(`the hard link ${quoted(path)} leads to ${quoted(target)}, which is no file of the image`);
+      throw new DamagedImage(
+        `the hard link ${quoted(path)} leads to ${quoted(target)}, which is not a file in the image`,
+      );
     this.add(path, inode);
   }
 
@@ -153,7 +155,8 @@ function namesOf(path: string): string[] {
 }
 
 export function checkedPath(path: string): string {
-  if (path.length >= maxPathLength || path.includes('\0')) throw new DamagedImage(`${quoted(path)} is no valid path`);
+  if (path.length >= maxPathLength || path.includes('\0'))
+    throw new DamagedImage(`${quoted(path)} is not a valid path`);
   return path;
 }
 

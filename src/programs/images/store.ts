@@ -69,7 +69,7 @@ export function imageOfBase(source: string): string {
     throw InputError.of(
       '--base',
       `both checkouts name the image ${source}, which was built on this machine, so both would run the same code`,
-      `build the base's image with the tag ${own}, or let tutti build both: \`build\` in place of the name`,
+      `build the base's image with the tag ${own}, or replace the image name with \`build\`, so that tutti builds both images`,
     );
   }
   const image = hasOwn ? own : source;
@@ -97,7 +97,7 @@ function fetchImage(origin: Origin, label: string): Image {
   switch (origin.kind) {
     case 'name':
       if (namePattern.test(origin.name)) return imageNamed(origin.name);
-      throw new ImageError('this is no name of an image', 'write NAME:TAG, oci:FOLDER:TAG or docker-archive:FILE');
+      throw new ImageError('this is not a valid image name', 'write NAME:TAG, oci:FOLDER:TAG or docker-archive:FILE');
     case 'build':
       statusOf(origin.build, 'folder', 'give the folder of the Dockerfile');
       return builtImage(origin, label);
@@ -132,6 +132,6 @@ function explained(error: unknown): ImageError {
   if (!('syscall' in error)) throw error;
   return new ImageError(
     error.message,
-    `tutti must read the image and write ${imagesFolder()}; allow that, ${elsewhere}`,
+    `give tutti permission to read the image and to write to ${imagesFolder()}, ${elsewhere}`,
   );
 }

@@ -206,7 +206,7 @@ class TarReader {
       this.#tree.add(path, { kind: 'symlink', target: checkedPath(linkpath), attributes });
     else if (['CharacterDevice', 'BlockDevice', 'FIFO'].includes(type))
       this.#tree.add(path, { kind: 'special', attributes });
-    else throw new DamagedImage(`${quoted(path)} is no valid tar entry of the type ${type}`);
+    else throw new DamagedImage(`${quoted(path)} is not a valid tar entry of type ${type}`);
     return undefined;
   }
 }

@@ -107,7 +107,7 @@ export class UserDevice implements Subsystem {
     if (typeof report === 'string') {
       this.#reportViolation(
         'misused',
-        `writes ${line.slice(0, maxQuotedCharacters)} to /dev/tutti, which is no report: ${report}`,
+        `writes ${line.slice(0, maxQuotedCharacters)} to /dev/tutti, which is not a valid report: ${report}`,
       );
     } else if ('description' in report) {
       this.#reportViolation(report.type === 'misused' ? 'misused' : 'asserted', report.description, report.stack);

@@ -424,7 +424,7 @@ export class ProgramMachine implements Machine<Packet> {
     const notYetListening = this.#options.hosts.notYetListeningTargetOf(this.#host.id);
     if (code !== 0 && notYetListening !== undefined) {
       warnings.add(
-        `connects to ${notYetListening} before ${notYetListening} listens; \`after\` sets the order of starts`,
+        `connects to ${notYetListening} before ${notYetListening} listens; use \`after\` to set the start order`,
       );
     }
     if (error !== undefined) {

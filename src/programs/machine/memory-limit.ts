@@ -1,4 +1,4 @@
 /** The phrase that follows the name of a program that has reached its limit of memory. */
 export function exceedsMemory(memoryMb: number, what: 'memory' | 'buffers' = 'memory'): string {
-  return `needs more than ${memoryMb} MB of ${what}; its key \`memory\` raises the limit`;
+  return `needs more than ${memoryMb} MB of ${what}; raise the limit with the program's \`memory\` key`;
 }

@@ -12,7 +12,10 @@ const requiredListeners = new Map([
     'cannot send messages; give defineClient a `send` and a `connect` that succeeds, ' +
       "or call user.on('broadcast', …), or list only the programs that send in `workload.senders`",
   ],
-  ['read', "cannot read history; call user.on('read', …), also beside defineClient, or request no reads"],
+  [
+    'read',
+    "cannot read history; call user.on('read', …), which also works together with defineClient, or request no reads",
+  ],
   ['edit', 'cannot edit messages; give defineClient an `edit`'],
   ['delete', 'cannot delete messages; give defineClient a `delete`'],
   ['kick', 'cannot remove members; give defineClient a `kick`'],

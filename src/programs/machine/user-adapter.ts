@@ -18,10 +18,10 @@ const decoder = new TextDecoder();
 const encoder = new TextEncoder();
 
 const needsLists =
-  'has `edit` or `delete`, and reports single messages; yield or deliver `{ list }`, so that tutti sees each change';
+  'has `edit` or `delete`, but reports messages one by one; yield or deliver `{ list }`, so that tutti sees each change';
 
 const severalInOne =
-  'shows several messages in one match of `messages`, and only the first counts; select each message';
+  'shows several messages in one match of `messages`, and only the first is checked; use a selector that matches each message separately';
 
 interface AdapterOptions {
   readonly diagnostics: Diagnostics;

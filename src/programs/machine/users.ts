@@ -22,11 +22,11 @@ const startPoll = { minUs: 1_000, maxUs: 100_000 };
 const kindsOfProcess = ['read', 'command'];
 
 const needsDefineClient =
-  'cannot run several users, because it reports through `user` and tutti cannot tell for whom; ' +
+  'cannot run several users, because it reports through `user` and those reports do not identify the user; ' +
   'report only through defineClient, or replace `users` by `count`';
 
 const setupIsLate =
-  'defines `setup` after a client has logged in; call defineClient before user.on, in a client that waits for no other';
+  'defines `setup` after a client has logged in; call defineClient before user.on, in a client that does not wait for another client';
 
 interface UsersOptions {
   /** By node id. The machine's own comes first. */

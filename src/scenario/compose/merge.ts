@@ -22,7 +22,7 @@ export function addServices(source: SourceDocument, { programs }: Translation): 
   const errors = programs
     .filter(({ name, service }) => name !== service && source.has(['programs', service]))
     .map(({ name, service }) => {
-      const message = `the program of the service ${service} is named ${name}`;
+      const message = `the service ${service} runs as the program ${name}`;
       return errorAt(source.locationOfKey(['programs', service]), message, `write ${name}`);
     });
   errors.push(...resolveReferences(source, programs));

@@ -27,7 +27,7 @@ export function addVolumesFrom(draft: Draft, entry: string): void {
     draft.volumesFrom.push(programNameOf(service) + (mode === 'ro' ? ':ro' : ''));
     return;
   }
-  const problem = `volumes_from names ${entry}, which is no service of this run`;
+  const problem = `volumes_from names ${entry}, which is not a service of this run`;
   draft.issues.push({ problem, remedy: 'mount its volumes by name, under `volumes`' });
 }
 

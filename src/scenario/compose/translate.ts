@@ -221,5 +221,7 @@ function linksTo(name: string, { services }: Project): readonly string[] {
 function networkWarnings({ services }: Project): readonly string[] {
   const names = new Set(sortedEntries(services).flatMap(([, service]) => sortedKeys(service.networks ?? {})));
   if (names.size < 2) return [];
-  return [`the networks ${[...names].sort().join(', ')} are one network here, so each service reaches all others`];
+  return [
+    `the networks ${[...names].sort().join(', ')} are simulated as one network, so each service reaches all others`,
+  ];
 }

@@ -165,7 +165,7 @@ export class NodeControl {
       if (typeof node.process?.receive === 'function') return;
       guard.contractViolations.push({
         check: 'misused',
-        description: 'boots without a process: what boot returns has no receive',
+        description: 'boots without a process: the object that boot returns has no receive method',
       });
       node.process = undefined;
     });

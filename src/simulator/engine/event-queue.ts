@@ -150,7 +150,7 @@ export class TimingWheel {
 
   #assertReachable(timeUs: number): void {
     if (!Number.isSafeInteger(timeUs) || timeUs < this.nowUs) {
-      throw new Error(`an event's time is an integer from now (${this.nowUs}us) to 2^53 - 1, not ${timeUs}`);
+      throw new Error(`an event's time must be an integer from now (${this.nowUs}us) to 2^53 - 1, not ${timeUs}`);
     }
   }
 

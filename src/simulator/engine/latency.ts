@@ -66,7 +66,7 @@ class LatencyTable implements LatencyDistribution {
     let fromUs = 0;
     for (const [to, toUs] of knots) {
       if (!Number.isInteger(toUs) || toUs < fromUs || toUs > 0xffffffff) {
-        throw new Error(`quantiles are non-decreasing integers from 0 to 2^32 - 1: ${fromUs}us, then ${toUs}us`);
+        throw new Error(`quantiles must be non-decreasing integers from 0 to 2^32 - 1: ${fromUs}us, then ${toUs}us`);
       }
       for (let cell = from; cell <= to; cell++) {
         this.#table[cell] = fromUs + Math.floor(((toUs - fromUs) * (cell - from)) / Math.max(1, to - from));

@@ -251,8 +251,8 @@ interface Ban {
   readonly throughNode?: true;
 }
 
-const clockAdvice = 'ask host.wallClockUs() or host.monotonicUs()';
-const randomAdvice = 'ask host.random(name)';
+const clockAdvice = 'use host.wallClockUs() or host.monotonicUs()';
+const randomAdvice = 'use host.random(name)';
 const asyncAdvice = 'handlers are synchronous: use host.setTimer';
 const ioAdvice = 'all I/O must go through the host';
 const machineAdvice = 'the result depends on the machine, so the run cannot be replayed';

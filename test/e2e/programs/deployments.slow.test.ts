@@ -109,7 +109,7 @@ describe('after', () => {
 
   it('is suggested to a program that fails because it starts too early', () => {
     const { warnings } = run({ programs: { a: late, b: { run: 'eager.cjs' } } });
-    expect(warnings).toContain('b connects to a before a listens; `after` sets the order of starts');
+    expect(warnings).toContain('b connects to a before a listens; use `after` to set the start order');
   });
 
   it('does not wait long for a program in a crash loop', () => {

@@ -31,7 +31,7 @@ function runWith(damage: keyof typeof damages, words: readonly string[], server:
 
 async function expectOwnFailure(kind: string, ...given: Parameters<typeof runWith>): Promise<void> {
   const { code, out, err } = await runWith(...given);
-  expect(out + err).toMatch(new RegExp(`tutti cannot start ${kind} programs.*known good.*To fix this`, 's'));
+  expect(out + err).toMatch(new RegExp(`tutti cannot start ${kind} programs.*known-good.*To fix this`, 's'));
   // The tour begins with a protocol that is meant to fail.
   expect(out.replace(/^ +newsfeed .*/m, '')).not.toMatch(/✗ +failed|\d failed|flush/);
   expect(code).toBe(2);

@@ -96,8 +96,8 @@ it('a stale entry only warns', async () => {
 
 it.each([
   ['finding: { check: late }, faults: [crash], reason: x', 'did you mean "crashes"?'],
-  ['finding: { check: late }, faults: [], reason: x', 'expected at least one class of faults, or any'],
-  ['finding: { check: late }, faults: crashes, reason: x', 'expected any, or a list of classes of faults'],
+  ['finding: { check: late }, faults: [], reason: x', 'expected at least one fault class, or any'],
+  ['finding: { check: late }, faults: crashes, reason: x', 'expected any, or a list of fault classes'],
   ['finding: { check: late }, reason: x', 'faults'],
   ['finding: { check: late }, faults: any', 'reason'],
 ])('known rejects { %s }', async (entry, message) => {

@@ -20,9 +20,9 @@ function violationsOf(source: string, handlerMs = 1_000): readonly string[] {
 
 describe('a program cannot', () => {
   it.each([
-    ['child_process.execSync', 'write the other process as a program of the scenario'],
-    ['child_process.spawn', 'write the other process as a program of the scenario'],
-    ['cluster.fork', 'use `count` of the program to run several'],
+    ['child_process.execSync', 'add the other process to the scenario as a separate program'],
+    ['child_process.spawn', 'add the other process to the scenario as a separate program'],
+    ['cluster.fork', 'set `count` on the program to run several instances'],
     ['inspector.open', 'turn this feature off in tests'],
     ['worker_threads.Worker', 'do the work in the main thread, or in another program of the scenario'],
   ])('call %s, and touches nothing real', (call, advice) => {
@@ -93,7 +93,7 @@ describe('a program that', () => {
   it('leaks memory is reported with its line', () => {
     const source = `const all = [];\nsetTimeout(() => {\n  for (;;) all.push(new Array(1e5).fill(all.length));\n}, 9);`;
     expect(violationsOf(source, 20_000)).toEqual([
-      '3: server needs more than 512 MB of memory; its key `memory` raises the limit',
+      "3: server needs more than 512 MB of memory; raise the limit with the program's `memory` key",
     ]);
   });
 });

@@ -53,8 +53,8 @@ describe('an error', () => {
 
 describe('what is no scenario at all', () => {
   it.each([
-    ['', 'x.yaml:1:1: the file is empty\n  a scenario has at least programs or a protocol'],
-    ['# nothing yet\n', 'x.yaml:1:1: the file is empty\n  a scenario has at least programs or a protocol'],
+    ['', 'x.yaml:1:1: the file is empty\n  a scenario needs either programs or a protocol'],
+    ['# nothing yet\n', 'x.yaml:1:1: the file is empty\n  a scenario needs either programs or a protocol'],
     ['\u0000\u0001ELF', 'x.yaml:1:1: expected a text file, found binary data'],
     ['- '.repeat(2_000), 'x.yaml:1:1: more than 100 lists or mappings are nested'],
     [
@@ -104,7 +104,7 @@ describe('what is no scenario at all', () => {
 
   it('a mapping without programs or a protocol', () => {
     expect(said('seed: 1\n')).toEqual([
-      'x.yaml:1:1: "programs" or "protocol" is missing\n  programs are your services as they are, a protocol is written for tutti',
+      'x.yaml:1:1: "programs" or "protocol" is missing\n  use `programs` to run your services unchanged, or `protocol` for code written against the tutti API',
     ]);
     expect(said('summary: x\nprotcol: chat-server\n')).toHaveLength(1);
   });
@@ -264,7 +264,7 @@ describe('an operation', () => {
     ['{ at: 1s, client: c1, join: a b }', '4:33: expected a room name, found "a b"'],
     ['{ at: 1s, client: c1, broadcast: general, text: 5 }', '4:53: expected text, found 5'],
     ['{ at: 1s, client: c1, broadcast: general, from: 1 }', '4:47: unknown key "from"'],
-    ['{ at: 31m, client: c1, join: general }', '4:11: 31m is past the end: limits.virtual is 30m'],
+    ['{ at: 31m, client: c1, join: general }', '4:11: 31m is past the end of the run: limits.virtual is 30m'],
     ['{ at: 1s, node: q1, command: move, arguments: [1] }', '4:51: expected a mapping of arguments, found a list'],
     [
       '{ at: 1s, node: q1, command: move, arguments: { to: [1] } }',
@@ -299,10 +299,7 @@ describe('a fault', () => {
     ['{ at: 1s, crash: leader, at-least: 2 }', '4:40: a fault with at: happens once, not 2 times'],
     ['{ after: { observed: becameLeader }, from: 1s, until: 1s, crash: it }', '4:59: "until" is not later than "from"'],
     ['{ every: 1s, nth: 2, crash: leader }', '4:18: "nth" beside "every"'],
-    [
-      '{ every: 1s, crash: it }',
-      '4:25: "it" is the node of the event after which a fault happens, and this fault waits for no event',
-    ],
+    ['{ every: 1s, crash: it }', '4:25: "it" means the node of the event in `after`, but this fault has no `after`'],
     [
       '{ after: { observed: becomeLeader }, crash: it }',
       '4:26: expected broadcast, outcome, delivered, listed, resumed, truncated, connected, disconnected, subscribed, unsubscribed, readStarted, readReturned, applied, restored, memberJoined, memberLeft, becameLeader, recoveryEnded or custom, found "becomeLeader"; did you mean "becameLeader"?',
@@ -324,7 +321,7 @@ describe('a fault', () => {
     ['{ after: { sent: appendEntries, to: { leader: { shard: 2 } } }, crash: it }', '4:60: there is no shard 2'],
     [
       '{ after: { synced: it }, crash: leader }',
-      '4:24: "it" means the node of this same event, so it matches every node',
+      '4:24: "it" means the node where the event happens, so inside the event itself it would match every node',
     ],
     [
       '{ after: { wrot: q1 }, crash: it }',
@@ -344,7 +341,7 @@ describe('a fault', () => {
       '{ every: 1s, between: [{ observed: becameLeader }, { sometimes: torn }], crash: q1 }',
       '4:69: unknown "sometimes" name "torn"',
     ],
-    ['{ at: 31m, crash: leader }', '4:11: 31m is past the end: limits.virtual is 30m'],
+    ['{ at: 31m, crash: leader }', '4:11: 31m is past the end of the run: limits.virtual is 30m'],
     ['{ every: 1s, crash: leadr }', '4:25: unknown target "leadr"; did you mean "leader"?'],
     ['{ every: 1s, crash: [] }', '4:25: expected at least one node, found none'],
     ['{ every: 1s, crash: 5 }', '4:25: expected a target, found 5'],
@@ -352,11 +349,11 @@ describe('a fault', () => {
     ['{ every: 1s, crash: { gateway-of: c99 } }', '4:39: there is no client c99'],
     [
       '{ every: 1s, crash: { gateway-of: it } }',
-      '4:39: "it" is the node of the event after which a fault happens, and this fault waits for no event',
+      '4:39: "it" means the node of the event in `after`, but this fault has no `after`',
     ],
     [
       '{ after: { synced: { gateway-of: it } }, crash: q1 }',
-      '4:38: "it" means the node of this same event, so it matches every node',
+      '4:38: "it" means the node where the event happens, so inside the event itself it would match every node',
     ],
     ['{ every: 1s, crash: c99 }', '4:25: there is no client c99'],
     ['{ every: 1s, crash: [q1, c99] }', '4:30: there is no client c99'],

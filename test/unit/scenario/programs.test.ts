@@ -98,7 +98,10 @@ describe('of programs it is an error', () => {
     ['faults: [{ at: 1s, partition: { isolate: replica } }]', '6:42: programs have no replica'],
     ['faults: [{ after: { synced: leader }, crash: it }]', '6:29: programs have no leader'],
     ['faults: [{ at: 1s, crash: { gateway-of: client } }]', '6:27: programs have no gateways'],
-    ['faults: [{ at: 1s, rot: server }]', '6:25: programs do not say what damage they survive, so nothing would rot'],
+    [
+      'faults: [{ at: 1s, rot: server }]',
+      '6:25: programs have no `model.damaged` that allows corruption, so nothing would rot',
+    ],
     ['network: { regions: { eu: { nodes: [shp] } } }', '6:37: there is no program "shp"; did you mean "shop"?'],
     ['topology: { clients: 4 }', '6:22: expected at most 3 clients, found 4'],
     ['topology: { shards: 2 }', '6:13: `shards` has no effect on programs'],

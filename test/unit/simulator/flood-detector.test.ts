@@ -23,7 +23,7 @@ it('packets that lead to more and more packets end the run, and are named', () =
     {
       check: 'flood',
       description: expect.stringMatching(
-        /^events lead to more events without end: \d+ within 1 ms of virtual time, for 0 reports of processes; still to come are \d+ × ping from n1 to n2, \d+ × ping from n2 to n1$/,
+        /^events lead to more events without end: \d+ within 1 ms of virtual time, while processes made only 0 reports; still queued: \d+ × ping from n1 to n2, \d+ × ping from n2 to n1$/,
       ),
     },
   ]);

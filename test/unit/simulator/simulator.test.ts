@@ -328,7 +328,7 @@ describe('contractViolations', () => {
 
   it('of a boot that returns no process', () => {
     expect(violationsOf(() => undefined as never)).toEqual([
-      'misused: n1 boots without a process: what boot returns has no receive',
+      'misused: n1 boots without a process: the object that boot returns has no receive method',
     ]);
   });
 

@@ -32,7 +32,7 @@ export const execCalls: CallTable = {
 const startFailures: Readonly<Record<string, string>> = {
   ENOENT:
     'its machine lacks this command, or the interpreter or loader that it names; correct the command or the image',
-  EACCES: 'it is no executable file; run chmod +x, or name an interpreter before it',
+  EACCES: 'the file is not executable; run chmod +x, or put an interpreter before it in the command',
   ENOEXEC: `it is neither a binary for ${processor.names.common} nor a script with a #! line`,
 };
 

@@ -266,7 +266,7 @@ function setTraps({ tracee, process }: Thread): void {
   // Pointer authentication would sign return addresses with a random key.
   tracee.injectSyscall('prctl', PR_PAC_SET_ENABLED_KEYS, allAddressKeys, 0, 0, 0);
   if (tracee.injectSyscall('prctl', PR_SET_TSC, PR_TSC_SIGSEGV) < 0)
-    process.kernel.machine.process.warn(`may not repeat its run if it reads ${realCounter}`);
+    process.kernel.machine.process.warn(`may not be deterministic if it reads ${realCounter}`);
 }
 
 function emulateInstruction(thread: Thread, signal: number): boolean {

@@ -188,7 +188,7 @@ export class Tracee {
       if (stop !== stops.seccomp || !isStoppedAtInjectedCall(number))
         throw new ProgramViolation(
           'banned',
-          `is no program for ${processor.names.common}, or has overwritten the code that tutti maps into it`,
+          `is not a program for ${processor.names.common}, or has overwritten the code that tutti maps into it`,
         );
     }
   }

@@ -121,7 +121,7 @@ export class Watchdog {
     if (this.#busyMs <= handlerLimitMs()) return;
     throw new ProgramViolation(
       'limit-exceeded',
-      `does not become idle within ${handlerLimitMs() / 1_000} s of CPU time (limits.handler). Raise the limit for a long computation. A loop that counts its rounds while it waits for another thread must sleep, yield or read a clock. Computing takes no virtual time, so a loop that times its own work may need a fixed number of rounds`,
+      `does not become idle within ${handlerLimitMs() / 1_000} s of CPU time (limits.handler). Raise the limit for a long computation. A loop that counts its iterations while it waits for another thread must sleep, yield or read a clock. Computing takes no virtual time, so a loop that times its own work may need a fixed number of iterations`,
     );
   }
 }

@@ -333,7 +333,7 @@ export class NetworkStack {
     if (port !== undefined) return { address, port };
     const { hosts, diagnostics } = this.#options;
     diagnostics.warnings.add(
-      `has used all ${ephemeralPorts.count} ports for connections to ${hosts.reverse(to.address) ?? to.address}:${to.port}; \`count\` spreads them over more machines`,
+      `has used all ${ephemeralPorts.count} ports for connections to ${hosts.reverse(to.address) ?? to.address}:${to.port}; raise \`count\` to spread the connections over more machines`,
     );
     return { errno: 'EADDRNOTAVAIL' };
   }

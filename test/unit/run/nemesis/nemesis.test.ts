@@ -174,7 +174,7 @@ describe('the target', () => {
   });
 
   it('must exist if it is named', () => {
-    expect(() => inject('s1', crash(named('s9')))).toThrow("none is named 's9'");
+    expect(() => inject('s1', crash(named('s9')))).toThrow("a fault targets 's9', but the layout has no node");
   });
 });
 

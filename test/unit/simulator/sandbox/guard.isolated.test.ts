@@ -61,7 +61,7 @@ describe('a watching guard', () => {
   });
 
   it('names an alternative', () => {
-    expect(() => runGuarded(() => Math.random())).toThrow('protocol code calls Math.random(); ask host.random(name)');
+    expect(() => runGuarded(() => Math.random())).toThrow('protocol code calls Math.random(); use host.random(name)');
   });
 
   it('records a contract violation before it throws, so that catching the error does not hide it', () => {

@@ -42,8 +42,8 @@ const allowedBindings =
   types udp_wrap url url_pattern util uv v8 wasm_web_api zlib`);
 
 const remedies: Readonly<Record<string, string>> = {
-  child_process: 'write the other process as a program of the scenario',
-  cluster: 'use `count` of the program to run several',
+  child_process: 'add the other process to the scenario as a separate program',
+  cluster: 'set `count` on the program to run several instances',
   module: 'its hooks need a thread; leave it out in tests, as tutti loads TypeScript itself',
   sqlite: 'it would use the real disk; use a database in WebAssembly, such as PGlite or sql.js',
   worker_threads: 'do the work in the main thread, or in another program of the scenario',

@@ -120,7 +120,7 @@ function warnAboutOpenSsl(crypto: NodeInternal): void {
   const padding = warning('encrypts for a public key with real randomness', 'use a secret key in tests');
   warnOnUse(crypto, ['publicEncrypt', 'KEMEncapsulateJob'], padding);
   warnOnUse(crypto, ['RSACipherJob'], padding, ([, mode]) => mode === crypto.kWebCryptoCipherEncrypt);
-  const signature = warning('signs with real randomness', 'HMAC, Ed25519 and RSA without PSS need none');
+  const signature = warning('signs with real randomness', 'HMAC, Ed25519 and RSA without PSS need no randomness');
   warnOnUse(crypto.Sign.prototype, ['sign'], signature, isRandomSignature);
   warnOnUse(
     crypto,
