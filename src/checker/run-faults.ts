@@ -115,7 +115,7 @@ export class RunFaults implements Property {
 
   /**
    * When fault injection ends, ends the faults of permanently lost servers too, because the other servers must take
-   * over within the recovery limit. A fault that never ends would excuse every later loss.
+   * over within the recovery limit. A fault that never ends would justify every later loss.
    */
   healed(): void {
     for (const node of this.#lostServers) this.#add({ type: 'recovered', scope: 'crash', node });

@@ -262,7 +262,7 @@ export class RunHistory implements Property {
     }
   }
 
-  /** The client reports that these positions are gone. That excuses them only if retention may have removed them. */
+  /** The client reports that these positions are gone. That exempts them only if retention may have removed them. */
   truncated(node: NodeId, room: RoomId, from: number, to: number): void {
     const log = this.#logOf(room);
     if (log === undefined || to >= defined(this.#cluster, 'the cluster').oldestRetained(log)) return;

@@ -125,7 +125,7 @@ const lineSchema = z.discriminatedUnion('event', [
   line('recovered', 'the fault with this scope, node and peers ends', fault),
   line(
     'contact',
-    'two nodes exchange packets; with these lines, a fault only excuses a loss if the traffic reached its node',
+    'two nodes exchange packets; with these lines, a fault only justifies a loss if the traffic reached its node',
     {
       scope: z.enum(['client', 'server']).describe('client: `node` is a client; server: both nodes are servers'),
       node: name,

@@ -86,13 +86,7 @@ export function parseScenario(
 
   const { protocol, mutant, settings, sometimes, ignored } = checked;
   const name = whole.data.name ?? nameFromFile(options.absolutePath ?? file);
-  const {
-    'at-least': atLeast,
-    'event-order': eventOrder,
-    'final-reads': finalReads,
-    'start-date': startDateUs,
-    ...stated
-  } = whole.data;
+  const stated = withCamelCaseKeys(whole.data);
   const { programs = [], summary = '' } = stated;
   const guarantees = completeGuarantees({ ...own?.guarantees, ...stated.guarantees });
   const model = completeModel(stated.model, own?.model, programs);
@@ -105,10 +99,6 @@ export function parseScenario(
   return {
     scenario: {
       ...stated,
-      atLeast,
-      eventOrder,
-      finalReads,
-      startDateUs,
       model,
       deadlines,
       guarantees: programs.length > 0 ? guarantees : withRetention(guarantees, topology.retention),
@@ -128,6 +118,17 @@ export function parseScenario(
     ignored,
     errorAt: (path, message, remedy) => errorAt(source.locationOf(path), message, remedy),
   };
+}
+
+function withCamelCaseKeys(file: z.output<typeof fileSchema>) {
+  const {
+    'at-least': atLeast,
+    'event-order': eventOrder,
+    'final-reads': finalReads,
+    'start-date': startDateUs,
+    ...rest
+  } = file;
+  return { ...rest, atLeast, eventOrder, finalReads, startDateUs };
 }
 
 /** The top-level keys of a scenario file with these `--set` values. Only `known` is checked. */

@@ -153,7 +153,7 @@ export function count(min: number, max: number) {
   );
 }
 
-/** One of these words. `others` is added to the error message if other kinds of values are allexpected ato. */
+/** One of these words. `others` is added to the error message if other kinds of values are allowed too. */
 export function keyword<Word extends string>(words: readonly Word[], others = '') {
   return scalar<Word>(
     (value) => {

@@ -1,5 +1,5 @@
 /**
- * Tracks the missing messages that a run stops waiting for when its next test begins. No later event may excuse or hide
+ * Tracks the missing messages that a run stops waiting for when its next test begins. No later event may justify or hide
  * such a loss:
  *
  * 1. c2 misses m1, and gets m2. The run declares m1 lost.

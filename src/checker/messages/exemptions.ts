@@ -185,7 +185,7 @@ const rows = {
   stuck: {
     state: 'undecided',
     text: 'the client is stuck',
-    // A peer-to-peer node is part of the system under test, so being stuck does not excuse its missing messages.
+    // A peer-to-peer node is part of the system under test, so being stuck does not justify its missing messages.
     applies: ({ receivers, skippedSeq }, { clients }) =>
       skippedSeq === never && receivers.some(({ state, node }) => state === 'stuck' && !clients.isPeer(node)),
   },
@@ -350,7 +350,7 @@ function followsFromSize(miss: Miss, facts: Facts): boolean {
 }
 
 /**
- * Whether the receiver got stuck retrying its own oversized message before this message was due. That does not excuse a
+ * Whether the receiver got stuck retrying its own oversized message before this message was due. That does not justify a
  * message that the receiver has skipped.
  */
 function isReceiverRetrying(miss: Miss, facts: Facts): boolean {
@@ -470,7 +470,7 @@ function findSubscriptionFault(miss: Miss, facts: Facts): Fault | undefined {
 }
 
 /**
- * Under `to: connected`, finds a fault that excuses the missing message. If the client reports its subscriptions, only
+ * Under `to: connected`, finds a fault that justifies the missing message. If the client reports its subscriptions, only
  * a server fault or a fault that ended the subscription counts. If it does not, any fault that can lose the message
  * counts.
  */

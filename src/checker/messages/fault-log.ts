@@ -26,10 +26,10 @@ import {
 export interface Fault extends Interval, FaultPlace {
   readonly name: string;
   /**
-   * A program has exited by itself, with no injected fault to justify it. Such an exit cannot excuse a lost message.
+   * A program has exited by itself, with no injected fault to explain it. Such an exit cannot justify a lost message.
    */
   readonly isSpontaneous: boolean;
-  /** An operator command. It can excuse a loss that the guarantees tolerate, but not a delay or a program exit. */
+  /** An operator command. It can justify a loss that the guarantees tolerate, but not a delay or a program exit. */
   readonly isCommand: boolean;
 }
 

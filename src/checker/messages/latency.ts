@@ -87,7 +87,7 @@ export class LatencyCheck {
     return { message, receivers: this.#facts.guarantees.to === 'one' ? message.room.receivers : [receiver] };
   }
 
-  /** A fault that began within the latency limit excuses the delay, but only until the recovery deadline. */
+  /** A fault that began within the latency limit justifies the delay, but only until the recovery deadline. */
   #excessSinceSent(wait: Wait): Excess | ExemptionReason {
     const { latencyLimitUs, listsAllFaults, faults } = this.#facts;
     const { message, atUs } = wait;

@@ -34,7 +34,7 @@ export interface LedgerEntry {
   readonly receiver: string | null;
   readonly reason: ExemptionReason;
   /**
-   * The fault that excuses the loss. Null for an undecided entry, and if the faults exceeded the fault model; the run's
+   * The fault that justifies the loss. Null for an undecided entry, and if the faults exceeded the fault model; the run's
    * `outsideModel` lists those.
    */
   readonly fault: {

@@ -16,14 +16,14 @@ import { descendantsOf } from './order-graph.ts';
 import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
 import { type Entry, settledOf, VisibleList } from './visible-list.ts';
 
-type Test = (message: MessageRecord) => boolean;
+type MessagePredicate = (message: MessageRecord) => boolean;
 
 /** Describes which messages a client's displayed list must contain, so that missing ones can be counted. */
 export interface ListAccount {
   /** Whether a message that the client never showed may be older than the oldest entry of its list. */
-  readonly isBeforeList: Test;
+  readonly isBeforeList: MessagePredicate;
   /** Whether the message falls within the range that the list must show. */
-  readonly covers: Test;
+  readonly covers: MessagePredicate;
   /** The messages that have disappeared from the list, although it must still show them. */
   readonly vanished: readonly MessageRecord[];
 }
@@ -99,13 +99,13 @@ export class ListCheck {
   accountOf(room: Room, receiver: Receiver): ListAccount | undefined {
     if (!receiver.showsList) return undefined;
     const list = this.#listOf(room, receiver.node);
-    const isScrolledPast: Test = (message) => this.mayBeScrolledPast(message, receiver);
+    const isScrolledPast: MessagePredicate = (message) => this.mayBeScrolledPast(message, receiver);
     if (receiver.state !== 'member') return { isBeforeList: isScrolledPast, covers: () => false, vanished: [] };
     const isEmpty = list.oldest === undefined;
     const isInRange = this.isWhole(list) ? () => true : this.rangeOf(room, list.messages);
     const { history } = this.#facts.guarantees;
     const keepsNewest = history === 'all' || typeof history === 'number';
-    const mustBeInList: Test = (message) => {
+    const mustBeInList: MessagePredicate = (message) => {
       if (list.holes.has(message) || this.isWhole(list)) return true;
       if (!this.#hasFixedPlaces && list.scrolledOut.has(message)) return false;
       // If the servers keep no history, a client cannot reload the messages that it dropped at a restart.
@@ -113,7 +113,8 @@ export class ListCheck {
       if (history === 'none' && isDropped) return false;
       return isEmpty ? keepsNewest && !mayPrecedeDeleted(message) : isInRange(message);
     };
-    const mustShow: Test = (message) => this.#mustStay(message, list, receiver.node) && mustBeInList(message);
+    const mustShow: MessagePredicate = (message) =>
+      this.#mustStay(message, list, receiver.node) && mustBeInList(message);
     const hasNoRange = isEmpty && !this.isWhole(list);
     return {
       isBeforeList: hasNoRange ? isScrolledPast : (message) => !isInRange(message),
@@ -129,14 +130,14 @@ export class ListCheck {
    * 2. The list of c3 begins with m2. m1 may be older, so c3 may lack it.
    * 3. The list of c1 has m2 above m1. Now c3 must show m1.
    */
-  rangeOf(room: Room, entries: readonly MessageRecord[]): Test {
+  rangeOf(room: Room, entries: readonly MessageRecord[]): MessagePredicate {
     const { order, delivery } = this.#facts.guarantees;
     const placedSeq = entries.reduce((seq, entry) => Math.min(seq, this.#placedSeq(entry)), never);
     const oldestBySender = new Map<MessageRecord, number>();
     const keepsSenderOrder = order.includes('per-sender') && delivery !== 'at-least-once';
     for (const { firstOfSender, sentSeq, wasUnknown } of keepsSenderOrder ? entries : [])
       if (!wasUnknown && !oldestBySender.has(firstOfSender)) oldestBySender.set(firstOfSender, sentSeq);
-    const isSentLater: Test = ({ sentSeq, firstOfSender }) =>
+    const isSentLater: MessagePredicate = ({ sentSeq, firstOfSender }) =>
       sentSeq > Math.min(placedSeq, oldestBySender.get(firstOfSender) ?? never);
     if (!this.#hasFixedPlaces || room.isOrderViolated) return isSentLater;
     let later: ReadonlySet<MessageRecord> | undefined;
@@ -247,7 +248,7 @@ export class ListCheck {
    * 1. The room has m1, m2, and a retry of m1.
    * 2. The newest page has m2, and then m1.
    */
-  #lateDuplicatesOf(list: VisibleList): Test {
+  #lateDuplicatesOf(list: VisibleList): MessagePredicate {
     if (this.#facts.guarantees.delivery !== 'at-least-once' || list.isFromStart) return () => false;
     const placedSeqOf = (entry: Entry) => {
       const message = settledOf(entry);
@@ -256,7 +257,7 @@ export class ListCheck {
     const top = list.entries.find((entry) => placedSeqOf(entry) !== never);
     const placedSeq = top === undefined ? never : placedSeqOf(top);
     const { oldest } = list;
-    const mayBeAboveList: Test = (message) => message !== oldest && message.sentSeq < placedSeq;
+    const mayBeAboveList: MessagePredicate = (message) => message !== oldest && message.sentSeq < placedSeq;
     return (message) => list.thinned.has(message) || mayBeAboveList(message);
   }
 

@@ -234,7 +234,7 @@ export class MessageChecker {
   }
 
   /**
-   * Describes a violation that no later event can excuse, if there is one. It may still turn out to be the consequence
+   * Describes a violation that no later event can justify, if there is one. It may still turn out to be the consequence
    * of another violation.
    */
   describeCertainFinding(): string | undefined {
@@ -325,7 +325,7 @@ export class MessageChecker {
     const rooms = [...this.#store.rooms.values()];
     this.#clients.stopped.add(event.node);
     // End the fault of a permanently crashed peer, because the other peers must keep working without it. A fault that
-    // never ends would excuse every later delay.
+    // never ends would justify every later delay.
     if (this.#clients.isPeer(event.node)) this.faults.end({ ...event, type: 'recovered', scope: 'client' });
     for (const room of rooms)
       changeMembership(room, { ...event, type: 'leaving', room: room.name }, this.#options, undefined);

@@ -131,8 +131,8 @@ export class ReadCheck {
   }
 
   /**
-   * A duplicate from a retry uses up a slot of a size-limited history, so it can excuse a missing older message. This
-   * removes the duplicates that no retry explains, so that they excuse nothing.
+   * A duplicate from a retry uses up a slot of a size-limited history, so it can justify a missing older message. This
+   * removes the duplicates that no retry explains, so that they justify nothing.
    */
   #withoutUnexplainedDuplicates(items: readonly MessageRecord[]): readonly MessageRecord[] {
     const seen = new Set<MessageRecord>();
@@ -160,7 +160,7 @@ export class ReadCheck {
   }
 
   /**
-   * Finds an excuse for a message that a read is missing: a clock step made it expire early, or the system does not
+   * Finds an exemption for a message that a read is missing: a clock step made it expire early, or the system does not
    * claim persistence and a server on the message's route has restarted since the send.
    */
   #exemptionOfUnread(message: MessageRecord, read: EventOf<'read'>): Exemption | undefined {

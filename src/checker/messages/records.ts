@@ -32,7 +32,7 @@ export interface MessageCheckerOptions {
   readonly clientsResubscribe?: boolean;
   /**
    * Since when the client has been connected to a working quorum of the room, or `never` if it is not. If this function
-   * is given, it decides which delays are excused. Without it, any fault on a message's route excuses a delay.
+   * is given, it decides which delays are exempt. Without it, any fault on a message's route justifies a delay.
    */
   readonly reachableSinceUs?: ((node: NodeId, room: RoomId) => number) | undefined;
   /** Whether the client or the room depends on nodes that have suffered more faults than the fault model allows. */
@@ -101,7 +101,7 @@ export class MessageRecord {
   lastAppliedSeq: number;
   appliedUs: number | undefined;
   firstReplica: NodeId | undefined;
-  /** The event at which the run stopped waiting for the message. No later fault excuses its loss. */
+  /** The event at which the run stopped waiting for the message. No later fault justifies its loss. */
   declaredLostSeq: number;
   /** Whether a read has returned the message. That proves that the system has it, whatever outcome its sender got. */
   wasRead = false;

@@ -157,7 +157,7 @@ describe('after', () => {
 
 it.each(['failures: crash-stop', 'faulty: minority', 'faulty: 2'])('the final crash contradicts %s', (model) => {
   expect(errorsOf(`${head}model: { ${model} }\nfinal-reads: { crash: true }\n`)).toEqual([
-    `x.yaml:7:17: the final crash is outside the model, which has \`${model}\``,
+    `x.yaml:7:23: the final crash is outside the model, which has \`${model}\``,
   ]);
 });
 

@@ -26,7 +26,7 @@ describe('a run whose quorum never returns', () => {
     const loss = '{ at: 200ms, power-loss: [s1r2, s1r3], restart: never }';
     const result = stuck(loss);
     expect(result).toMatchObject({
-      verdict: 'held',
+      verdict: 'passed',
       findings: [{ kind: 'stuck', waiver: { by: 'expect' }, property: 'liveness', check: 'probe-unaccepted' }],
       outsideModel: [],
     });
