@@ -67,6 +67,18 @@ const licenses = {
   },
 };
 
+/**
+ * Removes the single modules that `tsc` wrote beside the bundle of `tutti/user`. Otherwise they would ship, and each
+ * Linux guest would get them, because `system-layer.ts` copies all scripts of that folder.
+ */
+const withoutSingleModules = {
+  name: 'without-single-modules',
+  writeBundle({ dir }, bundle) {
+    const modules = readdirSync(dir).filter((name) => /\.js(?:\.map)?$/.test(name) && !(name in bundle));
+    for (const name of modules) rmSync(join(dir, name));
+  },
+};
+
 /** Gives the engine the platform of a Web Worker. Any other import of Node fails the build. */
 const webPlatform = {
   name: 'web-platform',
@@ -104,6 +116,8 @@ export default defineConfig([
     input: Object.fromEntries(typeEntries),
     platform: 'node',
     external: peers,
+    // Types that several entries use stay in the entry that exports them, and need no further file.
+    preserveEntrySignatures: 'allow-extension',
     checks: { bundlerTimings: false },
     plugins: [dts({ dtsInput: true, tsconfig: false })],
     output: { dir: 'dist/types', cleanDir: true },
@@ -119,6 +133,12 @@ export default defineConfig([
       // Each HTML report is a copy of Preact.
       postBanner: `/* Preact: ${readFileSync('node_modules/preact/LICENSE', 'utf8').replaceAll('\r', '')} */`,
     },
+  },
+  {
+    input: 'src/user/index.ts',
+    platform: 'neutral',
+    plugins: [withoutSingleModules],
+    output: { dir: 'dist/user', sourcemap: 'hidden', sourcemapExcludeSources: true },
   },
   {
     input: ['src/programs/node/thread/start.ts', 'src/programs/node/thread/main.ts'],

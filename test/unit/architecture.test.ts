@@ -39,7 +39,7 @@ const exemptions: readonly Exemption[] = [
   exempt('src/simulator/network/transport.ts', 'for…in', 'sums the sizes of properties, as above'),
   exempt('src/run/counters/packet-counter.ts', 'Object.values', 'looks for bytes in a packet, in any order'),
   exempt('src/programs/node/thread/process.ts', 'prints or exits: process.exitCode', 'is the process of a program'),
-  exempt('src/user/index.ts', 'prints or exits: console.log', 'runs in a client program, whose output reports quote'),
+  exempt('src/user/client.ts', 'prints or exits: console.log', 'runs in a client program, whose output reports quote'),
   ...['tabs', 'simulation'].map((name) =>
     exempt(`src/browser/${name}.ts`, 'prints or exits: console.log', 'runs in a client program, as above'),
   ),

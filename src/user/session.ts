@@ -1,0 +1,63 @@
+/** The state that a `Client` keeps for one connection, and the entries of its outbox. */
+import type { changeKinds } from './definition.ts';
+
+/**
+ * The state of one connection. An `ending` session starts no new send. It still reports deliveries until it is
+ * `abandoned`, because the service may already count those messages as delivered.
+ *
+ * Invariant: a session is abandoned before the next session reads the cursors.
+ */
+export interface Session {
+  state: 'open' | 'ending' | 'abandoned';
+  /** True after a join, a leave or a requested disconnect. The next session then begins without a backoff. */
+  isUrgent: boolean;
+  readonly subscribedRooms: Set<string>;
+  /** The rooms in which this session has subscribed or received a message. */
+  readonly establishedRooms: Set<string>;
+  /** The rooms from which another user is kicking this user. */
+  readonly removedRooms: Set<string>;
+  readonly closing: AbortController;
+  /** One function for each call in progress. The function stops the wait for that call. */
+  readonly waits: Set<(reason: GivenUp) => void>;
+  /** The sends whose outcome is not reported yet, oldest first. */
+  readonly sends: Send[];
+  /** The messages of failed sends, oldest first. The next session sends them first. */
+  readonly retries: Outgoing[];
+}
+
+export interface Outgoing {
+  readonly room: string;
+  readonly text: string;
+  /** True if an earlier attempt may have reached the service. */
+  wasTried: boolean;
+}
+
+export interface Change {
+  readonly kind: (typeof changeKinds)[number];
+  /** The number by which tutti matches the report `changed` to its request. */
+  readonly change: number;
+  /** The argument of the client's function, without `signal`. */
+  readonly target: object;
+}
+
+interface Send {
+  readonly message: Outgoing;
+  readonly answer: Promise<unknown>;
+}
+
+export function isChange(entry: Outgoing | Change | undefined): entry is Change {
+  return entry !== undefined && 'change' in entry;
+}
+
+/**
+ * Records that the session has subscribed or received in the room, and returns whether to report that to tutti. Returns
+ * false if the user was kicked before the session had done either. Such a session may have joined the room again while
+ * it subscribed, so its messages would not prove that the service leaks messages to a removed member.
+ */
+export function establish({ establishedRooms, removedRooms }: Session, room: string): boolean {
+  if (!removedRooms.has(room)) establishedRooms.add(room);
+  return establishedRooms.has(room);
+}
+
+/** The error for a call that the client has stopped waiting for. The call itself may still be running. */
+export class GivenUp extends Error {}
