@@ -2,7 +2,7 @@
 import type { Entry } from './sightings.ts';
 import { beginningOf, indexOfId, keyOfRow, showsText } from './texts.ts';
 
-/** Tests the list in front. */
+/** Returns whether the list in the front tab shows the expected result of a send, an edit or a deletion. */
 export type Expectation = (entries: readonly Entry[]) => boolean;
 
 export interface DeletedMessage {
@@ -16,9 +16,11 @@ export function isSettled(text: string): Expectation {
 }
 
 /**
- * `before` is the list that still has the message. A placeholder may keep the id, but shows none of the `versions`.
- * A list that is loading, or has scrolled on, lacks the message too. So a row from above it must remain, or else the
- * next one.
+ * Expects that the page no longer shows a deleted message. `before` is the list that still has the message. A
+ * placeholder may keep the id, but must show none of the `versions`.
+ *
+ * A list that is still loading, or has scrolled elsewhere, also lacks the message. So the list must still have a row
+ * that was above the message. If the message was the first row, the list must have the second row.
  */
 export function isGone({ id, versions }: DeletedMessage, before: readonly Entry[]): Expectation {
   const [text = id] = before.flatMap((entry) => beginningOf(entry.text, id) ?? []);
@@ -39,7 +41,7 @@ function keysOf(entries: readonly Entry[]): readonly string[] {
 export class Acknowledgements {
   readonly #awaited = new Map<Expectation, () => void>();
 
-  /** Resolves at the first list that meets the expectation, unless it is given up before. */
+  /** Resolves at the first list that meets the expectation. It never resolves after `giveUp`. */
   expect(expectation: Expectation, entries: readonly Entry[]): Promise<void> {
     if (expectation(entries)) return Promise.resolve();
     return new Promise((resolve) => this.#awaited.set(expectation, resolve));

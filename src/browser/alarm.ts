@@ -7,7 +7,9 @@ export class Alarm {
     this.#wake();
   }
 
-  /** Also ends at `wake`. */
+  /**
+   * Sleeps until `performance.now()` reaches `dueMs`, or until `wake` is called. Without `dueMs`, only `wake` ends it.
+   */
   async sleepUntil(dueMs: number | undefined): Promise<void> {
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {

@@ -8,7 +8,7 @@ import type { PageDefinition } from './definition.ts';
 import { configureFonts } from './fonts.ts';
 
 const profileFolder = '/data/profile';
-/** The simulator links this to the Chromium of the real machine, if that has one. */
+/** The simulator makes this path a link to the real machine's Chromium, if one is installed. */
 const browserLink = '/var/lib/tutti/chromium';
 const viewport = { width: 800, height: 600 };
 
@@ -23,7 +23,7 @@ const unwantedFlagsOfPlaywright = [
   '--disable-dev-shm-usage',
 ];
 
-/** The full browser asks for these by itself, and tutti would warn about each unknown host. */
+/** Full Chromium contacts these hosts by itself, and tutti would warn about each as an unknown host. */
 const hostsOfGoogle = [
   'accounts.google.com',
   '*clients*.google.com',
@@ -37,13 +37,13 @@ const resolverFlag = '--host-resolver-rules=';
 const withoutRdrand = { OPENSSL_ia32cap: '~0x4000000000000000' };
 
 const flags = [
-  // Each process is costly, so there are only two. With `--single-process`, Chromium often aborts while it quits, and
-  // loses the last cookies and localStorage.
+  // Each process is costly to simulate, so these flags leave only two. `--single-process` does not work: Chromium then
+  // often aborts while it quits, and loses the latest cookies and localStorage.
   '--no-zygote',
   '--in-process-gpu',
   '--renderer-process-limit=1',
   '--disable-site-isolation-trials',
-  // This replaces Playwright's list, which has the second feature.
+  // This flag overrides Playwright's own `--enable-features`, so it repeats Playwright's CDPScreenshotNewSurface.
   '--enable-features=NetworkServiceInProcess2,CDPScreenshotNewSurface',
   '--disable-gpu',
   '--disable-software-rasterizer',
@@ -58,7 +58,10 @@ const steadyCaret = `{
   document.adoptedStyleSheets.push(sheet);
 }`;
 
-/** Finds a message as the watcher reads it. Playwright's `hasText` would join `c1-7` and the time `12:03` to one word. */
+/**
+ * A Playwright selector engine that finds a message by the text that `dom/watcher.ts` reads. Playwright's `hasText`
+ * would join the id `c1-7` and the time `12:03` into one word.
+ */
 const messageEngine = `({
   query: (root, pattern) => globalThis.tuttiMatches?.(pattern)[0],
   queryAll: (root, pattern) => globalThis.tuttiMatches?.(pattern) ?? [],
@@ -83,7 +86,7 @@ export async function launchChromium({ url, launch = {} }: PageDefinition): Prom
   return context;
 }
 
-/** Chromium takes only the last of equal flags, so the user's rules for names join ours. */
+/** Chromium uses only the last occurrence of a flag, so this merges the user's host resolver rules with ours. */
 function argumentsOf(url: string, stated: readonly string[] = []): string[] {
   const statedRules = stated
     .filter((flag) => flag.startsWith(resolverFlag))

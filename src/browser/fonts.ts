@@ -6,13 +6,13 @@ import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from '
 import { basename, join } from 'node:path';
 
 const systemFonts = '/usr/share/fonts';
-/** In memory, so that faults of the disk spare it. */
+/** This folder is in memory, so that disk faults do not affect the fonts. */
 const folder = '/dev/shm/fonts';
 
 const commonFont =
   /^((DejaVu|Liberation)(Sans|Serif|SansMono|Mono)|NotoSans|NotoColorEmoji)(-Regular|-Bold|-Italic|-Oblique)?\.ttf$/;
 
-/** The first installed family of a list counts. */
+/** For each generic family, Chromium uses the first font in the list that is installed. */
 const families = {
   'sans-serif': ['Liberation Sans', 'DejaVu Sans', 'Noto Sans'],
   serif: ['Liberation Serif', 'DejaVu Serif'],

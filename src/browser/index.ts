@@ -11,8 +11,11 @@ import { Tracing } from './tracing.ts';
 export type { PageDefinition, ShownMessage, TypedMessage, Visit } from './definition.ts';
 
 /**
- * Runs a user who types into a page, and reports the messages that it shows. The page reconnects and retries by itself.
- * The scenario starts the file with `exec: node user.mjs` and `role: client`.
+ * Runs a user who types tutti's messages into a page, and reports the messages that the page shows. The page must
+ * reconnect and retry by itself. The scenario starts the file with `exec: node user.mjs` and `role: client`. The user
+ * must stay in exactly one room, and the scenario must use `count` instead of `users`.
+ *
+ * The function returns at once. An invalid definition does not throw: tutti reports it as an error in the test.
  *
  * @example
  * definePage({
@@ -28,7 +31,7 @@ export type { PageDefinition, ShownMessage, TypedMessage, Visit } from './defini
  */
 export function definePage<Setup = unknown>(definition: PageDefinition<Setup>): void {
   if (simulation() === undefined) return;
-  // The result of the setup comes back as JSON, perhaps from another program.
+  // The type `Setup` cannot be checked: the result of `setup` comes back as JSON, perhaps from another program.
   const untyped = definition as PageDefinition;
   const assignment = JSON.parse(process.env.TUTTI_CLIENT ?? 'null');
   const mistake = mistakeInScenario(assignment) ?? mistakeIn(untyped);

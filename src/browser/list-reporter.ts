@@ -48,7 +48,7 @@ export class ListReporter {
   }
 
   seekAfterChange(): void {
-    // A member scrolls up only while the room is quiet.
+    // A regular user scrolls up only while no messages arrive, so each change postpones the search for older ones.
     if (this.#tabs.overflows && !this.#isReader) this.#seekingDueMs = performance.now() + 2 * loadMs;
     else this.#seekingDueMs ??= performance.now() + loadMs;
   }

@@ -14,7 +14,7 @@ import { Tabs } from './tabs.ts';
 import type { Tracing } from './tracing.ts';
 import { Typist } from './typist.ts';
 
-/** tutti waits 30 s for all logins, and must know before why one hangs. */
+/** tutti waits 30 s for all logins. A hanging login must be reported earlier, so that tutti can give the reason. */
 const loginLimitMs = 25_000;
 
 export class PageUser {
@@ -56,7 +56,7 @@ export class PageUser {
     return page?.url() === 'about:blank' ? invalidSelectorIn(this.#definition, page) : undefined;
   }
 
-  /** The first visit. */
+  /** Opens the page and its room for the first time. */
   async logIn(): Promise<void> {
     while (this.#isHalted) await this.#alarm.sleepUntil(undefined);
     const onLimit = () => reportFailure('connect', `\`open\` has not returned within ${loginLimitMs} ms`);
@@ -64,7 +64,7 @@ export class PageUser {
     await this.#opener.open('address').finally(() => clearTimeout(timer));
   }
 
-  /** The user begins nothing new. */
+  /** Stops the user from starting any further action. */
   halt(): void {
     this.#isHalted = true;
   }

@@ -1,7 +1,7 @@
 /**
- * The list of the room as tutti gets it, and the user's search for its start. A member follows the newest messages,
- * and asks for older ones until the list fills its box. Above a full box, it only checks that older ones can be loaded.
- * A fresh client scrolls back through all.
+ * The room's list as it is reported to tutti, and the search for the room's first message. A regular user follows the
+ * newest messages, and loads older ones until the list fills its scroll container. After that, the user only checks
+ * that older messages can be loaded. A fresh client, which makes a final read, scrolls back through all messages.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
@@ -11,7 +11,7 @@ import type { Entry } from './sightings.ts';
 import type { Tabs } from './tabs.ts';
 import { keyOfRow } from './texts.ts';
 
-/** A page has this long to render after a scroll, and to load after a change of its list. */
+/** The time that a page gets to render after a scroll (`renderMs`), and to load after its list changes (`loadMs`). */
 export const renderMs = 100;
 export const loadMs = 500;
 
@@ -24,9 +24,9 @@ export class RoomList {
   /** The page has jumped over rows that the reader has not seen. */
   #hasGap = false;
   #isScrollingBack = false;
-  /** The first message of the room, as this user has seen it in any document. */
+  /** The key of the room's first message, if this user has seen that message, even before a reload. */
   #firstKey: string | undefined;
-  /** A member has found older rows above its full box. */
+  /** True once a regular user has found older messages above a list that fills its scroll container. */
   #hasFoundOlder = false;
 
   constructor(older: PageDefinition['older'], isReader: boolean) {
@@ -42,7 +42,7 @@ export class RoomList {
     return this.entries.map(({ text }) => keyOfRow(text)).find((key) => key !== undefined);
   }
 
-  /** The list of the user's next document. */
+  /** Returns the empty list for the next document, for example after a reload. */
   restart(): RoomList {
     const list = new RoomList(this.#older, this.#isReader);
     list.#firstKey = this.#firstKey;
@@ -55,7 +55,10 @@ export class RoomList {
     this.entries = joined ?? this.entries;
   }
 
-  /** Takes one step toward the start of the room. Returns the delay before the next, unless the list must change first. */
+  /**
+   * Takes one step toward the start of the room. Returns the delay in milliseconds before the next step, or undefined
+   * if no step is needed until the list changes.
+   */
   async seekStart(tabs: Tabs, page: Page): Promise<number | undefined> {
     if (this.#isReader && (await this.#scroll(tabs, page))) return renderMs;
     if (this.#older === undefined || this.#hasGap) return undefined;
@@ -72,7 +75,10 @@ export class RoomList {
     return hasOlder;
   }
 
-  /** New messages may fill the box of a page that has lost its history. */
+  /**
+   * Checks that older messages can be loaded. A full list does not prove that, because new messages can fill the list
+   * of a page that has lost its history.
+   */
   async #lookAtTop(tabs: Tabs, page: Page): Promise<undefined> {
     const key = this.#oldestKey;
     if (key === this.#firstKey) this.#start = { key };

@@ -12,21 +12,21 @@ import type { Tabs } from './tabs.ts';
 
 export type TabAction = 'reload' | 'open' | 'close' | 'hide' | 'show' | 'quit' | 'launch';
 
-/** The delay before the user tries again to open the room. It doubles. */
+/** The bounds of the delay before the user tries again to open the room. The delay doubles after each failure. */
 const retryMs = { min: 1_000, max: 4_000 };
 
 /** The time in which a room that the page has closed may come back by itself. */
 const closedRoomWaitMs = 1_000;
 
 /**
- * `needs` is the next step toward an open room. `room`: the page has closed the room within its document. The user
- * never reloads then, because that would cure a page that has crashed.
+ * A pending attempt to open the room. `needs` is the next step. It is `room` if the page has closed the room without
+ * loading a new document. The user never reloads in that case, because a reload would hide that the page has crashed.
  */
 interface Opening {
   readonly needs: 'address' | 'reload' | 'login' | 'room';
   readonly dueMs: number;
   readonly delayMs: number;
-  /** The fault that has its effect once the room is open. */
+  /** The tab fault to report as injected once the room is open. */
   readonly action?: TabAction | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Answers tutti's requests for a screenshot and for a trace. They come only in a replay, or at an error. tutti draws
- * the marks, so the page stays as it is.
+ * Answers tutti's requests for a screenshot and for a Playwright trace. tutti sends them only in a replay, or after an
+ * error. It highlights the messages on the screenshot afterwards, so the page itself is not changed.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CDPSession, Page } from 'playwright-core';
@@ -12,12 +12,12 @@ import type { Tabs } from './tabs.ts';
 import { indexOfId, keyOfRow } from './texts.ts';
 import type { Tracing } from './tracing.ts';
 
-/** tutti waits 30 s for a screenshot. */
+/** Bounds the scrolling, because tutti waits only 30 s for a screenshot. */
 const maxScrollSteps = 200;
 
 interface WantedMessage {
   readonly id: string;
-  /** The messages that belong above it. */
+  /** The ids of the messages that belong above this message. */
   readonly older: readonly string[];
 }
 
@@ -25,7 +25,7 @@ type ScreenRequest =
   | { readonly action: 'capture'; readonly wanted: readonly WantedMessage[] }
   | { readonly action: 'start-trace' | 'end-trace' };
 
-/** `userOf` is undefined until the setup has ended. */
+/** `userOf` returns undefined until the setup has ended. */
 export function serveScreens(userOf: () => PageUser | undefined, tracing: Tracing): void {
   listen('screen', async (request: ScreenRequest) => {
     if (request.action === 'start-trace') return tracing.start();
@@ -62,7 +62,7 @@ async function capture(user: PageUser | undefined, wanted: readonly WantedMessag
   return { png, remark: remarks.join('; ') || undefined, sightings };
 }
 
-/** No script of the page runs from now on, and no step that is under way has an effect. */
+/** Stops the page's scripts, input and loading, so that an action in progress cannot change the screenshot. */
 async function freeze(page: Page): Promise<CDPSession> {
   const session = await page.context().newCDPSession(page);
   await Promise.all([
@@ -74,7 +74,10 @@ async function freeze(page: Page): Promise<CDPSession> {
   return session;
 }
 
-/** A virtualized list has only the rows near its view, and needs its scripts to render others. */
+/**
+ * Scrolls until the message or its place is in the DOM. A virtualized list has only the rows near the viewport, and
+ * renders other rows with its scripts, so scripts are enabled meanwhile.
+ */
 async function seek(tabs: Tabs, page: Page, session: CDPSession, message: WantedMessage): Promise<void> {
   for (let step = 0; step < maxScrollSteps; step++) {
     const rows = await tabs.rows(page);
@@ -88,7 +91,7 @@ async function seek(tabs: Tabs, page: Page, session: CDPSession, message: Wanted
   await session.send('Emulation.setScriptExecutionDisabled', { value: true });
 }
 
-/** Scrolls to the first message, or to its place. */
+/** Scrolls to the first wanted message, or to where it belongs, and returns the location of each wanted message. */
 async function findMessages(tabs: Tabs, page: Page, wanted: readonly WantedMessage[]) {
   const [first] = wanted;
   if (first === undefined) return [];

@@ -5,7 +5,10 @@
 import type { Entry } from './sightings.ts';
 import { keyOfRow } from './texts.ts';
 
-/** Both lists are oldest first. Undefined if rows may lie between them. */
+/**
+ * Merges the rows in the DOM (`window`) into the rows seen so far (`list`). Both are oldest first. Returns undefined if
+ * they do not overlap, because unseen rows may then lie between them.
+ */
 export function joinWindow(list: readonly Entry[], window: readonly Entry[]): readonly Entry[] | undefined {
   const known = list.filter(isMessage);
   const rows = window.filter(isMessage);
@@ -17,7 +20,7 @@ export function joinWindow(list: readonly Entry[], window: readonly Entry[]): re
   if (overlap.length === 0) return undefined;
   const start = knownKeys.lastIndexOf(keys[0], overlap.inKnown);
   const end = knownKeys.indexOf(keys.at(-1), overlap.inKnown + overlap.length - 1);
-  // With the newest known row, the window has dropped nothing below.
+  // If the window has the newest known row, the page has dropped no rows below the window.
   const hasBottom = keys.includes(knownKeys.at(-1), overlap.inWindow);
   if (!hasBottom && end < 0) return undefined;
   return [...known.slice(0, Math.max(0, start)), ...rows, ...(hasBottom ? [] : known.slice(end + 1))];

@@ -4,7 +4,7 @@ import type { PageDefinition } from './definition.ts';
 import type { Tabs } from './tabs.ts';
 import { idOf, indexOfId } from './texts.ts';
 
-/** Continues the sentence "The program calls definePage …". Undefined if the selectors are valid. */
+/** Returns the end of the sentence "The program calls definePage …", or undefined if the selectors are valid. */
 export async function invalidSelectorIn(definition: PageDefinition, page: Page): Promise<string | undefined> {
   for (const key of ['messages', 'pending'] as const) {
     const selector = definition[key];

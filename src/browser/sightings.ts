@@ -8,9 +8,12 @@ export interface Entry {
 /** The list of one frame, from top to bottom. */
 export interface Sighting {
   readonly entries: readonly Entry[];
-  /** The list is longer than its box. */
+  /** True if the list is longer than its scroll container. */
   readonly overflows: boolean;
-  /** `document`: the first report of a document. `closed`: the list has gone, and a text field of the room with it. */
+  /**
+   * `document` marks the first report of a new document. `closed` means that the list has disappeared together with a
+   * text field of the room.
+   */
   readonly change: 'document' | 'list' | 'closed';
 }
 
@@ -32,11 +35,11 @@ export interface WatchedWindow {
   tuttiSees(sighting: Sighting): Promise<void>;
   /** Reports the list at the next frame, also if it has not changed. */
   tuttiLook(): void;
-  /** Scrolls by most of the box: -1 is up, and 1 is down. Returns whether the list has moved. */
+  /** Scrolls by most of the container's height: -1 is up, and 1 is down. Returns whether the list has moved. */
   tuttiScroll(direction: -1 | 1): boolean;
-  /** Jumps to an end of the list. At the top, the list follows no newer message. */
+  /** Jumps to an end of the list. After a jump to the top, new messages no longer scroll the list down. */
   tuttiJump(end: 'top' | 'bottom'): void;
-  /** The list at this moment, after the row with this index has come into view. It follows no newer message then. */
+  /** Scrolls the row with this index into view, and returns all rows. New messages then no longer scroll the list. */
   tuttiRows(index: number | undefined): readonly Row[];
   /** The elements of the list whose text matches the regular expression. */
   tuttiMatches(pattern: string): readonly unknown[];

@@ -1,10 +1,10 @@
 /**
  * Recognizes a message in the text of an element. A page may add an author and a time, interpret markup, replace emoji
- * and shorten the text. So only the id and the word after it are compared, which also tells the edits apart.
+ * and shorten the text. So only the id and the next word are compared. That word also distinguishes a message's edits.
  */
 
 const nextWord = /([\p{L}\d][\p{L}\p{M}\d]*(?:-[a-z\d]+)*)(\s*(?:…|\.\.\.))?/u;
-/** No markup changes the first word of such a body. An emoji may become an image or a name. */
+/** Matches a message body whose first word no markup changes. A leading emoji may become an image or a name. */
 const plainStart = /^"?[\p{L}\d]/u;
 
 /** The index of the id as a whole word, or -1. An id may contain another: `probe-general-c1.2`. */
@@ -39,8 +39,9 @@ export function beginningOf(shown: string, id: string): string | undefined {
 }
 
 /**
- * Tells the rows of a list apart, for a user who does not know the ids of others: the words with the form of an id,
- * which has a hyphen, the numbered name of a client, and a digit at its end. Undefined for a notice or a date.
+ * Returns a key that identifies a row, although this user does not know the ids of other users' messages. The key
+ * consists of the words that look like an id: they have a hyphen, a client name such as `c1`, and a final digit.
+ * Returns undefined for a row without such a word, such as a notice or a date.
  */
 export function keyOfRow(shown: string): string | undefined {
   const mayBeId = (word: string) => word.includes('-') && /[a-z]\d/i.test(word) && /\d$/.test(word);

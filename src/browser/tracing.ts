@@ -25,7 +25,7 @@ export class Tracing {
     await this.#started;
   }
 
-  /** Hands out the zip of the current browser. */
+  /** Stops the recording of the current browser, and sends its zip file to tutti. */
   beforeQuit(): Promise<void> {
     const context = this.#context;
     if (context !== undefined && this.#started !== undefined)
@@ -35,7 +35,7 @@ export class Tracing {
     return this.#saved;
   }
 
-  /** Returns the reason why a zip is missing. */
+  /** Ends the recording. Returns the reason why a zip file is missing, or undefined if none is missing. */
   async end(): Promise<string | undefined> {
     await this.beforeQuit();
     return this.#problem;

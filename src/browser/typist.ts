@@ -15,7 +15,7 @@ import { reportFailure } from './simulation.ts';
 import { stepLimitMs, type Tabs } from './tabs.ts';
 import { idOf } from './texts.ts';
 
-/** The user types on once a message is acknowledged, or after this time. */
+/** The user types the next message once the previous one is acknowledged, or after this time. */
 const patienceMs = 1_000;
 
 export class Typist {
@@ -105,7 +105,7 @@ export class Typist {
     });
   }
 
-  /** Once a message was acknowledged, the selectors are right. */
+  /** Reports the outcome as unknown. If no message was ever acknowledged, a selector may be wrong, so it says why. */
   async #giveUp(page: Page, text: string): Promise<void> {
     user.unknown(text);
     if (this.#hasAcknowledged) return;
@@ -113,7 +113,10 @@ export class Typist {
     if (reason !== undefined) reportFailure('send', `after ${stepLimitMs} ms, ${reason}`);
   }
 
-  /** Resolves once the page shows the result of the step. The empty list of a new document shows no deletion. */
+  /**
+   * Resolves once the page shows the result of the step. Lists of later documents do not count, because a new document
+   * starts with an empty list, which would look like a successful deletion.
+   */
   #change(step: (page: Page) => Promise<Expectation>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#type(async (page) => {

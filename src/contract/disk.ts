@@ -3,49 +3,55 @@
 import type { LogSlot, MessageId, NodeId, RoomId } from './values.ts';
 
 /**
- * Why an operation failed: `missing` (no such file), `full`, `io` (the device failed), `range` (a read past
- * the end). A write, truncation, rename or removal that failed with `io` may have taken effect. After a
- * failed `sync` the data may still be readable, but is not durable: write it again, and sync again.
+ * The reason why a disk operation failed: `missing` (no such file), `full` (no space left), `io` (the device failed) or
+ * `range` (a read past the end of the file). A write, truncation, rename or removal that failed with `io` may still
+ * have taken effect. After a failed `sync` the data may be readable, but is not durable: write it again, and sync
+ * again.
  */
 export interface DiskError {
   readonly code: 'missing' | 'full' | 'io' | 'range';
   readonly message: string;
 }
 
-/** Called once, with an error or a value; never after a crash. The value is meaningless if there is an error. */
+/**
+ * Receives the error or the result of a disk operation. It is called once, unless the process crashes first. If there
+ * is an error, the value is meaningless.
+ */
 export type DiskCallback<Value = undefined> = (error: DiskError | undefined, value: Value) => void;
 
 /**
  * A node's files, in one flat directory. A name has 1 to 255 characters of printable ASCII without spaces and slashes.
- * Invalid arguments throw a TypeError or a RangeError.
+ * Offsets, lengths and sizes are in bytes. Invalid arguments throw a TypeError or a RangeError.
  *
- * Operations complete later and in any order, even on the same file: if the order matters, wait for the callback. Bytes
- * are copied at the call. A power loss may destroy any subset of the unsynced sectors, or half of a sector.
- * It may undo a truncation together with the later changes of that file. It keeps unsynced changes of names up to some
- * point, in order.
+ * Operations complete asynchronously and in any order, even on the same file. If the order matters, wait for the
+ * callback. `write` copies its bytes at the call, so the caller may reuse the array.
+ *
+ * A power loss may destroy any subset of the unsynced sectors, or half of a sector. It may undo an unsynced truncation
+ * together with the later changes of that file. Of the unsynced changes of the directory (creations, renames and
+ * removals), it keeps some prefix and undoes the rest.
  */
 export interface Disk {
-  /** Names of all files, sorted. */
+  /** Lists the names of all files, sorted. */
   list(done: DiskCallback<readonly string[]>): void;
-  /** Size in bytes. Fails with `missing`. */
+  /** Gets the size of the file in bytes. Fails with `missing` if the file does not exist. */
   size(file: string, done: DiskCallback<number>): void;
-  /** Exactly `length` bytes from `offset`. Fails with `missing`, or `range` when the file is shorter. */
+  /** Reads exactly `length` bytes at `offset`. Fails with `missing`, or with `range` if the file is too short. */
   read(file: string, offset: number, length: number, done: DiskCallback<Uint8Array>): void;
-  /** Creates the file if needed. A gap before `offset` reads as zeros. Durable after `sync`. */
+  /** Writes at `offset`, and creates the file if needed. A gap reads as zeros. The bytes are durable after `sync`. */
   write(file: string, offset: number, bytes: Uint8Array, done: DiskCallback): void;
   /** Truncates the file, or extends it with zeros, to `size` bytes. Durable after `sync`. Fails with `missing`. */
   truncate(file: string, size: number, done: DiskCallback): void;
-  /** Makes everything durable that was written before the call, but not the file's name: see `syncDirectory`. */
+  /** Makes the writes to this file before the call durable, like fsync. A new file also needs `syncDirectory`. */
   sync(file: string, done: DiskCallback): void;
-  /** Replaces `to` if it exists. Durable after `syncDirectory`. Fails with `missing`. */
+  /** Renames a file, and replaces `to` if it exists. Durable after `syncDirectory`. Fails with `missing`. */
   rename(from: string, to: string, done: DiskCallback): void;
-  /** Durable after `syncDirectory`. Fails with `missing`. */
+  /** Removes the file. Durable after `syncDirectory`. Fails with `missing`. */
   remove(file: string, done: DiskCallback): void;
-  /** Makes created, renamed and removed names durable. */
+  /** Makes the creations, renames and removals of files durable, like fsync on a directory. */
   syncDirectory(done: DiskCallback): void;
 }
 
-/** A message on a disk. `digest` is the hash of its bytes, as the function `digest` in `bytes/` computes it. */
+/** A message on a disk. `digest` is the hash of its bytes, computed with `digest` from `tutti/bytes`. */
 export interface DurableMessage {
   readonly room: RoomId;
   readonly messageId: MessageId;
@@ -54,10 +60,10 @@ export interface DurableMessage {
 }
 
 /**
- * Parses a node's log from its durable bytes. The protocol's author writes it for the checker. It sees no cache, no
- * memory and no other node.
+ * Parses a node's log from its durable bytes. The protocol's author writes this parser, and the checker uses it to find
+ * out which messages are durable. The parser sees no cache, no memory and no other node.
  *
- * It receives each durable change, and must return the same results as a reader that gets the whole disk at once.
+ * The parser gets the disk's changes one by one. Its results must be the same as if it had got the whole disk at once.
  */
 export interface DiskReader {
   /**
@@ -68,17 +74,17 @@ export interface DiskReader {
   changed(file: string, from: number, to: number, bytes: Uint8Array): void;
   /** The file is durably removed. */
   removed(file: string): void;
-  /** The last slot of the log; undefined for an empty log. */
+  /** Returns the last slot of the log, or undefined if the log is empty. */
   head(): LogSlot | undefined;
   /** Whether the log, or the snapshot before it, covers `slot`. */
   holds(slot: LogSlot): boolean;
   /**
-   * The sets of voters at `slot`: one, or two during joint consensus. A commit needs a majority of each. Index 0 asks
-   * for the initial voters, also of an empty log.
+   * Returns the sets of voters at `slot`: one set, or two during joint consensus (Raft, section 6). A commit needs a
+   * majority of each set. For index 0 it returns the initial voters, even if the log is empty.
    */
   votersAt(slot: LogSlot): readonly (readonly NodeId[])[];
-  /** The slot of a message; undefined if the log does not have it. */
+  /** Returns the slot of a message, or undefined if the log does not have the message. */
   slotOf(room: RoomId, messageId: MessageId): LogSlot | undefined;
-  /** The messages of the log in order: all, or those after a slot of the log. */
+  /** Returns the messages of the log in order. With `after`, it returns only the messages after that slot. */
   contents(after?: LogSlot): Iterable<DurableMessage>;
 }

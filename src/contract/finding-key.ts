@@ -1,27 +1,37 @@
-/** The identity of a finding. `checker/README.md` says how the history decides each field. */
+/** The key that identifies a finding across runs. `checker/README.md` describes how each field is chosen. */
 
-/** How an error has ended a program or a handler. It survives edits and moves, so it has no line and no folder. */
+/**
+ * The origin of an error that ended a program or a handler. It has no line number and no directory, so that it stays
+ * the same when the user edits or moves the file.
+ */
 export interface ErrorOrigin {
   /** The exit code of a program, or the signal that has ended it: `1`, `SIGSEGV`. */
   readonly status?: number | string | undefined;
-  /** The innermost function of user code on the error's stack. Undefined for an anonymous function. */
+  /** The innermost function of user code on the error's stack. Undefined if that function is anonymous. */
   readonly function?: string | undefined;
-  /** The file of that function: `log.js`. */
+  /** The name of that function's file, without its directory: `log.js`. */
   readonly file?: string | undefined;
 }
 
 export const viewpoints = ['sender', 'connected-client', 'reconnected-client', 'fresh-client', 'one-instance'] as const;
 
 /**
- * The identity of a finding, as `known` and failure files name it: `{ check: 'undelivered', at: 'sender' }`. Only the
- * history decides a key, so encodings, timers and log lines do not change it. Two bugs may have the same key.
+ * Identifies a finding in a scenario's `known` list and in failure files: `{ check: 'undelivered', at: 'sender' }`. The
+ * key depends only on the events that the checker sees, so a change of encodings, timers or log lines does not change
+ * it. Two different bugs may have the same key.
  */
 export interface FindingKey extends ErrorOrigin {
-  /** A check of `tutti list properties -v`, or `lost`, `stuck`, `not-ready`, `crash-loop`. A protocol's own: `property/check`. */
+  /**
+   * The name of a check from `tutti list properties -v`, or one of `lost`, `stuck`, `not-ready` and `crash-loop`. For a
+   * check that a protocol defines itself, it has the form `property/check`.
+   */
   readonly check: string;
-  /** The client that shows the violation. `one-instance`: a fresh client that reaches only one instance of a server. */
+  /**
+   * The kind of client that observed the violation. `one-instance` is a fresh client that can reach only one instance
+   * of a server.
+   */
   readonly at?: (typeof viewpoints)[number] | undefined;
-  /** For a message that no client got: whether the system has acknowledged it. */
+  /** Set for a message that no client got. True if the system had acknowledged the message. */
   readonly acknowledged?: boolean | undefined;
   /** The program that has failed. The key of a finding about messages names no program. */
   readonly program?: string | undefined;
@@ -29,12 +39,12 @@ export interface FindingKey extends ErrorOrigin {
 
 const fields = ['check', 'at', 'acknowledged', 'program', 'status', 'function', 'file'] satisfies (keyof FindingKey)[];
 
-/** The key as JSON, with its fields in a fixed order: for maps and file names. */
+/** Returns the key as JSON with its fields in a fixed order, for use in maps and file names. */
 export function idOfKey(key: FindingKey): string {
   return JSON.stringify(key, fields);
 }
 
-/** Undefined stands for a run without a finding. */
+/** Compares two keys field by field. Pass undefined for a run without a finding. */
 export function isSameKey(one: FindingKey | undefined, other: FindingKey | undefined): boolean {
   return fields.every((field) => one?.[field] === other?.[field]);
 }
@@ -43,7 +53,7 @@ export function includesKey(keys: readonly FindingKey[], key: FindingKey | undef
   return keys.some((each) => isSameKey(each, key));
 }
 
-/** The keys of these findings: each once, in order. */
+/** Returns the keys of these findings without duplicates, in the order of their first occurrence. */
 export function distinctKeys(findings: readonly { readonly key: FindingKey }[]): readonly FindingKey[] {
   return [...new Map(findings.map(({ key }) => [idOfKey(key), key])).values()];
 }

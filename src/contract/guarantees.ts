@@ -4,7 +4,7 @@
  * no message is altered, invented or delivered in another room.
  */
 
-/** The first value of `delivery` and of `to` is its default. The default of `order` is all of its values. */
+/** The allowed values of three guarantees. `delivery` and `to` default to their first value, and `order` to all. */
 export const guaranteeValues = {
   delivery: ['exactly-once', 'at-least-once', 'at-most-once'],
   order: ['total', 'per-sender', 'causal', 'real-time'],
@@ -14,32 +14,48 @@ export const guaranteeValues = {
 /**
  * A claim about the order in which a receiver first gets two messages of a room.
  *
- * - `total`: all receivers agree on one order, which may be any.
- * - `per-sender`: the messages of a sender keep the order of sending (FIFO), until the sender restarts.
- * - `causal`: a message also follows all that its sender had got, and their causes. It includes `per-sender`.
- * - `real-time`: a message follows all that were acknowledged or delivered anywhere before it was sent.
+ * - `total`: all receivers get the messages in the same order, which may be any order.
+ * - `per-sender`: the messages of one sender arrive in the order of sending (FIFO), until the sender restarts.
+ * - `causal`: a message also arrives after each message that its sender had received, and after the causes of those
+ *   messages (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978). It includes
+ *   `per-sender`.
+ * - `real-time`: a message arrives after each message that was acknowledged or delivered anywhere before it was sent.
  */
 export type OrderClaim = (typeof guaranteeValues.order)[number];
 
+/** The guarantees that tutti checks, with all defaults filled in. */
 export interface Guarantees {
   /** `at-least-once` tolerates duplicates. `at-most-once` tolerates losses that a fault can explain. */
   readonly delivery: (typeof guaranteeValues.delivery)[number];
-  /** Empty for any order. Invariant: sorted like `guaranteeValues.order`, and `causal` comes with `per-sender`. */
+  /**
+   * The claimed orders, or an empty list if any order is allowed. Invariant: the list is sorted like
+   * `guaranteeValues.order`, and has `per-sender` if it has `causal`.
+   */
   readonly order: readonly OrderClaim[];
-  /** False exempts the deliveries of clients that crash and never return, from all-or-nothing and from the order. */
+  /**
+   * If false, the deliveries of a client that crashes and never returns are exempt from agreement (if one client gets a
+   * message, all do) and from the order.
+   */
   readonly uniform: boolean;
   /**
-   * `members`: all members of the room. `subscribed`: those with a durable subscription, also while they are offline.
-   * `connected`: those that are subscribed and online (pub/sub). `one`: any one of them (a work queue).
+   * The clients that must get a message.
+   *
+   * - `members`: all members of the room.
+   * - `subscribed`: the members with a durable subscription, even if they were offline when the message was sent.
+   * - `connected`: the members that are subscribed and online (pub/sub).
+   * - `one`: any one consumer (a work queue).
    */
   readonly to: (typeof guaranteeValues.to)[number];
-  /** False tolerates the loss of messages that a restarted server had in memory. */
+  /** If false, a server that restarts may lose the messages that it had in memory. */
   readonly persisted: boolean;
-  /** The messages that a fresh client gets. A number: so many of the newest. `ageUs`: all that are younger. */
+  /**
+   * The old messages that a fresh client must get: all, none, the given number of the newest messages, or all messages
+   * that are younger than `ageUs` microseconds.
+   */
   readonly history: 'all' | 'none' | number | { readonly ageUs: number };
 }
 
-/** Each key is optional, and `order` may also be one claim or `none`. */
+/** The guarantees as a user writes them. Each key is optional, and `order` may also be one claim or `none`. */
 export type StatedGuarantees = {
   readonly [Key in Exclude<keyof Guarantees, 'order'>]?: Guarantees[Key] | undefined;
 } & {
@@ -47,7 +63,7 @@ export type StatedGuarantees = {
 };
 
 /**
- * Fills in omitted keys so that they fit the stated ones.
+ * Fills in the omitted keys with defaults that do not contradict the stated keys.
  *
  * @example
  * completeGuarantees({ to: 'one' }).order; // []
@@ -71,14 +87,14 @@ export function withoutImpliedClaims(order: readonly OrderClaim[]): readonly Ord
   return order.includes('causal') ? order.filter((claim) => claim !== 'per-sender') : order;
 }
 
-/** As a scenario states it: `none`, `causal` or `[total, per-sender]`. */
+/** Formats the order as a scenario states it: `none`, `causal` or `[total, per-sender]`. */
 export function formatOrder(order: readonly OrderClaim[]): string {
   const claims = withoutImpliedClaims(order);
   return claims.length > 1 ? `[${claims.join(', ')}]` : (claims[0] ?? 'none');
 }
 
 /**
- * The stated key that contradicts another one, and why. Undefined for a valid combination.
+ * Returns a stated key that contradicts another key, with the reason. Returns undefined if the combination is valid.
  *
  * @example
  * findContradiction({ to: 'one', order: 'total' })?.key; // 'order'
@@ -118,7 +134,7 @@ export function allowsMissedMessages({ delivery, to }: Pick<Guarantees, 'deliver
 }
 
 /**
- * Whether these are the default guarantees, which are the strongest. The history may have any length.
+ * Whether these are the default guarantees, which are the strongest. The key `history` is ignored.
  *
  * @example
  * isAtomicBroadcast(completeGuarantees({ order: 'per-sender' })); // false
@@ -130,11 +146,19 @@ export function isAtomicBroadcast({ delivery, order, uniform, to, persisted }: G
 }
 
 /**
- * `lost`: no client got the message, or the system no longer has it. `not-delivered`: the message exists, and a client
- * never got it. `unexpected`: delivered although nobody sent it in this room, it was rejected, or the client is not a
- * member. `not-durable`: acknowledged, applied or delivered before it was durable. `late`: a deadline was missed. `stuck`:
- * something that was due never happened. Of edits and deletions: `lost-update`: the system no longer has an acknowledged
- * one. `diverged`: two devices end with different versions. `reverted`: a device goes back to an older version.
+ * The ways in which a system can violate its guarantees.
+ *
+ * - `lost`: no client got the message, or the system no longer has it.
+ * - `not-delivered`: the message exists, but a client never got it.
+ * - `duplicated`, `out-of-order`, `altered`: a client got a message twice, in a wrong order, or with wrong content.
+ * - `unexpected`: a client got a message that nobody sent in this room or that was rejected, or the client is no
+ *   member.
+ * - `not-durable`: a message was acknowledged, applied or delivered before it was durable.
+ * - `late`: a deadline was missed.
+ * - `stuck`: an expected event never happened.
+ * - `lost-update`: the system no longer has an acknowledged edit or deletion.
+ * - `diverged`: two devices end with different versions of a message.
+ * - `reverted`: a device goes back to an older version of a message.
  */
 export const findingKinds = [
   'lost',
@@ -153,7 +177,7 @@ export const findingKinds = [
 
 export type FindingKind = (typeof findingKinds)[number];
 
-/** How a report names the client that lacks a message. In a work queue, any consumer may take it. */
+/** Returns the name that reports use for a client that lacks a message. A work queue has no particular receiver. */
 export function nameOfReceiver({ to }: Guarantees, client: string | undefined): string | undefined {
   return to === 'one' ? 'any consumer' : client;
 }

@@ -1,7 +1,7 @@
 /**
- * The interface between tutti and a protocol. `Boot` starts a process, which uses `Host` instead of Node's API, and
- * reports to the checker through an `Observer`. A `Property` checks one guarantee, and reports each violation as a
- * `Violation`.
+ * `tutti/contract`: the interface between tutti and a protocol. `Boot` starts a process, which uses a `Host` instead of
+ * Node's API, and reports events to the checker through an `Observer`. A `Property` checks one guarantee, and reports a
+ * `Violation` when a run breaks it.
  */
 export type { Disk, DiskCallback, DiskError, DiskReader, DurableMessage } from './disk.ts';
 export type { ErrorOrigin, FindingKey } from './finding-key.ts';

@@ -13,28 +13,34 @@ export const modelValues = {
 /** The faults that a system claims to survive. */
 export interface Model {
   /**
-   * `fair-loss`: packets are lost, duplicated and reordered. `reliable`: between correct nodes each packet arrives
-   * once, so a partition only delays it. `fifo`: also in order. A crashed sender's packets in flight may be lost; under
-   * `fifo`, only its last ones on each link.
+   * The faults of the network.
+   *
+   * - `fair-loss`: packets may be lost, duplicated and reordered.
+   * - `reliable`: each packet between correct nodes arrives exactly once, so a partition only delays it.
+   * - `fifo`: links are reliable, and packets arrive in the order of sending.
+   *
+   * If a sender crashes, its packets in flight may still be lost. With `fifo`, only its last packets on each link may
+   * be lost.
    */
   readonly links: (typeof modelValues.links)[number];
   /** `crash-recovery`: a crashed node restarts with its disk. `crash-stop`: it never returns. `none`: no node crashes. */
   readonly failures: (typeof modelValues.failures)[number];
   /**
-   * How many servers and peers may be down at once. `minority` is less than half of each shard's replicas, of the other
-   * servers, and of the peers, also within each room.
-   * If the protocol reports `recoveryEnded`, a restarted node counts until that report.
+   * The number of servers and peers that may be down at the same time. `minority` means less than half of each of these
+   * groups: the replicas of a shard, the other servers, all peers, and the peers of a room. If the protocol reports
+   * `recoveryEnded`, a restarted node counts as down until it makes that report.
    */
   readonly faulty: 'all' | 'minority' | number;
   /**
-   * How many replicas of a shard may be permanently lost with their disks: a number for the whole run, or `minority`:
-   * any, as long as more than half of the current voters remain, and at least half remain without damage. Without a
-   * disk reader all replicas count as voters. A fixed leader must never be lost.
+   * The number of replicas of a shard that may be lost permanently, with their disks. A number is the limit for the
+   * whole run. `minority` allows any number, as long as more than half of the current voters remain, and at least half
+   * of the voters remain with undamaged data. If the protocol has no `diskReader`, all replicas count as voters. A
+   * fixed leader must never be lost.
    */
   readonly lost: 'minority' | number;
   /**
-   * On how many of a shard's current voters stored data may be corrupted. Syncs that falsely report success, and bit
-   * rot in the last synced data, are outside every model.
+   * The number of a shard's current voters whose stored data may be corrupted. No model covers a sync that falsely
+   * reports success, or bit rot in the data that was synced last.
    */
   readonly damaged: number;
 }

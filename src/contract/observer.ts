@@ -2,83 +2,91 @@
 
 import type { Message, MessageId, NodeId, Role, RoomId } from './values.ts';
 
-/** `rejected`: the message can never be committed. `unknown`: the client cannot know. */
+/** The result of a request. `rejected`: it can never be committed. `unknown`: the client cannot know the result. */
 export type Outcome = 'acknowledged' | 'rejected' | 'unknown';
 
+/** One row of the list of messages that an application shows. */
 export interface ListEntry {
   readonly message: Message;
-  /** The entry is not settled yet, like a local echo. Its place is not checked, and it is no delivery. */
+  /** True for an unacknowledged entry, such as a local echo. It is no delivery, and its place is not checked. */
   readonly isPending: boolean;
 }
 
-/** The new list has the first `keptAbove` entries of the old one, then `entries`, then the last `keptBelow`. */
+/**
+ * A change of a client's list of messages. The new list consists of the first `keptAbove` entries of the old list, then
+ * `entries`, and then the last `keptBelow` entries of the old list.
+ */
 export interface ListChange {
   readonly keptAbove: number;
   readonly entries: readonly ListEntry[];
   readonly keptBelow: number;
-  /** The list reaches back to the start of the room: no older page is left to load. */
+  /** True if the list begins with the room's first message, so no older page is left to load. */
   readonly isFromStart: boolean;
-  /** JSON that the application shows beside the list, such as unread counts. Undefined: it has not changed. */
+  /** JSON of other data that the application shows, such as unread counts. Undefined if it has not changed. */
   readonly state?: string | undefined;
   /** The application has started again within its process, like a page after a reload. */
   readonly isReload?: boolean | undefined;
 }
 
 /**
- * The reports of a process to the checker, made as things happen. They cost the protocol nothing and change nothing in
- * the run. The table `observations` says which role may make each report. A report by another role, a report that the
- * protocol does not declare in `observes`, and one with invalid arguments (position NaN) fail the run as a misuse of
- * this interface, and do not reach the checker.
+ * The methods with which a process reports events to the checker, as they happen. A report takes no virtual time and
+ * has no effect on the run. The table `observations` says which role may make each report.
+ *
+ * A report fails the run as a misuse, and does not reach the checker, if the node has the wrong role, if the protocol
+ * does not declare the report in `observes`, or if an argument is invalid, such as the position NaN.
  */
 export interface Observer {
-  /** The client begins to send a message, as the simulator requested. Once per message, in the order of requests. */
+  /** The client begins to send a requested message. Report this once per message, in the order of the requests. */
   broadcast(room: RoomId, messageId: MessageId): void;
   /** The result of a broadcast or a change, as far as the client can know. */
   outcome(room: RoomId, messageId: MessageId, outcome: Outcome, reason?: string): void;
   /** The application receives the message. Positions count from 1. */
   delivered(room: RoomId, position: number, message: Message): void;
   /**
-   * The application's list of the room changes. It is oldest first, and empty after each boot. The list then decides
-   * about duplicates, order and gaps, and `delivered` does not.
+   * The application's list of the room changes. The list is oldest first, and is empty after each boot. If a client
+   * reports lists, tutti checks duplicates, order and gaps in the lists instead of in the `delivered` reports.
    */
   listed(room: RoomId, change: ListChange): void;
   /**
-   * Everything up to the position `cursor` was delivered before the restart. For clients that store their cursor, at
-   * boot and before the first delivery in the room.
+   * The client had delivered all messages up to the position `cursor` before it restarted. A client that stores its
+   * cursor reports this at boot, before its first delivery in the room.
    */
   resumed(room: RoomId, cursor: number): void;
   /** Positions `from` to `to`, both inclusive, are no longer kept and will not be delivered. */
   truncated(room: RoomId, from: number, to: number): void;
   /** The client has an authenticated session with this gateway or server. */
   connected(gateway: NodeId): void;
-  /** The session is over. */
+  /** The client's session with its gateway or server has ended. */
   disconnected(): void;
-  /** The server has acknowledged that this client gets the room's messages from now on. For `to: subscribed` and `connected`. */
+  /**
+   * The server has acknowledged that this client gets the room's messages from now on. The guarantees `to: subscribed`
+   * and `to: connected` need this report.
+   */
   subscribed(room: RoomId): void;
-  /** The subscription has ended. Under `to: connected` it ends with its connection, under `subscribed` it does not. */
+  /** The subscription has ended. It ends with its connection under `to: connected`, but not under `to: subscribed`. */
   unsubscribed(room: RoomId): void;
-  /** The requested read with this number begins. Without this report it began when it was requested. */
+  /** The requested read with this number begins. Without this report, a read begins at the time of its request. */
   readStarted(read: number, room: RoomId): void;
   /**
-   * The read returns the messages at positions `from`, `from + 1`, and so on. `head` is the newest position, and
-   * `oldest` the oldest retained one (`head + 1` if there is none).
+   * The read returns the messages at positions `from`, `from + 1`, and so on. `head` is the room's newest position.
+   * `oldest` is the oldest position that the room retains, or `head + 1` if it retains none.
    */
   readReturned(read: number, from: number, items: readonly Message[], head: number, oldest: number): void;
-  /** The replica applies the message at this position. Consecutive from 1 after each boot. */
+  /** The replica applies the message at this position. After each boot, positions must be consecutive from 1. */
   applied(room: RoomId, position: number, message: Message): void;
   /**
-   * A snapshot or the disk covers everything up to `position`, all of which some replica has applied. The
-   * next applied position is `position + 1`.
+   * The replica has loaded all messages up to `position` from a snapshot or from its disk. Some replica must have
+   * applied each of them before. The next position that this replica applies is `position + 1`.
    */
   restored(room: RoomId, position: number): void;
   /**
-   * The join takes effect after `position`: the last message before the join in the log, which some
-   * replica has applied. Joins and leaves are reported in the order of the log. `request` is the id of the join.
+   * A client joins the room. `position` is that of the last message before the join in the log, and some replica must
+   * have applied that message. `request` is the id of the join. Report joins and leaves in the order of the log.
    */
   memberJoined(room: RoomId, client: NodeId, request: MessageId, position: number): void;
-  /** The leave takes effect after `position`. */
+  /** A client leaves the room. `position` is that of the last message before the leave in the log. */
   memberLeft(room: RoomId, client: NodeId, request: MessageId, position: number): void;
-  /** This node leads its shard in this epoch, an integer from 0 on. */
+  /** This node has become the leader of its shard. `epoch` is an integer from 0, such as the term in Raft. */
   becameLeader(shard: number, epoch: number): void;
   /** This server or peer has recovered from its restart, and no longer counts for `model.faulty`. */
   recoveryEnded(): void;
@@ -86,7 +94,7 @@ export interface Observer {
   custom(name: string, room: RoomId, value: number): void;
   /** A coverage point: rare code that some runs should reach. `name` is one of the protocol's `sometimes`. */
   sometimes(name: string): void;
-  /** The process prints a line. Only traces show it. */
+  /** The process prints a line. The line appears only in traces. */
   printed(text: string): void;
 }
 
@@ -111,10 +119,11 @@ export type ArgumentKind =
   | 'own shard'
   | 'declared name';
 
+/** Describes one method of `Observer`, so that the simulator can validate its calls. */
 export interface ObservationSpec {
-  /** Which nodes may report it; undefined: all. */
+  /** The role of the nodes that may make this report. If it is undefined, any node may. */
   readonly role?: Role;
-  /** Stands for the observation in the hash of a run, so it never changes. The simulator uses the numbers below 32. */
+  /** Identifies the observation in the digest of a run, so it must never change. The simulator uses tags below 32. */
   readonly tag: number;
   readonly arguments: readonly (readonly [name: string, kind: ArgumentKind])[];
 }

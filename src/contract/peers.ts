@@ -1,6 +1,6 @@
 /**
- * Protocols of equal nodes, as papers describe them: each peer broadcasts, receives packets and delivers. A peer is a
- * client without servers. Each room is a group of its own, with fixed members.
+ * Protocols of equal nodes, as papers describe them: each peer broadcasts, receives packets and delivers. tutti runs
+ * such a protocol as clients without servers. Each room is a separate group of peers, with fixed members.
  */
 import type { Disk } from './disk.ts';
 import type { AnyPacket, Host, Process } from './process.ts';
@@ -11,7 +11,7 @@ import type { Message, MessageId, NodeId, RoomId, RoomSpec } from './values.ts';
 export interface PeerHost<Packet extends AnyPacket> extends Host<Packet> {
   /** The ids of all peers in the room, this one included. Every peer gets the same list. */
   readonly peers: readonly NodeId[];
-  /** `peers` without this one. */
+  /** The ids of the other peers in the room. */
   readonly others: readonly NodeId[];
   /** The values of the protocol's `settings`. */
   readonly settings: Topology['settings'];
@@ -21,7 +21,7 @@ export interface PeerHost<Packet extends AnyPacket> extends Host<Packet> {
 
 /** The handlers of a peer. They are synchronous, return nothing and do not throw. */
 export interface Peer<Packet extends AnyPacket> {
-  /** The application asks for this message to be delivered at all peers, this one included. */
+  /** Broadcasts a message of the application, which all peers should deliver, including this one. */
   broadcast(message: Message): void;
   receive(from: NodeId, packet: Packet): void;
   /** The variables that reports show, such as `{ clock, pending }`. The rules of `Process.state` apply. */
@@ -34,7 +34,7 @@ export interface PeerProtocol<Packet extends AnyPacket>
     Protocol<Packet>,
     'layout' | 'topologyOptions' | 'hasFixedMembers' | 'positions' | 'codec' | 'admits' | 'diskReader' | 'commands'
   > {
-  /** Starts a peer: at the beginning, and after every crash. */
+  /** Starts a peer in one room. It is called at the start of the run, and at each restart after a crash. */
   peer(host: PeerHost<Packet>): Peer<Packet>;
 }
 
@@ -135,7 +135,7 @@ function startPeer<Packet extends AnyPacket>(
   };
 }
 
-/** A host may have its members on its prototype, where spreading does not find them. */
+/** Copies the host's members by name, because a spread would miss those on the host's prototype. */
 function membersOf<Packet extends AnyPacket>(host: Host<Packet>): Host<Packet> {
   const { id, wallClockUs, monotonicUs, random, send, setTimer, clearTimer, disk, observe } = host;
   return { id, wallClockUs, monotonicUs, random, send, setTimer, clearTimer, disk, observe };

@@ -5,8 +5,8 @@ import type { Observer } from './observer.ts';
 import type { NodeId, Operation } from './values.ts';
 
 /**
- * A packet is plain data: primitives, arrays, plain objects, `Uint8Array`. Sending a packet freezes it and
- * copies its byte arrays.
+ * The fields that all packets have. A packet must be plain data: primitives, arrays, plain objects and `Uint8Array`.
+ * Sending a packet freezes it and copies its byte arrays.
  */
 export interface AnyPacket {
   readonly kind: string;
@@ -14,7 +14,7 @@ export interface AnyPacket {
   readonly summary?: string;
 }
 
-/** Starts a process on its node: at the beginning, and after every crash. */
+/** Starts a process on its node. It is called at the start of the run, and at each restart after a crash. */
 export type Boot<Packet extends AnyPacket> = (host: Host<Packet>) => Process<Packet>;
 
 /** A running process. Its handlers are synchronous, return nothing and do not throw. */
@@ -24,36 +24,51 @@ export interface Process<Packet extends AnyPacket> {
   /** The application or an operator requests an operation. */
   perform?(operation: Operation): void;
   /**
-   * A message for the operator if the process has stopped serving. The host asks after the callback of a failed disk
-   * operation. A real server then exits, and the simulator restarts the process when all faults have ended.
+   * Returns a message for the operator if the process has stopped serving, or else undefined. The host calls this after
+   * the callback of a failed disk operation. If there is a message, a real server exits, and the simulator restarts the
+   * process after all faults have ended.
    */
   failure?(): string | undefined;
   /**
-   * The variables that explain this process, such as `{ role, term, log }`. Only reports see them: tutti repeats the run
-   * of a report, and calls this after the boot and after each handler. It must change nothing, and cannot use the host.
+   * Returns the variables that help to debug this process, such as `{ role, term, log }`. Only reports use them: tutti
+   * repeats the reported run, and calls this method after the boot and after each handler. The method must have no side
+   * effects, and cannot use the host.
    *
-   * Return plain data, maps and sets; tutti copies them. A `Message` shows as its id, and a long list as its last items.
+   * Return plain data, maps and sets; tutti copies them. Reports show only the id of a `Message`, and only the last
+   * items of a long list.
    */
   state?(): unknown;
 }
 
 /**
- * A process's only access to its environment; valid only while one of its handlers runs. Its methods and those of
- * `disk` and `observe` can be destructured: `const { send, random } = host`.
+ * A process's only access to its environment. The process may use the host only while one of its handlers runs; a call
+ * at any other time fails the run as a misuse. The methods of the host, of `disk` and of `observe` can be destructured:
+ * `const { send, random } = host`.
  */
 export interface Host<Packet extends AnyPacket> {
   readonly id: NodeId;
-  /** Microseconds since 1970. May be skewed, drift, jump or freeze. */
+  /** Returns the time in microseconds since 1970. This clock may be skewed, and may drift, jump or freeze. */
   wallClockUs(): number;
-  /** Microseconds since an unknown time. May drift or freeze, but never goes back while the process runs. */
+  /**
+   * Returns the microseconds since an arbitrary start. This clock may drift or freeze, but never goes back while the
+   * process runs.
+   */
   monotonicUs(): number;
-  /** A random number in [0, 1). Depends on the name and on how often this process has used that name. */
+  /**
+   * Returns a random number in [0, 1). Each name has its own sequence, so a new call with one name does not change the
+   * numbers for other names.
+   */
   random(name: string): number;
   /** Sends a packet, without any guarantee. A node may send to itself. */
   send(to: NodeId, packet: Packet): void;
-  /** Sets the timer with this name to fire once, `delayUs` on the monotonic clock from now. Replaces an earlier one. */
+  /**
+   * Calls `fire` once, after `delayUs` microseconds on the monotonic clock. It replaces any timer with the same name.
+   *
+   * @throws RangeError if the delay is negative or NaN.
+   * @throws TypeError if `name` is no string, or `fire` is no function.
+   */
   setTimer(name: string, delayUs: number, fire: () => void): void;
-  /** Does nothing if no timer with this name is set. */
+  /** Cancels the timer with this name, if there is one. */
   clearTimer(name: string): void;
   readonly disk: Disk;
   /** Reports events, such as a delivery, to the checker. */
@@ -63,12 +78,12 @@ export interface Host<Packet extends AnyPacket> {
 /** Translates packets to bytes and back: `decode(encode(p))` equals `p`. */
 export interface Codec<Packet extends AnyPacket> {
   encode(packet: Packet): Uint8Array;
-  /** Undefined for any invalid bytes; never throws. Use a checksum to detect flipped bits. */
+  /** Returns undefined for invalid bytes, and must never throw. Use a checksum to detect flipped bits. */
   decode(bytes: Uint8Array): Packet | undefined;
   /**
-   * Tells packets of one kind apart, so that a replay applies a recorded loss or delay to the same packet. This helps
-   * shrinking. The key must have no spaces, and not depend on unrelated events. Without a key, the packets of a kind
-   * are numbered in order of sending.
+   * Returns a key that distinguishes this packet from other packets of its kind. A replay uses the key to apply a
+   * recorded loss or delay to the same packet, which helps shrinking. The key must have no spaces, and must not depend
+   * on unrelated events. Without a key, the packets of a kind are numbered in the order of sending.
    */
   key?(packet: Packet): string | undefined;
 }

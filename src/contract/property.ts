@@ -14,15 +14,15 @@ export interface NodeInfo {
   readonly shard: number | undefined;
   /** Parses the node's log from its durable bytes; undefined if the protocol supplies no such parser. */
   readonly disk: DiskReader | undefined;
-  /** It always leads its shard. */
+  /** True if the node is always the leader of its shard. */
   readonly isFixedLeader?: boolean;
-  /** It is a client that other clients rely on. */
+  /** True for a client that other clients rely on, as in a protocol without servers. */
   readonly isPeer?: boolean;
 }
 
 /** Time limits in virtual microseconds. */
 export interface Deadlines {
-  /** From the request to send a message (`broadcast`) to its outcome: acknowledged, rejected or unknown. */
+  /** The limit from the request to send a message until its outcome: acknowledged, rejected or unknown. */
   readonly responseUs: number;
   /** The limit for delivering a message, and for establishing a requested connection. */
   readonly deliveryUs: number;
@@ -36,7 +36,7 @@ export interface LinkOutage {
 
 /** Everything observed so far, including the current event. */
 export interface History {
-  /** The highest known position of a room; 0 for none. */
+  /** Returns the highest position that is known in the room, or 0 if the room has no message. */
   lengthOf(room: RoomId): number;
   /** How often the node has booted. */
   incarnationOf(node: NodeId): number;
@@ -45,7 +45,7 @@ export interface History {
 
 /** The scenario and its run, as properties see them. */
 export interface PropertyContext {
-  /** By id: `nodes[id]`; index 0 is empty. */
+  /** The nodes, indexed by id. Ids start at 1, so `nodes[0]` is undefined. */
   readonly nodes: readonly (NodeInfo | undefined)[];
   readonly rooms: readonly RoomSpec[];
   /** The minimum number of messages that a room retains. */
@@ -57,9 +57,9 @@ export interface PropertyContext {
   nowUs(): number;
   /** Records a violation at the current event. `check` is a key of the property's `checks`. */
   reportViolation(check: string, finding: ViolationDetails): void;
-  /** A long task that an operator asked for has advanced. The deadlines of the room, and that of the run, start again. */
+  /** Reports progress of a long task that an operator requested. This restarts the room's and the run's deadlines. */
   progressed(room: RoomId): void;
-  /** An operator has ended the room. Its members leave, and its joins and reads need no answer. */
+  /** Reports that an operator has closed the room. Its members leave, and its joins and reads need no answer. */
   closeRoom(room: RoomId): void;
 }
 
@@ -72,7 +72,7 @@ export type Observations = {
 export interface EnvironmentEvents {
   /** A process boots; incarnations count from 1. */
   booted(node: NodeId, incarnation: number): void;
-  /** The process ends, for whatever reason. `isExit`: a program has ended by itself. */
+  /** The process ends, for any reason. `isExit` is true if a program has exited by itself. */
   crashed(node: NodeId, isExit?: boolean): void;
   /** The node loses power. If its process was running, `crashed` is reported first. */
   lostPower(node: NodeId): void;
@@ -81,25 +81,25 @@ export interface EnvironmentEvents {
   /** The process resumes. Not reported if it crashes instead. */
   unpaused(node: NodeId): void;
   /**
-   * Something other than a crash or a pause keeps the node from serving in time: a slow process, packets that
-   * are not read, a frozen monotonic clock, a stalled or full disk, or the moment of a disk error. A process that
-   * reports a `failure` stays degraded until it ends. Several reasons may overlap.
+   * A fault other than a crash or a pause keeps the node from serving in time. Examples are a slow process, packets
+   * that are not read, a frozen monotonic clock, a stalled or full disk, and a disk error. A process that reports a
+   * `failure` stays degraded until it ends. Several causes may overlap.
    */
   degraded(node: NodeId, faultName?: string): void;
-  /** One reason for `degraded` has ended. A crash ends the reasons that lie in the process, such as slowness. */
+  /** One cause of `degraded` has ended. A crash ends the causes that belong to the process, such as slowness. */
   recovered(node: NodeId): void;
   /**
-   * The node is permanently removed: it is never restarted or healed. It may be wiped, down, partitioned or paused, or
-   * still running. No guarantee applies to it any more.
+   * The node is permanently removed: tutti never restarts it or ends its faults. It may be wiped, down, partitioned,
+   * paused or still running. No guarantee applies to it any more.
    */
   retired(node: NodeId): void;
-  /** Outages may overlap. */
+  /** An outage of links begins. Outages may overlap. */
   outageStarted(outage: LinkOutage): void;
-  /** `outage` is the same object as at the start. */
+  /** An outage ends. `outage` is the same object that `outageStarted` got. */
   outageEnded(outage: LinkOutage): void;
   /** The application requests an operation. Reported just before the process gets it. */
   requested(node: NodeId, operation: Operation): void;
-  /** The chaos phase has ended. From now on every node that is not retired runs and is connected. */
+  /** The fault-injection phase has ended. From now on, every node that is not retired runs and is connected. */
   healed(): void;
   /**
    * All expected deliveries and responses have arrived, or their deadline has passed. Next, clients read the rooms'
@@ -119,11 +119,11 @@ export interface ContractViolation extends Pick<ViolationDetails, 'notes'> {
    *
    * - `asserted`, `threw`: an assertion failed, or the code threw
    * - `limit-exceeded`: a handler did not return in time
-   * - `flood`: packets and timers keep causing more of them
+   * - `flood`: packets and timers cause more packets and timers without end
    * - `not-quiescent`: an idle system keeps writing, or sends more than heartbeats
    * - `asynchronous`: a handler created a promise
-   * - `banned`: a call of a nondeterministic function, such as `Date.now`
-   * - `misused`: an invalid call of the `Host`
+   * - `banned`: the code called a nondeterministic function, such as `Date.now`
+   * - `misused`: the code made an invalid call of the `Host`
    * - `impure`: a packet is not plain data, or a packet or message was mutated
    * - `misread`: a codec or the parser of a node's log (`DiskReader`) gave a wrong result, or none
    */
@@ -151,46 +151,53 @@ export interface ContractViolation extends Pick<ViolationDetails, 'notes'> {
  * should take constant time.
  */
 export interface Property extends Partial<Observations>, Partial<EnvironmentEvents> {
-  /** Describes an open liveness obligation ("c7 lacks general#41"); undefined if there is none. Called often. */
+  /**
+   * Describes an event that the property still waits for, such as "c7 lacks general#41". Returns undefined if it waits
+   * for nothing. tutti calls this often, so it must be cheap.
+   */
   pending?(): string | undefined;
   /**
-   * Called when faults have ended and the time for recovery has run out. Reports a violation for each open obligation.
+   * Called when the faults have ended and the time for recovery has run out. Report a violation here for each event
+   * that the property still waits for.
    */
   onDeadline?(): void;
 }
 
-/** A guarantee that runs are checked against. */
+/** Declares a property, and creates an instance of it for each run. */
 export interface PropertyFactory {
   readonly name: string;
   readonly summary: string;
   /** The checks that make up the guarantee: a description of each, by name. Names must not change. */
   readonly checks: Readonly<Record<string, string>>;
-  /** The checks that demand progress. Not reported after more damage than the protocol claims to survive. */
+  /**
+   * The names of the checks that demand progress. tutti does not report them if the run had more damage than the
+   * protocol claims to survive.
+   */
   readonly livenessChecks?: readonly string[];
   create(context: PropertyContext): Property;
-  /** The parts that cannot be checked, because the protocol does not report enough; one sentence each. */
+  /** Returns one sentence for each check that cannot run, because the protocol does not report the events for it. */
   skippedChecks?(context: PropertyContext): readonly string[];
 }
 
 /** The part of a violation that a property states. `description` is for people: no code parses it. */
 export interface ViolationDetails {
-  /** Undefined for findings such as two leaders, or an exception in protocol code. */
+  /** Undefined if no kind fits, as for two leaders or an exception in protocol code. */
   readonly kind?: FindingKind;
   /** One sentence with nodes and positions: "c7 delivered general#41 twice". */
   readonly description: string;
   /** Diagnoses and remedies. A report prints each on a line of its own. */
   readonly notes?: readonly string[];
-  /** The nodes involved, beginning with the one where the violation shows. */
+  /** The nodes involved, beginning with the node at which the violation was observed. */
   readonly nodes: readonly NodeId[];
   readonly room?: RoomId;
   readonly position?: number;
   /** The id of the message that the description is about. */
   readonly messageId?: MessageId;
-  /** A second message that shows the violation: it overtook or replaced the first. */
+  /** A second message that is involved, because it overtook or replaced the message `messageId`. */
   readonly related?: MessageId;
   /** All messages with the same violation, beginning with `messageId`. */
   readonly affectedMessageIds?: readonly MessageId[];
-  /** For `altered`. */
+  /** Set for a violation of the kind `altered`. */
   readonly difference?: ContentDifference;
   /** `file:line:column` in user code. */
   readonly where?: string;
@@ -208,19 +215,20 @@ export interface ContentDifference {
   readonly got: string;
 }
 
-/** A check has failed. */
+/** A failed check, with the event at which it failed. */
 export interface Violation extends ViolationDetails {
   readonly property: string;
   readonly check: string;
   readonly key: FindingKey;
-  /** The number of the event, from 1. */
+  /** The number of the simulator's event at which the check failed, counted from 1. */
   readonly event: number;
   readonly atUs: number;
-  /** Set if its messages are probes, and none of the workload. */
+  /** True if the violation involves only tutti's probe messages, and no message of the workload. */
   readonly isAboutProbes?: boolean;
   /**
-   * Set for a consequence of another violation in the same run. `isCertain`: the cause implies this violation, as the
-   * loss of a message implies that a client misses it. Otherwise a second bug may be the true cause.
+   * Set if this violation is a consequence of another violation in the same run. `isCertain` is true if the cause
+   * implies this violation, as the loss of a message implies that a client misses it. If it is false, a second bug may
+   * be the true cause.
    */
   readonly causedBy?: { readonly key: FindingKey; readonly isCertain: boolean };
 }

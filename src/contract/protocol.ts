@@ -10,45 +10,56 @@ import type { NodeId, Role, RoomId, RoomSpec } from './values.ts';
 
 /** One node of a layout, which is the protocol's list of nodes. Its id is its position in the layout, from 1. */
 export interface NodeSpec<Packet extends AnyPacket = AnyPacket> {
-  /** Unique; clients are `c1`, `c2`, … in order. */
+  /** The node's unique name. Clients must be named `c1`, `c2`, … in order. */
   readonly name: string;
-  /** The plain role `server` is only for programs. A protocol's servers are gateways and replicas. */
+  /** A protocol's servers are gateways and replicas. The role `server` is reserved for unchanged programs. */
   readonly role: Exclude<Role, 'server'>;
-  /** For replicas: the shard, from 1. */
+  /** The number of a replica's shard, counted from 1. */
   readonly shard?: number;
-  /** It always leads its shard. Nodes that cannot reach it are not expected to make progress. */
+  /** True if the node always leads its shard. Nodes that cannot reach it are not expected to make progress. */
   readonly isFixedLeader?: boolean;
-  /** For a client that other clients rely on, so that it counts for `model.faulty`. Default: true without servers. */
+  /**
+   * True for a client that other clients rely on, which therefore counts for `model.faulty`. Default: true if the
+   * layout has no servers.
+   */
   readonly isPeer?: boolean;
   boot(host: Host<Packet>): Process<Packet>;
-  /** Files that are durable before the first event. */
+  /** Returns the files, by name, that are already durable on the node's disk when the run starts. */
   initialFiles?(): ReadonlyMap<string, Uint8Array>;
 }
 
-/** A protocol: its nodes, and what it guarantees. The default export of a user's file. */
+/** A protocol: its nodes, and what it guarantees. A user's protocol file has this as its default export. */
 export interface Protocol<Packet extends AnyPacket = AnyPacket> {
-  /** Lower-case letters, digits and hyphens. */
+  /** The name consists of lower-case letters, digits and hyphens. */
   readonly name: string;
-  /** One line. */
+  /** A description in one line. */
   readonly summary?: string;
-  /** Its assumptions. A scenario may override each key. Default: fair-loss links, and any node may crash and restart. */
+  /**
+   * The faults that the protocol claims to survive. A scenario may override each key. Default: fair-loss links, and any
+   * node may crash and restart.
+   */
   readonly model?: Partial<Model>;
-  /** Its claims. A scenario may override each key. Default: atomic broadcast. */
+  /** The guarantees that the protocol claims. A scenario may override each key. Default: atomic broadcast. */
   readonly guarantees?: StatedGuarantees;
-  /** A pure function. Throws an `InvalidTopologyError` for a topology that the protocol cannot serve. */
+  /**
+   * Returns the nodes for a topology. It must be a pure function.
+   *
+   * @throws InvalidTopologyError if the protocol does not support the topology.
+   */
   layout(topology: Topology): readonly NodeSpec<Packet>[];
-  /** The parts of the topology that `layout` uses; default: all. */
+  /** The keys of the topology that `layout` uses. Default: all. */
   readonly topologyOptions?: readonly ('shards' | 'replicas' | 'gateways' | 'retention')[];
-  /** It has no joins and leaves, so a scenario with one is an error. */
+  /** True if the protocol supports no joins and leaves. A scenario that requests one is then an error. */
   readonly hasFixedMembers?: boolean;
   readonly settings?: Readonly<Record<string, Setting>>;
   readonly codec?: Codec<Packet>;
   /** Whether a client may send this packet. `tutti cluster serve` checks it on untrusted clients. Default: true. */
   admits?(packet: Packet, rights: ClientRights): boolean;
-  /** Reads a node's log from its durable bytes; undefined for a node without a log. */
+  /** Creates the parser that reads a node's log from its durable bytes. Returns undefined if the node has no log. */
   diskReader?(node: NodeSpec<Packet>): DiskReader | undefined;
   /**
-   * The events that it reports to the checker besides `broadcast`, `outcome` and `delivered`. Each allows more checks.
+   * The events that the protocol reports to the checker besides `broadcast`, `outcome` and `delivered`. Each declared
+   * event enables more checks.
    */
   readonly observes?: readonly ObservationName[];
   /**
@@ -56,28 +67,31 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
    * and 0 means no position. Only consecutive positions are checked in constant memory per client.
    */
   readonly positions?: 'consecutive' | 'sparse';
-  /** Files of a replica that are copies of each other. Within `model.damaged`, one of them stays undamaged. */
+  /**
+   * The names of a replica's files that are copies of each other. As long as the faults stay within `model.damaged`, at
+   * least one of the copies stays undamaged.
+   */
   readonly redundantFiles?: readonly string[];
   /**
-   * The commands that an operator may give to its nodes, by role. A scenario with another command is an error. Default:
-   * any. `chaos: everything` issues only the commands that have a `CommandSpec`.
+   * The commands that an operator may give to the protocol's nodes, by role. A scenario with any other command is an
+   * error. By default, any command is allowed. `chaos: everything` issues only the commands that have a `CommandSpec`.
    */
   readonly commands?: Readonly<Partial<Record<NodeSpec['role'], readonly (string | CommandSpec)[]>>>;
-  /** The names of its coverage points: rare code paths that it reports with `observe.sometimes`. */
+  /** The names of the protocol's coverage points: rare code paths that it reports with `observe.sometimes`. */
   readonly sometimes?: readonly string[];
   /**
-   * The kinds of packets that it keeps sending while idle. Default: any that a timer causes. The report counts the
-   * declared kinds apart, except for packets that carry bytes, such as a message.
+   * The kinds of packets that the protocol keeps sending while it is idle. Default: any packet that a timer causes.
+   * Reports count packets of the declared kinds separately, unless they carry bytes, such as a message.
    */
   readonly heartbeats?: readonly string[];
   /**
-   * Only timers cause its heartbeats, so they must end when the timers stop. This finds a request and a response that
-   * cause each other for ever. Default: false, which allows a token that circulates.
+   * True if only timers cause heartbeats. tutti then checks that all traffic ends when it stops the timers, which finds
+   * a request and a response that trigger each other forever. Default: false, which allows a circulating token.
    */
   readonly heartbeatsNeedTimers?: boolean;
-  /** The protocol writes or sends packets for ever, on purpose. Turns off the check for quiescence. */
+  /** True if the protocol writes or sends packets forever, on purpose. This turns off the check for quiescence. */
   readonly neverQuiescent?: boolean;
-  /** Guarantees of its own, checked besides the common ones. */
+  /** The protocol's own properties, which tutti checks in addition to the built-in properties. */
   readonly properties?: readonly PropertyFactory[];
   /** Variants with known bugs, by name. */
   readonly mutants?: Readonly<Record<string, Mutant<Packet>>>;
@@ -91,7 +105,7 @@ export interface ClientRights {
   readonly maySend: (bytes: Uint8Array) => boolean;
 }
 
-/** Thrown by `layout` for a topology that the protocol does not support. The message says which ones it does. */
+/** Thrown by `layout` for an unsupported topology. Its message should say which topologies are supported. */
 export class InvalidTopologyError extends Error {
   override readonly name = 'InvalidTopologyError';
 }
@@ -99,9 +113,9 @@ export class InvalidTopologyError extends Error {
 /** The sizes that a scenario asks for. */
 export interface Topology {
   readonly shards: number;
-  /** Per shard. */
+  /** The number of replicas in each shard. */
   readonly replicas: number;
-  /** Servers between clients and replicas. */
+  /** The number of gateways, which are servers between the clients and the replicas. */
   readonly gateways: number;
   readonly clients: number;
   readonly rooms: readonly RoomSpec[];
@@ -117,7 +131,7 @@ export interface Setting {
   readonly default: number;
   readonly min: number;
   readonly max: number;
-  /** Shrinking scales the settings of a huge cluster down, except for durations. */
+  /** True if the setting is a duration. When shrinking scales a huge cluster down, it leaves durations unchanged. */
   readonly isDuration?: boolean;
   /** Narrower bounds for `chaos: everything`. The protocol must work with any mix of these values and defaults. */
   readonly chaos?: { readonly min: number; readonly max: number };
@@ -127,14 +141,21 @@ export interface Setting {
 export interface CommandSpec {
   readonly name: string;
   readonly arguments?: Readonly<Record<string, CommandArgument>>;
-  /** A command that the same node gets shortly after this one, and never alone. Both share same-named arguments. */
+  /**
+   * The name of a command that the same node gets shortly after this one, and never alone. Arguments with the same name
+   * have the same value in both commands.
+   */
   readonly followedBy?: string;
 }
 
 /**
- * The values of an argument. `room`: a room of the topology. `shard`: a number from 1. `replicas`: some replicas of the
- * node's shard by their numbers, `1 3 4`. A list: one of its values. A function: the room that the command creates,
- * named after a room of the topology.
+ * The values from which tutti chooses an argument of a command.
+ *
+ * - `room`: a room of the topology.
+ * - `shard`: the number of a shard, counted from 1.
+ * - `replicas`: the numbers of some replicas of the node's shard, such as `1 3 4`.
+ * - A list: one of the values in the list.
+ * - A function: it gets a room of the topology, and returns the name of a new room that the command creates.
  */
 export type CommandArgument =
   | (typeof commandArgumentKinds)[number]
@@ -144,7 +165,7 @@ export type CommandArgument =
 export const commandArgumentKinds = ['room', 'shard', 'replicas'] as const;
 
 /**
- * The name of a command in either form.
+ * Returns the name of a command, which is given as a name or as a `CommandSpec`.
  *
  * @example
  * commandName({ name: 'compact' }); // 'compact'
@@ -156,8 +177,8 @@ export function commandName(command: string | CommandSpec): string {
 /** A variant of a protocol with a known bug. It shows that the checks find such a bug. */
 export interface Mutant<Packet extends AnyPacket> {
   readonly summary: string;
-  /** Properties of which at least one must be violated. */
+  /** The names of properties. The variant must violate at least one of them. */
   readonly breaks: readonly string[];
-  /** `protocol` is the correct one. */
+  /** Gets the correct protocol, and returns the variant with the bug. */
   apply(protocol: Protocol<Packet>): Protocol<Packet>;
 }

@@ -5,15 +5,15 @@ export type NodeId = number;
 
 /**
  * The role of a node. Clients are the users' programs, which rely on the guarantees. Replicas store the rooms; the only
- * server of a small protocol is a replica. Gateways connect the two. A `server` is an unchanged program, such as Redis:
- * it belongs to no group of replicas (shard), and tutti does not know what it stores.
+ * server of a small protocol is a replica. Gateways connect clients to replicas. A `server` is an unchanged program,
+ * such as Redis: it belongs to no shard (group of replicas), and tutti does not know what it stores.
  */
 export type Role = (typeof roles)[number] | 'server';
 
 /** The roles of a protocol's nodes. */
 export const roles = ['client', 'gateway', 'replica'] as const;
 
-/** Whether rooms may depend on the state of a node with this role. */
+/** Whether a node with this role may store the messages of rooms. */
 export function storesMessages(role: Role | undefined): boolean {
   return role === 'replica' || role === 'server';
 }
@@ -42,7 +42,7 @@ export interface LogSlot {
   readonly index: number;
 }
 
-/** A broadcast message. `bytes` begin with the id, so that no protocol can lose it. */
+/** A broadcast message. `bytes` begin with the id, so a protocol that passes on only the bytes still keeps the id. */
 export interface Message {
   readonly id: MessageId;
   readonly bytes: Uint8Array;
@@ -67,19 +67,21 @@ export function makeMessage(messageId: MessageId, body: string): Message {
 /**
  * A request of the application, or of an operator, to one node.
  *
- * A client connects by itself when it boots. `disconnect` and `connect` are requests of its user. `read` asks for at
- * most `limit` messages from position `from` on; the client reports `readStarted` and `readReturned` to tutti with the
- * same `read` number. `request` is the id of a join or a leave. The protocol defines the meaning of a `command`.
- * Only unchanged programs get a `ChangeOperation`.
+ * - A client connects by itself when it boots. `disconnect` and `connect` are later requests of its user.
+ * - `read` asks for at most `limit` messages, beginning at position `from`. The client reports `readStarted` and
+ *   `readReturned` with the same `read` number.
+ * - In a `join` or a `leave`, `request` is the id of the operation.
+ * - The protocol defines the meaning of a `command`.
+ * - Only unchanged programs get a `ChangeOperation`.
  */
 export type Operation =
   | { readonly kind: 'broadcast'; readonly room: RoomId; readonly message: Message; readonly isProbe?: true }
   | { readonly kind: 'join'; readonly room: RoomId; readonly request: MessageId }
-  /** `isRemoval`: the client only learns that another one is asked to kick it, under the same `request`. */
+  /** With `isRemoval`, the client does not leave by itself: another client kicks it, with the same `request` id. */
   | { readonly kind: 'leave'; readonly room: RoomId; readonly request: MessageId; readonly isRemoval?: true }
   | ChangeOperation
   | { readonly kind: 'connect' }
-  /** `isSilent`: the machine loses every packet, and the process is not notified. Only for unchanged programs. */
+  /** With `isSilent`, the machine loses every packet, and the process is not notified. Only programs get this. */
   | { readonly kind: 'disconnect'; readonly isSilent?: true }
   | {
       readonly kind: 'read';
@@ -94,7 +96,7 @@ export type Operation =
       readonly arguments: Readonly<Record<string, string | number | boolean>>;
     };
 
-/** A client edits or deletes its own message, or removes a user from the room. The outcome names `request`. */
+/** A client edits or deletes its own message, or removes a user from the room. `request` is the id for the outcome. */
 export type ChangeOperation = { readonly room: RoomId; readonly request: MessageId } & (
   | /** `text` is the whole new text: the id of the message, then `request`, and then any words. */
   { readonly kind: 'edit'; readonly messageId: MessageId; readonly text: string }
@@ -131,7 +133,7 @@ export function isPosition(position: number): boolean {
 }
 
 /**
- * As `isPosition`, or 0 for no message.
+ * Whether a number is a valid position, or the 0 that stands for no message.
  *
  * @example
  * isPositionOrZero(0); // true

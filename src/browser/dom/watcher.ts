@@ -12,9 +12,9 @@ type WatchedWindow = import('../sightings.ts').WatchedWindow;
 /** The id is near the start of a text, and each report has the whole list. */
 const maxTextLength = 300;
 const replacementCharacter = '\ufffd';
-/** Less than the box, so that a virtualized list renders each row in one of the steps. */
+/** The scroll step is less than the container's height, so that a virtualized list renders each row in some step. */
 const scrollStepOfBox = 0.8;
-/** The ancestors, and the classes of each, that name an element in an error. */
+/** The selector of an element in an error message has at most this many elements, and this many classes for each. */
 const maxSelectorParts = 3;
 
 /** With `followsNewest`, the list scrolls to its bottom after each change, as for a user who follows the room. */
@@ -81,7 +81,7 @@ function afterLayout(run: () => void): () => void {
   return () => port2.postMessage(undefined);
 }
 
-/** Returns the document and its shadow roots. The set grows. */
+/** Watches the document and its shadow roots for changes, and returns them. Later shadow roots are added to the set. */
 function observeRoots(onChange: () => void): Set<Document | ShadowRoot> {
   const roots = new Set<Document | ShadowRoot>();
   const observer = new MutationObserver(onChange);
@@ -109,7 +109,10 @@ function visibleMatches(roots: Iterable<Document | ShadowRoot>, selector: string
   return rows.sort((one, other) => one.top - other.top).map(({ element }) => element);
 }
 
-/** The text fields that stay beside the list, such as the composer. The field of a later dialog is none of them. */
+/**
+ * Returns the text fields that belong to the room, such as the composer. While the `known` fields stay visible, it adds
+ * no others, so the field of a later dialog does not count.
+ */
 function fieldsOfRoom(roots: Iterable<Document | ShadowRoot>, known: readonly Element[]): readonly Element[] {
   if (known.length > 0 && known.every(isVisible)) return known;
   return [...roots]
@@ -117,7 +120,10 @@ function fieldsOfRoom(roots: Iterable<Document | ShadowRoot>, known: readonly El
     .filter(isVisible);
 }
 
-/** A row that slides in passes other rows, so only its destination counts. Returns the function that undoes this. */
+/**
+ * Moves an animation to its end, because a row that slides in passes other rows, and only its final place counts.
+ * Returns a function that moves the animation back.
+ */
 function seekToEnd(animation: Animation): (() => void) | [] {
   const { currentTime, playState, effect } = animation;
   const endMs = effect?.getComputedTiming().endTime;
@@ -144,7 +150,7 @@ function textOf(element: Element): string {
   return piecesOf(element).reduce(joinPieces, '').replace(/\s+/g, ' ').trim();
 }
 
-/** The texts of its displayed nodes. A draft in an editor is no message yet. */
+/** Returns the texts of the displayed nodes below this node. It skips editors, because a draft is no message yet. */
 function piecesOf(node: Node): readonly string[] {
   if (node instanceof Text) return node.data === '' ? [] : [node.data];
   const isDraft = node instanceof HTMLTextAreaElement || (node instanceof HTMLElement && node.isContentEditable);
@@ -152,7 +158,10 @@ function piecesOf(node: Node): readonly string[] {
   return [...(node.shadowRoot?.childNodes ?? []), ...node.childNodes].flatMap(piecesOf);
 }
 
-/** A space keeps an author or a time apart from the message. A page may also highlight a name in an id: `<b>c1</b>-7`. */
+/**
+ * Joins two texts with a space, which separates an author or a time from the message. It adds no space inside an id,
+ * because a page may highlight a name there: `<b>c1</b>-7`.
+ */
 function joinPieces(text: string, piece: string): string {
   const isOneWord = text.endsWith('-') || /^(?:-|\.\d)/.test(piece);
   return isOneWord ? text + piece : `${text} ${piece}`;

@@ -1,6 +1,6 @@
 /**
- * CRC-32C (Castagnoli), the checksum of iSCSI, ext4 and most logs on disks. It detects every burst of up to
- * 32 wrong bits. It protects against accidents, not against attackers.
+ * CRC-32C (Castagnoli), the checksum of iSCSI (RFC 3720, section 12.1), ext4 and most logs on disks. It detects every
+ * burst of up to 32 wrong bits. It protects against accidents, not against attackers.
  */
 // biome-ignore-all lint/style/noNonNullAssertion: checked reads take 10% longer (345 ns for 256 bytes, not 315 ns)
 

@@ -4,6 +4,7 @@ import { endOfFrame, frameOverheadBytes, writeFrame } from './frame.ts';
 import { ByteReader } from './reader.ts';
 import { ByteWriter } from './writer.ts';
 
+/** Writes and reads values of one type. `write` throws a RangeError if a number does not fit its width. */
 export interface Format<Value> {
   write(writer: ByteWriter, value: Value): void;
   /** Sets `reader.failed` if the bytes are invalid. The result is then meaningless. */

@@ -13,7 +13,7 @@ export class InMemoryFile {
   #buffer = newBytes(0);
   #length = 0;
 
-  /** A view, which later changes overwrite. */
+  /** The file's content, as a view that later changes may overwrite. */
   get bytes(): Uint8Array {
     return this.#buffer.subarray(0, this.#length);
   }

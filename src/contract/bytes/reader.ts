@@ -74,12 +74,12 @@ export class ByteReader {
     return text ?? '';
   }
 
-  /** A copy. */
+  /** Reads a u32 length and that many bytes, and returns a copy of them. */
   bytes(): Uint8Array {
     return this.raw(this.u32());
   }
 
-  /** As `bytes`, without a copy. */
+  /** Reads the same data as `bytes`, but returns a view that shares memory with the reader's input. */
   view(): Uint8Array {
     const length = this.u32();
     const offset = this.#take(length);
