@@ -4,7 +4,7 @@
  */
 
 import { assert } from '../base/assert.ts';
-import { getOrCreate } from '../base/maps.ts';
+import { groupBy } from '../base/lists.ts';
 import type { Persistence } from '../checker/index.ts';
 import { idOfKey } from '../contract/finding-key.ts';
 import type { Expectation } from '../scenario/index.ts';
@@ -134,14 +134,11 @@ function groupsOf<Item>(
   itemsOf: (run: BatchRun) => readonly Item[],
   keyOf: (item: Item) => string,
 ): readonly { readonly first: Item; readonly runs: readonly BatchRun[] }[] {
-  const groups = new Map<string, { readonly first: Item; readonly runs: BatchRun[] }>();
-  for (const run of runs) {
-    for (const item of itemsOf(run)) {
-      const group = getOrCreate(groups, keyOf(item), () => ({ first: item, runs: [] as BatchRun[] }));
-      if (group.runs.at(-1) !== run) group.runs.push(run);
-    }
-  }
-  return [...groups.values()];
+  const occurrences = runs.flatMap((run) => itemsOf(run).map((item) => ({ run, item })));
+  return groupBy(occurrences, ({ item }) => keyOf(item)).map((group) => ({
+    first: group[0].item,
+    runs: [...new Set(group.map(({ run }) => run))],
+  }));
 }
 
 const maxLabels = 5;

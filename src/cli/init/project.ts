@@ -2,9 +2,10 @@
  * Finds out how a project installs its packages, and which version of Node it uses. The parameter `folders` lists the
  * absolute paths from the scenario's folder up to the root of the repository. No other folder is read.
  */
-import { join, relative, sep } from 'node:path';
+import { join, relative } from 'node:path';
 import { parseDocument } from 'yaml';
 import { z } from 'zod';
+import { withForwardSlashes } from '../../files/folders.ts';
 
 /** Returns the text of a file, or undefined if the file is missing. */
 export type ReadFile = (path: string) => string | undefined;
@@ -152,7 +153,7 @@ function isTooOld(version: string): boolean {
 
 /** A relative path with forward slashes, because a workflow that is written on Windows runs on Linux. */
 export function portablePath(from: string, to: string): string {
-  return relative(from, to).replaceAll(sep, '/') || '.';
+  return withForwardSlashes(relative(from, to)) || '.';
 }
 
 function manifestOf(folder: string, read: ReadFile): Partial<z.infer<typeof manifest>> {
