@@ -46,7 +46,10 @@ type Events = Observations & EnvironmentEvents;
 export class Checker implements Events {
   /** Whether a violation was found that ends the run. */
   isDecided = false;
-  /** Whether faults beyond the system's fault model explain a late or missing message, which is then no violation. */
+  /**
+   * Whether the given nodes or room suffered more faults than the system claims to tolerate. If so, a late or missing
+   * message is not a violation.
+   */
   isOutsideModel: (finding: Pick<ViolationDetails, 'nodes' | 'room'>) => boolean = () => false;
   /**
    * The checks that cannot run because the protocol does not report the events they need, each as "property: reason".
@@ -176,9 +179,9 @@ export class Checker implements Events {
   }
 
   /**
-   * Whether the earlier `failure` justifies this program exit, so that the exit is no violation. A program may exit
-   * when a server that it depends on has failed. If a supervisor has restarted that server, its failure only justifies
-   * the exit if it `isRecent`.
+   * Whether the earlier `failure` explains this program's exit, so that the exit is not a violation.
+   * A program may exit when a server that it depends on has failed. If a supervisor has restarted that server, the
+   * failure must also be recent (`isRecent`).
    */
   allowsExitAfter(failure: Violation, exit: Violation, isRecent: boolean): boolean {
     const node = itemAt(exit.nodes, 0);
@@ -297,8 +300,8 @@ export class Checker implements Events {
   }
 
   /**
-   * Whether the invariants have tested durability. They have if they can read the replicas' disks. They also have if a
-   * replica has crashed, because a replica that lost messages would reuse log positions.
+   * Whether the invariants have tested durability in this run. That is the case if they can read the replicas' disks,
+   * or if a replica has crashed: a replica that lost messages in the crash would reuse their log positions.
    */
   get #invariantsTestPersistence(): boolean {
     const { cluster } = this;

@@ -33,14 +33,17 @@ interface Entry {
  */
 export class ViolationLog {
   readonly #entries: Entry[] = [];
-  /** For each check: the identities of the stored violations, and the message ids of all violations, stored or not. */
+  /**
+   * For each check: a key for each stored violation, to drop repetitions, and the ids of all messages that violated the
+   * check, including those whose violations were not stored.
+   */
   readonly #seen = new Map<string, { readonly keys: Set<string>; readonly messages: Set<MessageId> }>();
 
   get all(): readonly Violation[] {
     return this.#entries.map(({ violation }) => violation);
   }
 
-  /** Drops repetitions, and violations of a check that already has the maximum. */
+  /** Stores a violation, unless it repeats a stored one or its check already has `maxPerCheck` violations. */
   add(violation: Violation, origin: Origin): void {
     const { room, position, messageId, nodes } = violation;
     const { keys, messages } = this.#seenOf(violation);
@@ -52,8 +55,9 @@ export class ViolationLog {
   }
 
   /**
-   * Returns the logged violations together with `ofMessages`, and sets `causedBy` on each one that is a consequence of
-   * another. `isFatal` says whether a violation halts the system, and so explains later stalls.
+   * Returns the stored violations together with those of the message checker (`ofMessages`). Sets `causedBy` on each
+   * violation that is a consequence of another. `isFatal` says whether a violation halts the system, and so explains
+   * later stalls.
    */
   linkedWith(ofMessages: readonly Violation[], isFatal: (own: Violation) => boolean): readonly Violation[] {
     const own = this.#of('own');
@@ -86,7 +90,7 @@ export class ViolationLog {
     return mergeViolations(this.#of(origin)).map((first) => this.#withAffected(first));
   }
 
-  /** Adds the other messages that violate the same check. */
+  /** Returns the violation with `affectedMessageIds` set to all messages that violated the same check. */
   #withAffected(violation: Violation): Violation {
     if (violation.messageId === undefined) return violation;
     return { ...violation, affectedMessageIds: [...this.#seenOf(violation).messages] };
@@ -109,9 +113,9 @@ export function asConsequence<Found extends Violation>(
 }
 
 /**
- * Merges the violations that have the same deduplication key, cause and test. The first of each group is kept, and
- * lists the messages of the whole group. The result has the root causes first and then the consequences, each in event
- * order.
+ * Merges the violations that have the same deduplication key and root cause, and that belong to the same test of the
+ * test plan. The first violation of each group is kept, and lists the messages of the whole group. The result has the
+ * root causes first and then the consequences, each in event order.
  */
 export function mergeViolations<Found extends Violation & { readonly test?: string | null }>(
   violations: readonly Found[],

@@ -26,9 +26,10 @@ const contractChecks: Record<ContractViolation['check'], string> = {
   asynchronous: 'protocol code returns no thenable and creates no promise',
   banned: 'protocol code calls nothing that makes a run depend on more than its seed',
   misused: 'protocol code uses its Host only within its own handlers, and as the contract says',
-  impure: 'packets are plain data; packets do not change after they were sent, nor messages after they were reported',
+  impure:
+    'packets are plain data; packets do not change after they were sent, and messages do not change after the protocol has reported them to tutti',
   misread:
-    'a disk reader gives the same answers whether it reads the disk sync by sync or all at once; a codec reads back what it wrote, and rejects corrupted packets',
+    'a disk reader gives the same answers whether it parses the disk after each fsync or all at once; a codec reads back what it wrote, and rejects corrupted packets',
 };
 
 const checks = [messageChecks, ...invariants.map((each) => each.checks)].flatMap((table) =>

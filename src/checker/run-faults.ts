@@ -54,7 +54,9 @@ export class RunFaults implements Property {
     for (const end of this.#endsOf(from, to)) this.#add({ type: 'contact', ...end });
   }
 
-  /** Undefined until any two nodes have talked. */
+  /**
+   * Returns the time of the latest packet from or to the server. Undefined until any two nodes have exchanged a packet.
+   */
   lastTrafficUsOf(server: NodeId): number | undefined {
     return this.#contacts.size === 0 ? undefined : this.#lastTrafficUs[server];
   }
@@ -114,8 +116,8 @@ export class RunFaults implements Property {
   }
 
   /**
-   * When fault injection ends, ends the faults of permanently lost servers too, because the other servers must take
-   * over within the recovery limit. A fault that never ends would justify every later loss.
+   * Called when fault injection ends. Marks the crashes of permanently lost servers as ended, because the other servers
+   * must now take over within the recovery limit. A fault that never ends would justify every later loss.
    */
   healed(): void {
     for (const node of this.#lostServers) this.#add({ type: 'recovered', scope: 'crash', node });
@@ -145,7 +147,10 @@ export class RunFaults implements Property {
     for (const place of this.#placesOf(outage)) this.#add({ type: 'recovered', ...place });
   }
 
-  /** A client is affected if the other side of the outage has a server, or if neither side has one. */
+  /**
+   * Returns the nodes and links that a network partition affects. A client is affected if it is cut off from a server,
+   * or if the partition is only between clients.
+   */
   #placesOf({ from, to }: LinkOutage): readonly FaultPlace[] {
     const serversIn = (side: ReadonlySet<NodeId>) => [...side].filter((node) => !this.#isClient(node));
     const clientsIn = (side: ReadonlySet<NodeId>) => [...side].filter((node) => this.#isClient(node));
@@ -158,7 +163,8 @@ export class RunFaults implements Property {
   }
 
   /**
-   * Returns the ends of the link to record an event for: each end that is a client, or the sender if both are servers.
+   * Returns the nodes under which an event on this link is recorded: the clients at its ends or, if both ends are
+   * servers, the sender.
    */
   #endsOf(from: NodeId, to: NodeId) {
     const sender = { scope: this.#scopeOf(from), node: from, peer: to };

@@ -43,7 +43,7 @@ export interface RunHistoryOptions
 interface MembershipRequest {
   readonly node: NodeId;
   readonly room: RoomId;
-  /** The client has requested to leave since. */
+  /** Whether the client has asked to leave the room since it made this request. */
   isRevoked: boolean;
 }
 
@@ -73,7 +73,7 @@ export class RunHistory implements Property {
   /** A client counts as permanently crashed once it is in both of these sets, in either order. */
   readonly #downClients = new Set<NodeId>();
   readonly #retiredClients = new Set<NodeId>();
-  /** `seq` is that of the first event after the power loss. */
+  /** The power losses so far, each with the number of the first history event after it. */
   readonly #powerLosses: { readonly node: NodeId; readonly seq: number }[] = [];
   readonly #reads = new Map<
     number,
@@ -134,7 +134,10 @@ export class RunHistory implements Property {
     return this.#pending.messages;
   }
 
-  /** Returns the violation for a still missing delivery or send outcome that would be reported if the run ended now. */
+  /**
+   * Returns the violation that would be reported if the run ended now, for a delivery or acknowledgement that is still
+   * missing.
+   */
   pendingFinding(): ViolationDetails | undefined {
     return this.pendingMessages().first;
   }
@@ -262,7 +265,10 @@ export class RunHistory implements Property {
     }
   }
 
-  /** The client reports that these positions are gone. That exempts them only if retention may have removed them. */
+  /**
+   * Called when a client reports that the messages at these log positions were deleted. The client is exempt from
+   * receiving them only if the retention policy allows their deletion.
+   */
   truncated(node: NodeId, room: RoomId, from: number, to: number): void {
     const log = this.#logOf(room);
     if (log === undefined || to >= defined(this.#cluster, 'the cluster').oldestRetained(log)) return;
@@ -407,7 +413,10 @@ export class RunHistory implements Property {
     else if (!this.#hasMembershipLog) this.add({ type: 'joining', node, room });
   }
 
-  /** Every replica reports each join or leave. Only the first report returns the request. */
+  /**
+   * Removes and returns the pending join or leave request. Every replica reports each request, so all reports but the
+   * first return undefined.
+   */
   #takeRequest(id: MessageId, node: NodeId, room: RoomId): MembershipRequest | undefined {
     const request = this.#membershipRequests.get(id);
     if (request?.node !== node || request.room !== room) return undefined;

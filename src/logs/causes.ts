@@ -9,7 +9,9 @@ import type { Recording } from './recording.ts';
 interface Broadcast {
   readonly message: number;
   readonly seq: number;
-  /** The sender's previous message in the room, and those that it got since. */
+  /**
+   * The direct causal predecessors: the sender's previous message in the room, and the messages that it received since.
+   */
   readonly earlier: readonly number[];
 }
 

@@ -18,7 +18,7 @@ import { findNotChecked } from './not-checked.ts';
 import type { Recording } from './recording.ts';
 import { findRemedy } from './remedies.ts';
 
-/** An `options` line in the log sets the defaults for these. */
+/** The settings for checking a log. An `options` line in the log provides their defaults. */
 export interface CheckOptions {
   readonly guarantees?: StatedGuarantees | undefined;
   readonly latencyMs?: number | undefined;

@@ -38,7 +38,8 @@ export function* eventsOf(
 ): Iterable<HistoryEvent | Causes> {
   const isOneFile = recording.files.length === 1;
   yield* earlierMessages(recording, isComplete);
-  // Restarts are yielded twice: here they end a sender's FIFO order, and below they let a receiver get messages again.
+  // With several files, restarts are yielded twice. This first pass, over the senders' lines, ends a sender's FIFO
+  // order at its restart. The later pass, over the receivers' lines, allows duplicates after a restart.
   if (!isOneFile) yield* linesOf(recording, (kind) => requestKinds.includes(kind) || kind === 'restarted');
   if (!isOneFile) yield* causesOf(recording);
   // An outcome may be in an earlier file than its broadcast.

@@ -18,14 +18,14 @@ const name = z.union([z.string().min(1), z.number()]);
 
 const node = name.describe('a client: a user, a connection or a process');
 const message = name.describe('the id of the message, unique in the history');
-const change = name.describe('the id of the change, unique among all changes and messages');
-const subject = name.describe('the id of a message or of a change');
+const change = name.describe('the id of this edit, deletion or removal; no other request or message may have it');
+const subject = name.describe('the id of a message, or of an edit, deletion or removal');
 const room = name.optional().describe(`default: the room in which the message was broadcast, or ${defaultRoom}`);
 const body = z.string().optional().describe('the text of the message, or a hash of it: shows whether it was altered');
 
 const time = z.unknown().optional().describe('milliseconds, or an ISO 8601 date and time');
 // Logs often have an unrelated `position` field that is not a number. Such a value is ignored.
-const position = z.unknown().optional().describe("the system's own number for the message; numbers may have holes");
+const position = z.unknown().optional().describe("the system's own number for the message; the numbers may have gaps");
 const fault = {
   scope: z
     .enum(['crash', 'server', 'client', 'network'])
@@ -37,7 +37,9 @@ const fault = {
   name: z
     .string()
     .optional()
-    .describe('for reports; `exit` means that a program has ended by itself, and `command` that an operator acts'),
+    .describe(
+      'the name of the fault in reports; use `exit` for a program that ended by itself, and `command` for an operator command',
+    ),
   stepMs: z.number().optional().describe("the node's wall clock steps forward, or back if this is negative"),
   onlyDelays: z.boolean().optional().describe('the fault cannot lose a message'),
 };
@@ -57,7 +59,7 @@ const lineSchema = z.discriminatedUnion('event', [
       .optional()
       .describe('the message only tests that the system works, and is not counted as workload'),
   }),
-  line('applied', "a server puts the message into the room's log; exactly the members at this line must get it", {
+  line('applied', "a server puts the message into the room's log; the current members, and only they, must get it", {
     node: name,
     message,
     room,
@@ -72,7 +74,7 @@ const lineSchema = z.discriminatedUnion('event', [
       room,
       messages: z
         .array(z.union([message, z.object({ message, body, pending: z.boolean().optional() })]))
-        .describe('oldest first; a pending entry, such as a local echo, is no delivery'),
+        .describe('oldest first; a pending entry, such as a local echo, does not count as delivered'),
       keptAbove: z
         .int()
         .min(0)
@@ -87,13 +89,17 @@ const lineSchema = z.discriminatedUnion('event', [
       state: z.unknown().optional().describe('any JSON that the node shows beside the list; see `compared`'),
     },
   ),
-  line('edit', 'the sender changes its message, once its earlier changes have an outcome', {
+  line('edit', 'the sender edits its message; its earlier edits of that message must already have an outcome', {
     node,
     message,
     change,
     body: z.string().describe('the new text, or a hash of it; it differs from all other versions'),
   }),
-  line('delete', 'the sender deletes its message; a list may keep any placeholder', { node, message, change }),
+  line('delete', 'the sender deletes its message; clients may display a placeholder with any text instead', {
+    node,
+    message,
+    change,
+  }),
   line('removing', 'another member asks to remove the node; it gets nothing that is sent after the acknowledgement', {
     node,
     room,
@@ -104,14 +110,14 @@ const lineSchema = z.discriminatedUnion('event', [
   line('rejected', 'the sender learns that nobody will get the message', { message: subject }),
   line('unknown', 'the sender gives up; the message may still be delivered', { message: subject }),
   line('joined', 'the node is a member from here on; its earlier deliveries no longer count', { node, room }),
-  line('left', 'the node gets nothing more of the room', { node, room }),
+  line('left', 'the node has left, and must get no later message of the room', { node, room }),
   line('joining', 'the node asks to join; it is a member once it is subscribed or gets a message', { node, room }),
   line('leaving', 'the node asks to leave; it may still get messages', { node, room }),
   line('stuck', 'the node no longer works, so its missing messages are undecided', { node, room }),
   line('resumed', 'the restarted node has loaded its earlier deliveries', { node, room }),
   line('disconnected', 'the connection of the node ends', { node }),
   line('subscribed', 'the server has acknowledged the subscription of the node', { node, room }),
-  line('unsubscribed', 'the subscription has ended; under `to: connected` also if its connection is lost', {
+  line('unsubscribed', 'the subscription has ended; under `to: connected`, log this also when the connection is lost', {
     node,
     room,
   }),
@@ -120,12 +126,14 @@ const lineSchema = z.discriminatedUnion('event', [
     durable: z.boolean().optional(),
   }),
   line('stopped', 'the node has crashed, and never returns; `uniform: false` exempts its deliveries', { node }),
-  line('peer', 'the node is itself a part of the system: its own deliveries are no local echoes', { node }),
+  line('peer', 'the node is itself a part of the system: deliveries of its own messages count as real deliveries', {
+    node,
+  }),
   line('fault', 'a fault begins', fault),
   line('recovered', 'the fault with this scope, node and peers ends', fault),
   line(
     'contact',
-    'two nodes exchange packets; with these lines, a fault only justifies a loss if the traffic reached its node',
+    'two nodes exchange packets; if the log has `contact` lines, a fault explains a loss only if the traffic of the sender or receiver reached the faulty node',
     {
       scope: z.enum(['client', 'server']).describe('client: `node` is a client; server: both nodes are servers'),
       node: name,
@@ -133,7 +141,7 @@ const lineSchema = z.discriminatedUnion('event', [
     },
   ),
   line('exempt', 'the message is not expected at the node, for example because it has expired', { node, message }),
-  line('stored', 'the disk of a server has the message at the end', { node: name, message }),
+  line('stored', 'the message is on the disk of a server when the log ends', { node: name, message }),
   line('read', "the node has read the room's history", {
     node,
     room,
@@ -146,7 +154,7 @@ const lineSchema = z.discriminatedUnion('event', [
     beyondHead: z
       .array(message)
       .optional()
-      .describe('messages that come after the one that the response reports as the newest'),
+      .describe('messages that exist, but are newer than the message that the response claims is the newest'),
   }),
   line('options', 'defaults for the options of tutti check', {
     delivery: z.enum(guaranteeValues.delivery).optional(),
@@ -202,7 +210,7 @@ export function positionOf({ position }: LineOf<'delivered'>): number | bigint |
   return Number.isSafeInteger(Number(position)) ? Number(position) : BigInt(position);
 }
 
-/** In memory, an event's kind is stored as its index in this list. */
+/** All kinds of log event. To save memory, a parsed log stores each event's kind as its index in this list. */
 export const eventKinds = lineSchema.options.map(({ shape }) => shape.event.value);
 
 export function historyJsonSchema(): object {
@@ -229,7 +237,7 @@ export function parseLine(text: string): HistoryLine | LineMistake {
   return { message: describeMistake(data, itemAt(parsed.error.issues, 0)), remedy: example };
 }
 
-/** 2^53 has 16 digits. */
+/** A quick test for JSON numbers with 16 or more digits, which may exceed 2^53 and lose precision. */
 const largeValue = /[:,[]\s*-?\d{16}/;
 const largeInteger = /^-?[1-9]\d{15,}$/;
 const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d[\d.eE+-]*/g;

@@ -50,7 +50,7 @@ export function findNotChecked(
       'subscribers get every message',
       hasSeveralFiles ? noOrder : 'no line has the event `subscribed`',
     ],
-    [hasChanges && hasSeveralFiles, 'a list goes back to an older version', noOrder],
+    [hasChanges && hasSeveralFiles, 'a client goes back to an older version of a message', noOrder],
     [recording.countOf('removing') > 0 && hasSeveralFiles, 'a removed member still gets messages', noOrder],
     [
       hasChanges && recording.countOf('listed') === 0,
@@ -64,7 +64,7 @@ export function findNotChecked(
     ],
     [
       hasSeveralFiles && order.length > 0 && recording.countOf('peer') > 0,
-      'the crash of a peer leaves a gap in the order',
+      'a peer delivers a message without an earlier one that a crash lost',
       noOrder,
     ],
     [checksLatency && hasSeveralFiles, 'messages are late', noOrder],
@@ -114,7 +114,8 @@ function analyzeSessions(recording: Recording) {
     }
     hasDelivered.set(session, kind === 'delivered');
   }
-  // A room's first message needs no predecessor. Skip one message per room: `Map.delete` returns true only once.
+  // Nothing can be missing before a room's first message, so leave out one message per room. `Map.delete` returns true
+  // only the first time for each room.
   const withoutPredecessor = [...starts].filter(
     (message) => !hasPredecessor[message] && !firstDeliveries.delete(recording.roomOfMessage(message)),
   );

@@ -115,7 +115,8 @@ export class Recording {
   /** For each message, the index of its `broadcast` event. */
   readonly #broadcasts = integers();
   /**
-   * The entries of `messages` that are really ids of edits, deletions or removals. Outcome lines refer to both alike.
+   * The numbers in `messages` that are ids of edits, deletions or removals. They share the table with message ids,
+   * because an outcome line can refer to either.
    */
   readonly #changes = new Set<number>();
   /** A "message body" string for each edit, to detect an edit that repeats an earlier body. */
@@ -162,17 +163,20 @@ export class Recording {
     return eventKinds[this.#kinds.get(seq)] as Exclude<EventKind, 'options'>;
   }
 
-  /** Negative for a line without a node. */
+  /** Returns the number of the event's node, or a negative number if its line names no node. */
   nodeOf(seq: number): number {
     return this.#nodes.get(seq);
   }
 
-  /** Negative for a line without a message. */
+  /** Returns the number of the event's message, or a negative number if its line names no message. */
   messageOf(seq: number): number {
     return this.#messages.get(seq);
   }
 
-  /** Undefined unless every event has a time: the duration of a fault or a wait needs both of its ends. */
+  /**
+   * Returns the event's time. Returns undefined if any event of the log lacks a time, because durations can then not be
+   * measured reliably.
+   */
   timeUsOf(seq: number): number | undefined {
     return this.firstUntimedSeq === undefined ? this.#timesUs.find(seq) : undefined;
   }
@@ -312,7 +316,7 @@ export class Recording {
     if (isReused || change === message || this.broadcastOf(change) !== undefined)
       return {
         message: `the id ${quoteValue(parsed.change)} is used again`,
-        remedy: 'give each change an id of its own',
+        remedy: 'give each edit, deletion and removal a unique id',
       };
     this.#changes.add(change);
     if (parsed.event !== 'edit') return undefined;

@@ -22,9 +22,10 @@ export function findRemedy(recording: Recording, finding: Violation): string | u
   };
   if (event < recording.length && recording.kindOf(event) !== 'delivered') return undefined;
   if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(messageId))) {
-    return `if ${name} restarted and forgot the messages that it had got, log \`restarted\` there`;
+    return `if ${name} restarted and forgot the messages that it had got, log \`restarted\` at that time`;
   }
-  // Showing one's own messages before they are acknowledged can break only these two orders.
+  // A client that displays its own messages before they are acknowledged can only appear to violate total order or
+  // real-time order.
   if (
     kind === 'out-of-order' &&
     (check === 'total-order' || check === 'real-time') &&

@@ -13,7 +13,7 @@ import { ClusterHealth } from './health.ts';
 import { RoomLog } from './room-log.ts';
 
 export class Cluster implements History, Property {
-  /** The time of the latest call of `PropertyContext.progressed`, for any room. */
+  /** The time at which the protocol last reported progress in any room, by calling `PropertyContext.progressed`. */
   progressedUs = 0;
   hasReplicaCrashed = false;
   readonly facts: RunFacts;

@@ -189,7 +189,8 @@ export class Quorums {
 
   /** Returns a virtual time, or `Infinity` if the node cannot reach a working quorum now. */
   reachableSinceUs(room: RoomLog, from: NodeId): number {
-    // One set of voters, or two during joint consensus. If they are unknown, each replica is a set of its own.
+    // There is one set of voters, or two during joint consensus. If the voters are unknown, each replica forms its own
+    // set, so a quorum needs all replicas.
     const sets = this.#voters.setsOf(room);
     const voters = [...new Set(sets.flat())];
     if (voters.length > maxVoters) return this.#allReachableSinceUs(from, voters);

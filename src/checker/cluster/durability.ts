@@ -60,9 +60,9 @@ export class QuorumDurability {
   }
 
   /**
-   * Records which replicated log stores the room: the log of the first replica that applies its newest message. A
-   * message that is durable but not applied does not show this, because it may have been appended after the room moved
-   * to another log.
+   * Records which replicated log stores the room's messages: the log of the replica that first applies the room's
+   * newest message. Only applied messages count, because a message that is merely durable may have been appended to the
+   * old log after the room moved to another shard.
    */
   onFirstApplied(node: NodeId, room: RoomId): void {
     const head = this.#logs.get(node)?.head;
@@ -99,7 +99,10 @@ export class QuorumDurability {
     return this.#quorumSlots.get(shard);
   }
 
-  /** Among the last entries of all replicas' logs, finds the highest that a quorum has newly stored. */
+  /**
+   * Returns the highest log entry that has newly reached a quorum of disks. Only the last entry of each replica's log
+   * is considered.
+   */
   #highestAgreed({ reader, durableUpTo }: DiskLog, head: LogSlot): LogSlot | undefined {
     if (this.#quorumHolds(reader, head)) return head;
     let highest = durableUpTo;
@@ -158,9 +161,10 @@ export function isAfter(a: LogSlot, b: LogSlot): boolean {
 }
 
 /**
- * Finds the voters of a room, from the replicas' disks if possible. If no disk shows them, the voters are all replicas
- * of the room's shard, which is the shard of the replica that has applied the most messages of the room. Until a
- * message is applied, all replicas count as voters, because any of them might store the room.
+ * Finds the replicas that vote on a room's log, from the configuration on their disks if possible. Otherwise:
+ * - Once a message of the room is applied, the voters are all replicas of the room's shard. That is the shard of the
+ *   replica that has applied the most messages of the room.
+ * - Before that, all replicas count as voters, because any of them might store the room.
  */
 export class Voters {
   readonly #replicas: readonly NodeInfo[];
@@ -201,7 +205,7 @@ export class Voters {
   }
 }
 
-/** Protocols with one shard need not number it. */
+/** Returns the node's shard number, with a default for protocols that have only one shard and do not number it. */
 function shardNumber({ shard }: NodeInfo): number {
   return shard ?? 1;
 }

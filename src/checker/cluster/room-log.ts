@@ -18,9 +18,12 @@ export class RoomLog {
    * may have moved to any shard.
    */
   isNamedByCommand = false;
-  /** Whether log entries were overwritten after all replicas that had them crashed. Only without `persisted`. */
+  /**
+   * Whether log entries were overwritten because all replicas that had them crashed. That is only allowed if the system
+   * does not claim the `persisted` guarantee.
+   */
   hasForgotten = false;
-  /** The time of the latest call of `PropertyContext.progressed` for this room. */
+  /** The time at which the protocol last reported progress in this room, by calling `PropertyContext.progressed`. */
   progressedUs = 0;
   readonly replicas = new Map<NodeId, ReplicaProgress>();
   /** The message ids, indexed by log position. Positions start at 1. */
@@ -45,7 +48,7 @@ export class RoomLog {
     return this.#positions.get(message);
   }
 
-  /** Both ends are inclusive. */
+  /** Returns the messages at the log positions `from` to `to`, both inclusive. */
   messagesBetween(from: number, to: number): readonly MessageId[] {
     return this.#entries.slice(from, to + 1).filter((message) => message !== undefined);
   }
@@ -73,7 +76,7 @@ export class RoomLog {
     this.hasForgotten = true;
   }
 
-  /** The replica has applied or restored the position. */
+  /** Records that the replica has applied this log position, or restored it after a restart. */
   advance(replica: NodeId, position: number): void {
     const progress = this.replicas.get(replica) ?? { next: 1, highestPosition: 0 };
     progress.next = position + 1;

@@ -38,7 +38,7 @@ export class ClusterStatus {
     return sessions.isConnected(client) ? sessions.gatewayOf(client) : undefined;
   }
 
-  /** The last node that reported to lead the shard in its highest epoch. */
+  /** Returns the node that last reported itself as the shard's leader, in the highest epoch so far. */
   leaderOf(shard: number): NodeId | undefined {
     return this.#cluster.health.leaders.of(shard);
   }
@@ -214,7 +214,7 @@ export class ClusterStatus {
     return replicas.map(({ id }) => id);
   }
 
-  /** Protocols with one shard need not number it. */
+  /** Returns the node's shard number, with a default for protocols that have only one shard and do not number it. */
   #shardOf(id: NodeId): number {
     return this.#servers.find((node) => node.id === id)?.shard ?? 1;
   }

@@ -51,7 +51,10 @@ class Available implements Property {
   readonly #reportsConnections: boolean;
   /** The requests without an answer, oldest first. */
   readonly #open = new Map<MessageId, Request>();
-  /** Answers to earlier requests, which open requests may have been queued behind. Sorted by both of their times. */
+  /**
+   * When recently answered requests were made and answered, ascending in both times. An unanswered request may have
+   * been queued behind them, so each answer restarts its deadline.
+   */
   readonly #answers: { readonly requestedUs: number; readonly atUs: number }[] = [];
 
   constructor(context: InvariantContext<keyof typeof checks>) {
@@ -178,7 +181,10 @@ class Available implements Property {
     return request;
   }
 
-  /** A fault restarts the deadlines, so deadlines that have already expired must be reported before it takes effect. */
+  /**
+   * Reports the requests and connection attempts that are already overdue. Call this before a fault takes effect,
+   * because the fault restarts their deadlines.
+   */
   #beforeFaultOf(node: NodeId): void {
     this.#checkOpen();
     this.#checkConnecting(node);

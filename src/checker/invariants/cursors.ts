@@ -18,7 +18,7 @@ const checks = {
   'before-cursor': {
     property: 'exactly-once',
     kind: 'duplicated',
-    rule: 'a client with a disk delivers nothing up to the position at which it resumed',
+    rule: 'a client that resumes from a log position on its disk delivers only later messages',
     isSymptom: true,
   },
   'head-decreased': {
@@ -87,8 +87,8 @@ class Cursors implements Property {
   }
 
   /**
-   * Returns the message just before this position if the client's replay has skipped it: the client got it before its
-   * restart, in the same membership, but not since.
+   * Detects a gap while a restarted client replays the room's log. Returns the message at `position - 1` if the client
+   * received it before the restart but has not received it again since.
    */
   #skippedInReplay(node: NodeId, room: RoomId, position: number): MessageId | undefined {
     const { cluster, messages } = this.#context;

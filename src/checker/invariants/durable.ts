@@ -50,7 +50,8 @@ function durableFirst({ cluster, observes, nameOf, report }: Context): Property 
     };
   return {
     applied: check('applied-before-durable', 'applied'),
-    // If replicas report `applied`, the `misplaced` check already catches the delivery of an unapplied message.
+    // If replicas report the messages that they apply, deliveries need no durability check: the `misplaced` check
+    // already catches a message that is delivered before it is applied.
     ...(!observes.has('applied') && { delivered: check('delivered-before-durable', 'got') }),
     outcome(node: NodeId, room: RoomId, messageId: MessageId, outcome) {
       if (outcome !== 'acknowledged' || cluster.durability.isDurable(messageId)) return;

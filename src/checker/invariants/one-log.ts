@@ -12,7 +12,7 @@ const checks = {
   overwritten: {
     property: 'persisted',
     kind: 'lost',
-    rule: 'no replica applies another message at a position that is taken',
+    rule: 'no two different messages are applied at the same log position',
   },
   'twice-in-log': { property: 'exactly-once', kind: 'duplicated', rule: 'a message has one position in its room' },
   'applied-gap': {
@@ -118,7 +118,10 @@ class OneLog implements Property {
     for (const finding of this.#unapplied()) this.#context.report('unapplied', finding);
   }
 
-  /** Without `persisted`, only a running replica has to remember a position. */
+  /**
+   * Whether the message at this log position must not be replaced. If the system does not claim persistence, a crash
+   * may erase the position, unless a running replica still has it in memory.
+   */
   #mustKeep(log: RoomLog, position: number): boolean {
     return !this.#context.cluster.mayHaveForgotten || log.isInMemory(position);
   }

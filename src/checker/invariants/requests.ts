@@ -12,7 +12,7 @@ const checks = {
   'membership-twice': {
     property: 'exactly-once',
     kind: 'unexpected',
-    rule: 'a join or leave takes effect at one position',
+    rule: 'a join or leave takes effect at only one log position',
   },
   'membership-out-of-place': {
     property: 'exactly-once',

@@ -23,7 +23,10 @@ export interface Anomaly extends Omit<Sighting, 'nodes'> {
   };
 }
 
-/** Maps each kind of anomaly to the kinds that count as its root cause, if the same message has one of them too. */
+/**
+ * Maps each kind of anomaly to its possible root causes. For example, if a message is both `late` and `lost`, the loss
+ * counts as the cause of the lateness.
+ */
 export const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
   'not-delivered': ['lost', 'unexpected'],
   lost: ['unexpected'],
@@ -35,8 +38,8 @@ export const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly Findin
 };
 
 /**
- * For these kinds, several anomalies are kept per message, because a different bug may cause the same kind at another
- * receiver or later. Their number is capped, because a large room can have one for each member.
+ * The kinds of anomaly of which several are kept per message. For example, two receivers may miss the same message
+ * because of two different bugs. The number is capped, because a large room can have one anomaly per member.
  */
 const repeatedKinds: ReadonlySet<FindingKind> = new Set([
   'not-delivered',
@@ -76,8 +79,8 @@ export class Anomalies {
     const known = byMessage.get(anomaly.message.id) ?? [];
     const maxCount = repeatedKinds.has(kind) ? maxPerMessage : 1;
     const ofClaim = known.filter((each) => claimOf(each) === claimOf(anomaly));
-    // Anomalies of final reads have their own quota, so that those of many members cannot push them out. The finding's
-    // deduplication key depends on them.
+    // The cap applies separately to anomalies that a final read of the history found. They affect the finding's
+    // deduplication key, so the anomalies of many room members must not push them out.
     const rivals = repeatedKinds.has(kind) ? ofClaim.filter(({ read }) => read === anomaly.read) : ofClaim;
     const lastKept = rivals[maxCount - 1];
     if (lastKept !== undefined && byEvent(lastKept, anomaly) <= 0) return;
@@ -123,8 +126,8 @@ export class Anomalies {
   }
 
   /**
-   * Returns one violation per anomaly, in event order, with those of probe messages last. `timeOf` is called with
-   * undefined for the end of the history.
+   * Returns one violation per anomaly, in event order. Violations of probe messages, which only test recovery, come
+   * last. `timeOf` maps an event number to its time, and undefined to the time at which the history ends.
    */
   violations(keys: MessageKeys, timeOf: (seq: number | undefined) => number): readonly Violation[] {
     const violations = new Map<Anomaly, Violation>();
@@ -147,7 +150,10 @@ export class Anomalies {
     });
   }
 
-  /** Summarizes these anomalies as pending work. They must all be missing deliveries or missing send outcomes. */
+  /**
+   * Summarizes the collected anomalies as the deliveries and acknowledgements that the run is still waiting for. Call
+   * this only if no other kind of anomaly was collected.
+   */
   asPending(): Pending {
     const { causes } = this;
     const [first] = causes.toSorted((one, other) => byEvent(one, other) || probesLast(one, other));
@@ -179,8 +185,9 @@ export class Anomalies {
 }
 
 /**
- * Returns the group within which stored anomalies are capped. Checks of the same kind share a group, except those for
- * guarantees that a system can claim separately, such as each ordering guarantee.
+ * Returns the group that the anomaly counts toward when the anomalies of a message are capped. The group is normally
+ * the anomaly's kind. Uniformity and each ordering guarantee have their own group, because a system can claim them
+ * separately.
  */
 function claimOf({ check }: Anomaly): string {
   const { kind } = messageChecks[check];

@@ -37,7 +37,10 @@ export function setCauses(message: MessageRecord, got: readonly MessageRecord[])
   }
 }
 
-/** A cheap test that returns false only if no message up to this Lamport time causally depends on the given message. */
+/**
+ * A cheap filter before the graph search. If it returns false, no message with a Lamport timestamp up to `logicalTime`
+ * causally depends on the given message.
+ */
 export function mayHaveEffectBy({ firstEffectTime }: MessageRecord, logicalTime: number): boolean {
   return firstEffectTime !== undefined && firstEffectTime <= logicalTime;
 }

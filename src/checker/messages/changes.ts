@@ -28,8 +28,8 @@ export function deletionOf({ changes }: MessageRecord): Change | undefined {
 }
 
 /**
- * Returns the version of the message that has this text. If the text is unknown, the version is only known if the
- * message was never edited.
+ * Returns the version of the message (the original or an edit) whose text is `content`. If `content` is undefined,
+ * returns the original if the message was never edited, and undefined if it was.
  */
 export function versionWith(content: string | undefined, message: MessageRecord): Version | undefined {
   const edits = message.changes.filter(({ kind }) => kind === 'edit');
@@ -49,12 +49,12 @@ export function isSettled(change: Change, { guarantees, faults }: Facts, seq = n
 }
 
 /**
- * Whether this version may take effect after later versions. That is possible for a change with an unknown outcome.
- * Under at-least-once, it is also possible for an acknowledged change:
+ * Whether this version of a message may take effect after newer versions. That is possible for an edit or deletion with
+ * an unknown outcome. Under at-least-once delivery, it is also possible for an acknowledged one:
  *
  * 1. The first attempt of an edit is delayed. Its retry is acknowledged.
  * 2. A second edit is acknowledged.
- * 3. The first attempt arrives.
+ * 3. The first attempt of the first edit arrives, and overwrites the second edit.
  */
 export function hasNoPlace(version: Version, facts: Facts, seq = never): boolean {
   if (isChange(version) && !isSettled(version, facts, seq)) return true;
@@ -78,13 +78,14 @@ export function mayBeLast(version: Version, facts: Facts, seq = never): boolean 
 }
 
 /**
- * A sender may show its message as pending until all its edits and deletions are acknowledged, so forever if one fails.
+ * Whether the client may still display the message as pending. The sender may do so until all its edits and deletions
+ * of the message are acknowledged, which is forever if one of them fails.
  */
 export function mayStayPending({ sender, changes }: MessageRecord, node: NodeId): boolean {
   return node === sender && changes.some(({ outcome }) => outcome !== 'acknowledged');
 }
 
-/** `the original`, `the edit c1-edit-s2`, or `the deletion c1-delete-s1`. */
+/** Names a version of a message for reports: `the original`, `the edit c1-edit-s2` or `the deletion c1-delete-s1`. */
 export function nameOfVersion(version: Version): string {
   if (!isChange(version)) return 'the original';
   return `the ${version.kind === 'edit' ? 'edit' : 'deletion'} ${nameOfMessage(version.id)}`;

@@ -4,7 +4,7 @@ import type { FindingKind } from '../../contract/index.ts';
 export interface Check {
   readonly property: string;
   readonly kind?: FindingKind;
-  /** What must be true, for `tutti list properties`. */
+  /** The rule that the check enforces, as `tutti list properties` prints it. */
   readonly rule: string;
 }
 
@@ -12,7 +12,7 @@ export const messageChecks = {
   'total-order': {
     property: 'ordered',
     kind: 'out-of-order',
-    rule: 'one order of all messages agrees with the first deliveries of every client',
+    rule: 'all clients get the messages in the same order, ignoring duplicates',
   },
   'sender-order': {
     property: 'ordered',
@@ -52,7 +52,7 @@ export const messageChecks = {
   undelivered: {
     property: 'all-or-nothing',
     kind: 'not-delivered',
-    rule: 'a message that exists reaches every client that must get it',
+    rule: 'a message that is stored or was delivered reaches every client that must get it',
   },
   uniformity: {
     property: 'all-or-nothing',
@@ -96,7 +96,7 @@ export const messageChecks = {
   'change-not-made': {
     property: 'all-or-nothing',
     kind: 'diverged',
-    rule: 'converges: after recovery, no device shows a change that was rejected, or has not taken effect',
+    rule: 'converges: after recovery, no device shows an edit or deletion that was rejected or never applied',
   },
   'state-differs': {
     property: 'all-or-nothing',

@@ -44,7 +44,8 @@ export class ClockSteps<Step extends Interval> {
   }
 
   /**
-   * Returns the most by which the message can look too old before `untilSeq`, on the servers that these clients use.
+   * Returns the largest amount by which clock jumps before the event `untilSeq` can have inflated the message's
+   * apparent age. Only the servers that these clients use are considered.
    */
   agingOf(message: MessageRecord, clients: readonly NodeId[], untilSeq: number): Aging<Step> | undefined {
     if (this.isEmpty) return undefined;

@@ -1,12 +1,12 @@
 /**
- * Tracks the missing messages that a run stops waiting for when its next test begins. No later event may justify or hide
- * such a loss:
+ * A run executes several tests in sequence. When the next test begins, the run stops waiting for missing messages and
+ * declares them lost. This file tracks those messages, so that no later event can exempt or hide their loss:
  *
  * 1. c2 misses m1, and gets m2. The run declares m1 lost.
  * 2. In the next test c2 restarts, loads the history, and gets m1.
  * 3. m1 is still reported as `not-delivered`, as if the first test had run alone. It is not also out of order.
  *
- * If a skipped message arrives before any further fault, it was only slow, and is reported as out of order instead.
+ * If m1 arrives before any further fault, it was only slow, and is reported as out of order instead.
  */
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import { messageChecks } from './checks.ts';
@@ -58,7 +58,7 @@ export class DeclaredLosses {
     return !wasOnlySlow;
   }
 
-  /** The first declared loss that will be reported no matter when its message arrives. */
+  /** Returns the anomaly of the first message that was declared lost and will be reported even if it still arrives. */
   get firstCertain(): Anomaly | undefined {
     return [...this.#standing.values()].find((declaredLoss) => !this.#mayBeOnlySlow(declaredLoss))?.anomaly;
   }
@@ -67,7 +67,10 @@ export class DeclaredLosses {
     return wasSkipped && faultCount === this.#faults.count;
   }
 
-  /** Adds the declared losses that the final check has not found, for example because the message arrived later. */
+  /**
+   * Adds an anomaly for each message that was declared lost earlier in the run but is not yet in `anomalies`, for
+   * example because it has arrived since.
+   */
   addRepaired(anomalies: Anomalies): void {
     for (const [{ id, firstReceiver }, { anomaly }] of this.#standing) {
       const isStillLost = firstReceiver === undefined && anomalies.has('lost', id);

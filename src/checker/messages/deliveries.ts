@@ -14,8 +14,8 @@ export interface Ordered {
 }
 
 /**
- * A run encodes consecutive messages that were delivered in consecutive events. It has three fields: the index of its
- * first message, its length, and its first event number.
+ * The number of fields in one run of the run-length encoding. A run holds consecutive messages that were delivered in
+ * consecutive events. Its fields are the index of its first message, its length, and its first event number.
  */
 const runFields = 3;
 
@@ -76,7 +76,7 @@ export class Deliveries<Message extends Ordered> {
     return this.cursor - first + 1 === this.size ? `${first} ${this.size}` : undefined;
   }
 
-  /** Whether the message is known to follow all delivered ones in the common order. */
+  /** Whether the message is known to come after all of this client's deliveries in the room's common delivery order. */
   isAhead({ orderIndex }: Message): boolean {
     return this.#store !== undefined && orderIndex > this.cursor;
   }
@@ -101,7 +101,7 @@ export class Deliveries<Message extends Ordered> {
     if (orderIndex > this.cursor) this.cursor = orderIndex;
   }
 
-  /** In order of delivery. */
+  /** Calls `visit` with each message and the event number of its delivery, in delivery order. */
   forEach(visit: (message: Message, seq: number) => void): void {
     const order = this.#store?.order ?? [];
     const others = [...(this.#others ?? [])].reverse();

@@ -16,7 +16,10 @@ export function firstDifference(sentText: string, gotText: string): ContentDiffe
   return { offset, sentLength: sent.length, gotLength: got.length, sent: excerptOf(sent), got: excerptOf(got) };
 }
 
-/** `"…forte" instead of "…forte " (36 characters instead of 37; the first difference is at 37)` */
+/**
+ * Describes how the delivered text differs from the sent text. For example: `"…forte" instead of "…forte " (36
+ * characters instead of 37; the first difference is at 37)`
+ */
 export function describeDifference({ offset, sentLength, gotLength, sent, got }: ContentDifference): string {
   const lengths = `${gotLength} characters instead of ${sentLength}`;
   return `${JSON.stringify(got)} instead of ${JSON.stringify(sent)} (${lengths}; the first difference is at ${offset + 1})`;

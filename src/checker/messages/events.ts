@@ -3,7 +3,7 @@
 import type { ListChange, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 
 export interface HistoryPosition {
-  /** Orders the events of a history; unique. */
+  /** The event's unique sequence number, which orders the events of a history. */
   readonly seq: number;
   /** Undefined in a log without times. */
   readonly atUs?: number | undefined;
@@ -11,7 +11,7 @@ export interface HistoryPosition {
 
 export interface MessageCopy {
   readonly message: MessageId;
-  /** Undefined if the history does not show it. */
+  /** The message's content. Undefined if the history does not record it. */
   readonly content?: string | undefined;
 }
 
@@ -26,12 +26,15 @@ export type HistoryFact =
       readonly oversizedBytes?: number | undefined;
     } & MessageCopy)
   /**
-   * The sender requests an edit or a deletion of its message. The request starts once its earlier changes have an
-   * outcome. `content` is the complete new text, and differs from all other versions. The `outcome` event of the
-   * request has the id `change` in its `message` field.
+   * The sender asks to edit or delete its message, once its earlier edits of that message have an outcome. `content` is
+   * the complete new text, and differs from all other versions. `change` is the id of this request, which the matching
+   * `outcome` event carries in its `message` field.
    */
   | ({ readonly type: 'edit' | 'delete'; readonly node: NodeId; readonly change: MessageId } & MessageCopy)
-  /** Another member asks to remove `node` from the room. An `outcome` event for the id `change` acknowledges that. */
+  /**
+   * Another member asks to remove `node` from the room. `change` is the id of the request, which the matching `outcome`
+   * event refers to.
+   */
   | { readonly type: 'removing'; readonly node: NodeId; readonly room: RoomId; readonly change: MessageId }
   /** `peer` is another device of the client's user. Both have had time to catch up, so their states must be equal now. */
   | { readonly type: 'compared'; readonly node: NodeId; readonly room: RoomId; readonly peer: NodeId }
@@ -77,7 +80,8 @@ export type HistoryFact =
   /** The client is a peer-to-peer node, and so part of the system. This event must precede its other events. */
   | { readonly type: 'peer'; readonly node: NodeId }
   /**
-   * The client's connection ends. A message that is past its deadline now stays late, even if a reconnect brings it.
+   * The client's connection ends. A message that is already overdue is reported as late, even if it arrives after a
+   * reconnect.
    */
   | { readonly type: 'disconnected'; readonly node: NodeId }
   /**
@@ -94,7 +98,7 @@ export type HistoryFact =
   | { readonly type: 'contact'; readonly scope: 'client' | 'server'; readonly node: NodeId; readonly peer: NodeId }
   /** The client need not receive the message, for a reason that only the system knows, such as retention. */
   | { readonly type: 'exempt'; readonly node: NodeId; readonly message: MessageId }
-  /** A server's disk has the message at the end. */
+  /** The message is on a server's disk at the end of the run. */
   | { readonly type: 'stored'; readonly node: NodeId; readonly message: MessageId }
   /**
    * A read of a room's history, oldest message first. It must return the messages that were acknowledged or delivered
@@ -111,11 +115,13 @@ export type HistoryFact =
       readonly startedSeq: number;
       readonly items: readonly MessageCopy[];
       /**
-       * The messages in the room's log that come after the position that the response reports as the end of the log.
+       * Messages that exist in the room's log, but lie after the position that the read's response claims is the log's
+       * end.
        */
       readonly beyondHead?: readonly MessageId[] | undefined;
       /**
-       * Set if the read was pinned to one server instance. `holders` maps each message to an instance that returned it.
+       * Set if the read went to one specific server instance. `holders` maps each message to an instance that has
+       * returned it.
        */
       readonly source?: { readonly instance: NodeId; readonly holders: ReadonlyMap<MessageId, NodeId> } | undefined;
     };

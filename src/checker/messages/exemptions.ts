@@ -1,7 +1,8 @@
 /**
- * The table of exemptions: every reason why an anomaly is not reported as a violation, each with an example history. A
- * missing delivery is exempted by the first row whose `applies` matches it, and is a violation if no row matches.
- * `FaultLog.find` limits which faults can count, by where and when they happened.
+ * The table of exemptions: every reason why an anomaly is not reported as a violation, each with an example in which
+ * c1, c2, … are clients and m1, m2, … are messages. A missing delivery is exempted by the first row whose `applies`
+ * matches it, and is a violation if no row matches. `FaultLog.find` limits which faults can count, by where and when
+ * they happened.
  */
 import { assert } from '../../base/assert.ts';
 import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
@@ -19,10 +20,11 @@ export type Stage = 'finished' | 'unfinished' | 'pending';
 
 /** A message that none of its `receivers` got. */
 export interface Miss extends Path {
-  /** A later message that the receiver got. */
+  /** A later message that the receiver got, although it never got the missing one. */
   readonly laterMessage: MessageRecord | undefined;
   /**
-   * The event that delivered `laterMessage`, if the ordering guarantee forbids the message to follow it. Else `never`.
+   * The number of the event at which the receiver skipped the missing message: it got `laterMessage`, so the ordering
+   * guarantee forbids the missing message to arrive afterwards. `never` if there is no such event.
    */
   readonly skippedSeq: number;
   readonly isExempt: boolean;
@@ -43,10 +45,14 @@ export interface Facts extends MessageCheckerOptions {
 interface Row {
   readonly state: 'not expected' | 'tolerated' | 'undecided';
   readonly text: string;
-  /** For an `undecided` row: how the user can get a definite result. Unset if the run only needs more time. */
+  /**
+   * For an exemption with the state `undecided`: advice on how the user can get a definite result. Unset if the run
+   * only needs more time.
+   */
   readonly remedy?: string;
   /**
-   * Tests whether the row applies to a missing delivery. A `tolerated` row returns the fault that explains the loss.
+   * Tests whether this exemption applies to a missing delivery. An exemption with the state `tolerated` returns the
+   * fault that explains the loss.
    */
   readonly applies?: (miss: Miss, facts: Facts) => Fault | boolean | undefined;
 }
@@ -61,9 +67,10 @@ const rows = {
   // 1. c2 is offline. 2. c1 sends m1 to m9. 3. c2 loads the newest page, and its list begins with m5.
   'before-list': {
     state: 'not expected',
-    text: 'not checked: it is older than the oldest entry of the list',
+    text: 'not checked: it is older than the oldest message that the client displays',
     applies: ({ isBeforeList }) => isBeforeList,
   },
+  // Without a common clock, it is unknown whether the subscription or the send came first:
   // 1. One log file says that c2 subscribes. 2. Another file says that c1 sends m1. 3. c2 got no earlier message of c1.
   'no-common-clock': {
     state: 'undecided',
@@ -85,6 +92,7 @@ const rows = {
     text: 'the client was not subscribed',
     applies: isUnsubscribed,
   },
+  // The client may have left without logging it:
   // 1. c2 joins. 2. m1 is acknowledged to c1. 3. c2 joins again, and never gets m1.
   rejoined: {
     state: 'undecided',
@@ -96,7 +104,7 @@ const rows = {
   // 1. c1 sends m1. 2. c2 leaves, or ends its durable subscription, before m1 has missed any deadline.
   left: {
     state: 'not expected',
-    text: 'the client left, unsubscribed or crashed for good first',
+    text: 'the client left, unsubscribed or crashed permanently before it arrived',
     applies: (miss, facts) => leaveOf(miss, facts) !== undefined,
   },
   // 1. The peer-to-peer node c1 sends m1. 2. c1 crashes. 3. Nobody gets m1.
@@ -106,6 +114,7 @@ const rows = {
     text: 'its sender crashed, and no correct client got it',
     applies: (miss, { clients }) => isUnacknowledged(miss) && clients.isOfCrashedPeer(miss.message),
   },
+  // The system only guarantees delivery to connected clients, and a fault may have broken the connection:
   // 1. c2 subscribes. 2. c1 sends m1. 3. Within the latency limit a server crashes, or a fault ends c2's subscription.
   'not-connected': {
     state: 'tolerated',
@@ -130,9 +139,10 @@ const rows = {
   // 1. c2 is offline. 2. m1 is acknowledged to c1, under `history: 1d`. 3. A server's clock steps forward by two days.
   'clock-step': {
     state: 'tolerated',
-    text: "a step of a server's clock made it look older than the claimed history",
+    text: "a jump of a server's clock made it look older than the retention period",
     applies: findExpiry,
   },
+  // The sender may be displaying its own message without the system ever having received it:
   // 1. c1 sends m1, and reports no outcome. 2. A server crashes. 3. c1 shows m1, and nobody else does.
   echo: {
     state: 'undecided',
@@ -153,7 +163,7 @@ const rows = {
   // 1. A server loses power, and boots. 2. An idle hour passes. 3. c1's first send fails on the dead connection.
   'first-attempt': {
     state: 'undecided',
-    text: 'never acknowledged, and the first send since an old fault',
+    text: 'never acknowledged, and an earlier fault may have broken the idle connection',
     remedy: 'let the client retry',
     applies: (miss, facts) => isGivenUp(miss) && isFirstAttempt(miss, facts),
   },
@@ -164,8 +174,9 @@ const rows = {
     remedy: 'log all joins and faults, and use --complete',
     applies: (miss, facts) => !facts.listsAllFaults && couldFaultExempt(miss, facts),
   },
-  // 1. c1 sends m1, above the guaranteed size. 2. c1 gets no answer, and retries for ever. 3. m2 of c1 waits behind m1.
-  // Or: 2. m1 is acknowledged. 3. The server closes the connection of c2 instead of sending m1.
+  // A message above the size that the system must handle can block other messages. Two examples:
+  // 1. c1 sends an oversized m1. 2. c1 gets no answer, and retries forever. 3. c1's next message waits behind m1.
+  // 1. An oversized m1 is acknowledged. 2. The server closes the connection of c2 instead of sending m1.
   oversized: {
     state: 'undecided',
     text: 'the service did not handle a large message',
@@ -208,11 +219,14 @@ const rows = {
       receivers.some(({ node }) => isOutsideModel?.(node, message.room.name)),
   },
 
-  // The next two rows replace a row above if it is uncertain whether that row's fault should count.
+  // The next two exemptions replace one of those above if it is uncertain whether the fault that explains the loss
+  // should count. In this one, the "fault" is a program exit that tutti did not cause:
+  // 1. m1 is acknowledged to c1, and not persisted. 2. No fault happens, but a server exits. 3. c2 never gets m1.
 
   // 1. m1 is acknowledged to c1, and not persisted. 2. No fault happens, but a server exits. 3. c2 never gets m1.
   'own-exit': { state: 'undecided', text: 'a program exited without a fault', remedy: 'keep it running' },
-  // 1. A fault ends. 2. c1 sends m1, and the log has no timestamps. 3. Nobody gets m1.
+  // Without timestamps, it is unknown whether a fault was recent enough to explain a loss:
+  // 1. A fault ends. 2. c1 sends m1. 3. Nobody gets m1.
   'no-times': {
     state: 'undecided',
     text: 'an earlier fault may explain it, but the log has no times',
@@ -225,10 +239,11 @@ const rows = {
   'failed-probe': { state: 'undecided', text: 'a probe message that did not get through' },
   // 1. m1 is acknowledged to c1. 2. The log names no member of m1's room.
   'no-receiver': { state: 'undecided', text: 'the log shows no member of its room', remedy: 'log `joined`' },
-  // 1. c2 logs in. 2. Its removal is acknowledged. 3. Its login joins the room again. 4. c2 gets m1.
+  // A client's login may undo its removal from a room:
+  // 1. c2 starts to log in. 2. Its removal is acknowledged. 3. The login joins the room again. 4. c2 gets m1.
   'logging-in': {
     state: 'undecided',
-    text: 'the member was removed before its first message, and its login may have joined again',
+    text: 'the member was removed before its first message, and its login may have rejoined the room',
     remedy: 'send a message before the removal',
   },
   // 1. The system claims `history: 2`. 2. m1, m2 and m3 are acknowledged. 3. The final read returns m2 and m3.
@@ -237,7 +252,8 @@ const rows = {
   'at-least-once': { state: 'tolerated', text: 'at-least-once allows it' },
   // 1. c1 sends m1, and c2 sends m2. 2. c3 gets m1 and m2. 3. c4 gets m2 and m1, under per-sender order.
   unordered: { state: 'tolerated', text: 'the claimed order allows it' },
-  // 1. c1 sends m1. 2. Within the latency limit, c2 is cut off. 3. The cut ends. 4. c2 gets m1 within `heal.within`.
+  // A fault explains why a message is late:
+  // 1. c1 sends m1. 2. Before m1 is due, c2 is cut off. 3. The partition ends. 4. c2 gets m1 within the recovery limit.
   delayed: { state: 'tolerated', text: 'a fault or a backlog delayed it' },
 } as const satisfies Record<string, Row>;
 
@@ -273,15 +289,15 @@ export function exemptionByFault(reason: ExemptionReason, fault: Fault, { sentSe
   return { reason, fault };
 }
 
-/** Nothing shows that the system ever had the message. */
+/** Whether nothing shows that the system ever had the message: it was not acknowledged, delivered, applied or read. */
 export function isUnacknowledged({ message }: Pick<Path, 'message'>): boolean {
   const isStored = message.appliedSeq !== never || message.wasRead;
   return message.committedSeq === never && !isStored;
 }
 
 /**
- * Whether validity requires the message to be delivered even without an acknowledgement. That is so if its sender is a
- * peer-to-peer node, and so part of the system, unless the sender crashes or reports the outcome as unknown.
+ * Whether the message must be delivered even without an acknowledgement (the validity property of reliable broadcast).
+ * That is so if its sender is a peer-to-peer node that has neither crashed nor reported the outcome as unknown.
  */
 function isExpectedByValidity(message: MessageRecord, { clients, guarantees }: Facts): boolean {
   if (message.wasUnknown || allowsMissedMessages(guarantees)) return false;
@@ -312,7 +328,9 @@ export function mayBeRetried(message: MessageRecord, { faults, listsAllFaults }:
   return faults.find({ message, receivers: [] }, precedesAcknowledgement) !== undefined;
 }
 
-/** The sender has reported the outcome as unknown, and nothing has acknowledged the message since. */
+/**
+ * Whether the sender has reported the message's outcome as unknown, and nothing shows that the system has the message.
+ */
 function isGivenUp(miss: Miss): boolean {
   return isUnacknowledged(miss) && miss.message.wasUnknown;
 }
@@ -350,8 +368,8 @@ function followsFromSize(miss: Miss, facts: Facts): boolean {
 }
 
 /**
- * Whether the receiver got stuck retrying its own oversized message before this message was due. That does not justify a
- * message that the receiver has skipped.
+ * Whether the receiver was busy retrying an oversized message of its own before the missing message was due. Returns
+ * false if the receiver got a later message, and so skipped the missing one.
  */
 function isReceiverRetrying(miss: Miss, facts: Facts): boolean {
   if (miss.skippedSeq !== never || miss.receivers.length === 0) return false;
@@ -360,8 +378,9 @@ function isReceiverRetrying(miss: Miss, facts: Facts): boolean {
 }
 
 /**
- * Whether an oversized message may have broken the receiver's subscription: the subscription ended while the oversized
- * message was in flight, and before either message's deadline.
+ * Whether the message may be missing because another, oversized message broke the receiver's subscription. The
+ * oversized message must have been sent during the subscription, and never delivered. The subscription must have ended
+ * before the delivery deadlines of both messages.
  */
 function isReaderDropped(miss: Miss, facts: Facts): boolean {
   const isMissing = (large: MessageRecord) => miss.receivers.every(({ deliveries }) => !deliveries.has(large));
@@ -400,9 +419,9 @@ function subscribersOf({ receivers }: Miss, { guarantees: { to, delivery } }: Fa
 }
 
 /**
- * Returns the event at which the receiver must have been subscribed to expect the message. Normally that is the send.
- * Without a common clock, it is just after the receiver got an earlier message of the same sender, or -1 if it got
- * none.
+ * Returns the event at which the receiver must have been subscribed in order to expect the message. Normally that is
+ * the send. If the log files have no common clock, the send time is unknown to the receiver. The result is then the
+ * event after the receiver got an earlier message from the same sender, or -1 if it got none.
  */
 function expectedFrom(message: MessageRecord, receiver: Receiver, { happensBefore }: Facts): number {
   if (happensBefore === undefined || message.sender === receiver.node) return message.sentSeq;
@@ -446,8 +465,8 @@ function findLoss(miss: Miss, { faults }: Facts, filter: (fault: Fault) => boole
 }
 
 /**
- * Finds a clock step that made retention delete the message early. The step must come before the receiver skipped the
- * message, and before the message missed its recovery deadline.
+ * Finds a jump of a server's clock that made age-based retention delete the message early. The jump only counts if the
+ * message was not already overdue, and the receiver had not already skipped it.
  */
 function findExpiry(miss: Miss, { faults, timeOf }: Facts): Fault | undefined {
   const { skippedSeq: seq, message } = miss;
@@ -456,7 +475,7 @@ function findExpiry(miss: Miss, { faults, timeOf }: Facts): Fault | undefined {
   return faults.isOverdue(miss, message.sentUs, step.startUs) ? undefined : step;
 }
 
-/** A fault that may have ended the subscription. The client may notice the end long after the fault. */
+/** Finds a fault that may have ended the receiver's subscription. The client may notice that long after the fault. */
 function findSubscriptionFault(miss: Miss, facts: Facts): Fault | undefined {
   const broken = brokenSubscriptions(miss, facts);
   if (broken.length === 0) return undefined;

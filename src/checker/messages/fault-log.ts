@@ -25,11 +25,12 @@ import {
 
 export interface Fault extends Interval, FaultPlace {
   readonly name: string;
-  /**
-   * A program has exited by itself, with no injected fault to explain it. Such an exit cannot justify a lost message.
-   */
+  /** Whether this is a program exit that no injected fault explains. Such an exit cannot justify a lost message. */
   readonly isSpontaneous: boolean;
-  /** An operator command. It can justify a loss that the guarantees tolerate, but not a delay or a program exit. */
+  /**
+   * Whether this is an operator command and not a real fault. A command can justify a lost message if the guarantees
+   * allow losses, but never a delay or a program exit.
+   */
   readonly isCommand: boolean;
 }
 
@@ -175,7 +176,8 @@ export class FaultLog {
   #allNear(node: NodeId, atUs: number): readonly Fault[] {
     const isRecent = ({ name, isSpontaneous, onlyDelays, startUs = 0, endUs = never }: Fault) => {
       if (isSpontaneous || onlyDelays) return false;
-      // A program exit gets no recovery period, or each exit of a crash loop would justify the next one.
+      // A program exit does not count once the program is back. Otherwise each exit of a crash loop would justify the
+      // next.
       const recoveryUs = name === 'exit' ? 0 : this.#options.recoveryLimitUs;
       return startUs <= atUs && atUs < endUs + recoveryUs;
     };
@@ -257,8 +259,8 @@ export class FaultLog {
       }
       return false;
     };
-    // A queue may give all jobs to one consumer, so not every client can prove its recovery with a delivery. Producers
-    // need no such proof, and neither do consumers that have resubscribed after a server crash.
+    // A work queue may give all jobs to one consumer, so a client that got no job may still have recovered. Producers
+    // count as recovered without a delivery, and so do consumers that have resubscribed after a server crash.
     const isProducer = ({ node, hasListened }: Receiver) => !hasListened && message.room.senders.has(node);
     const hasResubscribed = (receiver: Receiver) => (receiver.subscriptionBefore(sentSeq)?.startSeq ?? -1) > endSeq;
     const isBack = (receiver: Receiver) => scope === 'crash' && hasResubscribed(receiver);
@@ -269,8 +271,9 @@ export class FaultLog {
   }
 
   /**
-   * Whether the message has missed its recovery deadline. Deliveries of messages queued ahead of it extend that
-   * deadline. Collecting them is expensive, so the first test considers only faults.
+   * Whether the message is still undelivered at `untilUs` although the system has had enough time to recover. Faults
+   * extend that time, and so do deliveries of messages queued ahead of this one. Finding those deliveries is expensive,
+   * so the first call considers only faults.
    */
   isOverdue(path: Path, fromUs: number | undefined, untilUs: number | undefined): boolean {
     return (
@@ -365,8 +368,8 @@ export class FaultLog {
   }
 
   /**
-   * Whether the fault hit the message's route. A fault that has ended is ignored if its server was idle, with no
-   * traffic since the message was sent and none since the fault began.
+   * Whether the fault hit a node or link on the message's route. A server fault that has ended is ignored if the
+   * server's last packet came before both the fault and the send, because that server cannot have handled the message.
    */
   #isOnPath(fault: Fault, { sentUs = 0 }: MessageRecord, clients: readonly NodeId[]): boolean {
     if (fault.startSeq >= this.finalCrashSeq) return false;

@@ -59,7 +59,8 @@ export interface MessageFindings {
    */
   violations(): readonly Violation[];
   /**
-   * The names of all checks that failed. This can be more than the findings show, because each names only one check.
+   * The names of all checks that failed. The findings may name fewer, because a finding that merges several violations
+   * names only one check.
    */
   readonly failedChecks: readonly string[];
   readonly counts: MessageCounts;

@@ -12,9 +12,7 @@ import {
   unranked,
 } from './records.ts';
 
-/**
- * A missing message, and the first message that the client got in its place. That is undefined if there is none yet.
- */
+/** A message that a client never got, and the first later message that it did get (undefined if there is none yet). */
 export type Gap = readonly [missing: MessageRecord, laterMessage: MessageRecord | undefined];
 
 type Gaps = Map<MessageRecord, MessageRecord | undefined>;
@@ -23,7 +21,10 @@ type Gaps = Map<MessageRecord, MessageRecord | undefined>;
 export interface Missing {
   /** Oldest first. */
   readonly gaps: readonly Gap[];
-  /** The number of other undelivered messages: those outside the receiver's membership, or not among `candidates`. */
+  /**
+   * How many other messages the receiver did not get. They were sent while it was not a member, or were left out of the
+   * search by the `candidates` filter.
+   */
   readonly outsideCount: number;
 }
 
@@ -39,7 +40,9 @@ export class GapFinder {
     this.#options = options;
   }
 
-  /** With `candidates`, all other messages are ignored. */
+  /**
+   * Returns the messages that the receiver is missing. If `candidates` is given, only those messages are considered.
+   */
   of(receiver: Receiver, candidates?: ReadonlySet<MessageRecord>): Missing {
     const { deliveries, joinedSeq, state, unacknowledgedJoinUs } = receiver;
     const { messages } = this.#room;
@@ -84,8 +87,8 @@ export class GapFinder {
       if (order.includes('real-time')) addSkips(gaps, receiver, 'committedSeq', 'sentSeq');
       if (order.includes('total') && room.applied.length > 0) addSkips(gaps, receiver, 'lastAppliedSeq', 'appliedSeq');
     }
-    // Count the sent messages independently of `gaps`. If the search above has overlooked one, the totals in the ledger
-    // then fail their assertion.
+    // Count the messages of the receiver's membership without relying on `gaps`. If the search above has overlooked a
+    // missing message, the delivery counts then do not add up, and an assertion fails.
     const isSentInRange = ({ sentSeq }: MessageRecord) => joinedSeq < sentSeq && sentSeq <= leavingSeq;
     const isOutOfRange = (message: MessageRecord) => candidates !== undefined || !isSentInRange(message);
     const insideCount =
@@ -100,8 +103,8 @@ function countOf(messages: readonly MessageRecord[], test: (message: MessageReco
 }
 
 /**
- * Returns the missing messages that their sender sent between two messages that the receiver got. The receiver must
- * have been a member for these, which is known even without a common clock.
+ * Returns the missing messages that lie between two delivered messages of the same sender. If a receiver got m1 and m3
+ * from one sender, it was a member when m2 was sent. That holds even if the log files have no common clock.
  */
 function enclosedMessages({ deliveries }: Receiver, delivered: readonly MessageRecord[]): ReadonlySet<MessageRecord> {
   const enclosed = new Set<MessageRecord>();
@@ -161,7 +164,8 @@ function followingMessages(
 }
 
 /**
- * Adds the skips that real-time order proves. For example, with `committedSeq` as `earlier` and `sentSeq` as `later`:
+ * Records which delivery skipped each missing message, where event times prove the order of the two. A message precedes
+ * another if its `earlier` field is less than the other's `later` field. With `committedSeq` and `sentSeq`:
  *
  * 1. m1 is acknowledged to c1.
  * 2. c2 sends m2, so m2 follows m1 in the order.

@@ -26,7 +26,9 @@ export class HistoryLosses {
     this.#faults = faults;
   }
 
-  /** A final read has returned `items`, and lacks `missing`. */
+  /**
+   * Finds and stores the restart that erased each `missing` message. `items` are the messages that the read returned.
+   */
   add(read: EventOf<'read'>, missing: Iterable<MessageRecord>, items: readonly MessageRecord[]): void {
     const { finalCrashSeq } = this.#faults;
     const survivors = items.toSorted((one, other) => one.sentSeq - other.sentSeq);
@@ -48,8 +50,9 @@ export class HistoryLosses {
   }
 
   /**
-   * Finds the last crash before `untilSeq`, and returns that server's first crash of the same type since the send,
-   * because the earlier crash may already have erased the message.
+   * Finds the crash that erased the message. It blames the server that crashed last before the event `untilSeq`. If
+   * that server had several crashes of the same type (process crash or power loss) since the send, returns the first,
+   * because that one may already have erased the message.
    */
   #findRestart(message: MessageRecord, untilSeq: number): Fault | undefined {
     const onPath = this.#faults.on({ message, receivers: [] }).filter(({ scope }) => scope === 'crash');

@@ -49,8 +49,8 @@ export class HistoryQueries {
   }
 
   /**
-   * Whether some stored history is unverified: a room with messages has had no final read, or the message list of a
-   * final reader did not reach back far enough.
+   * Whether the reads at the end of the run left some stored messages unverified: a room with messages was not read, or
+   * a reading client did not display the older messages.
    */
   get isHistoryUnchecked(): boolean {
     const { hasShortList, readRooms } = this.#persistence;

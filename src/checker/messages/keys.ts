@@ -13,9 +13,9 @@ import { Change, type MessageName, MessageRecord, never } from './records.ts';
 export interface Sighting {
   readonly check: MessageCheck;
   readonly message: MessageName;
-  /** The second message, if there is one: for example the one that overtook the first. */
+  /** Another message that is involved in the anomaly, such as the one that overtook `message`. */
   readonly related?: MessageName | undefined;
-  /** Undefined for the end of the history. */
+  /** The number of the event that shows the anomaly. Undefined if it only shows at the end of the history. */
   readonly seq: number | undefined;
   /** Set if a final read found the anomaly. `one-instance`: the read differs from that of another server instance. */
   readonly read?: 'fresh-client' | 'one-instance' | undefined;
@@ -23,7 +23,10 @@ export interface Sighting {
   readonly nodes: readonly NodeId[];
 }
 
-/** These checks can fail in live delivery or in catch-up after a reconnect, so their keys record which case it was. */
+/**
+ * These checks can fail while a client is connected, or while it catches up after a reconnect. Those are usually
+ * different bugs, so the finding's deduplication key records which case it was.
+ */
 const checksOfDelivery: readonly MessageCheck[] = ['undelivered', 'delivered-twice', 'edit-missed', 'deletion-missed'];
 
 /** Caches results, so an instance is only valid until the history gets another event. */

@@ -23,7 +23,7 @@ interface Excess {
   readonly although: string;
 }
 
-/** Each check returns whether it has added a violation. */
+/** Checks delivery times. Each public method returns whether it has added a violation. */
 export class LatencyCheck {
   /** A wait shorter than this passes every check, so callers can skip it. */
   readonly shortestLimitUs: number;
@@ -87,7 +87,10 @@ export class LatencyCheck {
     return { message, receivers: this.#facts.guarantees.to === 'one' ? message.room.receivers : [receiver] };
   }
 
-  /** A fault that began within the latency limit justifies the delay, but only until the recovery deadline. */
+  /**
+   * Checks the time from the send to the delivery against the latency limit. A fault that began before the message was
+   * due exempts the delay, unless the system then took longer than the recovery limit.
+   */
   #excessSinceSent(wait: Wait): Excess | ExemptionReason {
     const { latencyLimitUs, listsAllFaults, faults } = this.#facts;
     const { message, atUs } = wait;

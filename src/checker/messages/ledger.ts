@@ -9,7 +9,7 @@ import { type Exemption, type ExemptionReason, exemptions } from './exemptions.t
 import type { Fault } from './fault-log.ts';
 import { type MessageCheckerOptions, type MessageRecord, never } from './records.ts';
 
-/** Invariant: the five states add up to `total`. */
+/** The number of deliveries in each state. Invariant: the five counts add up to `total`. */
 export interface Ledger {
   /** The number of pairs of a message and a possible receiver. */
   readonly total: number;
@@ -21,8 +21,8 @@ export interface Ledger {
   /** The first 100 tolerated losses. */
   readonly toleratedLosses: readonly LedgerEntry[];
   /**
-   * The first 100 undecided deliveries of messages that were acknowledged or delivered elsewhere. Those with the reason
-   * `oversized` are left out.
+   * The first 100 missing deliveries that the checker could not judge, although the message was acknowledged or reached
+   * another client. Deliveries that are missing because of an oversized message are left out.
    */
   readonly undecidedAcknowledged: readonly LedgerEntry[];
 }
@@ -34,8 +34,8 @@ export interface LedgerEntry {
   readonly receiver: string | null;
   readonly reason: ExemptionReason;
   /**
-   * The fault that justifies the loss. Null for an undecided entry, and if the faults exceeded the fault model; the run's
-   * `outsideModel` lists those.
+   * The fault that explains the loss. Null if the checker could not judge the loss. Also null if several faults
+   * together exceeded the fault model; the run's `outsideModel` lists those.
    */
   readonly fault: {
     readonly name: string;

@@ -20,7 +20,7 @@ type MessagePredicate = (message: MessageRecord) => boolean;
 
 /** Describes which messages a client's displayed list must contain, so that missing ones can be counted. */
 export interface ListAccount {
-  /** Whether a message that the client never showed may be older than the oldest entry of its list. */
+  /** Tests whether a message that the client never displayed may simply be older than the oldest entry of its list. */
   readonly isBeforeList: MessagePredicate;
   /** Whether the message falls within the range that the list must show. */
   readonly covers: MessagePredicate;
@@ -53,16 +53,16 @@ export class ListCheck {
   }
 
   /**
-   * Whether the list reaches back to the room's first message. With limited retention, `isFromStart` does not prove
-   * that, because the start of the history moves.
+   * Whether the displayed list reaches back to the room's first message. If the servers delete old messages, a list
+   * with no older page to load (`isFromStart`) may still begin later than that.
    */
   isWhole({ isFromStart }: VisibleList): boolean {
     return isFromStart && this.#facts.guarantees.history === 'all';
   }
 
   /**
-   * Applies and checks an update of a client's displayed list. Returns the messages that the list had to show until
-   * now, but that may have scrolled out at the top with this update.
+   * Applies and checks an update of a client's displayed message list. Returns the messages that this update may have
+   * scrolled out at the top, so that the list no longer has to show them.
    */
   change(room: Room, event: EventOf<'listed'>, added: readonly Entry[]): readonly MessageRecord[] {
     const list = this.#listOf(room, event.node);
@@ -95,7 +95,10 @@ export class ListCheck {
     return sentSeq <= (this.find(room, node)?.scrolledSeq ?? -1);
   }
 
-  /** Returns undefined if the receiver reports single deliveries instead of its displayed list. */
+  /**
+   * Describes which messages the receiver's displayed list must contain. Returns undefined if the receiver reports
+   * single deliveries instead of a list.
+   */
   accountOf(room: Room, receiver: Receiver): ListAccount | undefined {
     if (!receiver.showsList) return undefined;
     const list = this.#listOf(room, receiver.node);
@@ -124,11 +127,12 @@ export class ListCheck {
   }
 
   /**
-   * Tests whether a message is known to be newer than one of these entries:
+   * Returns a predicate for the messages that are known to be newer than one of the entries of a displayed list. The
+   * list must show those messages too:
    *
    * 1. c1 sends m1 while c2 sends m2.
    * 2. The list of c3 begins with m2. m1 may be older, so c3 may lack it.
-   * 3. The list of c1 has m2 above m1. Now c3 must show m1.
+   * 3. The list of c1 has m2 above m1, which proves that m1 is newer. Now c3 must show m1.
    */
   rangeOf(room: Room, entries: readonly MessageRecord[]): MessagePredicate {
     const { order, delivery } = this.#facts.guarantees;
@@ -147,7 +151,10 @@ export class ListCheck {
     };
   }
 
-  /** `seq` is undefined for the end of the history. */
+  /**
+   * Builds the anomaly for a message that has disappeared from a client's displayed list. `seq` is the event that shows
+   * it, or undefined for the end of the history.
+   */
   anomalyOfVanished(message: MessageRecord, node: NodeId, seq?: number): Anomaly {
     const excerpt = () => this.#listOf(message.room, node).describe(message);
     const earlyExcerpt = seq === undefined ? undefined : excerpt();
@@ -162,9 +169,10 @@ export class ListCheck {
   }
 
   /**
-   * Returns the event after which any newly sent message is certainly newer than this list entry. Without a total order
-   * that respects real time, a message's position may only be fixed when it reaches a client. Under at-least-once, the
-   * entry may be a retry, so its position is not fixed before it is acknowledged.
+   * Returns the event by which this list entry's position in the room's order was fixed, so that any message sent
+   * afterwards is newer. With a total order that respects real time, that is its first acknowledgement or delivery.
+   * Otherwise the message must have reached a client, and any acknowledgement must have arrived, because until then a
+   * retry could store the message at a later position.
    */
   #placedSeq(entry: MessageRecord): number {
     const { room, firstReceiver, committedSeq, acknowledgedSeq } = entry;
@@ -269,7 +277,10 @@ export class ListCheck {
   }
 }
 
-/** Whether a deleted message may be newer than this one. Deleted messages may use up all rows of a limited list. */
+/**
+ * Whether some deleted message may be newer than this message. If so, the displayed list may be empty only because
+ * deleted messages fill its page.
+ */
 function mayPrecedeDeleted(message: MessageRecord): boolean {
   const mayBeNewer = (other: MessageRecord) => other !== message && other.committedSeq > message.sentSeq;
   return message.room.changed.some((other) => deletionOf(other) !== undefined && mayBeNewer(other));

@@ -31,10 +31,13 @@ import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } fr
 import { findHiddenGap } from './segments.ts';
 import { isExpectedOnlyIfUniform } from './uniformity.ts';
 
-/** A room can miss up to clients times messages deliveries. After this many, the check only looks for one violation. */
+/**
+ * In a large room, every client can miss every message. After this many missing deliveries, the check stops counting
+ * them, and only looks for one violation.
+ */
 const maxCountedGaps = 1_000_000;
 
-/** Once the search for pending messages has found one, it visits at most this many more receivers. */
+/** Once the search for outstanding deliveries has found the first, it visits at most this many more receivers. */
 const maxPendingReceivers = 100;
 
 /** The parameters and results of one check of the history so far. */
@@ -76,7 +79,7 @@ export class LossCheck {
     getOrCreate(this.#exempt, message, () => new Set()).add(node);
   }
 
-  /** From now on, the receivers that are still waiting for the message are treated as if they had skipped it. */
+  /** Stops waiting for the message. For the receivers that still lack it, no later fault can exempt the loss. */
   declareLost(message: MessageRecord): void {
     const { receivers } = message.room;
     const isQueue = this.#facts.guarantees.to === 'one';
@@ -127,8 +130,8 @@ export class LossCheck {
   }
 
   /**
-   * Whether to compare members with each other to find missed messages (`findHiddenGap`). That requires guarantees that
-   * allow no missed message at all.
+   * Whether to look for missed messages by comparing the deliveries of different members (`findHiddenGap`). That is
+   * only valid if the guarantees do not allow a member to miss any message.
    */
   #mayHideGap(room: Room): boolean {
     const { guarantees, faults, oversized, clients } = this.#facts;
@@ -178,21 +181,24 @@ export class LossCheck {
   }
 
   /**
-   * Some undelivered messages seem to lie outside the receiver's membership. Returns the reason why that is uncertain,
-   * or undefined if the receiver certainly did not need them.
+   * A receiver need not get messages that were sent while it was not a member. Returns the reason why the checker
+   * cannot be sure which messages those are, or undefined if it can.
    */
   #doubtOutside({ state, joinedSeq, subscriptions }: Receiver, isFiltered: boolean): ExemptionReason | undefined {
     // Only a common clock shows that a message lies outside a membership or a subscription.
     if (this.#facts.happensBefore !== undefined) return 'no-common-clock';
     if (isFiltered && subscriptions.length === 0) return 'faults-unknown';
-    // A stuck receiver's missing probe messages are counted here if its join was never acknowledged, or if the
-    // candidate filter has removed them.
+    // A stuck receiver has missed the probe messages that test recovery. They look like messages from outside its
+    // membership if its join was never acknowledged, or if the search considered only some messages (`isFiltered`).
     const hasProbesOutside = isFiltered || joinedSeq === never;
     if (state === 'stuck' && hasProbesOutside) return 'stuck';
     return undefined;
   }
 
-  /** Counts the messages that the receiver did not get and that are not in its list of missed messages. */
+  /**
+   * Counts the undelivered messages that were not checked as gaps, such as those sent before the receiver joined. They
+   * count as not expected or, if `doubt` is set, as undecided.
+   */
   #addOutside(
     { messages }: Room,
     { node, deliveries }: Receiver,
@@ -253,8 +259,9 @@ export class LossCheck {
   }
 
   /**
-   * Checks messages that a peer-to-peer node need not get for agreement, but whose absence may break the ordering
-   * guarantee. This needs a common clock, to know which messages were sent after the node joined.
+   * Checks that the messages that a peer-to-peer node is missing leave no gap in the guaranteed order. For example, the
+   * message of a crashed sender may be lost, but then no node may deliver that sender's next message. This needs a
+   * common clock, to know which messages were sent after the node joined.
    */
   #checkGapsOfPeers({ receivers, messages }: Room, anomalies: Anomalies): void {
     const { guarantees, clients, happensBefore } = this.#facts;
@@ -364,7 +371,7 @@ export class LossCheck {
    */
   #reportLongWait(miss: Miss, exemption: Exemption, { nowUs, anomalies }: Accounts): boolean {
     const { reachableSinceUs, checksLatency, timeOf } = this.#facts;
-    // If clients report their connections, their delivery deadline is already checked during the run.
+    // If clients report their connections, a message's delivery deadline was already checked during the run.
     if (reachableSinceUs !== undefined || isUnacknowledged(miss)) return false;
     const { message } = miss;
     const { reason } = exemption;
@@ -409,7 +416,8 @@ export class LossCheck {
         const found = isLost ? this.#describeLost(message, nodes) : this.#describeUndelivered(message, nodes);
         const node = itemAt(nodes, 0);
         const list = this.#lists.find(message.room, node);
-        // After a later restart or reload, the list is no longer the one that has missed the message.
+        // Quote the client's displayed list in the report, unless the client has restarted or reloaded it since the
+        // loss.
         if (list === undefined || list.resetSeq > message.declaredLostSeq) return found;
         const excerpt = list.describe(message);
         return { ...found, notes: [`${this.#facts.nameOfNode(node)} shows ${excerpt}`] };
@@ -481,7 +489,7 @@ export class LossCheck {
   }
 }
 
-/** A message that is declared lost is no longer pending. */
+/** Whether this stage of the check considers the message. The search for pending messages skips those declared lost. */
 function isAccounted({ declaredLostSeq }: MessageRecord, stage: Stage): boolean {
   return stage !== 'pending' || declaredLostSeq === never;
 }
@@ -514,12 +522,15 @@ function isFailedProbe({ isProbe, room, index, sender }: MessageRecord): boolean
   return true;
 }
 
-/** A receiver is stuck because it got no probe message, so its missing probes must not be counted as tolerated. */
+/**
+ * Whether the missing message is a recovery probe, and its receiver was declared stuck for getting no probe. Such a
+ * loss must not be counted as tolerated.
+ */
 function isProbeOfStuckReceiver({ message, receivers }: Miss): boolean {
   return message.isProbe && receivers.some(({ state }) => state === 'stuck');
 }
 
-/** The reason why a message is expected: "was acknowledged to c2". */
+/** Returns a phrase that says why the message had to be delivered, such as "was acknowledged to c2". */
 export function describeCommit(
   { outcome, sender, firstReceiver, firstReplica }: MessageRecord,
   { nameOfNode, clients }: Facts,

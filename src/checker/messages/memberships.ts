@@ -33,7 +33,7 @@ export function changeMembership(
     receiver.requestedUs = atUs ?? 0;
     if (type === 'joined') receiver.joinedSeq = seq;
     else if (current === undefined) receiver.unacknowledgedJoinUs = 0;
-    // An earlier leave may still be on its way.
+    // An earlier request to leave may still be in flight, and take effect after this join.
     else receiver.unacknowledgedJoinUs = (atUs ?? never) + options.latencyLimitUs;
     if (current === undefined) return;
     current.isReplaced = type === 'joined' && current.state === 'member';

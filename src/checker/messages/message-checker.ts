@@ -132,7 +132,10 @@ export class MessageChecker {
     return this.#store.messages;
   }
 
-  /** A message must be `sent`, and a client `joined`, before other events name them. */
+  /**
+   * Records the next event of the history. A message's `sent` event and a client's `joined` event must come before any
+   * other event that refers to them.
+   */
   record(event: HistoryEvent | Causes): void {
     this.#nowUs = event.atUs ?? this.#nowUs;
     switch (event.type) {
@@ -291,7 +294,10 @@ export class MessageChecker {
     return ledger;
   }
 
-  /** Whether a stuck receiver is missing its room's last probe message, although it was a member when that was sent. */
+  /**
+   * Whether a receiver that was declared stuck lacks the last probe message (a test of recovery) of its room, although
+   * it was a member when the probe was sent.
+   */
   get #hasFailedProbe(): boolean {
     if (this.#options.guarantees.to === 'one') return false;
     return [...this.#store.rooms.values()].some(({ messages, receivers }) => {
@@ -465,7 +471,8 @@ export class MessageChecker {
         this.#delivered({ type: 'delivered', node, room: room.name, message: id, seq, atUs });
       return { id, message, version: message && versionWith(entry.content, message), isPending };
     });
-    // A missing message that is already late is still reported when its position scrolls out of the list.
+    // The list no longer has to show messages that have scrolled out at the top, but report those that were already
+    // late.
     for (const message of this.#lists.change(room, event, added)) {
       if (receiver !== undefined && this.#losses.isAwaited(message, receiver))
         this.#latency.check({ message, receiver, seq, atUs: atUs ?? 0 }, this.#anomalies);
@@ -538,8 +545,8 @@ export class MessageChecker {
     commit(message, event);
     message.firstReceiver ??= node;
     message.arrivedUs ??= event.atUs;
-    // A delivery proves that an unacknowledged join took effect, if the message was sent after any earlier leave
-    // request must have completed.
+    // A delivery proves that the client is a member, even if its join was never acknowledged. The message must have
+    // been sent so late that any earlier request to leave had already taken effect.
     const { sentUs = never } = message;
     const { joinedSeq, unacknowledgedJoinUs = 0 } = receiver;
     if (joinedSeq === never && sentUs >= unacknowledgedJoinUs) receiver.joinedSeq = seq;

@@ -7,7 +7,7 @@ import { assert, defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { MessageRecord, Room } from './records.ts';
 
-/** The distance between new ranks. Leaves space for messages that the first receiver skipped. */
+/** The distance between the topological ranks of new messages. It leaves room to insert messages between them later. */
 const rankGap = 1024;
 
 export function removeEdges({ messages }: Room): void {
@@ -49,7 +49,8 @@ function rerank(from: MessageRecord, to: MessageRecord): boolean {
 }
 
 /**
- * The new ranks that move `moved` past `fixed`; undefined if `fixed` would have to move too. Yields after each message.
+ * Computes the new topological ranks that move the message `moved` past `fixed`. Returns undefined if `fixed` would
+ * have to move too, which means a cycle. Yields after each message, so that the caller can interleave two searches.
  */
 function* shiftedRanks(
   fixed: MessageRecord,

@@ -20,7 +20,10 @@ import {
   unranked,
 } from './records.ts';
 
-/** Each cycle in the order graph costs a search. After this many misordered messages, only their ranks are compared. */
+/**
+ * Finding a cycle in the order graph needs an expensive search. After this many misordered messages, the check stops
+ * adding edges, and only compares the messages' existing topological ranks.
+ */
 const maxOutOfOrder = 1_000;
 
 const checkOfClaim = {
@@ -42,7 +45,10 @@ interface ListEvidence {
   readonly observer: NodeId | undefined;
 }
 
-/** A message being appended to a client's deliveries or displayed list. The other messages named here precede it. */
+/**
+ * A message that is being appended to a client's deliveries or displayed list, with the earlier messages of that client
+ * that its order is checked against.
+ */
 interface Placement extends Pick<Sequence, 'node' | 'last' | 'newest'>, Partial<Pick<Sequence, 'deliveries'>> {
   readonly message: MessageRecord;
   readonly seq: number;
@@ -61,7 +67,8 @@ export class OrderCheck {
   /** The messages found misordered so far. A message counts once per guarantee, however many others overtook it. */
   readonly #inverted = new Map<OrderClaim | 'tolerated', Set<MessageRecord>>();
   /**
-   * All checked deliveries. Kept only under `uniform: false`, where they are rechecked after a client's final crash.
+   * All deliveries whose order was checked. They are kept only if the guarantees ignore the deliveries of permanently
+   * crashed clients (`uniform: false`), because the order must be checked again after such a crash.
    */
   #placements: Placement[] | undefined;
   #usesGraph: boolean;
@@ -86,8 +93,8 @@ export class OrderCheck {
   }
 
   /**
-   * Adds a message without checking its order. The per-sender index must not contain this message, so it is built now
-   * and not lazily afterwards.
+   * Adds a delivery without checking its order. The index of each sender's newest message must not include this one, so
+   * the index is built first, and not lazily later.
    */
   addUnordered(sequence: Sequence, message: MessageRecord, seq: number): void {
     indexBySender(sequence);
@@ -270,7 +277,7 @@ export class OrderCheck {
       return { conflict: `${nameOfNode(list.observer)} shows ${late} first`, other: list.observer };
     const counts = (each: Receiver) => !each.showsList && (guarantees.uniform || !clients.isStopped(each.node));
     const other = receivers.find((each) => counts(each) && hasInOrder(each, message, earlier))?.node;
-    if (other === node) return { conflict: 'it had got them in the opposite order before' };
+    if (other === node) return { conflict: 'it had received them in the opposite order before' };
     if (other !== undefined) return { conflict: `${nameOfNode(other)} got ${late} first`, other };
     return {
       conflict: `other ${receivers.some(({ showsList }) => showsList) ? 'lists' : 'deliveries'} put ${late} first`,
@@ -279,7 +286,8 @@ export class OrderCheck {
 }
 
 /**
- * If a probe message overtook the message, looks for a workload message that did so too, which makes a better report.
+ * If the message was overtaken by one of tutti's recovery probes, looks for a workload message that overtook it too,
+ * because that makes a clearer report.
  */
 function withoutProbe({ message, deliveries, seq }: Placement, inversion: Inversion): Inversion {
   const { claim, earlier } = inversion;
@@ -302,7 +310,10 @@ function hasInOrder({ deliveries }: Sequence, first: MessageRecord, second: Mess
   return firstSeq < secondSeq;
 }
 
-/** Skips the per-sender index while the client's deliveries follow `Room.order`, as those of most clients do. */
+/**
+ * Returns the newest message from the same sender that the client has already received. Returns undefined without
+ * building the index by sender if the client's deliveries follow `Room.order`, which shows that no newer one exists.
+ */
 function newestOfSameSender(sequence: Sequence, message: MessageRecord): MessageRecord | undefined {
   if (sequence.deliveries.isAhead(message) && !message.isOvertaken) return undefined;
   return indexBySender(sequence).get(message.firstOfSender);

@@ -22,13 +22,15 @@ export interface Outage {
   readonly durationUs: number;
 }
 
-/** A shorter wait is ordinary latency. This bound also keeps nearly all deliveries off the slow path. */
+/**
+ * A wait up to this long is ordinary latency, and not an outage. So nearly all deliveries skip the search for faults.
+ */
 export const minOutageUs = 1_000_000;
 
-/** A time in which a receiver got none of these messages. */
+/** An interval in which a receiver got nothing, although `messages` were sent to it. */
 interface Wait {
   readonly receiver: Receiver;
-  /** Not empty. */
+  /** The messages that the receiver was waiting for. There is at least one. */
   readonly messages: readonly MessageRecord[];
   readonly startUs: number;
   readonly endUs: number;
@@ -77,7 +79,10 @@ export class OutageMeter {
     return this.#isQueue ? getOrCreate(this.#queues, room, beforeFirstArrival) : receiver;
   }
 
-  /** Returns the interval spanned by the sends of the undelivered messages after `sinceUs` and before `endIndex`. */
+  /**
+   * Finds the messages that the receiver missed among those sent since `sinceUs`, up to the index `endIndex`. Returns
+   * the interval from the first of their sends to the last, or undefined if it missed none.
+   */
   #missedBefore(room: Room, endIndex: number, receiver: Receiver, sinceUs: number, nowUs: number): Wait | undefined {
     const earliestUs = Math.max(sinceUs, receiver.requestedUs);
     const newestFirst: MessageRecord[] = [];
@@ -94,7 +99,10 @@ export class OutageMeter {
     return { receiver, messages: newestFirst, startUs, endUs };
   }
 
-  /** Returns the longer of `known` and the longest fault-free part of the wait that comes after a fault. */
+  /**
+   * Returns the longer of two outages: `known`, and the longest part of `wait` between the end of one fault and the
+   * start of the next.
+   */
   #longerOf(known: Outage | null, wait: Wait | undefined): Outage | null {
     const knownUs = known?.durationUs ?? minOutageUs;
     if (wait === undefined || wait.endUs - wait.startUs <= knownUs) return known;
@@ -124,7 +132,7 @@ function beforeFirstArrival() {
   return { lastArrivalUs: 0 };
 }
 
-/** False for a client that only sends, or has left. */
+/** Whether the client is waiting for messages. False if it only sends, or has left the room. */
 function isListening({ state, firstArrivalSeq, subscriptions }: Receiver): boolean {
   if (state !== 'member') return state === 'stuck';
   return firstArrivalSeq !== never || subscriptions.length > 0;

@@ -8,7 +8,7 @@ import { type MessageRecord, never, type Receiver } from './records.ts';
 
 export class PersistenceEvidence {
   hasAcknowledgements = false;
-  /** Whether the message list of a final reader did not reach back to the start of the guaranteed history. */
+  /** Whether a client that read the history at the end of the run displayed only part of the guaranteed history. */
   hasShortList = false;
   /** The rooms that have had a final read. */
   readonly readRooms = new Set<RoomId>();

@@ -131,8 +131,8 @@ export class ReadCheck {
   }
 
   /**
-   * A duplicate from a retry uses up a slot of a size-limited history, so it can justify a missing older message. This
-   * removes the duplicates that no retry explains, so that they justify nothing.
+   * Removes from a read's messages the duplicates that no retry explains. A duplicate from a retry takes up space in a
+   * size-limited history, and so exempts one missing older message. Other duplicates must not have that effect.
    */
   #withoutUnexplainedDuplicates(items: readonly MessageRecord[]): readonly MessageRecord[] {
     const seen = new Set<MessageRecord>();
@@ -156,7 +156,7 @@ export class ReadCheck {
         newest.sentSeq < endSeq && items.every(({ acknowledgedSeq }) => acknowledgedSeq > startSeq),
     );
     if (beginsAtCrash) return undefined;
-    return `if only the newest messages are kept, claim \`guarantees: { history: ${new Set(items).size} }\`, or their age`;
+    return `if only the newest messages are kept, claim \`guarantees: { history: ${new Set(items).size} }\`, or set \`history\` to how long they are kept, such as \`1d\``;
   }
 
   /**

@@ -81,8 +81,8 @@ export class ReadGaps {
   }
 
   /**
-   * Whether some missing message is certainly older than all returned ones. If the sends were concurrent, retention
-   * cannot explain why just that message is missing.
+   * Whether some missing message is certainly older than all returned ones. Only then can a retention limit explain why
+   * it is missing.
    */
   get lacksOlderMessage(): boolean {
     return this.missing.some((message) => this.#items.every((item) => precedes(message, item)));
@@ -126,10 +126,10 @@ export class ReadGaps {
   }
 
   /**
-   * Returns the missing messages within the range that the read covers. The range starts at the read's first item. For
-   * a page it ends at the last item, and for other reads it is open-ended. Without a total order there is no range. If
-   * the first item may be a retry, the range starts at the earliest acknowledgement of any item, because that item is
-   * not retried afterwards.
+   * Returns the missing messages within the range that a partial read covers. Without a total order there is no range.
+   * - The range starts at the read's first message. If that may be a retry of an older message, the range starts at the
+   *   earliest acknowledgement of any returned message instead, because an acknowledged message is not retried.
+   * - A page ends at its last message. Other reads extend to the newest message.
    */
   #missingInRange(): readonly MessageRecord[] {
     const items = [...new Set(this.#items)];

@@ -5,8 +5,8 @@ import { Deliveries, RunStore } from './deliveries.ts';
 import type { HistoryPosition } from './events.ts';
 
 /**
- * The time or event number of something that has not happened. Assign it in constructors: as the initializer of a field,
- * it makes V8 box a double for that field in every object.
+ * The time or event number of something that has not happened. Assign it to fields in the constructor, and not in a
+ * field initializer, where it makes V8 allocate a boxed double in every object.
  */
 export const never = Number.POSITIVE_INFINITY;
 
@@ -31,13 +31,17 @@ export interface MessageCheckerOptions {
   /** Whether a member always tries to be subscribed, as in a simulated run. A real user may close the app. */
   readonly clientsResubscribe?: boolean;
   /**
-   * Since when the client has been connected to a working quorum of the room, or `never` if it is not. If this function
-   * is given, it decides which delays are exempt. Without it, any fault on a message's route justifies a delay.
+   * Returns since when the client has been connected to a working quorum of the room's replicas, or `never` if it is
+   * not. If this function is given, only a lack of that connection exempts a delay. If not, any fault on the message's
+   * route does.
    */
   readonly reachableSinceUs?: ((node: NodeId, room: RoomId) => number) | undefined;
   /** Whether the client or the room depends on nodes that have suffered more faults than the fault model allows. */
   readonly isOutsideModel?: ((node: NodeId, room: RoomId) => boolean) | undefined;
-  /** Whether the history lists every fault. If not, a loss is undecided if an unlisted fault could exempt it. */
+  /**
+   * Whether the history records every fault. If not, the checker cannot judge a loss that an unrecorded fault could
+   * explain.
+   */
   readonly listsAllFaults: boolean;
   /** For histories without a common clock: whether the first event surely happened before the second. */
   readonly happensBefore?: ((seq: number, other: number) => boolean) | undefined;
@@ -73,7 +77,7 @@ export class MessageRecord {
   sender: NodeId | undefined;
   sentSeq = -1;
   sentUs: number | undefined;
-  /** Undefined if the history does not show it. */
+  /** The message's content. Undefined if the history does not record it. */
   content: string | undefined;
   /** The first and the previous message that the same sender has sent in this room since its last restart. */
   firstOfSender: MessageRecord = this;
@@ -202,9 +206,9 @@ export interface Subscription extends Interval {
 export class Receiver extends Sequence {
   /** The client's earlier membership. */
   readonly previous: Receiver | undefined;
-  /** The deliveries since the client last restarted and lost its state. Undefined if it has never done so. */
+  /** The deliveries since the client last restarted and lost its state. Undefined if it has had no such restart. */
   incarnation: Sequence | undefined;
-  /** The highest number of deliveries that `incarnation` has ever had. */
+  /** The most messages that the client has received between two restarts, or since its last restart. */
   longestReplay = 0;
   hasDeliveredSinceBoot = false;
   /**
@@ -214,7 +218,10 @@ export class Receiver extends Sequence {
   lastDeliveryUs = 0;
   /** Like `lastDeliveryUs`, but ignoring duplicates and local echoes. */
   lastArrivalUs = 0;
-  /** The client must get the messages that are applied after this event or, if no log is reported, sent after it. */
+  /**
+   * The event at which the membership began. The client must get all messages that replicas apply after it. If replicas
+   * do not report that, it must get all messages that are sent after it.
+   */
   joinedSeq: number;
   /**
    * For an unacknowledged join: the time by which any earlier leave has taken effect. The delivery of a message that is
@@ -224,10 +231,10 @@ export class Receiver extends Sequence {
   /** When the client asked to join, or joined. */
   requestedUs = 0;
   state: 'member' | 'stuck' | 'leaving' | 'left' = 'member';
-  /** When the state ceased to be `member`, and when it became `left`. */
+  /** The events at which the client ceased to be a full member, and at which it had finally left the room. */
   leavingSeq: number;
   leftSeq: number;
-  /** The client has joined again, and the history shows no leave. */
+  /** Whether the client has joined the room again, although the history does not show that it left. */
   isReplaced = false;
   /** The event number of the first delivery that was not a local echo. */
   firstArrivalSeq: number;
@@ -251,7 +258,7 @@ export class Receiver extends Sequence {
     this.firstArrivalSeq = never;
   }
 
-  /** False for a client that only sends. */
+  /** Whether the client has ever subscribed or received anything. False for a client that only sends. */
   get hasListened(): boolean {
     return this.deliveries.size > 0 || this.subscriptions.length > 0;
   }
@@ -293,7 +300,10 @@ export class Room {
   /** The latest message that each client has sent since its last restart. */
   readonly lastSent = new Map<NodeId, MessageRecord>();
   maxRank = 0;
-  /** If true, the order graph may have wrong edges, and cannot prove that a receiver skipped a message. */
+  /**
+   * Whether the room has had an ordering violation. The order graph may then have wrong edges, so it cannot prove that
+   * a receiver skipped a message.
+   */
   isOrderViolated = false;
   hasDeclaredLosses = false;
   /** Indexed by node id. With 100,000 members, a `Map` would cost an extra second in cache misses. */

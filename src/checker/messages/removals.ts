@@ -20,7 +20,7 @@ interface Removal {
 export class RemovalCheck {
   readonly #facts: Facts;
   readonly #anomalies: Anomalies;
-  /** The devices of one user share a removal. */
+  /** The removals by request id. One removal covers all devices of the removed user. */
   readonly #byId = new Map<MessageId, Removal>();
   readonly #byReceiver = new Map<Receiver, Removal>();
   /** A client that is still logging in may join the room again after its removal. */
@@ -50,7 +50,10 @@ export class RemovalCheck {
       removal.acknowledgedSeq = Math.min(removal.acknowledgedSeq, seq);
   }
 
-  /** Called when the receiver gets a message, edit or deletion. Its own are ignored, as they may be local echoes. */
+  /**
+   * Checks that a removed member does not get this message, edit or deletion. Those that the member sent itself are
+   * ignored, because its client may display them without a server's help.
+   */
   check(version: Version, receiver: Receiver, { seq }: HistoryPosition): void {
     const { guarantees, faults, nameOfNode } = this.#facts;
     const { node } = receiver;

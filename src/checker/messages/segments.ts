@@ -24,7 +24,7 @@ import {
   type Room,
 } from './records.ts';
 
-/** Two messages that fit into no total order. */
+/** Two messages for which no position in a total order is consistent with all members' deliveries. */
 type Conflict = readonly [MessageRecord, MessageRecord];
 
 /**
@@ -118,9 +118,10 @@ function findConflict({ messages }: Room, members: readonly Member[], constraint
 }
 
 /**
- * Builds the constraints on the total order. It respects real time and each sender's order, if the system claims them.
- * The first message that a member gets precedes all messages that are sent after its join. If the member stays in the
- * room and all messages have had time to arrive (`isFinished`), the last message that it gets is the last in the order.
+ * Builds the constraints that the room's total order must satisfy:
+ * - It respects real time and each sender's order, if the system claims them.
+ * - The first message that a member gets precedes all messages that are sent after the member joined.
+ * - If all messages have had time to arrive (`isFinished`), the last message of each remaining member is last overall.
  */
 function constraintsOf(
   room: Room,
@@ -167,7 +168,10 @@ function constraintsOf(
   };
 }
 
-/** A depth-first topological sort. The result keeps all constraints between segments, if any order does. */
+/**
+ * Sorts the segments (chains of messages that must be adjacent) topologically, depth-first. If any order satisfies all
+ * constraints between the segments, the result does.
+ */
 function sortSegments(
   segments: readonly MessageRecord[][],
   { startOf, endOf, predecessorsOf }: Constraints,

@@ -38,7 +38,7 @@ import type { Accounts } from './losses.ts';
 import { commit, type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
 import type { VisibleList } from './visible-list.ts';
 
-/** How one device has displayed one edited or deleted message since the device's last restart. */
+/** Tracks which version of one edited or deleted message a client displays, since the client's last restart. */
 interface View {
   /** The displayed version. Undefined while the message is outside the displayed range. */
   shown: Version | undefined;
@@ -47,7 +47,7 @@ interface View {
   floor: Version | undefined;
 }
 
-/** The version that a device, or a final read, shows. */
+/** The version of a message (the original, an edit or its deletion) that a client displays or a final read returns. */
 interface Sighting {
   readonly node: NodeId;
   readonly version: Version;
@@ -58,7 +58,10 @@ export class VersionCheck {
   readonly #anomalies: Anomalies;
   readonly #lists: ListCheck;
   readonly #views = new Map<VisibleList, Map<MessageRecord, View>>();
-  /** For each message, the first final read that returned a valid final version. Devices are compared with it. */
+  /**
+   * For each edited or deleted message, the first valid version that a read returned at the end of the run. All clients
+   * must display that version.
+   */
   readonly #references = new Map<MessageRecord, Sighting>();
 
   constructor(facts: Facts, anomalies: Anomalies, lists: ListCheck) {
@@ -67,14 +70,17 @@ export class VersionCheck {
     this.#lists = lists;
   }
 
-  /** Called before the first change of the message. */
+  /** Starts to track which version of the message each client displays. Called before its first edit or deletion. */
   watch(message: MessageRecord, { atUs }: HistoryPosition): void {
     message.room.changed.push(message);
     for (const list of this.#lists.allOf(message.room))
       Object.assign(this.#viewOf(list, message), { shown: list.versionOf(message), sinceUs: atUs });
   }
 
-  /** Called after the list has changed. Returns the versions that it shows now, and did not show before. */
+  /**
+   * Called after a client's displayed message list has changed. Returns the versions of edited or deleted messages that
+   * the list newly shows.
+   */
   listed(room: Room, list: VisibleList, event: EventOf<'listed'>): readonly Version[] {
     const { node, atUs } = event;
     const { placeholderIds } = list;
@@ -171,7 +177,8 @@ export class VersionCheck {
       ledger.add('delivered');
       return;
     }
-    // Under weak guarantees, the system may also have lost a newer version that the device has.
+    // If the client shows a newer version than expected, the guarantees may have allowed the system to lose that
+    // version.
     const mayBeLost = placeOf(version) > placeOf(expected) && !isUnacknowledged({ message: version });
     const exemption =
       this.#exemptionOf(expected, receiver, stage) ??
@@ -209,7 +216,8 @@ export class VersionCheck {
   }
 
   /**
-   * Picks the version that all devices must show. The sender's own is the last resort, because it may be optimistic.
+   * Picks the version of the message that all clients must display. The sender's version is the last resort, because
+   * the sender may display an edit that the servers never stored.
    */
   #referenceOf(message: MessageRecord, sightings: readonly Sighting[]): Sighting | Pick<Sighting, 'version'> {
     const read = this.#references.get(message);
@@ -221,9 +229,9 @@ export class VersionCheck {
   }
 
   /**
-   * Returns a function that gives the version of a message that the receiver displays at the end, or undefined for a
-   * non-member. A message that is absent from the displayed range counts as shown deleted, if its deletion was
-   * requested.
+   * Returns a lookup for the version of each message that the receiver displays at the end of the history. Returns
+   * undefined if the receiver is not a member. If a message's deletion was requested and the message is absent from the
+   * displayed range, its version is the deletion.
    */
   #sightingsOf(room: Room, receiver: Receiver): ((message: MessageRecord) => Version | undefined) | undefined {
     const list = this.#lists.find(room, receiver.node);
@@ -245,15 +253,18 @@ export class VersionCheck {
     };
   }
 
-  /** Whether the message was changed before the client rejoined. It need only get such changes under `history: all`. */
+  /**
+   * Whether the message was edited or deleted before the client rejoined the room, so that the client may miss that
+   * update. Always false if the system claims to keep the whole history.
+   */
   #wasAwayFor({ changes }: MessageRecord, { previous, joinedSeq }: Receiver): boolean {
     if (previous === undefined || this.#facts.guarantees.history === 'all') return false;
     return changes.some(({ sentSeq }) => sentSeq < joinedSeq);
   }
 
   /**
-   * Returns the version of the message that the list displays during the run. The message counts as shown deleted if
-   * the list has a tombstone with its id, or has dropped it without dropping any undeleted message.
+   * Returns the version of the message that the list displays now. The version is the deletion in two cases: the list
+   * has a tombstone with the message's id, or the message has disappeared and no undeleted message has disappeared too.
    */
   #versionIn(
     list: VisibleList,
@@ -271,7 +282,8 @@ export class VersionCheck {
 
   #checkStep(floor: Version, version: Version, { node, room, seq }: EventOf<'listed'>): void {
     const message = messageOf(version);
-    // Without a common clock, the change may still have been pending.
+    // Without a common clock, it is unknown whether the edit or deletion had been acknowledged by the time of this
+    // event.
     if (this.#facts.happensBefore !== undefined) return;
     if (version === floor || !isChange(floor) || !isSettled(floor, this.#facts)) return;
     const isBehind = isDeletion(floor) || placeOf(version) < placeOf(floor);
@@ -318,7 +330,10 @@ export class VersionCheck {
     return exemptionOf({ ...miss, skippedSeq, stage }, this.#facts);
   }
 
-  /** `observer` is another client that shows the expected version, if there is one. */
+  /**
+   * Builds the anomaly for a client that displays the wrong version of a message. `observer` is another client that
+   * displays the expected version, if there is one.
+   */
   #divergence({ node, version }: Sighting, expected: Version, observer: NodeId | undefined, seq?: number): Anomaly {
     const { nameOfNode } = this.#facts;
     const message = messageOf(version);

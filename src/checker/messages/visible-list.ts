@@ -13,7 +13,10 @@ export interface Entry {
   /** The displayed version: the original message or an edit. Undefined if the text is altered or unknown. */
   readonly version: MessageRecord | undefined;
   readonly isPending: boolean;
-  /** The last message up to this entry whose order is checked. Pending entries and duplicates are not checked. */
+  /**
+   * The nearest message at or above this entry that is neither pending nor a duplicate. Only those are checked for
+   * order.
+   */
   last?: MessageRecord | undefined;
   /** Among the order-checked messages up to this entry, the one that was sent last. */
   newest?: MessageRecord | undefined;
@@ -33,9 +36,9 @@ export class VisibleList {
   isFromStart = false;
   /** The application state that the client reports with the list, as JSON. */
   state: string | undefined;
-  /** The latest restart or reload: the event that removed all earlier entries. */
+  /** The number of the latest event that removed all entries of the list: a restart or a reload. */
   resetSeq = -1;
-  /** The list may have scrolled past the messages that were sent up to this event. */
+  /** Messages that were sent up to this event may have scrolled out at the top of the list. */
   scrolledSeq = -1;
   /**
    * The messages that have left the list since `resetSeq`: from below another entry (`holes`), or at the top
@@ -43,7 +46,7 @@ export class VisibleList {
    */
   readonly holes = new Map<MessageRecord, Hole>();
   readonly scrolledOut = new Set<MessageRecord>();
-  /** The messages that have lost a non-pending entry since `resetSeq`, even if a duplicate entry remains. */
+  /** The messages of which a non-pending entry was removed since the last reload, even if a duplicate entry remains. */
   readonly thinned = new Set<MessageRecord>();
   readonly #copies = new Map<MessageRecord, { settled: number; pending: number; version?: Entry['version'] }>();
 
@@ -75,7 +78,7 @@ export class VisibleList {
     return this.has(message) ? this.#copies.get(message)?.version : undefined;
   }
 
-  /** Pending entries count too. */
+  /** Whether the list has more than one entry for the message, including pending entries. */
   hasTwice(message: MessageRecord): boolean {
     const { settled = 0, pending = 0 } = this.#copies.get(message) ?? {};
     return settled + pending > 1;
@@ -86,7 +89,7 @@ export class VisibleList {
     return this.entries.findIndex((entry) => settledOf(entry) === message);
   }
 
-  /** Returns the index of the first added entry. */
+  /** Applies an update to the list. Returns the index at which the added entries begin. */
   change(event: EventOf<'listed'>, added: readonly Entry[]): number {
     const { keptAbove, keptBelow, isFromStart, state = this.state, seq, atUs } = event;
     const { entries } = this;
@@ -102,7 +105,7 @@ export class VisibleList {
     for (const entry of [...added, ...below]) entries.push(entry);
     this.isFromStart = isFromStart;
     this.state = state;
-    // One change may scroll a message out at the top, and add a duplicate at the bottom.
+    // One update of the list may both scroll a message out at the top, and add a duplicate of it at the bottom.
     const { oldest } = this;
     const scrolledCount = above === undefined ? counts.findIndex(([message]) => message === oldest) : 0;
     for (const [nth, [message, countBefore]] of counts.entries()) {

@@ -33,9 +33,12 @@ it.each([
 it.each([
   ['MISTAKE: forgets-edit', 'a fresh client misses an acknowledged edit'],
   ['MISTAKE: forgets-delete', 'a fresh client gets a deleted message'],
-  ['MISTAKE: undoes-edit', 'a client goes back to an older text'],
+  ['MISTAKE: undoes-edit', 'a client goes back to an older version of a message'],
   ['MISTAKE: counts-edits', 'two devices of a user end with different states'],
-  ['MISTAKE: keeps-optimistic, STYLE: rejects-some', 'a client shows a change that has not taken effect'],
+  [
+    'MISTAKE: keeps-optimistic, STYLE: rejects-some',
+    'a client shows an edit or deletion that the system never applied',
+  ],
 ])('%s is reported as "%s"', async (env, key) => {
   const { out } = await explore(['all-send-at-once+changes'], env, '--json');
   expect(reportSchema.parse(JSON.parse(out)).scenarios.flatMap(unwaivedKeys).map(describeKey)).toContain(key);

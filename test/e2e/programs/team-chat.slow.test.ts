@@ -16,7 +16,7 @@ it("finds the example's bug, and leaves the caches of clients out of the timelin
 
 it.each([
   ['deletion-not-saved', 'restarts+changes', 'keeps a deleted message'],
-  ['download-restores', 'large-messages+changes', 'a client goes back to an older text'],
+  ['download-restores', 'large-messages+changes', 'a client goes back to an older version of a message'],
 ])('finds %s in %s', async (variant, test, key) => {
   const sets = ['server', 'client'].flatMap((name) => ['--set', `programs.${name}.env.VARIANT=${variant}`]);
   const { out } = await run('test/bugs/changes/tutti.yaml', '--test', test, ...sets);

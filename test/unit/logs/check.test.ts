@@ -183,7 +183,7 @@ describe('a recorded history', () => {
     [
       'is shown messages again',
       `${sent}\nb delivered 1\nb delivered 2\nb delivered 1\nb delivered 2\nb delivered 3`,
-      'if b restarted and forgot the messages that it had got, log `restarted` there',
+      'if b restarted and forgot the messages that it had got, log `restarted` at that time',
     ],
     ['comes late', `${sent}\nb delivered 3`, 'if b joined after the first message, log `joined` at that time'],
     ['is shown too little', `${sent}\nb delivered 1`, 'if the log ends while messages are in flight, use --unfinished'],
