@@ -10,8 +10,8 @@ import type { RunResult } from './result.ts';
 import type { FinishedRun } from './run.ts';
 
 /**
- * Returns one result for each allowed exit, with that exit as the first finding, as the replay of its failure file has
- * it.
+ * Returns one copy of the run's result for each program exit that the scenario allows. That exit is the copy's first
+ * finding, just as when its failure file is replayed.
  */
 export function resultsOfAllowedExits({ result, details, allowedExits }: FinishedRun): readonly RunResult[] {
   return allowedExits.map((exit) => {

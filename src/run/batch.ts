@@ -12,7 +12,7 @@ export interface Batch extends Judgement {
   /** Checks of determinism: one for each run that was executed again, in order of execution. */
   readonly selfChecks: readonly SelfCheck[];
   readonly unit: BatchDimension;
-  /** At least one, in order of execution. */
+  /** The results of the runs, in order of execution. Never empty. */
   readonly runs: readonly RunResult[];
 }
 
@@ -35,7 +35,10 @@ export function batchOf(
   return { scenario, protocol, mutant, ...judgement, selfChecks, unit, runs };
 }
 
-/** Returns at most one sentence, because all non-deterministic seeds are taken to show the same bug in the protocol. */
+/**
+ * Describes the first run that failed the determinism check, if any. Further such runs are only counted, because they
+ * probably show the same bug in the protocol.
+ */
 function describeDivergence(selfChecks: readonly SelfCheck[]): readonly string[] {
   const diverging = selfChecks.filter((check) => check.divergence !== undefined);
   const [first] = diverging;

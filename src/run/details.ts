@@ -44,18 +44,20 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   /** For each rule in `scenario.faults`: its name in decision ids, and how many faults it injected. */
   readonly faultRules: readonly { readonly label: string; readonly count: number }[];
   readonly injectedFaults: readonly InjectedFault[];
-  /** The messages that at least one client received, and that no stuck client is missing. */
+  /** The messages that at least one client received. Messages that a stuck client is still missing are left out. */
   readonly arrivedMessages: readonly MessageId[];
   /** The real paths of the user's files that programs have read. */
   readonly filesRead: ReadonlySet<string>;
   /** Whether more replicas or disks are damaged at the end than the fault model allows. */
   readonly endsOutsideModel: boolean;
-  /** Whether a step of a client has failed repeatedly, and has never worked. */
+  /**
+   * Whether a client program has repeatedly failed at one of its steps, such as logging in, and never succeeded at it.
+   */
   readonly hasBrokenClient: boolean;
   readonly isAgreementUntested: boolean;
   readonly systemCallCount: number;
   readonly longestTimerUs: number;
-  /** Whether any process had a `state()`. */
+  /** Whether any process implements the `state()` method. */
   readonly hasStates: boolean;
   /** A sample of the packets. Set only if the run reached its event limit. */
   readonly traffic: TrafficSample | undefined;
@@ -65,11 +67,11 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly secrets: Secrets | undefined;
   /** In the order of their ids. Undefined without `keepsTrace`. */
   readonly nodes: readonly RunNode[] | undefined;
-  /** Undefined without `recordDecisions`. */
+  /** The run's random decisions. Undefined unless the option `recordDecisions` is set. */
   readonly decisions: RunDecisions | undefined;
 }
 
-/** Each time is undefined if the run ended before that point. */
+/** The virtual times of the run's stages. A time is undefined if the run ended before that stage. */
 interface RunTimes {
   readonly setupStartUs: number | undefined;
   readonly workloadStartUs: number | undefined;
@@ -81,7 +83,10 @@ interface RunTimes {
 interface PageNode {
   readonly name: string;
   readonly program: string;
-  /** Set if the page's `open` step failed persistently. Never set for the fresh clients of the final reads. */
+  /**
+   * Set if the browser client kept failing to open its page. Never set for the clients that start at the end of the run
+   * to read the history.
+   */
   readonly failureOfOpen: { readonly event: number; readonly error: string } | undefined;
 }
 
@@ -106,7 +111,7 @@ type ProgramFacts = Pick<
 >;
 
 interface RunDecisions {
-  /** The decisions that were drawn or overridden, and differ from their defaults. */
+  /** The random decisions whose value differs from the default, whether it came from the seed or from an override. */
   readonly recorded: readonly RecordedDecision[];
   /** The choices that followed from the state of the run, such as which node "crash the leader" hit. */
   readonly determined: readonly RecordedDecision[];
@@ -208,8 +213,9 @@ export function lacksSecondReceiver(execution: Execution): boolean {
 }
 
 /**
- * Whether the run must test that two receivers agree. One client is enough to test a server, and the consumers of a
- * queue need not agree. Two are needed in a peer-to-peer system, or if clients have crashed permanently.
+ * Whether the run needs at least two receivers, so that their messages can be compared. It does in a peer-to-peer
+ * system, or if clients have crashed permanently. Otherwise one client is enough to test a server. The consumers of a
+ * queue are never compared.
  */
 function needsTwoReceivers({ scenario: { guarantees, model }, simulator }: Execution): boolean {
   if (guarantees.to === 'one') return false;

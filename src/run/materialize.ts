@@ -19,8 +19,7 @@ function isReplaced(decision: Decision): boolean {
 export function materializeExecution({ simulator, nemesis, operations, chaosEndUs }: Execution): Schedule {
   // `determined`: choices that followed from the state of the run, such as which node "crash the leader" hit.
   const { recorded = [], determined = [] } = simulator.decisions;
-  // An override with a wildcard `pattern` may have fixed many decisions. They are merged back into that single
-  // override.
+  // One override with a wildcard `pattern` may have set many decisions. List that override once, and not each decision.
   const byId = new Map(
     [...recorded, ...determined].map(({ decision, decisionId, pattern, value }) => [
       pattern === undefined ? decisionId : idOf(pattern),

@@ -26,7 +26,8 @@ export function firstRunReporter(onLine: (text: string) => void): (milestone: Mi
 }
 
 /**
- * Suppresses the milestone for a finding. Use it if something outside the scenario may still waive the run's findings.
+ * Wraps a progress callback so that it does not announce findings. Use it if the caller may still waive the findings
+ * after the run.
  */
 export function withoutFindings(report: (milestone: Milestone) => void): (milestone: Milestone) => void {
   return (milestone) => {

@@ -11,8 +11,9 @@ export interface SelfCheck extends RunIdentity {
 /** How two executions of one run differ. */
 export interface NonDeterminism {
   /**
-   * `shared`: processes share state, or keep it over a restart, in a module or in the protocol's `layout()`.
-   * `unrepeatable`: even identical executions differ.
+   * Why the two executions differ.
+   * - `shared`: a variable in a module or in the protocol's `layout()` is shared by processes, or survives a restart.
+   * - `unrepeatable`: executions differ even with identical inputs.
    */
   readonly cause: 'shared' | 'unrepeatable';
   /** Undefined if the difference could not be reproduced. */
@@ -34,8 +35,8 @@ export function describeNonDeterminism(
 ): string {
   const what =
     cause === 'shared'
-      ? `${nameOfRun(run)} runs differently if each process evaluates the protocol's code: processes share a variable of the module or of layout, or it survives a restart`
-      : `${nameOfRun(run)} gives two different runs: something depends on more than code, scenario and seed`;
+      ? `${nameOfRun(run)} runs differently if each process loads its own copy of the protocol: a variable in the module or in layout() is shared between processes, or survives a restart`
+      : `${nameOfRun(run)} gives two different runs: the result depends on something other than the code, the scenario and the seed`;
   const where = firstDifference && describeDifference(firstDifference);
   return [what, where, likelyCause && `a likely cause is ${likelyCause}`].filter(Boolean).join('; ');
 }
@@ -43,7 +44,7 @@ export function describeNonDeterminism(
 function describeDifference({ event, first, second }: FirstDifference): string {
   const one = describeSide(first);
   const other = describeSide(second);
-  return `at event ${event}, ${one === other ? `${one}, with other content` : `${one}; in the other run, ${other}`}`;
+  return `at event ${event}, ${one === other ? `${one}, but the event's data differs between the two runs` : `${one}; in the other run, ${other}`}`;
 }
 
 function describeSide(side: DescribedEvent | null): string {

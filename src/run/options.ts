@@ -28,8 +28,9 @@ export interface RunOptions {
   readonly scenario: Scenario;
   readonly schedule: Schedule;
   /**
-   * Whether the run continues after a broken invariant or API contract. Defaults to true with a mutant, with `expect`,
-   * or if a protocol's scenario has `known` entries.
+   * Whether the run continues after a violation of an invariant or of tutti's API contract. Defaults to true if
+   * violations are anticipated: the run has a seeded bug (mutant), the scenario has `expect`, or a protocol's scenario
+   * lists `known` findings.
    */
   readonly keepGoing?: boolean | undefined;
   /** Receives every event. */
@@ -42,16 +43,16 @@ export interface RunOptions {
    */
   readonly onNotice?: ((text: string) => void) | undefined;
   /**
-   * Called with the progress of a run of real programs, in event order with `onNotice`. A restarted run repeats its
-   * milestones.
+   * Called when a run of real programs reaches a milestone, such as the first delivery. Calls of this and of `onNotice`
+   * are made in event order. If the run is restarted, its milestones are reported again.
    */
   readonly onMilestone?: ((milestone: Milestone) => void) | undefined;
   /**
-   * Moves a finding with this key to the front of the result. Even an allowed program exit counts as a finding if it
-   * has this key.
+   * Identifies the finding that the result should list first. A program exit with this key is listed as a finding even
+   * if the scenario allows the exit.
    */
   readonly leadingKey?: FindingKey | undefined;
-  /** Chooses by test and event if several findings have the key `leadingKey`. */
+  /** If several findings match `leadingKey`, the test and event of the one to list first. */
   readonly leadingPlace?: FindingPlace | undefined;
   /** If false, the checker stores each delivery separately. This does not change the result. */
   readonly compressesDeliveries?: boolean;
@@ -73,23 +74,26 @@ export interface ExecutionOptions {
    * the run.
    */
   readonly recordsStates?: boolean;
-  /** The trace covers this event, even if it must leave out the start of the run. */
+  /** An event that the trace must include. If the run is too long to keep in full, its start is left out instead. */
   readonly focusEvent?: number;
   /**
-   * Wraps the rerun that `traceAround` needs, which may happen long after the run. By default, the rerun uses the run's
-   * `onProgress`.
+   * Wraps the rerun that records a missing part of the trace (see `traceAround`), which may happen long after the run.
+   * By default, the rerun reports its progress to the original run's `onProgress`.
    */
   readonly superviseRepetition?: RepetitionSupervisor | undefined;
   /**
-   * Marks a rerun for comparison. It keeps no trace by default, because nobody reads it and the original trace is still
-   * in memory.
+   * Whether this execution is only a rerun to compare with an earlier one. It then keeps no trace by default, because
+   * nobody would read that trace, and the original trace is still in memory.
    */
   readonly isControlRun?: boolean;
   /** Selects the events at which an intermediate digest of the run is saved. */
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Records the decisions that differ from their defaults, and the events that faults waited for. */
   readonly recordDecisions?: boolean;
-  /** An `IdTranslation` for decisions and events, which also gets the virtual time. */
+  /**
+   * Maps the id of a decision or the name of an event in this run to the one that the schedule uses. Like
+   * `IdTranslation`, but also gets the virtual time.
+   */
   readonly translateAt?: ((id: string, series: string, nowUs: number) => string) | undefined;
   /** Called before the first event. */
   readonly onStart?: ((run: LiveRun) => void) | undefined;

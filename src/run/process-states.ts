@@ -8,7 +8,9 @@ import type { RunDetails } from './details.ts';
 import type { ExecutionOptions, RunOptions } from './options.ts';
 import { runUnjudged } from './run.ts';
 
-const notShown = placeholder('not shown: the run differs when state() is called. It must return, and change nothing');
+const notShown = placeholder(
+  'not shown: the run differs if state() is called. state() must terminate and have no side effects',
+);
 
 /**
  * Use this only for runs whose trace people will read. It costs one more execution, unless no process has a `state()`.

@@ -37,7 +37,10 @@ export type FailureReport = Pick<
 
 export type FindingPlace = Partial<Pick<Finding, 'test' | 'event'>>;
 
-/** Moves a finding with this key to the front: the one at `place`, or else the first. */
+/**
+ * Moves a finding with the given key to the front of the list. If several have that key, `place` selects one, and the
+ * default is the first.
+ */
 export function withKeyFirst(
   findings: readonly Finding[],
   key: FindingKey | undefined,
@@ -58,8 +61,8 @@ export function leadsWithStuck({ findings: [first], stuck }: Pick<RunResult, 'fi
 }
 
 /**
- * Returns one copy of the result for each finding key, with that key's first finding in front. Keys of mere
- * consequences get no copy.
+ * Returns one copy of the result for each distinct finding key, with that key's first finding in front. Findings that
+ * were caused by another finding get no copy.
  */
 export function withEachKeyFirst(result: RunResult): readonly RunResult[] {
   const { findings } = result;
@@ -91,7 +94,7 @@ export type StuckCause =
   // No probe message gets through in a room.
   | 'probe-unaccepted'
   | 'read-unanswered'
-  // The final read does not complete.
+  // The read of the history at the end of the run does not complete.
   | 'read-back-short';
 
 export interface Stuck {
@@ -134,8 +137,8 @@ export interface FinalReads {
   /** How long the run waited for late duplicates. */
   readonly quietUs: number;
   /**
-   * Whether the system claims a history that no reader has checked completely: no reader got a message, or its list had
-   * only the newest ones.
+   * Whether the system guarantees a message history, but the run could not check all of it. Either no client could read
+   * any message, or the clients showed only the newest ones.
    */
   readonly isHistoryUnchecked: boolean;
   /**
@@ -154,7 +157,9 @@ export interface FinalReads {
    */
   readonly instancesRead: readonly string[];
   readonly instancesNotRead: readonly string[];
-  /** Whether all servers were crashed after these reads, to read the history once more. */
+  /**
+   * Whether all servers were crashed after the history was read, so that it could be read again to test persistence.
+   */
   readonly hasCrashedServers: boolean;
   /** The servers that restarted after the first acknowledgement or delivery. Persistence is tested only for these. */
   readonly restarted: readonly string[];
@@ -174,7 +179,7 @@ export interface TestResult {
   /** How often each fault was injected during the test, by fault name. */
   readonly faults: ReadonlyMap<string, number>;
   readonly slowestDeliveryUs: number;
-  /** How many of its messages were rejected. */
+  /** How many of the test's messages the system rejected. */
   readonly rejected: number;
   /**
    * The event that the test's script was waiting for when it timed out. Null if the script completed, or the run ended
@@ -214,17 +219,18 @@ export interface RunResult extends Judgement {
   /** Likely mistakes in the set-up, even if the run passes. */
   readonly warnings: readonly string[];
   /**
-   * The distinct errors with which programs crashed by themselves. `restart` started them again, so the run may pass.
+   * The distinct errors with which programs crashed without an injected crash. The run may still pass, because their
+   * `restart` policy started them again.
    */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
   /**
-   * Set if a web page showed list entries without a message id, which cannot be checked. Has their largest number in
-   * one list, and one example.
+   * Set if a web page's message list had entries without a message id, which cannot be checked. `count` is the largest
+   * number of such entries in one list, and `example` is one of them.
    */
   readonly uncheckedEntries?: { readonly count: number; readonly example: string };
   /**
-   * The checker's findings come first and consequences last. A finding with the key `RunOptions.leadingKey` is moved to
-   * the front.
+   * The checker's findings come first, and findings that were caused by another finding come last. A finding with the
+   * key `RunOptions.leadingKey` is moved to the front.
    */
   readonly findings: readonly Finding[];
   /** The names of all message checks that failed. A finding may cover several of them, but names only one. */
@@ -256,13 +262,13 @@ export interface RunResult extends Judgement {
   readonly unreachedCoveragePoints: readonly string[];
   readonly unmet: readonly UnmetExpectation[];
   /**
-   * Whether a violation, a handler timeout or a lack of resources aborted the run. A complete run might have met the
-   * `unmet` expectations.
+   * Whether a violation, a handler timeout or a lack of resources aborted the run. If so, the expectations listed in
+   * `unmet` may be unmet only because the run did not finish.
    */
   readonly endedEarly: boolean;
   /**
-   * The names of the faults that exceeded the fault model. Late and missing messages that they explain are not
-   * violations.
+   * The names of the faults that caused more damage than the protocol claims to tolerate. A message that is late or
+   * missing because of these faults is not a violation.
    */
   readonly outsideModel: readonly string[];
   /** Virtual time from the request for a message to its first delivery at each client; zeros without deliveries. */
@@ -399,10 +405,13 @@ export function ruleOf({ findings: [first] }: { readonly findings: readonly Viol
   return first && `${first.property}/${first.check}`;
 }
 
-/** Whether wall time may decide where a run with this violation ends. The digest of such a run is not reproducible. */
+/**
+ * Whether this violation may end the run at a point that depends on wall time. The digest of such a run is not
+ * reproducible.
+ */
 export function endsAtRealLimit({ key }: Violation): boolean {
   return key.check === 'limit-exceeded';
 }
 
-/** The `test` of a finding that belongs to the final crash of all servers. */
+/** The pseudo test name for findings that appear only when all servers are crashed at the end of the run. */
 export const finalCrashName = 'final-crash';

@@ -126,7 +126,7 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
   const faults = simulator.counters.all;
   const { failedChecks, counts, hasDelivered, ...found } = findingsOf(execution);
   const finalReads = finalReadsOf(execution);
-  // A delivery after a restart does not show that the claimed history has survived.
+  // Persistence is not tested if the history could not be read back, even if messages were delivered after a restart.
   const persistence =
     found.persistence === 'tested' && finalReads?.isHistoryUnchecked ? 'untestable' : found.persistence;
   const findings = [...found.findings, ...allowedExits.filter(({ key }) => isSameKey(key, options.leadingKey))];
@@ -307,12 +307,13 @@ function limitReached({ end, simulator, scenario: { limits } }: Execution): Reac
   if (end === 'resources') return { key: null, description: defined(simulator.exhaustedResource, 'the resource') };
   if (end === 'event-timeout') {
     const slowEvent = `event ${events} took more than ${limits.handlerMs} ms of CPU time`;
-    const cause = 'no handler was running: perhaps a property or a disk reader does not return';
+    const cause =
+      "no handler was running: perhaps one of the protocol's invariant checks or disk readers never returns";
     return { key: 'handler', description: `${slowEvent}, but ${cause}` };
   }
   if (end === 'events') {
     const reached = `the limit of ${limits.events} events was reached at ${formatDuration(nowUs)} of virtual time`;
-    return { key: 'events', description: `${reached}; still to come are ${simulator.pending.join(', ')}` };
+    return { key: 'events', description: `${reached}; still queued: ${simulator.pending.join(', ')}` };
   }
   if (end === 'virtual-time') {
     const reached = `the limit of ${formatDuration(limits.virtualUs)} of virtual time was reached`;

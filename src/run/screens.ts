@@ -41,8 +41,9 @@ export interface PageScreen extends Screen {
 }
 
 /**
- * Chooses when to take the screenshots of a finding. A receiver may skip a message before the sender's page shows it as
- * sent, so the stop point may be that later timeline step. Later traffic is excluded, because it may repair the screen.
+ * Chooses the event at which to take the screenshots of a finding. That is the finding's own event, or the timeline's
+ * last local event on another node if that is later. For example, a receiver may skip a message before the sender's
+ * page shows it as sent. Stopping any later could let new traffic repair the page.
  */
 export function stopPointOfFinding({ findings, timeline }: Pick<RunResult, 'findings' | 'timeline'>): StopPoint {
   const [finding] = findings;
@@ -91,8 +92,8 @@ export function screensAt(options: RunOptions, stopPoint: StopPoint, finding: Ma
 }
 
 /**
- * Returns why no screenshot can be taken, if so. A client that the final reads have frozen is no obstacle, because it
- * can be resumed.
+ * Returns the reason why this browser client cannot take a screenshot, or undefined if it can. A client that tutti
+ * froze for the end-of-run checks can, because it can be resumed.
  */
 function obstacleOf(node: SimNode): string | undefined {
   const state = stateOf(node);

@@ -12,7 +12,8 @@ import type { TraceRecorder } from './trace.ts';
 
 const maxHeadBytes = 16_384;
 /**
- * Each token slows down masking. With many virtual users, tokens beyond this limit are masked only in headers and URLs.
+ * The maximum number of login tokens to mask wherever they occur, because each one slows down masking. Further tokens
+ * are masked only in headers and URLs.
  */
 const maxTokens = 100;
 

@@ -6,8 +6,8 @@ import { type Execution, execute } from './execution.ts';
 import type { LiveRun, RunOptions } from './options.ts';
 
 /**
- * Stop after the given event, or after all events up to the given time. A run never stops between events that one fault
- * causes at once.
+ * Where to stop a run: after the given event, or after all events up to the given time. If one fault causes several
+ * events at once, the run stops only after the last of them.
  */
 export type StopPoint = { readonly event: number } | { readonly atUs: number };
 
@@ -31,7 +31,8 @@ export function executeUntil(
     stop = () => {
       if (!hasStopped) simulator.stop();
       hasStopped = true;
-      // Otherwise, a fault triggered by this event would still be injected before the event is handled.
+      // Freeze the faults now. Otherwise a fault that this event triggers would still be injected before the event is
+      // handled.
       freezeFaults();
     };
     // This is the first callback scheduled in the run, so it precedes all other events of its microsecond.
@@ -48,7 +49,9 @@ export function executeUntil(
 
 export type ExecOutcome =
   | ExecEnd
-  /** The command has not started. `event` is the last one before the stop point. */
+  /**
+   * The command was not started, because the node is down or paused. `event` is the last event before the stop point.
+   */
   | { readonly type: 'unavailable'; readonly state: 'down' | 'paused'; readonly event: number }
   /** The command was terminated because the node's program ended. */
   | { readonly type: 'program-ended'; readonly reason: string }

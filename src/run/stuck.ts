@@ -23,7 +23,10 @@ export interface StuckReason {
   readonly noticed: Pick<Violation, 'event' | 'atUs'>;
 }
 
-/** An overdue message, and the reason to report if a later message releases it. */
+/**
+ * A message that has not arrived in time. `stuck` is the report to use if it arrives only after a later message is
+ * sent.
+ */
 export interface StalledMessage {
   readonly messageId: MessageId;
   readonly stuck: StuckReason;
@@ -58,9 +61,9 @@ export function explainStuck(
 }
 
 /**
- * Leaves most causes out of the finding's key, because the same bug can show different causes in different runs. `loop`
- * and `overloaded` depend on event rates, and a livelock ends the wait before probe messages show who cannot send or
- * receive. Any program may happen to have a dead connection, an unknown host or an exit.
+ * Returns the key by which a stall is recognized as the same bug in other runs. The key omits most causes, because they
+ * vary from run to run for one bug. For example, `loop` and `overloaded` depend on event rates, and a dead connection
+ * or an exit may be a coincidence.
  */
 function keyOfStall({ cause, nodes, origin }: Symptom, checker: Checker): FindingKey {
   if (cause === 'crash-loop' || cause === 'not-ready') return checker.keyOfFailure(cause, itemAt(nodes, 0), origin);
@@ -87,8 +90,8 @@ export function explainStalledMessage(
       : `${messageId} did not reach ${nameOfReceiver(guarantees, name)}`;
   const reason = `${missing} in ${formatDuration(waitedUs)} without faults or new messages`;
   const note =
-    'the wait ended only after a later message: a wake-up is missing, a timeout is longer than heal.within, ' +
-    "or the client's message list skipped the gap";
+    'the wait ended only after a later message was sent. Likely causes: a lost wake-up, a retry timeout longer than ' +
+    'heal.within, or a client whose message list skipped this message';
   const stuck = explainStuck(run, { cause: 'stalled', nodes, reason, notes: [note] });
   return { messageId, stuck: { ...stuck, details: { ...stuck.details, stalledMessage: { messageId, event, atUs } } } };
 }

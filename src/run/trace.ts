@@ -23,7 +23,10 @@ export interface Trace {
   readonly entries: readonly TraceEntry[];
   /** The secrets to mask when the trace is read. The entries themselves are not masked. */
   readonly secrets?: Secrets | undefined;
-  /** The entries are complete from this event on; 0 if from the start. Earlier events have only an `Outline`. */
+  /**
+   * The first event from which all entries were kept; 0 if the trace is complete from the start. Of earlier events,
+   * only the important entries are kept (see `Outline`).
+   */
   readonly firstEvent: number;
   /** The last event whose entries were kept. */
   readonly lastEvent: number;
@@ -60,7 +63,7 @@ interface TracedNode {
   readonly machine?: NodeId | undefined;
 }
 
-/** Keeping a longer trace takes more time than the run itself. */
+/** The maximum number of events in a trace. Recording more would take longer than the run itself. */
 const maxEvents = 250_000;
 
 /** Even a few events can hold a lot of data, for example if a client downloads its backlog again and again. */
@@ -162,8 +165,8 @@ class Outline {
   }
 
   /**
-   * Returns the outline followed by `later`. Marks the socket reads whose bytes were written before the recorded
-   * window, so that the other reads still line up with their writes.
+   * Returns the summary of the early events, followed by the fully recorded entries `later`. Socket reads whose bytes
+   * were written before `later` begins are marked, so that the remaining reads can still be matched with their writes.
    */
   followedBy(later: readonly TraceEntry[]): readonly TraceEntry[] {
     const earlier = [...this.#kinds.values()].flatMap(({ queue }) => queue.toArray());

@@ -125,7 +125,7 @@ describe('a materialized schedule', () => {
     const schedule = materialize(options);
     const faults = [{ fault: faultOf('crash-nobody #1'), when: { atUs: 5 } }];
     expect(() => run({ ...options, schedule: { ...schedule, faults } })).toThrow(
-      'fault "crash-nobody #1" of the schedule names no rule of the fault plan',
+      'fault "crash-nobody #1" of the schedule matches no fault rule of the scenario',
     );
     const operations = [{ atUs: 5, node: 'c99', operation: { kind: 'connect' } as const }];
     expect(() => run({ ...options, schedule: { ...schedule, operations } })).toThrow(

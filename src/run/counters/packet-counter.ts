@@ -18,7 +18,8 @@ export class PacketCounter {
     if (from === to) return;
     if (packet !== this.#latest) {
       this.#latest = packet;
-      // One kind may serve both purposes: Raft's AppendEntries is a heartbeat only if it has no entries.
+      // A packet of a heartbeat kind may also carry data. Raft's AppendEntries, for example, is a heartbeat only if it
+      // has no entries.
       this.#isLatestHeartbeat = this.#heartbeatKinds.has(packet.kind) && !carriesBytes(packet);
     }
     if (this.#isLatestHeartbeat) this.heartbeats++;

@@ -38,7 +38,10 @@ export class Statistics implements Property {
   broadcasts = 0;
   probes = 0;
   readonly outcomes = { acknowledged: 0, rejected: 0, unknown: 0 };
-  /** Measures only first deliveries, because a client that restarts may get the whole history again. */
+  /**
+   * The latency of each message's first delivery to each client. Later deliveries are ignored, because a client that
+   * restarts may get the whole history again.
+   */
   readonly latenciesUs = new Histogram();
   /** How often the protocol reached each coverage point. */
   readonly sometimesCounts = new Map<string, number>();
@@ -96,9 +99,9 @@ interface Absence {
 }
 
 /**
- * Measures how long clients take to reconnect and catch up. An absence starts when a client's gateway crashes or the
- * client reports `disconnected`. It ends when the client has received, in some room, everything that was there when it
- * reconnected. Clients that missed nothing, or crash meanwhile, are not counted.
+ * Measures how long clients take to reconnect and catch up. The measurement starts when a client's gateway crashes or
+ * the client reports `disconnected`. It ends when the client has caught up in one room, that is, has received all
+ * messages that the room had at the reconnect. Clients that missed nothing, or crash meanwhile, are not counted.
  */
 export class ReconnectTimes implements Property {
   readonly durationsUs = new Histogram();

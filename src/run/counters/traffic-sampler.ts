@@ -20,7 +20,7 @@ export interface SampledPacket {
 
 export interface TrafficSample {
   readonly packets: readonly SampledPacket[];
-  /** Each sampled packet stands for this many. */
+  /** How many packets of the run each sampled packet represents. */
   readonly weight: number;
   readonly virtualUs: number;
   readonly hasFaults: boolean;

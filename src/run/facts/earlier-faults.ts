@@ -26,7 +26,8 @@ export function earlierFaultsOf({
       ...counted.filter(([, event]) => event <= timestamp.event).map(([faultClass]) => faultClass),
       ...[...firstOperationsUs].filter(([, atUs]) => atUs <= timestamp.atUs).map(([faultClass]) => faultClass),
       hasWrongClocks(scenario) ? 'clocks' : undefined,
-      // Compare strictly, because the final crash happens in the same microsecond in which the preceding read ends.
+      // Use `<` and not `<=`: the end-of-run crash of all servers happens in the microsecond in which the history read
+      // ends, and must not count as a cause of that read's findings.
       phases.finalReads.firstCrashUs < timestamp.atUs ? 'crashes' : undefined,
     ]);
 }

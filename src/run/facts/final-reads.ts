@@ -9,7 +9,7 @@ export function finalReadsOf({ phases, checker, simulator, scenario, sparedVolum
   const { messages } = checker;
   const restarted = messages.queries.restartedServers;
   const servers = simulator.participants.filter(({ spec }) => spec.role !== 'client');
-  // A one-off job, such as a migration, keeps no messages.
+  // Leave out one-off jobs that have completed, such as a migration, because they store no messages.
   const others = servers.filter(({ id, spec }) => !restarted.has(id) && !spec.program?.hasCompleted);
   const instances = (isRead: boolean) => servers.filter(({ id }) => finalReads.instances.get(id) === isRead);
   const lacksRead = messages.queries.isHistoryUnchecked || finalReads.crash === 'unread';

@@ -16,7 +16,8 @@ import { testOf } from './test.ts';
 
 interface ExecutionFindings extends Omit<RunFindings, 'violations'> {
   /**
-   * The checker's findings in event order, then exits, then stalls, and finally all consequences. None is waived yet.
+   * The checker's findings in event order, then program exits, then stalls. Findings that were caused by another
+   * finding come last. No waiver has been applied yet.
    */
   readonly findings: readonly Finding[];
 }
@@ -40,8 +41,9 @@ export function findingsOf(execution: Execution): ExecutionFindings {
 }
 
 /**
- * Merges the fault classes of the group, because later messages may be affected by later faults. But if any violation
- * occurred without a fault, the list stays empty so that this fact is not hidden.
+ * Merges a group of similar findings into the first one. The result lists the fault classes of all of them, because
+ * later messages may be affected by later faults. But if any of them occurred without a fault, the result lists no
+ * fault class, to show that the bug needs none.
  */
 function asOneFinding(group: readonly Finding[]): Finding {
   const needsNoFault = group.some(({ faults }) => faults.length === 0);
@@ -81,8 +83,8 @@ function exitsOf({ diagnosis, checker }: Execution, which: 'fatal' | 'allowed'):
 }
 
 /**
- * Marks an overdue message as a consequence of a stall in the same test, and an exit as a consequence of its crash
- * loop.
+ * Links a finding to the stall that caused it, if there is one in the same test. Any stall explains an overdue message.
+ * A program's crash loop explains that program's exit.
  */
 function linkedToStall(finding: Finding, stalls: readonly Finding[]): Finding {
   const isPartOf = ({ key }: Finding) =>

@@ -8,17 +8,19 @@ import { finalCrashName, type TestResult } from '../result.ts';
 
 const never = Number.POSITIVE_INFINITY;
 
-/** These faults may damage files, and only a later restart shows that. */
+/** These faults may damage a server's files in a way that shows only when the server restarts later. */
 const storageClasses: readonly unknown[] = ['power-loss', 'posix-power-loss', 'disk-errors'];
 
 /**
- * Returns the test in which the violation's message was sent or destroyed, or else the test in which the violation was
- * detected. Returns null if no test had begun. A violation that appears only after the final crash of all servers is
- * attributed to that crash, unless the test had a storage fault:
+ * Returns the name of the test that a violation is blamed on, or null if no test had begun. A run executes several
+ * tests in sequence, and may end by crashing all servers to check persistence.
  *
- * 1. In one test, the write of m1 fails, and the server keeps m1 in memory. In the next test, the server gets m2.
- * 2. The final crash hits the server, and a fresh client gets neither message.
- * 3. The loss of m1 belongs to the test with the failed write. The loss of m2 belongs to the final crash.
+ * - A violation about a message is blamed on the test that was running at the message's `timeOfDamage`.
+ * - Any other violation is blamed on the test that was running when it was detected.
+ * - A violation that only the final crash reveals is blamed on `final-crash` instead.
+ *
+ * The last rule does not apply to a message from a test with a storage fault. For example, a disk write of m1 fails in
+ * test A, and the server keeps m1 only in memory. The loss shows after the final crash, but is blamed on test A.
  */
 export function testOf(
   violation: Violation,
@@ -31,8 +33,8 @@ export function testOf(
   const atUs = (message && timeOfDamage(violation, message, execution)) ?? shownUs;
   const own = tests.findLast(({ startUs }) => startUs <= atUs);
   if (own === undefined) return null;
-  // The final crash happens in the same microsecond in which the preceding read ends, so equality means before the
-  // crash.
+  // Equal times mean "before the crash": the end-of-run crash of all servers happens in the microsecond in which the
+  // history read before it ends.
   if (shownUs <= phases.finalReads.firstCrashUs) return own.name;
   if (atUs > phases.finalReads.firstCrashUs) return finalCrashName;
   const isAtFreshClient = simulator.standbyNodes.some(({ id }) => id === violation.nodes[0]);
@@ -42,8 +44,8 @@ export function testOf(
 }
 
 /**
- * Returns when a replica overwrote the message, or a restart removed it from the history. Otherwise returns its send
- * time.
+ * Returns the time at which the message was lost, if known: when a replica overwrote it, or a restart removed it from
+ * the history. Otherwise returns the time at which it was sent.
  */
 function timeOfDamage({ check, kind, atUs }: Violation, message: Readonly<MessageRecord>, { checker }: Execution) {
   if (check === 'overwritten') return atUs;
@@ -53,8 +55,9 @@ function timeOfDamage({ check, kind, atUs }: Violation, message: Readonly<Messag
 }
 
 /**
- * Returns the time of the final crash, after which room members receive nothing. A violation of a member with a later
- * time is only a wait that expired at the end of the run.
+ * Returns the time of the end-of-run crash of all servers, or the current time if there was none. Room members receive
+ * nothing after that crash. So a later violation at a member is only an old timeout that expired, and was not caused by
+ * the crash.
  */
 function membersEndUs({ checker, simulator }: Execution): number {
   const { finalCrashSeq } = checker.messages.faults;

@@ -14,7 +14,10 @@ import type { ChangeCounts } from '../result.ts';
 /** The counts of a run that are compared with the scenario's expectations. */
 export interface RunCounts {
   readonly deliveries: number;
-  /** Whether the only deliveries, if any, were local echoes to the sender, and no finding explains that. */
+  /**
+   * Whether no message reached any client other than its sender, although no message was reported as lost or
+   * undelivered.
+   */
   readonly isSilent: boolean;
   /** The messages that clients were asked to send, and how many of them the system rejected. */
   readonly broadcasts: number;
@@ -51,8 +54,8 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
     const counts = { found: runCounts.rejected, wanted: rejectedAtMost };
     unmet.push({ kind: 'rejected', name: 'rejected', ...counts, ofPpm: allRunsPpm });
   }
-  // A randomly generated scenario has only some of the faults and features, so it is enough if any run meets these
-  // expectations.
+  // A randomly generated scenario uses only some of the faults and features. So the coverage requirements below need to
+  // be met by only one run of the batch, and not by every run.
   const sometimesPpm = scenario.isDrawn ? anyRunPpm : allRunsPpm;
   for (const kind of runCounts.requestedChanges)
     require('change', kind, runCounts.acknowledgedChanges[kind], 1, sometimesPpm);
@@ -60,8 +63,8 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   for (const name of scenario.sometimes)
     require('sometimes', name, runCounts.sometimes.get(name) ?? 0, 1, sometimesPpm);
   const configured = configuredFaults(scenario, runCounts);
-  // A random fault need not occur in a run that has other faults. But a run without any fault has not tested fault
-  // tolerance.
+  // If this run had any configured fault, a probabilistic fault may be absent from it, and needs to occur only in some
+  // run of the batch. A run with no fault at all has not tested fault tolerance, so it gets no such allowance.
   const hasFaults = configured.some(({ found }) => found > 0);
   for (const { kind, name, found, isRandom } of configured) {
     require(kind, name, found, 1, isRandom && hasFaults ? anyRunPpm : allRunsPpm);
@@ -84,7 +87,10 @@ function countOfRule(rule: number, scenario: Scenario, { faults, nemesis }: RunC
   return classOfFault(verb) === 'tabs' ? Math.min(injected, faults.get(verb) ?? 0) : injected;
 }
 
-/** Leaves out faults with `at-least: 0`, and faults in script phases, because the script itself waits for those. */
+/**
+ * Returns the faults that the run is expected to inject. Leaves out optional faults (`at-least: 0`), and faults in the
+ * phases of a test script, because the script itself waits for those.
+ */
 function configuredFaults(scenario: Scenario, runCounts: RunCounts): readonly ConfiguredFault[] {
   const { faults, nemesis } = runCounts;
   const configured: ConfiguredFault[] = [];
@@ -109,8 +115,8 @@ function configuredFaults(scenario: Scenario, runCounts: RunCounts): readonly Co
 }
 
 /**
- * How often a random fault happened, directly or through its consequences. For example, a link without a buffer drops
- * the packets that it would queue.
+ * Counts how often a probabilistic fault happened, including the other faults that it turned into. For example, if a
+ * link has no buffer, a packet that would be queued is dropped instead.
  */
 function occurrencesOf(randomFault: string, faults: RunCounts['faults']): number {
   return catalogue
@@ -140,5 +146,5 @@ export function smallClusterWarnings(
   const specs = nodes.map(({ spec }) => spec);
   return mayAnyFail(specs, model.faulty)
     ? []
-    : ['no server or peer may crash: `faulty: minority` needs at least three of them'];
+    : ['no server or peer may crash: with `faulty: minority`, a crash needs at least three servers or peers'];
 }

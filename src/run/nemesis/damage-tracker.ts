@@ -1,15 +1,15 @@
 /**
- * Tracks storage damage against the fault model's limits `lost` and `damaged`. If a shard exceeds them, liveness
- * violations that depend on this shard are exempted. The answer depends on the current voters, so a reconfiguration can
- * change it.
+ * Tracks whether storage damage stays within the fault model, that is, within what the protocol claims to tolerate. If
+ * a shard's damage exceeds the model, liveness violations that depend on this shard are exempt. Only current voters
+ * count, so a reconfiguration can change the answer. The model has two limits per shard:
  *
- * A shard may have corrupt data on as many voters as the protocol declares. Two replicas with different corrupt entries
- * count as two, and repairs are not noticed. A shard may also lose the declared number of replicas to wiped disks. If
- * that number is `minority`, the remaining voters must be a majority, and every majority must include an undamaged
- * voter: then each committed entry has a good copy.
+ * - `damaged`: how many voters may have corrupt data. Repairs are not noticed, so a voter stays counted.
+ * - `lost`: how many replicas may have their disks wiped. `minority` means that a majority of voters must remain.
  *
- * Two faults exceed every model: a sync that falsely reports success, and bit rot in the most recently synced data.
- * Both lose the data synced last, and look like a torn write. The loss of a fixed leader also exceeds every model.
+ * With `minority`, every majority must also include an undamaged voter, so that each committed entry has a good copy.
+ *
+ * Three faults exceed every model: the loss of a fixed leader, a sync that falsely reports success, and bit rot in the
+ * most recently synced data. The last two lose synced data in a way that a replica cannot tell from a torn write.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -25,7 +25,8 @@ type TrackedNode = Pick<SimNodeSpec, 'role' | 'shard' | 'isFixedLeader'>;
 const alwaysExceeding: ReadonlySet<DiskDamage> = new Set(['lying-sync', 'rot-of-last-batch']);
 
 /**
- * `requiredVoterSets` returns the voter sets in which a shard may still need a majority. A reconfiguration has several.
+ * `requiredVoterSets` returns each set of voters from which a shard may still need a majority. There are several sets
+ * during a reconfiguration.
  */
 type VoterStatus = Pick<ClusterStatus, 'requiredVoterSets' | 'shardsOf'>;
 
@@ -41,7 +42,7 @@ export class DamageTracker implements Property {
   readonly #lostReplicas = new Set<NodeId>();
   /** The damaged redundant files of each node. A file stays in the set even if it is rewritten. */
   readonly #badRedundantFiles = new Map<NodeId, Set<string>>();
-  /** Nodes with damage that exceeds the model for any set of voters. */
+  /** Nodes whose storage damage is more than the protocol claims to tolerate, no matter which replicas are voters. */
   readonly #exceedingNodes = new Set<NodeId>();
   readonly #exceededBy = new Set<string>();
   /** For each shard, the name of the latest fault that damaged or removed one of its replicas. */
@@ -61,22 +62,23 @@ export class DamageTracker implements Property {
   }
 
   /**
-   * The faults that exceeded the fault model when they happened, in order, followed by those that exceed it with the
-   * current voters.
+   * The names of the storage faults that caused more damage than the protocol claims to tolerate. First come those that
+   * did so when they happened, then those that do so only now, because the voters have changed.
    */
   get exceededBy(): readonly string[] {
     const now = [...this.#latestFaults].flatMap(([shard, fault]) => (this.#votersSurvive(shard) ? [] : [fault]));
     return [...new Set([...this.#exceededBy, ...now])];
   }
 
-  /** Whether any shard or node exceeds the model now. */
+  /** Whether any shard or node now has more storage damage than the protocol claims to tolerate. */
   get isExceeded(): boolean {
     return this.#exceedingNodes.size > 0 || [...this.#latestFaults.keys()].some((shard) => !this.#votersSurvive(shard));
   }
 
   /**
-   * Whether damage beyond the fault model explains a late or missing message. That is damage to one of these nodes, to
-   * a gateway, or to a shard that these nodes or the room depend on.
+   * Whether a late or missing message is exempt, because it may depend on storage with more damage than the protocol
+   * claims to tolerate. That storage may belong to one of `nodes`, to any gateway, or to a shard that `nodes` or `room`
+   * use.
    */
   exempts({ nodes, room }: Pick<ViolationDetails, 'nodes' | 'room'>): boolean {
     if (!this.isExceeded) return false;
@@ -89,7 +91,7 @@ export class DamageTracker implements Property {
 
   recordDamage(node: NodeId, fault: DiskDamage, file = ''): void {
     const shard = this.#shardOf(node);
-    // Only replicas hold copies that others rely on.
+    // Ignore a wiped disk on a node that is not a replica, because no other node relies on its data.
     if (shard === undefined && fault === 'wipe') return;
     if (shard === undefined || this.#exceedsForAnyVoters(node, shard, fault, file)) {
       this.#exceedingNodes.add(node);

@@ -50,7 +50,10 @@ export interface NemesisOptions extends FaultContextOptions {
   readonly rules: readonly FaultRule[];
   /** The latest time at which a repeating (`every`) rule may inject a fault. */
   readonly chaosEndUs: number;
-  /** If given, exactly these faults happen, whatever the rules say about times. */
+  /**
+   * A fixed list of faults to replay. If given, exactly these faults happen, and the timing in the scenario's fault
+   * rules is ignored.
+   */
   readonly scheduledFaults?: readonly ScheduledFault[] | undefined;
   readonly eventNames?: EventNames | undefined;
   /** Maps the name of an event in this run to the name that `scheduledFaults` use for it. */
@@ -58,16 +61,16 @@ export interface NemesisOptions extends FaultContextOptions {
 }
 
 /**
- * The decisions about each fault are:
+ * Injects the faults. Each fault is described by these random decisions, which a replay can override:
  *
  * - `gap`: the time since the previous fault
- * - `delay`: the time since the event that triggered it
- * - `happens`: whether it is injected; unless overridden, 1 with a seed and 0 without
- * - `target`: the node that it hits
- * - `target led`, `target connected`: replace `target` if the rule hits the current leader, or a client's server
+ * - `delay`: the time since the event that triggered the fault
+ * - `happens`: whether the fault is injected. The default is yes in a run with a seed, and no in a run without one.
+ * - `target`: the node that the fault hits
+ * - `target led`, `target connected`: used instead of `target` for "the current leader" or "a client's server"
  * - `lasts`: the duration
  *
- * So a replay without a seed has only the faults that it overrides, and removing one fault changes no other.
+ * So a replay without a seed has only the faults whose `happens` it overrides, and removing one fault changes no other.
  */
 export class Nemesis {
   /** The rules that had a fault skipped, because more nodes would have been down than the fault model allows. */
@@ -156,8 +159,8 @@ export class Nemesis {
   }
 
   /**
-   * Retries a rule that has not injected a fault yet. A timed rule injects it now, and a triggered rule restarts its
-   * event count.
+   * Gives a fault rule that has not fired yet another attempt. A rule with a fixed time injects its fault now. A rule
+   * that waits for the nth matching event starts counting again.
    */
   retry(rule: number): void {
     if (this.#scheduled !== undefined) return;
@@ -205,9 +208,8 @@ export class Nemesis {
   }
 
   /**
-   * Must be called for each event if a rule has a trigger, or if events need names. Events of the first boot can
-   * trigger only rules with `in: startup`. Events between the start of a client's setup and the start of the workload
-   * trigger nothing.
+   * Passes an event to the fault triggers. Call it for every event if any rule has a trigger, or if events need names.
+   * During the `boot` stage, only rules with `in: startup` can be triggered. During the `setup` stage, no rule can.
    */
   onEvent(entry: TriggerEvent, stage: 'boot' | 'setup' | 'workload' = 'workload'): void {
     if (this.#state !== 'injecting') return;
@@ -282,9 +284,10 @@ export class Nemesis {
   }
 
   /**
-   * Handles an event that triggers a rule. Between two handlers, the fault is injected at once, before the process
-   * handles the event. During a handler, a fault that kills the running process is injected before its next send or
-   * disk call. Any other fault waits until the handler has returned.
+   * Injects a fault whose trigger event has just occurred. The exact point depends on what is running:
+   * - If no event handler is running, the fault is injected at once, before the process handles the event.
+   * - If the fault kills the process whose handler is running, it is injected before the next send or disk call.
+   * - Otherwise, the fault is injected when the handler has returned.
    */
   #onTriggered(trigger: Trigger, rule: number, nth: number): void {
     const { timing } = this.#rules[rule] as FaultRule;
@@ -316,7 +319,10 @@ export class Nemesis {
     return victims.some(({ id }) => id === node) && this.#context.admitsFailure(victims);
   }
 
-  /** As a side effect, binds the fault target `it` to the node of the triggering event. */
+  /**
+   * Builds the context for injecting one fault. If the rule's target is the keyword `it`, this also resolves that
+   * keyword to the node on which the triggering event occurred.
+   */
   #injectionOf(draw: FaultDecisions, event?: TriggerEvent): InjectionContext {
     this.#context.setEventNode(event?.node ?? 0);
     return { context: this.#context, draw, connection: event && connectionOf(event) };
@@ -434,7 +440,7 @@ export type OnFaultDue = (rule: number, nth: number, delayUs: number) => void;
 
 export class ScheduledFaults {
   readonly #timed: { readonly atUs: number; readonly rule: number; readonly nth: number }[] = [];
-  /** By the name of the event that triggers them. */
+  /** The faults that wait for a trigger event, keyed by the name of that event. */
   readonly #waiting = new Map<string, { readonly rule: number; readonly nth: number; readonly delayUs: number }[]>();
 
   /** @throws Error for a fault of an unknown rule. */
@@ -442,7 +448,7 @@ export class ScheduledFaults {
     for (const { fault, when } of faults) {
       const rule = labels.indexOf(ruleName(fault));
       const { nth } = fault;
-      if (rule < 0) throw new Error(`fault "${faultName(fault)}" names no rule of the fault plan`);
+      if (rule < 0) throw new Error(`fault "${faultName(fault)}" matches no fault rule of the scenario`);
       if ('atUs' in when) this.#timed.push({ atUs: when.atUs, rule, nth });
       else {
         const waiting = this.#waiting.get(when.after) ?? [];

@@ -9,7 +9,9 @@ import type { NodeId } from '../../contract/index.ts';
 import type { PacketWatcher } from '../../simulator/index.ts';
 import { isTcpPacket, type TcpPacket } from '../../simulator/network/tcp-packet.ts';
 
-/** Other segments consume no sequence number, and are never retransmitted. */
+/**
+ * The kinds of TCP segment that are retransmitted if lost. Other kinds consume no sequence number, and so never are.
+ */
 const retransmittedKinds = new Set(['syn', 'syn-ack', 'data', 'fin']);
 
 interface LostSegment {

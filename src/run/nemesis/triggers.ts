@@ -29,8 +29,8 @@ function patternsOf(timing: FaultRule['timing']): readonly EventPattern[] {
 }
 
 /**
- * A topic is a coarse key for finding the rules that may match an entry. A rule sees only the entries that have the
- * topic of one of its patterns.
+ * Returns the entry's topic: a coarse key by which fault rules are indexed. An entry is matched only against the rules
+ * whose trigger has the same topic.
  */
 function topicOfEntry(entry: TriggerEvent): string | undefined {
   return entry.what === 'observe' || entry.what === 'disk' ? entry.name : entry.what;
@@ -55,7 +55,7 @@ export class Triggers {
   readonly #hasPrograms: boolean;
   /** Matching events so far, by rule. */
   readonly #matchCounts: number[];
-  /** Rules that inject only `between` two events, and have seen the first but not yet the second. */
+  /** The fault rules that may inject only `between` a start event and an end event, and whose window is now open. */
   readonly #openWindows = new Set<number>();
   /**
    * Indexes the rules by the topic of the event that they wait for. Without this index, matching took 6% of a run's
@@ -84,7 +84,10 @@ export class Triggers {
     return timing.kind !== 'every' || timing.between === undefined || this.#openWindows.has(rule);
   }
 
-  /** `originOf` returns the origin of a rule's relative times, or undefined if the rule's test has not begun. */
+  /**
+   * Calls `onTrigger` for each fault rule that this event triggers. `originOf` returns the time from which a rule's
+   * relative times count, or undefined if the rule's test has not begun.
+   */
   onEvent(entry: TriggerEvent, onTrigger: OnTrigger, originOf: (rule: number) => number | undefined = () => 0): void {
     const waiting = this.#rulesByTopic.get(topicOfEntry(entry));
     if (waiting === undefined) return;
@@ -100,7 +103,7 @@ export class Triggers {
         const { fromUs = 0, untilUs = Number.POSITIVE_INFINITY } = timing;
         if (entry.atUs < originUs + fromUs || entry.atUs > originUs + untilUs) continue;
         this.#matchCounts[rule] = (this.#matchCounts[rule] as number) + 1;
-        // The rule triggers `timing.times` times, from match number `timing.nth` on.
+        // For example, with `nth: 3` and `times: 2`, the third and fourth matching events trigger the rule.
         const nth = (this.#matchCounts[rule] as number) - timing.nth + 1;
         if (nth >= timing.times) waiting.delete(rule);
         if (nth >= 1 && nth <= timing.times) onTrigger(rule, nth);

@@ -1,6 +1,6 @@
 /**
- * The waits that follow a test's script. Faults may still occur at this point, so these waits never report the system
- * as stuck. They give up instead, and the final recovery, after all faults have ended, decides.
+ * Waits for the system to recover after each test. Faults may still occur at this point, so a timeout here does not
+ * mean that the system is stuck. That is decided only at the end of the run, after all faults have ended.
  */
 import { assert } from '../../base/assert.ts';
 import { allowsMissedMessages } from '../../contract/guarantees.ts';
@@ -20,7 +20,10 @@ import { briefDrainUs } from './stalled-messages.ts';
 /** A wait without progress is abandoned only after it has taken both this much virtual time and this many events. */
 const patience = { us: 10_000_000, events: 4_000 };
 
-/** If a message is already known to be lost, a further wait may cost only this fraction of the test's events. */
+/**
+ * Limits the wait after a test if a message is already known to be lost. The wait may then end once it has taken this
+ * fraction of the number of events that the test took.
+ */
 const briefWaitShare = 1 / 8;
 
 const minPollIntervalUs = 20_000;
@@ -37,8 +40,8 @@ interface EndedTest {
 }
 
 /**
- * `doubtful` means that the probe messages got through, but may have released a stalled message. A control run must
- * decide that.
+ * `doubtful` means that the probe messages got through, but a pending message arrived only after them. A rerun with
+ * delayed probes must show whether it would have arrived without them.
  */
 type Outcome = 'recovered' | 'doubtful' | 'given-up';
 
@@ -51,9 +54,9 @@ export function* recoverBetweenTests(options: AfterTestOptions, test: EndedTest)
 }
 
 /**
- * Waits after the last test, whose recovery is the final recovery of the run. Active faults get time to end, and slow
- * retries get time to arrive, which avoids a control run. This wait sends nothing and decides nothing, so a fixed
- * schedule can reproduce it.
+ * After the last test, gives active faults time to end and slow retries time to arrive. A retry that arrived only after
+ * the final probe messages would look like a stalled message, and would cost a control run. This wait sends nothing and
+ * reports nothing, so a replay without test scripts can reproduce it.
  */
 export function* awaitTimeToHeal(options: RecoveryOptions): Steps {
   const { checker, stall } = options;
@@ -74,7 +77,7 @@ function* recover(options: AfterTestOptions, rules: RecoveryRules): Steps<Outcom
   while (outcome === 'overdue') {
     stalledMessages.reset();
     checker.history.declareLost([...checker.history.pendingMessages().messageIds]);
-    // In a large room, further messages may be pending.
+    // Wait again, because in a large room the list of pending messages above may have been incomplete.
     ({ outcome } = yield* awaitPending(options, rules));
   }
   if (outcome !== 'recovered') return 'given-up';
@@ -119,7 +122,10 @@ function isPatient({ stall, heal }: RecoveryOptions): boolean {
   return isCheap && stall.us < heal.withinUs;
 }
 
-/** Whether a fault or a restart has yet to end by itself. The restarts of a crash loop never end. */
+/**
+ * Whether a fault is still active, or a process is about to stop or restart. A pending restart counts only for a
+ * limited time, because a crash loop would never end.
+ */
 function hasFaults(options: RecoveryOptions): boolean {
   const { participants, nodeControl } = options.simulator;
   if (options.nemesis.hasActiveFaults || participants.some(({ isTerminating }) => isTerminating)) return true;
@@ -135,7 +141,10 @@ function needsHeal({ simulator, checker, nemesis, replicas, heal, maxVirtualUs, 
   return hasEndlessFaults || checker.breakage !== undefined || replicas?.damage.isExceeded === true;
 }
 
-/** How long the next test must wait, so that this test's faults cannot exempt the messages that the next test loses. */
+/**
+ * How long to wait between this test's faults and the next test. Some guarantees allow messages to be lost shortly
+ * after a fault. Without this wait, real losses in the next test would be exempt too.
+ */
 function exemptionUsOf({ simulator, guarantees, latencyLimitUs }: AfterTestOptions): number {
   const toleratesLosses = allowsMissedMessages(guarantees) || !guarantees.persisted;
   return simulator.counters.all.size > 0 && toleratesLosses ? latencyLimitUs : 0;

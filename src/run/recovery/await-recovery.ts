@@ -20,8 +20,8 @@ import type { Stall } from './stall.ts';
 import type { StalledMessageOptions, StalledMessageWatch } from './stalled-messages.ts';
 
 /**
- * If failure is already certain, wait only this long to classify it. A message that arrives in this time is out of
- * order, not lost.
+ * How long to keep waiting for a message that its receiver has already skipped. That is a violation either way, but if
+ * the message arrives in this time, it is reported as out of order and not as lost.
  */
 export const diagnosisWaitUs = 10_000_000;
 
@@ -43,7 +43,8 @@ interface PendingRules {
 export interface RecoveryRules extends PendingRules {
   createProbes(): Probes;
   /**
-   * Whether probe messages may be sent although earlier messages are still pending. Doing so may require a control run.
+   * Whether probe messages may be sent although earlier messages are still pending. If a pending message then arrives,
+   * the run must be repeated with delayed probes, to see whether the probes triggered that delivery.
    */
   mayProbeEarly(): boolean;
   /**
@@ -82,7 +83,7 @@ export function* awaitRecovery(options: RecoveryOptions, rules: RecoveryRules): 
   stall.probes = probes;
   probes.send(0, heal.withinUs);
   stall.restart(simulator.nowUs + probeGapUs);
-  // A connection may break at any time, so the wait for deliveries (step 4) can fall back to probing (step 3).
+  // A connection may break at any time, so check on each poll whether more probe messages are needed.
   for (;;) {
     yield* poll(options);
     const recovery = stall.awaitsProbes ? retryProbes(options, rules, probes) : checkPending(options, rules);
@@ -138,8 +139,8 @@ function hasDrained(options: RecoveryOptions, rules: RecoveryRules): boolean {
 function skipsDrain({ simulator, checker, nemesis, replicas, maxVirtualUs, stall }: RecoveryOptions): boolean {
   // Reserve the last tenth of the virtual time limit for the probe messages.
   if (simulator.nowUs * 10 > maxVirtualUs * 9 || replicas?.damage.isExceeded) return true;
-  // If clients report their connections, a separate deadline already catches stalled messages. The first probes may
-  // then overlap the backlog, which saves seconds in a large room.
+  // If clients report their connections, a separate deadline already catches stalled messages. So the first probe
+  // messages need not wait for pending messages to arrive, which saves seconds in a large room.
   return nemesis.isFrozen && stall.probes === undefined && checker.history.reportsConnections;
 }
 

@@ -32,8 +32,8 @@ export interface BacklogHooks {
 }
 
 /**
- * Detects new lows of a count after its peak. An oscillating count soon stops reaching new lows, so it is not taken for
- * progress.
+ * Detects that a count, such as a queue length, is falling: it reaches a new minimum since its peak. A count that only
+ * oscillates soon stops reaching new minimums, and so is not mistaken for progress.
  */
 class Decline {
   readonly #minFall: number;

@@ -25,8 +25,8 @@ export interface RecoveryContext {
 }
 
 /**
- * Describes a stall as `symptom` plus the time limit. The notes give the state of the room's replicas, and one item
- * that is still pending.
+ * Builds the report for a stuck room: the text `symptom`, followed by the timeout that expired. For a protocol, notes
+ * add the state of the room's replicas, and one delivery or answer that is still missing.
  */
 export function describeStall(
   { simulator, checker, replicas, heal }: Omit<RecoveryContext, 'requests'>,

@@ -17,7 +17,7 @@ function describeBlocker(blocker: StallReason, nameOf: NameOf): string {
   const since = `since ${formatDuration(blocker.sinceUs - (blocker.sinceUs % 1_000))}`;
   if (blocker.kind === 'leaderless') return `shard ${blocker.shard} has no leader ${since}`;
   const { kind, nodes } = blocker;
-  // A late node is paused or slow, or has a faulty disk or clock.
+  // `late` means that the node is paused or slow, or has a faulty disk or clock.
   const how = { down: 'down', late: 'held up', 'cut-off': 'cut off' }[kind];
   return `${joinNames(nodes, nameOf)} ${nodes.length === 1 ? 'is' : 'are'} ${how} ${since}`;
 }

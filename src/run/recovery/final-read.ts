@@ -67,7 +67,8 @@ export class FinalRead implements Property {
     const { simulator, requests, checker } = this.#context;
     const pending = new Set(this.#awaited());
     this.#pending.clear();
-    // A client may run its reads in sequence. If damage outside the model can block one, it can block all later ones.
+    // A client may run its reads one after another. So if one of its reads is exempt, because storage has more damage
+    // than the protocol claims to tolerate, all its later reads are exempt too.
     const blockedReaders = new Set<NodeId>();
     for (const { node, operation } of requests.all) {
       if (operation.kind !== 'read') continue;
@@ -81,7 +82,7 @@ export class FinalRead implements Property {
         : {
             cause: 'read-back-short',
             nodes: [node],
-            ...stall(`persisted is undecided: ${room} cannot be read back`),
+            ...stall(`persistence cannot be checked: the history of ${room} could not be read`),
           };
     }
     return undefined;

@@ -27,7 +27,10 @@ import { compareStates } from './states.ts';
 
 const downtimeUs = 100_000;
 
-/** An extra wait, because a probe message may leak to a removed member after all real members have received it. */
+/**
+ * How long to keep watching a removed member after all current members have received the probe messages. A message may
+ * leak to the removed member later than that.
+ */
 const leakWaitUs = 1_000_000;
 
 export interface FinalReadsOptions extends RecoveryContext {
@@ -46,9 +49,12 @@ type Recover = (label: string) => Steps<boolean>;
 
 export class FinalReadsPhase {
   hasBegun = false;
-  /** The state of the last crash of all servers. It is `unread` until a fresh client has read each room again. */
+  /**
+   * Whether all servers were crashed to test persistence. The value is `unread` after the crash, and `read` once a new
+   * client has read the history of each room again.
+   */
   crash: 'none' | 'unread' | 'read' = 'none';
-  /** When the final reads first crashed all servers (step 3 or 4 above). */
+  /** The time at which all servers were first crashed for the end-of-run checks. Infinity if they were not. */
   firstCrashUs = Number.POSITIVE_INFINITY;
   states: FinalReads['states'] = 'none';
   /** For each server instance that a fresh client was assigned to, whether any room could be read from it. */
@@ -68,8 +74,8 @@ export class FinalReadsPhase {
   }
 
   /**
-   * `awaitsMessages` is false if the run has given up on the messages that are still missing. Returns a symptom if the
-   * system does not recover from the crash of all servers.
+   * Runs the end-of-run history checks. `awaitsMessages` is false if the run no longer expects missing messages to
+   * arrive. Returns a symptom if the system does not recover from the crash of all servers.
    */
   *run(awaitsMessages: boolean, recover: Recover): Steps<Symptom | undefined> {
     const { checker, hasFinalCrash, readBack } = this.#context;
@@ -89,7 +95,10 @@ export class FinalReadsPhase {
     return this.#context.simulator.participants.filter(isCrashable);
   }
 
-  /** Returns whether fresh clients can read all rooms that anyone can read. */
+  /**
+   * Lets new clients read the history of each room. Returns true if they read at least one room, and no unread room is
+   * left that an existing member could read instead.
+   */
   *#readHistory(): Steps<boolean> {
     const { checker, guarantees, finalRead } = this.#context;
     if (guarantees.history === 'none') return false;
@@ -122,8 +131,9 @@ export class FinalReadsPhase {
   }
 
   /**
-   * An empty result is ignored. Even a server that lost its history has the recent probe messages, so a client that
-   * gets nothing at all is unable to read history.
+   * Reads the rooms with a new client that may connect to any server instance. An empty result is not counted as data
+   * loss, but means that this client cannot read history: even a server that lost its history would return the recent
+   * probe messages.
    */
   *#readUnrestricted(rooms: readonly RoomId[]): Steps {
     const reader = yield* this.#read(this.#takeReader(), rooms, 'once-begun');
@@ -151,8 +161,8 @@ export class FinalReadsPhase {
     if (notReady !== undefined) return notReady;
     this.#awaitsMessages = yield* recover('probe-restart');
     if (!this.#awaitsMessages) return undefined;
-    // Wait for the removed member to reconnect. No event shows when it has, and its backoff may be longer than that of
-    // the members.
+    // Give the member that was removed from the room time to reconnect. No event shows when it has, and its backoff may
+    // be longer than that of the other clients.
     yield* awaitQuietTime(simulator, maxVirtualUs);
     this.#awaitsMessages = yield* recover('probe-removal');
     yield leakWaitUs;
@@ -209,8 +219,8 @@ export class FinalReadsPhase {
   }
 
   /**
-   * Fresh clients could read these rooms before the crash, so an empty history now means data loss, unless the client
-   * keeps failing.
+   * Reads the history with a new client after the crash of all servers. These rooms could be read before the crash, so
+   * an empty history now means data loss, unless the client itself keeps failing.
    */
   *#readAfterCrash(): Steps<Symptom | undefined> {
     const { simulator, checker, heal } = this.#context;
@@ -253,8 +263,8 @@ export class FinalReadsPhase {
   }
 
   /**
-   * Returns the messages that a fresh client waits for. It leaves out messages that nobody received and that the run
-   * has given up on, except for the room's newest message.
+   * Returns the committed messages that a new client should find in the room's history. A message is left out if nobody
+   * ever received it and the run no longer expects it. The room's newest message is always included.
    */
   #awaitedHistory(room: RoomId): readonly MessageId[] {
     const { messages } = this.#context.checker;

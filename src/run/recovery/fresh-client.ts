@@ -10,15 +10,15 @@ import type { RecoveryContext } from './context.ts';
 import type { FinalRead } from './final-read.ts';
 
 /**
- * How long the client waits for further messages. The first time applies if it has all messages, the second if it has
- * none or lacks only older ones.
+ * How long the client keeps waiting after the last new message. `duplicatesWaitUs` applies if it has the whole history.
+ * `gapsWaitUs` applies if it has no message at all, or lacks only older ones.
  */
 const duplicatesWaitUs = 2_000_000;
 const gapsWaitUs = 30_000_000;
 
 /**
- * The delay after each incomplete answer. It also precedes the first `read`, because the program may not have connected
- * yet.
+ * How long to wait before repeating a `read` request whose answer was incomplete. The first `read` is delayed by the
+ * same time, because the program may not have connected yet.
  */
 const askGapUs = 1_000_000;
 
@@ -45,7 +45,9 @@ export interface ReaderContext extends RecoveryContext {
 interface Asking {
   dueUs: number;
   timeoutUs: number;
-  /** The first position of the unanswered page, and the highest such position so far. */
+  /**
+   * `from` is the history position at which the pending page request starts. `farthest` is the highest `from` so far.
+   */
   from: number | undefined;
   farthest: number;
   /** The messages of the latest complete answer. */
@@ -67,7 +69,10 @@ export class FreshClient {
   #advancedUs: number;
   #isDone = false;
 
-  /** Boots the client. While `isContent` returns false, the client waits for the full `heal.within`. */
+  /**
+   * Boots the client. `isContent` is an extra condition for finishing: while it returns false, the client keeps
+   * waiting, up to the recovery timeout `heal.within`.
+   */
   constructor(context: ReaderContext, { node, status }: FinalReader, rooms: readonly RoomId[], isContent = () => true) {
     this.#isContent = isContent;
     this.node = node;

@@ -39,17 +39,15 @@ export interface HealQuorumOptions {
 }
 
 /**
- * Chooses the replicas that do not recover in quorum mode: all replicas of a shard except a quorum. (TigerBeetle's
- * simulator does the same, but lets healthy replicas outside the quorum keep running.) Nodes that are not replicas
- * always recover. So does a replica that the quorum needs: a fixed leader, or a replica with an intact disk if others
- * are damaged.
+ * For each shard, chooses a minimal quorum of replicas that will recover from their faults, and returns the other
+ * replicas, sorted by node id. (TigerBeetle's simulator does the same, but lets healthy replicas outside the quorum
+ * keep running.) Replicas that are already permanently down are not returned.
  *
- * Returns the excluded replicas in order of node id, without those already retired. A shard that has no quorum left
- * excludes none.
+ * Replicas with a damaged disk are always excluded. If the rest are not a quorum, the shard excludes no replica at all.
  *
- * The ids of the random choices are `heal quorum of SHARD without`, `… without 2` and so on, one for each excluded
- * node. If the quorum needs the chosen node, the next one by node id is taken. Without a seed or a recorded choice, the
- * default is the first unhealthy replica, or else the last healthy one.
+ * Further replicas are excluded one at a time, each by a random decision. If the quorum needs the drawn replica, such
+ * as a fixed leader, the next one by node id is taken. A run without a seed excludes unhealthy replicas first, then
+ * healthy ones from the highest id down.
  */
 export function excludedFromQuorum(options: HealQuorumOptions): readonly NodeId[] {
   const replicas = options.simulator.nodes.filter((node) => node?.spec.role === 'replica');

@@ -1,7 +1,7 @@
 /**
- * Reads the history from all instances of one server in parallel, with one fresh client confined to each instance. An
- * instance that answers must have the history. But a client may lack messages only because its connections to the other
- * instances were refused, and its instance then counts as not read.
+ * Reads the history from all instances of one server in parallel. Each instance gets a new client, whose connections to
+ * the other instances are refused. An incomplete history is normally a violation. But if the refused connections may be
+ * the cause, the read is discarded.
  */
 import { defined } from '../../base/assert.ts';
 import type { Read } from '../../checker/index.ts';
@@ -10,8 +10,8 @@ import type { Confinement, FinalReader, ReadBack } from '../../simulator/index.t
 import { FreshClient, type ReaderContext } from './fresh-client.ts';
 
 /**
- * A client that picks a random server has almost surely tried its assigned instance after this many refused connections
- * per instance.
+ * When to give up on a client that has received nothing: after this many refused connections, times the number of
+ * server instances. Even a client that picks servers at random has almost surely tried the allowed instance by then.
  */
 const refusalsPerInstance = 10;
 
@@ -101,14 +101,14 @@ export class InstanceReaders {
   }
 
   /**
-   * Whether a read shows what its instance stores. A read may be incomplete only because tutti refused a connection to
-   * another instance:
+   * Whether a read shows what its server instance stores. It does not if messages may be missing merely because tutti
+   * blocked the client's connections to the other instances:
    *
-   * 1. chat1 stores m1, and chat2 stores m2. Each client merges the streams of both.
-   * 2. The client confined to chat1 gets m1, and cannot connect to chat2. The client of chat2 gets only m2.
-   * 3. No instance has the whole room, so neither counts as read.
+   * 1. chat1 stores m1, and chat2 stores m2. Each client normally merges the streams of both.
+   * 2. The client confined to chat1 gets only m1, and the client confined to chat2 gets only m2.
+   * 3. No instance has the whole room, so both reads are discarded.
    *
-   * An instance may also keep only the newest messages, and redirect its client for the older ones.
+   * A read is also discarded if the instance may keep only the newest messages, and redirect clients for older ones.
    */
   #speaksForInstance({ reader, confinement, read }: Answer, isWholeSomewhere: boolean): boolean {
     const { simulator, checker } = this.#context;

@@ -16,20 +16,20 @@ import type { RecoveryContext } from './context.ts';
 
 const secondUs = 1_000_000;
 
-/** Events count as excess above this multiple of the healthy rate. */
+/** Events count as evidence of a livelock only above this multiple of the run's normal event rate. */
 const healthyRateFactor = 2;
 
 /**
- * Event rates up to these values, per second, never count as excess. Three idle members of NATS have 200, and of etcd
- * 600. One connection with an endless exchange has 1,400. `unmeasured` applies if an early fault has left less than a
- * second of healthy workload to measure.
+ * Event rates, per second, that are never evidence of a livelock. For comparison: an idle three-node cluster has 200
+ * with NATS and 600 with etcd, while one connection in an endless loop has 1,400. The higher value, `unmeasured`,
+ * applies if less than a second of fault-free workload was available to measure the normal rate.
  */
 const minRates = { measured: 500, unmeasured: 1_000 };
 
 /**
- * How many excess events prove a livelock. The threshold grows per node and per stored message, because a recovery may
- * be busy before its first delivery: each node reconnects, and each server fetches each message. A run that has already
- * timed out needs less evidence to name a livelock as the cause.
+ * How many events above the normal rate prove a livelock.
+ * - `toEndRun`: to abort the run. `perNode` and `perCopyOfMessage` add allowances for reconnecting and catching up.
+ * - `toNameCause`: to report a livelock as the cause of a timeout that has already happened.
  */
 const excessEvents = { toEndRun: 100_000, toNameCause: 5_000, perNode: 500, perCopyOfMessage: 20 };
 
@@ -59,8 +59,8 @@ export class LoopWatch implements EventSampler {
   /** The total events and time of the workload's sampling intervals that had neither a fault nor a stall. */
   #healthy = { events: 0, us: 0 };
   /**
-   * The events and time of the startup. It is busier than normal operation, so it counts only until a second of healthy
-   * workload is measured.
+   * The number of events and the duration of the startup. They are used to estimate the normal event rate only until a
+   * second of fault-free workload has been measured, because the startup is busier than normal operation.
    */
   #startup = { events: 0, us: 0 };
   #lastSample: Timestamp = { event: 0, atUs: 0 };
@@ -68,7 +68,7 @@ export class LoopWatch implements EventSampler {
    * The start of the current stall: the period without faults and without progress, in which a message was expected.
    */
   #stallStart: Timestamp = { event: 0, atUs: 0 };
-  /** How many samples since `#stallStart` were events of each node. */
+  /** For each node, how many of the events sampled since `#stallStart` ran on that node. */
   readonly #sampleCounts = new Map<NodeId, number>();
   #deliveryCount = 0;
 
@@ -126,7 +126,7 @@ export class LoopWatch implements EventSampler {
     return { event: events, atUs: nowUs };
   }
 
-  /** In events per second. */
+  /** The highest event rate, per second, that is not evidence of a livelock. */
   get #allowedRate(): number {
     const healthy = this.#healthy;
     if (healthy.us >= secondUs) return Math.max(minRates.measured, healthyRateFactor * rateOf(healthy));

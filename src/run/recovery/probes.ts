@@ -18,7 +18,7 @@ export const probeGapUs = 20_000;
 
 const firstBackoffUs = 1_000_000;
 
-/** In rooms with more members, a single member sends probes. */
+/** In a room with more members than this, only one member sends probe messages. */
 const maxProbersPerRoom = 50;
 
 const never = Number.POSITIVE_INFINITY;
@@ -79,8 +79,8 @@ export class Probes {
   #nextRoundUs = 0;
 
   /**
-   * `label` is the prefix of each probe's id. The senders of the earlier `unanswered` probes need an acknowledgement,
-   * and not only a delivery.
+   * `label` is the prefix of each probe message's id. `unanswered` lists earlier probes that were delivered but never
+   * acknowledged. Their senders must now get an acknowledgement, whereas a delivery is enough for other senders.
    */
   constructor(context: ProbeContext, label: string, unanswered: readonly MessageRecord[] = []) {
     this.#unanswered = unanswered;
@@ -119,8 +119,8 @@ export class Probes {
   }
 
   /**
-   * If all senders of a room are blocked, they send probes anyway, since nobody else can show that the room works. The
-   * recovery does not wait for these probes.
+   * Blocked clients normally send no probe messages. But if a room has no other sender, they send one each, because
+   * nobody else can show that the room works. The recovery does not wait for these probes.
    */
   #tryBlockedSenders(probed: ProbedRoom): void {
     if (probed.probers.length > 0) return;
@@ -144,11 +144,11 @@ export class Probes {
     this.cancel();
     for (const waiting of rooms) {
       const { probed, cannotSend, cannotReceive } = waiting;
-      // If the checker can see the replicas and they accept probes, waiting longer cannot help, so missing messages are
-      // violations.
+      // Whether missing messages may still arrive, and so are not reported as violations. That is assumed only for real
+      // programs after a fault, because the checker cannot see their internal state.
       const mayRecover = messages.queries.hasFaults && this.#context.replicas === undefined;
-      // Mark receivers that expect no probe, such as unsubscribed ones, as stuck. Otherwise the delivery records would
-      // show no problem for them.
+      // A receiver to which no probe message is due, such as an unsubscribed one, has no missing delivery that the
+      // checker could report. So it must be marked as stuck explicitly.
       const expectsNoProbe = (member: Receiver) =>
         !probed.probes.some((probe) => messages.queries.isAwaited(probe, member));
       const withoutProbe = this.#context.guarantees.to === 'one' ? [] : cannotReceive.filter(expectsNoProbe);
@@ -162,8 +162,8 @@ export class Probes {
 
   #plan(room: Readonly<Room>): ProbedRoom {
     const { checker } = this.#context;
-    // A fault may have dropped a client's join request. Only a client that declares itself a receiver is known to retry
-    // it.
+    // Leave out clients that may not be in the room, because a fault may have dropped their join request. Clients that
+    // declare themselves receivers stay in, because they are known to retry the join.
     const mayBeOutside = (member: Receiver) =>
       !this.#isDeclaredReceiver(member) && checker.messages.queries.mayHaveLostJoin(member);
     const blocked = checker.messages.queries.blockedClients;
@@ -246,7 +246,8 @@ export class Probes {
       return false;
     };
     const isAway = (member: Receiver) => to === 'connected' && isUnsubscribed(member);
-    // Under `to: connected`, every member stays a candidate, because its connection may break again at any time.
+    // Stop checking members that have received a probe. Not under the guarantee `to: connected`, because a member's
+    // connection may break again at any time.
     if (to !== 'connected') probed.candidates = probed.candidates.filter((member) => !hasGot(member, false));
     const sendersOnlyPublish = to !== 'members' && ![...senders].some((sender) => this.#isReceiver(sender));
     return probed.candidates.filter((member) => {

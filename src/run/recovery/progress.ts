@@ -8,8 +8,8 @@ import type { Probes } from './probes.ts';
 
 export class ProgressWatch implements Property {
   /**
-   * Set while some members have not passed the probe messages. Retried probes then count as progress only if fewer
-   * members are waiting.
+   * The current probe messages, while some members have yet to send or receive one. Delivering a repeated probe then
+   * counts as progress only if it reduces the number of those members.
    */
   probes: Pick<Probes, 'isRetry' | 'waitingCount'> | undefined;
   readonly #context: Pick<RecoveryContext, 'simulator' | 'checker' | 'replicas'>;
@@ -17,11 +17,11 @@ export class ProgressWatch implements Property {
   /** The largest disk size seen so far, keyed by the replica and the last slot of its log. */
   readonly #sizesBytes = new Map<string, number>();
   /**
-   * For each shard, the end of the most advanced log at the time when a node last reported something new. Only catching
-   * up to this log position counts as progress, because a log may grow forever in a livelock.
+   * For each shard, the log position that lagging replicas must reach: the end of the longest log when real progress
+   * was last seen. Log growth beyond this position is not progress, because a log may grow forever in a livelock.
    */
   #targetSlots: ReadonlyMap<number, LogSlot> = new Map();
-  /** Whether a node has reported something new since the last poll. */
+  /** Whether a node has reported a new event, such as an acknowledgement or a reconnect, since the last poll. */
   #hasNewReport = true;
   #deliveries = { workload: 0, probes: 0 };
   #fewestWaiting = Number.POSITIVE_INFINITY;
@@ -38,7 +38,7 @@ export class ProgressWatch implements Property {
     this.#fewestWaiting = Number.POSITIVE_INFINITY;
   }
 
-  /** Returns the time of the latest call of this method that saw progress. */
+  /** Checks for progress, and returns the virtual time of the most recent check that found any. */
   poll(): number {
     const { simulator, checker, replicas } = this.#context;
     const hasDelivered = this.#pollDeliveries();

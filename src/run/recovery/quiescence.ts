@@ -17,8 +17,9 @@ export interface Activity {
 }
 
 /**
- * A quiet period lasts a fixed time or a number of events, whichever ends first, so that fast heartbeats and large
- * rooms stay cheap. The number is 1/25 of the run's events so far, within these bounds.
+ * The system must stay idle for a fixed time or for a number of events, whichever comes first. The event count keeps
+ * runs with fast heartbeats or large rooms cheap. It is the run's events so far divided by `eventsDivisor`, but between
+ * `minEvents` and `maxEvents`.
  */
 const eventsDivisor = 25;
 const minEvents = 250;
@@ -30,7 +31,10 @@ const maxEvents = 20_000;
  */
 const finalSilenceUs = 100_000;
 
-/** Heartbeats that circulate must make this many hops without causing any other activity. */
+/**
+ * Heartbeats that need no timer, such as the token in a ring, never die out. The system counts as quiescent once they
+ * have made this many hops without causing any other activity.
+ */
 const minHops = 250;
 
 export interface QuiescenceOptions {
@@ -45,7 +49,10 @@ export interface QuiescenceOptions {
 }
 
 export class QuiescenceWatch {
-  /** Long enough for each timer that is set to fire, even if its delay varies. At most `maxQuietPeriodUs`. */
+  /**
+   * How long the system must stay idle. This is long enough for every pending timer to fire, even if its delay varies,
+   * but at most `maxQuietPeriodUs`.
+   */
   readonly quietPeriodUs: number;
   readonly #options: QuiescenceOptions;
   readonly #servers: { readonly id: NodeId; sizeBytes: number; logLength: number }[];

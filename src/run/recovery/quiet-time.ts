@@ -10,7 +10,7 @@ const minQuietUs = 2_000_000;
 const maxQuietUs = 120_000_000;
 const minPollIntervalUs = 100_000;
 
-/** The wait may add a tenth to the run's events, or `minEvents` if that is more. */
+/** The wait for late duplicates may take a tenth as many events as the run so far, or `minEvents` if that is more. */
 const eventsDivisor = 10;
 const minEvents = 2_000;
 

@@ -37,8 +37,8 @@ export class Stall {
   }
 
   /**
-   * The time without progress since the last fault. Only this time counts towards a timeout. After the fault-injection
-   * phase, it equals `us`.
+   * The time since the last progress or the last fault, whichever is later. Timeouts are measured against this time.
+   * After the fault-injection phase, it equals the getter `us`.
    */
   get faultFreeUs(): number {
     return Math.min(this.us, this.#context.simulator.nowUs - this.#lastFault.atUs);

@@ -18,8 +18,8 @@ import type { RecoveryContext } from './context.ts';
 import type { LoopWatch } from './loops.ts';
 
 /**
- * Real programs get probe messages after this time without progress. Most retries arrive sooner, so no rerun is needed
- * to rule out a stall.
+ * How long a run of real programs waits without progress before it sends probe messages. Most retries arrive within
+ * this time. A message that arrives only after the probes costs a rerun, to check whether they triggered its delivery.
  */
 export const briefDrainUs = 5_000_000;
 
@@ -46,7 +46,7 @@ interface EarlyProbes {
 export class StalledMessageWatch {
   readonly #options: StalledMessageOptions;
   readonly #loops: LoopWatch;
-  /** The stalled messages of earlier waits, saved by `reset`. */
+  /** The messages that were found to be stalled during earlier recoveries of this run. `reset` adds to this list. */
   readonly #earlier: StuckReason[] = [];
   /** The messages that have not arrived within `heal.within`, before the next probes. */
   #overdue: readonly StalledMessage[] = [];
@@ -59,7 +59,9 @@ export class StalledMessageWatch {
     this.#loops = loops;
   }
 
-  /** The first stalled message of each earlier wait. */
+  /**
+   * For each earlier recovery of this run, the first message that arrived only after later traffic, if there was one.
+   */
   get earlier(): readonly StuckReason[] {
     return this.#earlier;
   }
@@ -82,8 +84,8 @@ export class StalledMessageWatch {
   }
 
   /**
-   * When probe messages were sent early, if a pending message arrived after them and so may have been stalled.
-   * Otherwise undefined.
+   * The time at which probe messages were sent while other messages were still pending, if one of those has arrived
+   * since. The probes may have triggered that delivery. Undefined in all other cases.
    */
   get doubtfulProbesUs(): number | undefined {
     const hasReleased = this.#earlyProbes?.awaitedIds.some((messageId) => !this.#isMissing(messageId));
@@ -103,8 +105,8 @@ export class StalledMessageWatch {
   }
 
   /**
-   * Ends the wait for pending messages if it is time to send probes, and returns whether it did. The wait ends before
-   * `heal.within` only if `isImpatient` is true.
+   * Decides whether to stop waiting for the `awaited` messages and send probe messages. Returns true if so. The wait
+   * normally lasts for the timeout `heal.within`, and can end earlier only if `isImpatient` is true.
    */
   endWaitFor(awaited: readonly AwaitedMessage[], stalledUs: number, isImpatient: boolean): boolean {
     const { simulator, heal, guarantees, readBack } = this.#options;
@@ -118,9 +120,11 @@ export class StalledMessageWatch {
       if (this.isControlling) simulator.stop();
       return true;
     }
-    // Overtaking proves a loss only if the system guarantees an order, and the message has been acknowledged.
+    // A probe message that overtakes a pending message proves that message lost only if the system guarantees an order,
+    // and has acknowledged the message.
     const canProveLoss = guarantees.order.length > 0 && itemAt(awaited, 0).check !== 'unresolved';
-    // Once a message has stalled, early probes would probably require a control run, which costs more than waiting.
+    // If an earlier message has stalled, this one probably will too. Sending probes early would then require a rerun,
+    // which costs more than waiting for the full timeout.
     const waitsInFull = this.isControlling || this.#earlier.length > 0;
     const probesEarly = readBack.finalReaders().length > 0 && !waitsInFull;
     if (!isImpatient || !probesEarly || !canProveLoss) return false;
@@ -139,9 +143,9 @@ export class StalledMessageWatch {
   }
 
   /**
-   * Copies the overdue messages from the control run, which waited for them for the full `heal.within`, or until it was
-   * `stuck` in a livelock or overload. Both runs are identical until the early probes, so this run's timeline is valid
-   * for a stalled message until then.
+   * Takes over the result of the control run: a rerun that delayed the probe messages. Messages that did not arrive in
+   * that rerun before its timeout, livelock or overload are reported as stalled in this run. Their timelines end where
+   * this run sent its probes, because the two runs are identical only up to that point.
    */
   adopt(control: StalledMessageWatch, stuck: StuckReason | undefined): void {
     const { event, atUs } = defined(this.#earlyProbes, 'the early probes');
@@ -152,7 +156,10 @@ export class StalledMessageWatch {
       messageId,
       stuck: {
         ...stuck,
-        notes: [...stuck.notes, 'that wait was measured in a rerun: this run sent its next message sooner'],
+        notes: [
+          ...stuck.notes,
+          'that wait was measured in a rerun that delayed the next message; the original run sent it sooner',
+        ],
         details: { ...stuck.details, stalledMessage: { messageId, event, atUs } },
         noticed: { event, atUs },
       },

@@ -1,7 +1,7 @@
 /**
- * Checks at the end of a run that the devices of each user report the same `state`. This precedes the other fresh
- * clients, whose logins may change that state. Each device is compared with a new device of the same user, or with the
- * user's first device if new devices get no history.
+ * Checks at the end of a run that all devices of a user report the same `state`. Each device is compared with a newly
+ * started device of that user. If new devices get no history, it is compared with the user's first device instead. This
+ * check runs before the history reads, because the logins of their clients may change the state.
  */
 import { itemAt } from '../../base/lists.ts';
 import type { NodeId, RoomId } from '../../contract/index.ts';
@@ -50,8 +50,8 @@ export function* compareStates(context: Context): Steps<FinalReads['states']> {
 }
 
 /**
- * Pairs `peer` with each device that is a member of a room and has reported its state. Only the rooms of the user's
- * first device count, because a new device gets those.
+ * Returns the comparisons to make: `peer` against each of the user's other devices, in each room where that device is a
+ * member and has reported its state. Only the rooms of the user's first device count, because a new device joins those.
  */
 function pairsOf({ devices }: NewDevice, peer: NodeId, { checker: { messages } }: Context): readonly Pair[] {
   const rooms = [...messages.rooms.values()].filter((room) => room.receiverOf(itemAt(devices, 0))?.state === 'member');

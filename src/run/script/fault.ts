@@ -1,6 +1,6 @@
 /**
- * A fault in a script phase. It is extended until it has affected traffic, and until the phase named by its `through`
- * has ended.
+ * A fault in one phase of a test script. The fault is kept active beyond its duration until it has affected some
+ * traffic. If it has the key `through`, it is also kept active until that later phase has ended.
  */
 import { itemAt } from '../../base/lists.ts';
 import { kindOf } from '../../faults/index.ts';
@@ -40,16 +40,19 @@ export class ScriptFault {
   }
 
   /**
-   * Describes what the phase must still wait for because of this fault, to follow the words "waited for". Undefined if
-   * nothing.
+   * Describes what this fault still needs before the phase can end, such as "the trigger of crash-leader". Reports
+   * print the text after "waited for". Returns undefined if the phase need not wait for this fault.
    */
   awaitedIn(phase: number): string | undefined {
     if (!this.#isRequired) return undefined;
     if (!this.#isInjected) return `the ${this.#rule.timing.kind === 'after' ? 'trigger' : 'target'} of ${this.#label}`;
-    return phase < this.lastPhase || this.#hasEffect ? undefined : `traffic that meets ${this.#label}`;
+    return phase < this.lastPhase || this.#hasEffect ? undefined : `traffic affected by ${this.#label}`;
   }
 
-  /** Whether `limits.absence` ended the fault before its last phase was over, or before it had affected any traffic. */
+  /**
+   * Whether the fault had to end too early, because it reached the maximum duration `limits.absence`. Too early means
+   * before it had affected any traffic, or before the last phase that it should span was over.
+   */
   get isCutShort(): boolean {
     const mustGoOn = this.#rule.through !== undefined || !this.#hasEffect;
     return this.#isRequired && this.#isExtended && mustGoOn && !this.#context.nemesis.extensions.isKept(this.#label);

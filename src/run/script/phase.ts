@@ -20,7 +20,10 @@ const maxRepeats = 3;
 
 export type PhaseState =
   | { readonly name: 'ended' }
-  /** The awaited event did not occur within the phase's `patience`, and the script continues without it. */
+  /**
+   * The awaited event did not occur within the phase's optional timeout (`patience`), and the script continues without
+   * it.
+   */
   | { readonly name: 'out-of-patience' }
   | { readonly name: 'waiting'; readonly nextPollUs: number }
   | { readonly name: 'timed-out'; readonly waitedFor: string };
@@ -34,7 +37,10 @@ export class Phase {
   readonly #faults: readonly ScriptFault[];
   readonly #record: TrafficRecord;
   readonly #patienceUs: number;
-  /** The last time at which the phase was waiting for its own requests or faults, and not for the system. */
+  /**
+   * The last time at which the phase still had requests to send or faults to finish. Only the time after this counts as
+   * waiting for the system.
+   */
   #busyUs: number;
   #isBusy = true;
   #deliveries = { count: 0, atUs: 0 };
@@ -112,8 +118,8 @@ export class Phase {
   }
 
   /**
-   * Sends further messages for faults that have had no effect, once the earlier requests are answered. Returns false if
-   * waiting longer is pointless.
+   * If an injected fault has not affected any traffic yet, sends more messages for it to hit, once the earlier requests
+   * are answered. Returns false if waiting longer is pointless.
    */
   #helpFaults(): boolean {
     const { nowUs } = this.#context.simulator;

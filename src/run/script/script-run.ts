@@ -42,8 +42,8 @@ export class ScriptRun {
   }
 
   /**
-   * Returns what the script waited for in vain, or undefined if it succeeded. The caller counts `failedCommands`,
-   * because an operator command may fail after the script has ended.
+   * Describes the awaited event that never occurred, or returns undefined if the script succeeded. The caller passes
+   * the number of `failedCommands`, because an operator command may fail after the script has ended.
    */
   waitedFor(failedCommands: number): string | undefined {
     const strict = this.#planned.phases.filter(
@@ -117,8 +117,8 @@ export class ScriptRun {
     const isOver = ({ lastPhase }: ScriptFault) => lastPhase === this.#phases.length;
     for (const fault of this.#faults.filter(isOver)) fault.finish();
     this.#faults = this.#faults.filter((fault) => !isOver(fault));
-    // If the phase had to back off, keep its gap before the next phase. Otherwise the system's rate limit would reject
-    // the next message too.
+    // If this phase had to slow down its requests, wait for the same backoff before the next phase. Otherwise the
+    // system's rate limit would reject the next message too.
     const gapUs = traffic.isIdle && traffic.acknowledgedCount >= traffic.messageCount ? traffic.gapUs : 0;
     simulator.schedule(simulator.nowUs + Math.max(1, gapUs), () => this.#beginNext());
   }

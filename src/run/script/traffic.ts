@@ -1,7 +1,7 @@
 /**
- * Issues the operations of one script phase. They follow their timetable, without waiting for answers. If a request
- * that the phase needs fails, the remaining requests are sent one at a time, with a gap that adapts to the system's
- * rate limit.
+ * Issues the operations of one phase of a test script at their planned times, without waiting for answers. If a request
+ * fails although the phase needs it to succeed, the system may be rate-limiting. The remaining requests are then sent
+ * one at a time, with an adaptive backoff.
  */
 import { defined } from '../../base/assert.ts';
 import {
@@ -44,7 +44,7 @@ export interface TrafficOptions {
 
 /** The state that all phases of a script share. */
 export interface TrafficRecord {
-  /** The requests of the latest phase that has any. */
+  /** The ids of the requests of the most recent phase that made any requests. */
   latestIds: ReadonlySet<MessageId>;
   readonly acknowledgedChanges: Set<ChangeKind>;
 }
@@ -108,7 +108,7 @@ export class Traffic {
     return !this.isWaitingToSend && this.#open.length === 0;
   }
 
-  /** Whether requests fail even at the longest gap. */
+  /** Whether requests still fail at the maximum backoff. */
   get isExhausted(): boolean {
     return this.gapUs > this.#options.maxGapUs;
   }
@@ -234,8 +234,8 @@ export class Traffic {
   }
 
   /**
-   * Whether a message is planned for a client that cannot send. The test plan cannot know this before the first run, so
-   * such messages are dropped. If no client can send, they are kept, so that the run reports the mistake.
+   * Whether a message is planned for a receive-only client, and so must be dropped. The test plan is made before tutti
+   * knows which clients can send. If no client can send, this returns false, so that the run reports that mistake.
    */
   #isForConsumer(planned: PlannedOperation): boolean {
     const { simulator, clients } = this.#context;

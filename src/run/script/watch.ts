@@ -6,7 +6,7 @@ import type { Checker } from '../../checker/index.ts';
 import type { MessageId, NodeId, Outcome } from '../../contract/index.ts';
 import type { Simulator } from '../../simulator/index.ts';
 
-/** The round-trip time that is assumed before the first acknowledgement, and its upper bound. */
+/** `default` is the round-trip time that is assumed until one has been measured. `max` caps the measured value. */
 const tripsUs = { default: 10_000, max: 1_000_000 };
 
 /**
@@ -33,7 +33,10 @@ export class ScriptWatch {
     this.#simulator = simulator;
   }
 
-  /** This costs a call for each packet and delivery, so only runs with tests start it. */
+  /**
+   * Starts watching. This costs a call for each packet and delivery, so it is called only in runs that have test
+   * scripts.
+   */
   start(checker: Checker): void {
     checker.addObserver({
       outcome: (_node, _room, id, outcome) => this.#onAnswer(id, outcome),

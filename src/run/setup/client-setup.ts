@@ -14,7 +14,10 @@ const pollIntervalUs = 10_000;
  */
 const limit = { baseUs: 60_000_000, perUserUs: 1_000_000 };
 
-/** After a fault, a server that is ready may still hold dead connections, which only a request reveals. */
+/**
+ * Waits and retries for a client setup that follows a fault. A server that reports ready may still hold dead
+ * connections, and notice that only when it serves a request.
+ */
 const afterFault = { waitUs: 10_000_000, retryUs: 2_000_000 };
 
 /** @throws SetupError from the simulator's loop if the setup fails in a run without a fault. */
@@ -41,8 +44,8 @@ export function runClientSetup(simulator: Simulator, setup: ClientSetup, done: (
 }
 
 /**
- * After a fault, the run is only inconclusive: tutti cannot distinguish a broken service from a setup that conflicts
- * with its own earlier attempt.
+ * Builds the error for a failed client setup. If a fault preceded the failure, the error makes the run inconclusive and
+ * not failed. The service may be broken, but the setup may also just conflict with its own earlier attempt.
  */
 function errorOf(program: string, problem: string, followsFault: boolean): Error {
   const text = `the setup of the program ${program} ${problem}`;

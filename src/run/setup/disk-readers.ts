@@ -98,11 +98,13 @@ export interface DiskReaderCheckOptions {
 }
 
 /**
- * Verifies the disk readers at the end of a run. A reader that was updated after each sync must give the same answers
- * as a new reader that gets the whole disk at once. Also, `holds` must be true for the log position of every message in
- * `contents`. If both readers make the same mistake, only the check of the guarantee `persisted` can find it.
+ * Verifies the protocol's disk parsers (`DiskReader`) at the end of a run, and returns whether all are correct:
  *
- * Reports the first wrong or missing answer of each reader as `misread`. Returns whether all readers are correct.
+ * - A parser that was updated after each sync must give the same answers as a new one that reads the final disk.
+ * - `holds()` must be true for the log position of every message in `contents()`.
+ *
+ * The first wrong or missing answer of each parser is reported as `misread`. A mistake that the old and the new parser
+ * share is not found here, but may show as a violation of the guarantee `persisted`.
  */
 export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
   let areCorrect = true;
@@ -184,7 +186,7 @@ function firstMismatch(
 }
 
 function describeMismatch(what: string, ofIncremental: string, ofRebuilt: string): string {
-  return `says that ${what} is ${ofIncremental} after each sync one by one, but ${ofRebuilt} after the whole disk at once`;
+  return `says that ${what} is ${ofIncremental} when updated after each sync, but ${ofRebuilt} when given the whole disk at once`;
 }
 
 function isSameMessage(a: DurableMessage, b: DurableMessage | undefined): boolean {

@@ -97,17 +97,20 @@ export function buildNodeLayout(
   const ids = new Map<string, NodeId>();
   const clients: NodeId[] = [];
   for (const [index, node] of layout.nodes.entries()) {
-    if (ids.has(node.name)) throw new SetupError(`${system.name} lays out two nodes named "${node.name}"`);
+    if (ids.has(node.name)) throw new SetupError(`${system.name} defines two nodes named "${node.name}"`);
     ids.set(node.name, index + 1);
     if (node.role === 'client' && !layout.finalReaders.includes(index + 1)) clients.push(index + 1);
   }
   if (clients.length !== topology.clients) {
-    throw new SetupError(`${system.name} lays out ${clients.length} clients instead of ${topology.clients}`);
+    throw new SetupError(`${system.name} defines ${clients.length} clients instead of ${topology.clients}`);
   }
   return { ...layout, nodes: withPeers(layout.nodes, clients, topology), clients, nodeId: (name) => ids.get(name) };
 }
 
-/** Marks the peers, and gives each its rooms. */
+/**
+ * Marks the peer-to-peer nodes, and gives each the list of its rooms. By default, all nodes are peers if there is no
+ * server.
+ */
 function withPeers(nodes: Layout['nodes'], clients: readonly NodeId[], { rooms }: Topology): Layout['nodes'] {
   const hasServers = nodes.some(({ role }) => role !== 'client');
   return nodes.map((node, index) => {
@@ -121,17 +124,17 @@ function withPeers(nodes: Layout['nodes'], clients: readonly NodeId[], { rooms }
 /** @throws SetupError if the scenario has joins or leaves, and the protocol has none. */
 export function checkMembership({ workload, operations }: Scenario, { name, hasFixedMembers }: SystemUnderTest): void {
   if (!hasFixedMembers) return;
-  const message = `${name} has fixed members, so nobody can join or leave. Remove this, and use topology.members`;
+  const message = `${name} does not support joining or leaving rooms. Remove this entry, and list the members in topology.members`;
   if (workload.membership > 0) throw new SetupError(message, ['workload', 'membership']);
   const index = operations.findIndex(({ operation }) => operation.kind === 'join' || operation.kind === 'leave');
   if (index >= 0) throw new SetupError(message, ['operations', index]);
 }
 
 /**
- * Returns the names that faults and regions refer to. Virtual users with these names get their own machine, so that
- * `stop-reading: c500` hits one user and not all users of a shared machine. The targets of a `storm` are left out,
- * because there are too many. A client named in a `disconnect` runs alone, because tutti cannot see which of an SDK's
- * sockets belongs to which user.
+ * Returns the node names that the scenario's faults and regions refer to. Simulated users normally share machines, but
+ * a user named here gets its own, so that `stop-reading: c500` hits only c500. The targets of a `storm` are left out,
+ * because there are too many. A client named in a `disconnect` also gets its own machine, because tutti cannot see
+ * which of an SDK's sockets belongs to which user.
  */
 export function namedMachinesOf({ faults, network }: Scenario): NeededMachines {
   const namesOf = (targets: readonly Target[]) => targets.flatMap((each) => (each.kind === 'named' ? each.names : []));
@@ -205,7 +208,7 @@ function callLayout(system: SystemUnderTest, topology: Topology, timeLimitMs: nu
     const { cause } = error;
     if (cause instanceof InvalidTopologyError) throw new SetupError(`${system.name}: ${cause.message}`, ['topology']);
     if (cause instanceof SetupError) throw new SetupError(`${system.name} ${cause.message}`);
-    throw SetupError.of(`${system.name} cannot be laid out`, error);
+    throw SetupError.of(`${system.name} cannot list its nodes`, error);
   }
 }
 
@@ -322,6 +325,6 @@ export function checkScheduledFaults({ faults = [] }: Schedule, rules: Scenario[
   const unknown = ScheduledFaults.findUnknown(faults, labels);
   if (unknown < 0) return;
   const rulesAre = labels.length === 0 ? 'it has none' : `its rules are ${labels.join(', ')}`;
-  const message = `fault "${faultName(itemAt(faults, unknown).fault)}" of the schedule names no rule of the fault plan; ${rulesAre}`;
+  const message = `fault "${faultName(itemAt(faults, unknown).fault)}" of the schedule matches no fault rule of the scenario; ${rulesAre}`;
   throw new ScheduleError(message, ['faults', unknown, 'fault']);
 }

@@ -20,7 +20,10 @@ export interface PlannedPhase extends Pick<PhasePlan, 'until' | 'patienceUs'> {
   /** Whether this is the implicit single phase of a test without `phases`. Such a phase waits for no event. */
   readonly isTimetable: boolean;
   readonly operations: readonly PlannedOperation[];
-  /** Indices into the scenario's `faults`: the rules that it starts, and those whose effect it waits for. */
+  /**
+   * Indices into the scenario's `faults`. `rules` are the faults that this phase starts. `awaitedRules` are those whose
+   * effect it waits for.
+   */
   readonly rules: readonly number[];
   readonly awaitedRules: readonly number[];
   /**

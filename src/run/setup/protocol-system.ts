@@ -8,7 +8,7 @@ import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
 export interface ProtocolModule {
   /** Evaluates the protocol's modules again, so that module-level variables do not carry state from run to run. */
   readonly reloadProtocol?: (() => Protocol) | undefined;
-  /** Calls of banned APIs, such as `Math.random`, while it was loaded. */
+  /** The calls of banned APIs, such as `Math.random`, that the protocol's module made while it was loaded. */
   readonly contractViolations?: readonly ContractViolation[];
 }
 
@@ -18,7 +18,10 @@ const cost: RunCost = { timeoutMs: undefined, keepsTrace: false, needsCodeCache:
 /** The CPU time limit for instantiating a protocol. */
 const timeLimitMs = 10_000;
 
-/** Limits `isolateProcesses`, whose cost is quadratic: each process builds the whole layout again when it boots. */
+/**
+ * Above this many nodes, processes do not get their own copy of the protocol's code (`isolateProcesses`). The cost is
+ * quadratic, because each process builds the whole node list again when it boots.
+ */
 const maxIsolatedNodes = 64;
 
 export function protocolSystem(protocol: Protocol, module: ProtocolModule = {}): SystemUnderTest {
@@ -62,13 +65,19 @@ export function protocolSystem(protocol: Protocol, module: ProtocolModule = {}):
   return adapt(protocol);
 }
 
-/** Protocols written in JavaScript are not type-checked. */
+/**
+ * Validates the nodes that a protocol's `layout()` returned, because protocols written in JavaScript are not
+ * type-checked.
+ */
 function checkedNodes(nodes: readonly NodeSpec[]): readonly NodeSpec[] {
-  if (!Array.isArray(nodes)) throw new SetupError(`lays out ${String(nodes)}, not a list of nodes`);
+  if (!Array.isArray(nodes))
+    throw new SetupError(`returns ${String(nodes)} from layout(), but must return a list of nodes`);
   let clients = 0;
   for (const node of nodes) {
     if (typeof node?.name !== 'string' || !/^[A-Za-z][A-Za-z0-9-]*$/.test(node.name)) {
-      throw new SetupError(`names a node ${JSON.stringify(node?.name)}; names are letters, digits and -`);
+      throw new SetupError(
+        `has the invalid node name ${JSON.stringify(node?.name)}; use letters, digits and "-", and start with a letter`,
+      );
     }
     if (!roles.includes(node.role)) {
       throw new SetupError(
@@ -89,7 +98,9 @@ function isolated(nodes: readonly NodeSpec[], newInstance: () => Protocol, topol
     boot: (host) => {
       const ownNode = newInstance().layout(topology)[index];
       if (ownNode?.name !== node.name)
-        throw new Error(`layout returns different nodes than before: ${ownNode?.name} instead of ${node.name}`);
+        throw new Error(
+          `layout() returned different nodes when it was called again: ${ownNode?.name} instead of ${node.name}`,
+        );
       return ownNode.boot(host);
     },
   }));

@@ -38,7 +38,10 @@ export interface RunSetup {
   readonly operations: readonly TimedOperation[];
   /** The planned end of the fault-injection phase. Tests may extend the phase beyond this time. */
   readonly chaosEndUs: number;
-  /** Empty if the schedule lists the operations, because that list already includes the operations of the tests. */
+  /**
+   * The test scripts to run. Empty when replaying a schedule that lists its operations, because that list already
+   * includes the operations of the tests.
+   */
   readonly tests: readonly PlannedTest[];
 }
 

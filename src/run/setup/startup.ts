@@ -42,7 +42,8 @@ function clientsLoggingIn({ participants }: Simulator): readonly SimNode[] {
 }
 
 /**
- * Waits for graceful shutdowns. The grace period of a deploy is the only fault that outlasts the fault-injection phase.
+ * Waits for graceful shutdowns to finish. The grace period of a simulated deploy is the only fault that can continue
+ * after the fault-injection phase.
  */
 export function* awaitShutdowns(simulator: Simulator): Steps {
   while (simulator.participants.some(({ isTerminating }) => isTerminating)) yield pollIntervalUs;
@@ -85,7 +86,7 @@ export function* awaitStartup(simulator: Simulator, diagnosis: Diagnosis, limitU
   const startUs = simulator.nowUs;
   const restarting = simulator.participants.filter(({ id }) => simulator.nodeControl.startsBy(id, startUs + limitUs));
   const waiting = [...waitingNodes(simulator), ...restarting].map((node) => ({ node, incarnation: node.incarnation }));
-  // Exits before this call do not count towards a crash loop.
+  // Reset the crash-loop detection, so that earlier exits of a program do not count.
   diagnosis.onProgress();
   for (;;) {
     const waitedUs = simulator.nowUs - startUs;

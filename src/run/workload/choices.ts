@@ -22,7 +22,10 @@ export class WorkloadChoices {
     this.#rooms = options.rooms;
   }
 
-  /** An integer in the range. Default: its middle. An override may go below the range, down to 0. */
+  /**
+   * Chooses an integer in the range. Without a seed, it is the middle of the range. An explicit override may be below
+   * the range, down to 0.
+   */
   inRange(decision: Decision, range: Range): number {
     const width = range.max - range.min + 1;
     const value = this.#decisions.decide(decision, middle(range), (word) => range.min + uniformBelow(word, width));
@@ -75,7 +78,7 @@ export class WorkloadChoices {
   }
 }
 
-/** Rounded down. */
+/** Returns the middle of the range, rounded down. */
 export function middle(range: Range): number {
   return Math.floor((range.min + range.max) / 2);
 }
@@ -115,8 +118,8 @@ export class Membership {
   }
 
   /**
-   * Returns the first member with a number from `wanted` upwards, wrapping around. Only clients in `allowed` count, if
-   * it is given. This keeps a choice as stable as possible when memberships change.
+   * Returns the room member with client number `wanted`, or else the next higher one, wrapping around. So a change of
+   * membership changes few choices. If `allowed` is given, only those clients count.
    */
   firstMemberFrom(room: RoomId, wanted: number, allowed?: ReadonlySet<number>): number | undefined {
     const members = this.#members.get(room);

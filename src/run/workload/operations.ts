@@ -164,7 +164,10 @@ function membershipIntent(options: WorkloadOptions, choices: WorkloadChoices, nt
   };
 }
 
-/** The first member from `wantedClient` upwards, in the first room from `wantedRoom` that has one. Numbers wrap. */
+/**
+ * Finds a client and a room that it is a member of, as close as possible to the wanted ones. Tries the rooms from
+ * `wantedRoom` upwards, and in each the clients from `wantedClient` upwards. Both searches wrap around.
+ */
 function nearestMember(
   membership: Membership,
   rooms: readonly RoomSpec[],
@@ -185,16 +188,17 @@ function nodeOf({ clients }: WorkloadOptions, client: number): NodeId {
 }
 
 /**
- * The listed operations outside tests, in order of time, whether they make sense or not.
+ * Returns the operations that the scenario lists outside its tests, in order of time. They are not validated: a
+ * non-member may broadcast, for example.
  *
- * @throws Error if no node has the name.
+ * @throws Error if an operation names an unknown node.
  */
 function scriptedOperations({ operations, plan, nodeId }: WorkloadOptions): readonly TimedOperation[] {
   const scripted = new ScriptedOperations({ tests: [], alphabet: plan.alphabet, firstRead: plan.reads + 1 });
   return timetableOf(operations.filter(({ test }) => test === undefined)).map((planned) => {
     const node = nodeId(planned.node);
     if (node === undefined)
-      throw new Error(`a scripted operation needs a node of the layout, none is named '${planned.node}'`);
+      throw new Error(`an operation in the scenario refers to the unknown node '${planned.node}'`);
     return { atUs: planned.atUs, node, operation: defined(scripted.create(planned), 'the message of a change') };
   });
 }

@@ -1,7 +1,7 @@
 /**
- * Gives ids and bodies to the operations that a scenario lists. Ids are numbered per node and kind, so that a new line in
- * the scenario changes few other ids: `c3-s1`, `c3-join-s2`. In a test they count within its phase: `c3-s2-4-1` is
- * the first message of c3 in the fourth phase of the second test.
+ * Gives ids and bodies to the operations that a scenario lists. Ids are numbered per node and kind of operation, so
+ * that adding a line to the scenario changes few other ids. For example, `c3-s1` is the first listed message of c3.
+ * Inside a test, the count restarts in each phase: `c3-s2-4-1` means client c3, test 2, phase 4, message 1.
  */
 import { type MessageId, makeMessage, type Operation, type RoomId } from '../../contract/index.ts';
 import type { Alphabet, PlannedOperation } from '../../scenario/types.ts';

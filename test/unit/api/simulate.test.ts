@@ -170,7 +170,7 @@ describe('errors name the place of a wrong input', () => {
             faults: [{ fault: faultOf('crash-nobody #1'), when: { atUs: 1 } }],
           },
         }),
-      /^schedule\.faults\.0\.fault: fault "crash-nobody #1" of the schedule names no rule/,
+      /^schedule\.faults\.0\.fault: fault "crash-nobody #1" of the schedule matches no fault rule/,
     ],
   ])('%#', (act, message) => {
     const told = mistakeOf(act);

@@ -51,7 +51,9 @@ it('rejects a protocol with both peers and a layout', () => {
 });
 
 it.each(['workload.membership=3', 'operations=[{ at: 1s, client: c1, leave: general }]'])('rejects %s', (set) => {
-  expect(() => simulate({ protocol: spooler }, { set: [set] })).toThrow('spooler has fixed members');
+  expect(() => simulate({ protocol: spooler }, { set: [set] })).toThrow(
+    'spooler does not support joining or leaving rooms',
+  );
 });
 
 it('lets faults hit the disks of peers', () => {

@@ -153,12 +153,15 @@ describe('a divergence', () => {
     const first = { atUs: 1500, text: 'c1 boots' };
     const told = (second: typeof first | null) =>
       describeNonDeterminism({ seed: '7' }, { cause: 'unrepeatable', firstDifference: { event: 12, first, second } });
-    const what = 'seed 7 gives two different runs: something depends on more than code, scenario and seed';
+    const what =
+      'seed 7 gives two different runs: the result depends on something other than the code, the scenario and the seed';
     expect(describeNonDeterminism({ seed: '7' }, { cause: 'unrepeatable', firstDifference: undefined })).toBe(what);
     expect(told({ ...first, text: 'c2 boots' })).toBe(
       `${what}; at event 12, c1 boots (1.5ms); in the other run, c2 boots (1.5ms)`,
     );
-    expect(told({ ...first })).toBe(`${what}; at event 12, c1 boots (1.5ms), with other content`);
+    expect(told({ ...first })).toBe(
+      `${what}; at event 12, c1 boots (1.5ms), but the event's data differs between the two runs`,
+    );
     expect(told(null)).toBe(`${what}; at event 12, c1 boots (1.5ms); in the other run, the run is over`);
   });
 });

@@ -71,7 +71,7 @@ it('ends a state() that loops', () => {
   const loop = () => {
     for (;;);
   };
-  expect(recordPeers(loop, 'limits: { handler: 100ms }').ofFirstNode[0]).toContain('It must return');
+  expect(recordPeers(loop, 'limits: { handler: 100ms }').ofFirstNode[0]).toContain('must terminate');
 });
 
 it('a page shows a crashed node as down, without the state of its interrupted handler', () => {

@@ -71,7 +71,7 @@ describe('a fault with `through`', () => {
 
 it.each<[string, Script]>([
   [
-    'traffic that meets partition-c1-and-c2',
+    'traffic affected by partition-c1-and-c2',
     {
       phases: [{}],
       operations: [{}],

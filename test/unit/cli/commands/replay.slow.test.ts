@@ -371,7 +371,7 @@ describe('tutti replay', () => {
         ),
       ),
     ).toMatch(
-      /^F:\d+:18: fault "crash-nobody #1" of the schedule names no rule of the fault plan; its rules are power-loss-it/,
+      /^F:\d+:18: fault "crash-nobody #1" of the schedule matches no fault rule of the scenario; its rules are power-loss-it/,
     );
     expect(await refused(edited('"node": "c1",\n', '"node": "c99",\n', told))).toMatch(
       /^F:\d+:17: operation \d+ of the schedule names an unknown node: "c99"/,

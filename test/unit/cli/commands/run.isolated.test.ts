@@ -109,7 +109,7 @@ describe('tutti run', () => {
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([fileWith(small)], given, terminal)).toBe(4);
     expect(printed.join('\n')).toMatch(
-      /^\? {2}inconclusive {2}small .*\n {2}\? seed 1 runs differently if each process evaluates the protocol's code: .*; at event 5, /,
+      /^\? {2}inconclusive {2}small .*\n {2}\? seed 1 runs differently if each process loads its own copy of the protocol: .*; at event 5, /,
     );
     const json = fakeTerminal();
     expect(await runScenarios([fileWith(small)], { ...given, json: true }, json.terminal)).toBe(4);

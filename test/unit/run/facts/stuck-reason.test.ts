@@ -98,7 +98,7 @@ describe('a stuck run without any failure', () => {
       return true;
     });
     expect(reasonOf(resultOf(mute))).toBe(
-      'persisted is undecided: general cannot be read back within 2s after heal; chat1 runs',
+      'persistence cannot be checked: the history of general could not be read within 2s after heal; chat1 runs',
     );
   });
 });

@@ -84,7 +84,7 @@ describe('a disk reader', () => {
   it('must have the same head after each sync as after the whole disk', () => {
     expect(violationsWith(forgetful)).toContainEqual(
       expect.stringMatching(
-        /^contract\/misread: chat1 has a disk reader that says that its head is none after each sync one by one, but server .* after the whole disk at once$/,
+        /^contract\/misread: chat1 has a disk reader that says that its head is none when updated after each sync, but server .* when given the whole disk at once$/,
       ),
     );
   });
@@ -105,7 +105,7 @@ describe('a disk reader', () => {
     };
     expect(violationsWith(fickle)).toContainEqual(
       expect.stringMatching(
-        /^contract\/misread: chat1 has a disk reader that says that message 2 is .* with digest 7 after each sync one by one, but /,
+        /^contract\/misread: chat1 has a disk reader that says that message 2 is .* with digest 7 when updated after each sync, but /,
       ),
     );
   });

@@ -33,10 +33,10 @@ describe('buildNodeLayout', () => {
   });
 
   it.each<[string, () => readonly NodeSpec[], string]>([
-    ['two of a name', () => [server, server, client], 'lays out two nodes named "s1"'],
-    ['a name that is none', () => [{ ...server, name: 's 1' }, client], 'names a node "s 1"; names are'],
+    ['two of a name', () => [server, server, client], 'defines two nodes named "s1"'],
+    ['a name that is none', () => [{ ...server, name: 's 1' }, client], 'has the invalid node name "s 1"; use letters'],
     ['a client of another name', () => [server, { ...client, name: 'anna' }], 'calls client 1 "anna"; it must be "c1"'],
-    ['too few clients', () => [server], 'lays out 0 clients instead of 1'],
+    ['too few clients', () => [server], 'defines 0 clients instead of 1'],
     ['a role that is none', () => [{ ...server, role: 'boss' as 'client' }], 'the role "boss"; roles are client'],
     ['no boot', () => [{ name: 's1', role: 'replica' } as unknown as NodeSpec], 'gives s1 no boot function'],
   ])('rejects %s', (_what, nodes, message) => {
@@ -60,7 +60,7 @@ describe('buildNodeLayout', () => {
     ['diskReader', systemOf(() => [server, client], { diskReader: fails })],
   ])('names the place where %s throws', (_what, protocol) => {
     expect(() => buildNodeLayout(protocol, topology)).toThrow(
-      /^mine cannot be laid out: it throws Error: no luck \(.*layout.test.ts/,
+      /^mine cannot list its nodes: it throws Error: no luck \(.*layout.test.ts/,
     );
   });
 

@@ -207,6 +207,6 @@ describe('listed operations', () => {
 
   it('must name a node of the layout', () => {
     const operation = { atUs: 1, node: 'c9', operation: { kind: 'connect' } } as const;
-    expect(() => planned({}, { operations: [operation] })).toThrow("none is named 'c9'");
+    expect(() => planned({}, { operations: [operation] })).toThrow("unknown node 'c9'");
   });
 });
