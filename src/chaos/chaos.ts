@@ -48,8 +48,8 @@ export class Chaos {
   }
 
   /**
-   * Whether the first run guessed wrong about which clients send and which ones faults should hit. If so, that run must
-   * be repeated with the `measured` profile.
+   * The test plan's first run has to guess which clients send messages and which clients faults should hit. Returns
+   * true if the `measured` system profile contradicts that guess, in which case the first run must be repeated.
    */
   hasGuessedWrong(measured: Profile): boolean {
     const guessed = this.#builderOf(this.#guess()).system;
@@ -77,7 +77,8 @@ export class Chaos {
         isReliable: spec.isReliable ?? false,
       }));
     const guess = guessProfile(nodes);
-    // A separate run tests several rooms, so the first run keeps the scenario's rooms.
+    // Clear `takesAnyRoom`, so that the test plan's first run keeps the scenario's rooms. A separate run tests whether
+    // the service supports several rooms.
     const known = earlier?.nodes.map((node) => ({ ...node, takesAnyRoom: false }));
     return { ...guess, nodes: known ?? guess.nodes };
   }

@@ -15,8 +15,8 @@ export function isStated(data: ScenarioFragment, section: string, key: string): 
 }
 
 /**
- * Merges generated values (`drawn`) into those that the user wrote (`stated`). The user's keys take precedence.
- * Generated list entries are appended to the user's list, unless the user has written an empty list.
+ * Merges generated scenario values (`drawn`) into those that the user wrote (`stated`). The user's keys take
+ * precedence. Generated list entries are appended to the user's list, unless the user has written an empty list.
  */
 export function withDrawn(stated: ScenarioFragment, drawn: ScenarioFragment): ScenarioFragment {
   const merged = { ...stated };

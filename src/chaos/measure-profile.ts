@@ -116,8 +116,8 @@ interface Trial {
 }
 
 /**
- * Updates the profile with the result of the run of the tests `names`. That run shows either whether the service
- * supports several rooms, or the largest message size that it delivers.
+ * Updates the system profile with the result of a trial run, which ran the tests `names`. A trial run shows either
+ * whether the service supports several rooms, or the largest message size that it delivers.
  */
 export function withTrial(profile: Profile, names: readonly string[], trial: Trial): Profile {
   if (names.includes(similarRooms.name)) return withTriedRooms(profile, trial.result);
@@ -132,8 +132,9 @@ function withTriedRooms(profile: Profile, trial: RunResult | undefined): Profile
 }
 
 /**
- * Returns a predicate for the nodes to profile. It accepts every node with its own machine. Of the virtual users, it
- * accepts only the first few senders and room members, which are needed if no program instance is a sender or a member.
+ * Returns a predicate for the nodes to include in the system profile. It accepts every node that has its own machine.
+ * Of the virtual users, which share another client's process, it accepts only the first few senders and members of each
+ * room. Tests need those if no other client is a sender or a member.
  */
 export function profiledNodesOf({
   workload,
@@ -184,7 +185,10 @@ function isFinishedJob({ role, program }: RunNode): boolean {
   return role === 'server' && program?.isReady === true && !program.isRunning;
 }
 
-/** `messages` is the trace of the test `single-messages`. */
+/**
+ * Derives one node's entry in the system profile. `messages` is the part of `trace` that belongs to the test
+ * `single-messages`.
+ */
 function profileOfNode(node: RunNode, trace: Trace, messages: Trace): Omit<ProfiledNode, 'isPeer'> {
   const { id, name, program, isReliable = false } = node;
   const has = (what: string, kind: string, entries = trace) =>
@@ -274,7 +278,7 @@ function idleEventsPerSecond(test: Trace): number {
 }
 
 interface CatchUp {
-  /** The client's events, from its first packet until it has caught up. */
+  /** The trace entries of a reconnecting client, from its first packet until it has caught up. */
   readonly entries: Trace;
   /**
    * The client's events per second while offline, measured in its last half second offline. Other nodes are not
@@ -322,8 +326,8 @@ function linksOf(trace: Trace, nodes: readonly RunNode[]): Profile['links'] {
 }
 
 /**
- * Selects the timer durations that look configured, roundest first. Configured values are usually multiples of 50 ms,
- * whereas other durations come from jitter or are the remainder of a longer timer.
+ * Selects the timer durations that look configured: the multiples of 50 ms. Other durations usually come from jitter,
+ * or are the remainder of a longer timer. Durations with fewer significant digits come first, so 30 s precedes 2.5 s.
  */
 function roundestOf(durationsUs: readonly number[]): readonly number[] {
   const digits = (us: number) => String(us).replace(/0+$/, '').length;

@@ -131,8 +131,8 @@ export class AllowedFailures {
 }
 
 /**
- * Returns the nodes that a fault takes down. A deploy, or a fault with the target `it`, takes down only one node at a
- * time. For those, assume the worst case: a node that is not `down` yet.
+ * Returns the nodes that a fault takes down. A rolling deploy takes down only one node at a time, and so does a fault
+ * that hits the node of its trigger event (`it`). For those, assume the worst case: a node that is not `down` yet.
  */
 function victimsOf({ fault: { verb, target }, trigger }: TimedFault, down: readonly string[]): readonly string[] {
   const isOfEvent = target === 'it' && trigger !== undefined;

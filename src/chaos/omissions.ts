@@ -10,7 +10,7 @@ import { largestTriedBytes } from './generators/traffic.ts';
 import { shorteningsOf } from './parameters.ts';
 import type { ScenarioBuilder } from './scenario-builder.ts';
 
-/** One line for each omission. */
+/** Returns one report line for each part of the test plan that was shortened or left out. */
 export function omissionsOf(builder: ScenarioBuilder): readonly string[] {
   const { system } = builder;
   return [
@@ -27,12 +27,12 @@ export function omissionsOf(builder: ScenarioBuilder): readonly string[] {
 function omittedSizes(system: System): readonly string[] {
   const { maxBytes } = system.profile;
   const wantedBytes = largestTriedBytes(system);
-  return maxBytes < wantedBytes ? [`the large messages of later tests have ${maxBytes} bytes, not ${wantedBytes}`] : [];
+  return maxBytes < wantedBytes ? [`tests with large messages use ${maxBytes} bytes instead of ${wantedBytes}`] : [];
 }
 
 function omittedRooms({ rooms, stated, isQueue, takesAnyRoom, profile }: System): readonly string[] {
   if (rooms.length > 1 || stated.rooms || isQueue) return [];
-  if (!takesAnyRoom) return ['no second room: these clients do not subscribe to rooms that tutti chooses'];
+  if (!takesAnyRoom) return ['no second room: the clients do not subscribe to rooms that tutti chooses'];
   return profile.keepsRoomsApart ? [] : ['no second room: no run has shown that the service keeps rooms apart'];
 }
 
@@ -47,9 +47,7 @@ function omittedSteps({ profile }: System): readonly string[] {
     .filter(({ count, total }) => count < total)
     .map(({ name, count, total }) => `${count} of ${total} in ${name}`);
   return [
-    ...(messageSteps.length === 0
-      ? ['no faults at the steps of a message: the first run showed no sends or disk calls for it']
-      : []),
+    ...(messageSteps.length === 0 ? ["no faults at a message's sends and disk calls: the profiling run saw none"] : []),
     ...(samples.length > 0 ? [`faults hit only a sample of the sends and disk calls: ${samples.join(', ')}`] : []),
   ];
 }
@@ -65,5 +63,5 @@ function beyondLimits(builder: ScenarioBuilder): readonly string[] {
   const [first, ...others] = all.filter((test) => !builder.isWithinLimits(test));
   if (first === undefined) return [];
   const names = others.length === 0 ? first.name : `${first.name} and ${others.length} more`;
-  return [`\`limits\` leave no room for ${names}`];
+  return [`\`limits\` are too low to run ${names}`];
 }

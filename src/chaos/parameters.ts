@@ -51,7 +51,7 @@ const fullSizes = { count: 3, backlog: 120 };
 /** If a simulator event takes more CPU time than this, tests send fewer messages. */
 const cheapEventUs = 800;
 
-/** If a short message takes more CPU time than this, each series has fewer messages. */
+/** If a short message takes more CPU time than this, tests send fewer messages in a row. */
 const dearMessageUs = 150_000;
 
 export function usualParameters(profile: Profile, { programs, limits }: Scenario): Parameters {
@@ -67,7 +67,8 @@ export function usualParameters(profile: Profile, { programs, limits }: Scenario
   return {
     pace: 1,
     sizeBytes: usualBodyBytes,
-    // Ends just after a typical retry timer (such as 1 s) fires, so that the next retry is a full period away.
+    // The outage ends just after a typical retry timer (such as 1 s) fires, so that the next retry is a full period
+    // away.
     outageUs: withinLimit(1_020_000),
     shortUs: withinLimit(programs ? 3_300_000 : secondUs),
     failoverUs: withinLimit(programs ? 10 * secondUs : secondUs),
@@ -114,7 +115,10 @@ interface Timed {
 /** Tests use only this many of the system's timers. The rest mostly belong to libraries that never handle messages. */
 const maxTimers = 4;
 
-/** Returns the system's timer durations that cost at most `maxEvents` simulator events to wait for, roundest first. */
+/**
+ * Returns the durations of the system's timers that cost at most `maxEvents` simulator events to wait for, in the order
+ * of `Profile.timersUs`.
+ */
 function timersWithin(maxEvents: number, { profile, scenario }: Timed): readonly number[] {
   const isAffordable = (us: number) => (us / secondUs) * profile.events.idleSecond <= maxEvents;
   return profile.timersUs.filter((us) => us >= secondUs / 2 && us <= scenario.limits.absenceUs && isAffordable(us));
@@ -126,8 +130,8 @@ export function affordableTimers(system: Timed): readonly number[] {
 }
 
 /**
- * The CPU budget for the longest idle period. Its cost is overestimated, because the estimate includes the retries of
- * an offline client.
+ * The CPU time that a test may spend on simulating its longest idle period. The real cost is lower than the estimate
+ * that is compared with this, because the estimate includes the retries of an offline client.
  */
 const maxSilenceCostUs = 40_000_000;
 

@@ -78,12 +78,13 @@ const restartsPerRun = 4;
 interface Grouping {
   readonly maxSize: number;
   /**
-   * The cost limit of the first, second, … group, in multiples of a run's fixed cost. The last number applies to all
-   * later groups.
+   * The CPU cost limit for the tests of the first run, the second run, and so on. The unit is the fixed cost of a run
+   * (booting and final reads). The last number applies to all later runs.
    */
   readonly costsInRuns: readonly number[];
   /**
-   * Whether a test that must be last in its run joins the latest group that has no such test yet, even a full group.
+   * Applies to a test that must be the last in its run. If true, the test is appended to the latest run that does not
+   * yet end with such a test, even if that run has reached its size or cost limit.
    */
   readonly fillsEnds: boolean;
 }
@@ -140,7 +141,8 @@ export class Plan {
     const groups = [profiling.flat(), ...smoke, ...withGaps(rest, share)];
     let randomRuns = 0;
     this.#jobs = groups.map((group, job) =>
-      // The first job after profiling uses the first seed, so a selection that fits into one run matches `tutti run`.
+      // Job 0 profiles the system, and job 1 also gets seed offset 0. So if the selected tests fit into one run, a
+      // search runs them with the same seed as `tutti run`.
       group === undefined ? { randomRun: randomRuns++ } : { names: namesOf(group), seedOffset: Math.max(0, job - 1) },
     );
     this.profilingGroups = profiling.map(namesOf);
@@ -255,8 +257,9 @@ function runCostOf(profile: Profile): number {
 const defaultRandomRuns = 100;
 
 /**
- * Whether a name that the user has given selects this test. It must be the test's stage, or a prefix of the test's name
- * that ends at a slash. For a pair, each side of the `+` is matched separately.
+ * Whether a name that the user has given selects this test. It must be the test's stage (such as `smoke`), its full
+ * name, or its name up to a slash: `crashes` selects `crashes/db2`. For a test with two faults, each side of the `+` is
+ * matched separately.
  */
 export function isMeant({ name, stage }: Pick<PlanEntry, 'name' | 'stage'>, given: string): boolean {
   const parts = name.split('+');
@@ -313,8 +316,8 @@ function laterGroupsOf(builder: ScenarioBuilder, profiling: Group, selection: re
   const stageOf = ({ name, row }: Test): Stage => (taken.has(name) ? 'smoke' : row === pairsRow ? 'pairs' : 'steps');
   const isWanted = (test: Test) =>
     selection?.some((given) => isMeant({ name: test.name, stage: stageOf(test) }, given)) ?? true;
-  // If tests are selected by name, use the largest cost limit. Naming the tests of any one run of the full plan must
-  // put them into a single run again.
+  // If the user selects tests by name, allow the largest cost per run. Tests that share a run in the full plan then
+  // share a run again when the user names exactly those tests.
   const hasOnlyNames = selection?.every((given) => stages.every((stage) => stage !== given)) ?? false;
   const wantedGroupsOf = (all: Group, part: 'smoke' | 'rest') => {
     const grouping = groupingOf(part, builder);
@@ -354,7 +357,8 @@ interface OpenGroup {
 }
 
 /**
- * A test may join only one of the last this many groups, so that it does not run much earlier than its priority says.
+ * A test may be added only to one of the most recent runs, this many at most. Otherwise it could run much earlier than
+ * its priority says.
  */
 const maxOvertakenGroups = 2;
 
@@ -391,7 +395,8 @@ function groupsOf(
     group.virtualUs += script.endUs;
     group.hasEnd ||= script.placeInRun !== 'any';
   }
-  // Tests without faults come first, because after a fault the checker would tolerate a program's exit.
+  // Within a run, put the tests without faults first. Once a fault has happened, the checker would no longer report a
+  // program that exits.
   const placeOf = (test: Test) => {
     const { placeInRun, faults } = builder.scriptOf(test);
     return placeInRun === 'last' ? 2 : Number(faults.length > 0);

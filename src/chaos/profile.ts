@@ -42,8 +42,8 @@ export interface Step {
   /** Set if the step is a send after which the node has reached some of its receivers, but not all. */
   readonly isInFanOut?: true;
   /**
-   * Set for the steps that the smoke tests cover: a program's first disk call of each type, and the send just before
-   * the last receiver of its widest fan-out.
+   * Set if the smoke tests inject a fault at this step. They do so at a program's first disk call of each type. They
+   * also do so where the program sends a message to the most receivers, just before the last receiver gets its copy.
    */
   readonly isBasic?: true;
 }
@@ -61,13 +61,19 @@ export interface Profile {
   readonly reconnectSteps: readonly Step[];
   /** A sample of the disk calls that each server program makes during its first boot. */
   readonly bootSteps: readonly Step[];
-  /** The total numbers of steps that profiling saw. The three lists above hold only a sample of them. */
+  /**
+   * How many sends, receives and disk calls the profiling run saw. `messageSteps`, `reconnectSteps` and `bootSteps`
+   * hold only a sample of them.
+   */
   readonly stepTotals: { readonly message: number; readonly reconnect: number; readonly boot: number };
   /**
    * The time from a restart of all servers until a new message is acknowledged or delivered. Used only for deadlines.
    */
   readonly restartUs: number;
-  /** The durations of the system's own timers, roundest first. Timers of browser clients are not included. */
+  /**
+   * The durations of the timers that the system under test sets, except in browser clients. Durations with fewer
+   * significant digits come first, so 30 s precedes 2.5 s.
+   */
   readonly timersUs: readonly number[];
   /** The largest message body that was delivered, capped if the system has browser clients. */
   readonly maxBytes: number;

@@ -39,7 +39,10 @@ export function maxRandomRunCost({ system: { profile }, limits }: ScenarioBuilde
   return Math.min(affordable + browserStartsOf(profile), limits.events);
 }
 
-/** Seed 1 has no faults, so `tutti run` is a first check of a scenario. */
+/**
+ * Generates the random run for a seed. Seed 1 has no faults, so that a plain `tutti run` checks that the scenario works
+ * at all.
+ */
 export function drawProgramRun(builder: ScenarioBuilder, seed: string): GeneratedScenario {
   const random = RandomStream.ofSeed(seed);
   const isFirst = seed === '1';

@@ -23,7 +23,10 @@ export class RandomStream {
     return new RandomStream(firstWord);
   }
 
-  /** An independent stream. It depends on the name, and not on the values drawn so far. */
+  /**
+   * Returns an independent random stream. Its values depend on this stream's seed and on `name`, but not on how many
+   * values have been drawn so far.
+   */
   fork(name: string): RandomStream {
     return new RandomStream(mix32(this.#key ^ hashText(name)));
   }
@@ -41,7 +44,10 @@ export class RandomStream {
     return items[this.integer(0, items.length - 1)] as Item;
   }
 
-  /** Weights are integers, and at least one is above 0. */
+  /**
+   * Picks an item with a probability proportional to its weight. Weights are integers, and at least one must be above
+   * 0.
+   */
   weighted<Item>(items: readonly (readonly [weight: number, item: Item])[]): Item {
     return this.oneOf(items.flatMap(([weight, item]) => Array<Item>(weight).fill(item)));
   }
@@ -84,7 +90,7 @@ function roundToTwoDigits(value: number): number {
 /** The longest duration that a scenario may have. */
 const maxDurationUs = 100 * 86_400_000_000;
 
-/** A round duration, as scenario files write it. */
+/** Rounds a duration and formats it for a scenario file, such as `20ms`. */
 export function duration(us: number): string {
   return formatDuration(Math.min(roundToTwoDigits(us), maxDurationUs));
 }

@@ -40,7 +40,10 @@ const bytesPerEvent = 1_000;
 /** The cost of each virtual user's login and of each delivery to it, in simulator events. */
 const virtualUserEvents = { login: 10, delivery: 3 };
 
-/** A protocol's deadlines allow for many unlucky elections in a row, and for retries that have backed off. */
+/**
+ * A protocol's deadlines are this many restart times long, to allow for many failed elections in a row and for retries
+ * that have backed off.
+ */
 const deadlineRestarts = 40;
 const maxRestartUs = 20_000_000;
 const minDeadlineUs = 20_000_000;
@@ -195,8 +198,8 @@ export class ScenarioBuilder {
   isWithinLimits(test: Test): boolean {
     const { virtualUs, events } = this.limits;
     const script = this.scriptOf(test);
-    // Never drop a test with virtual users for its cost, because the user has asked for them. If the test exceeds the
-    // event limit, its run reports that.
+    // Never drop a test with virtual users because of its cost, since the user has asked for virtual users. If the test
+    // exceeds the event limit, its run reports that.
     return script.endUs <= virtualUs && (script.world.clients !== undefined || this.costOf(script) <= events);
   }
 

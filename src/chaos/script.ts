@@ -108,7 +108,7 @@ type Request =
 
 export type TimedOperation = ScriptTime & (Broadcasts | Request);
 
-/** A series of messages from each sender. By default the messages are short, and one round trip apart. */
+/** Describes the messages that each sender sends in a row. By default they are short, and one round trip apart. */
 export interface Series {
   readonly count?: number;
   readonly everyUs?: number;
@@ -130,7 +130,7 @@ export interface World {
 }
 
 export interface ScriptOptions {
-  /** Multiplies each number of round trips. */
+  /** The factor by which the script stretches all waits that are measured in round trips. */
   readonly pace: number;
   readonly sizeBytes: number;
   /** The names of the clients that run in a browser. */
@@ -143,8 +143,8 @@ export interface ScriptOptions {
 const minFaultUs = 1_000;
 
 /**
- * The maximum number of messages that a browser client types in one series. It is lower if a non-browser client also
- * sends, because that client can send the bulk.
+ * The maximum number of messages that a browser client sends in a row. The limit is lower (`besidePlain`) if a
+ * non-browser client also sends, because that client can supply most of the traffic.
  */
 const maxSeriesOfPage = { besidePlain: 4, alone: 10 };
 
@@ -242,8 +242,8 @@ export class Script {
   }
 
   /**
-   * Closes the current phase. In a run, the phase ends once its faults have met traffic and the event `until` has
-   * happened.
+   * Closes the current phase of the test script. In a run, the phase ends once its faults have affected some traffic
+   * and the event `until` has happened.
    */
   until(until: PhaseEnd | undefined, patienceUs?: number): void {
     this.#phases.push(this.#withPossibleEnd({ ...this.#now, until, patienceUs }));
@@ -281,8 +281,9 @@ export class Script {
   }
 
   /**
-   * Limits the length of a series for a browser client. Its simulated user waits for each acknowledgement, so a series
-   * that is faster than one message per round trip is cut to the messages that fit into its duration.
+   * Returns how many messages of a series the sender may send, which is limited for a browser client. Its simulated
+   * user waits for each acknowledgement, and so sends at most one message per round trip. A faster series is cut to the
+   * messages that fit into its duration.
    */
   #maxCountOf(sender: Sender, senders: readonly Sender[], { count = 1, everyTrips = 1, isLoad }: Series): number {
     const isPage = ({ client }: Sender) => this.#options.pages.includes(client);
@@ -291,7 +292,7 @@ export class Script {
     return isLoad ? count : Math.min(Math.ceil(count * everyTrips) || count, maxSeriesOfPage.alone);
   }
 
-  /** Sends one message, and returns the name by which a request can change it. */
+  /** Sends one message, and returns a name by which a later edit or deletion can refer to it. */
   sendNamed(
     { client, room }: Sender,
     { sizeBytes, alphabet }: Partial<Pick<Broadcasts, 'sizeBytes' | 'alphabet'>> = {},
@@ -324,7 +325,10 @@ export class Script {
     this.send(senders, { count, everyUs: Math.min(spanUs, this.#options.limits.absenceUs) / count });
   }
 
-  /** Sends until each message of the series is acknowledged, and waits for their deliveries. */
+  /**
+   * Sends a series of messages from each sender, and ends the phase when they have been delivered. Then waits a few
+   * more round trips.
+   */
   talk(senders: readonly Sender[], series: Series = {}, patienceUs?: number): void {
     if (this.#hasOpenEntries) this.nextPhase();
     this.send(senders, series);
@@ -343,7 +347,8 @@ export class Script {
   }
 
   /**
-   * Removes a phase's wait for its own messages if it has none, which happens if `silence` has removed all its senders.
+   * Drops the phase's end condition if it waits for messages that the phase never sends. That happens if `silence` has
+   * removed all its senders.
    */
   #withPossibleEnd(phase: ScriptPhase): ScriptPhase {
     const isVoid = awaitsOwnMessages(phase.until) && this.operations.every((each) => each.phase !== phase.phase);
@@ -362,8 +367,8 @@ export class Script {
   }
 
   /**
-   * Extends the faults that `begin` adds, so that they last at least until the end of the last phase that `during`
-   * closes.
+   * Calls `begin`, which adds faults, and then `during`, which adds phases. The faults stay active at least until the
+   * end of the last phase that `during` closes.
    */
   keep(begin: () => void, during: () => void): void {
     const first = this.faults.length;

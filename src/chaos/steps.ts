@@ -15,12 +15,16 @@ import type { EventData } from './script.ts';
 type Trace = readonly TraceEntry[];
 
 /**
- * For each event type, only this many of the first and of the last events are kept. Those in between are mostly a loop.
+ * If a trace has many sends or disk calls of one type, faults are injected only at this many of the first and of the
+ * last. Those in between are mostly iterations of a loop.
  */
 const stepsAtEachEnd = 2;
 const maxBootSteps = 6;
 
-/** The fan-outs to keep per program. Any others are mostly the same fan-out on another instance. */
+/**
+ * The maximum number of fan-outs (one node sending a message to several others) to test per program. Further ones are
+ * mostly the same fan-out on another instance.
+ */
 const maxFanOuts = 2;
 
 /** An event that can trigger a fault. `kind` is the step's label without its number. */
@@ -43,9 +47,9 @@ interface StepSample {
 }
 
 /**
- * Returns the steps of one message's delivery. `path` holds all events from its sending until its arrival.
- * `earlierPath` holds the same for another message, or is empty. A step that the other message lacks is treated as
- * background traffic, and is left out.
+ * Returns the sends, receives and disk calls (steps) that deliver one message. `path` holds all events from its sending
+ * until its arrival. `earlierPath` holds the same for an earlier message, or is empty. A step that did not also occur
+ * for the earlier message is treated as background traffic, and is left out.
  */
 export function messageStepsOf(path: Trace, earlierPath: Trace, nodes: readonly RunNode[]): StepSample {
   const earlierCounts = new Map(stepsOf(earlierPath, nodes).map(({ series, step }) => [series, step.nth]));
@@ -103,8 +107,8 @@ function stepsOf(entries: Trace, nodes: readonly RunNode[]): readonly TracedStep
     const nth = (counts.get(series) ?? 0) + 1;
     counts.set(series, nth);
     const step = { label: `${effect.kind}-${nth}`, program: programOf(node), event: effect.event, nth };
-    // A packet that a node sends to itself is not a step. It is still counted above, because a fault's trigger counts
-    // it too.
+    // No fault is injected at a packet that a node sends to itself. The packet still counts towards `nth`, because the
+    // fault's trigger counts it at run time too.
     return entry.other === entry.node ? [] : { entry, series, step };
   });
   return counted.map(({ entry, series, step }, index) => {
@@ -156,7 +160,7 @@ function outerSteps(steps: readonly TracedStep[]): readonly TracedStep[] {
 
 /** A series of sends from one node to several others, during which the node receives nothing. */
 interface FanOut {
-  /** The sends that are followed by a send to a new receiver. Never empty. */
+  /** The sends after which a crash would leave some receivers without the message. Never empty. */
   readonly cuts: readonly TracedStep[];
   readonly last: TracedStep;
 }

@@ -30,9 +30,9 @@ export interface Base {
   /** The folder of the baseline checkout, as the user has given it. */
   readonly dir: string;
   /**
-   * The scenario under test, applied to the baseline's programs or protocol, without the `known` findings. If its
-   * operations or faults do not fit the baseline, only `chaos` and the guarantees are kept. So use this field to build
-   * the test plan, and `scenarioOf` for runs.
+   * The scenario under test, applied to the baseline's programs or protocol, without its `known` findings. Use it only
+   * to build the test plan, and use `scenarioOf` for runs: if the scenario's operations or faults do not fit the
+   * baseline, this field keeps only `chaos` and the guarantees.
    */
   readonly prepared: PreparedScenario;
   /** Maps a program's name in the version under test to its name in the baseline. Holds only the names that differ. */
@@ -107,7 +107,11 @@ function fileOf({ scenarioFile, folder = '.' }: PreparedScenario): string {
 function protocolOptionOf({ chosen, scenarioFile }: PreparedScenario): string | undefined {
   if (chosen === undefined) return undefined;
   if (chosen.fingerprint === '')
-    throw InputError.of('--base', 'the protocol was passed as a value, so its file is unknown', 'pass its path');
+    throw InputError.of(
+      '--base',
+      'the protocol was passed as an object, so tutti cannot find its file in the base checkout',
+      'pass its path',
+    );
   const own = scenarioFile && protocolIn(sourceOf(scenarioFile), scenarioFile);
   return own === resolve(chosen.protocolSpecifier) ? undefined : chosen.protocolSpecifier;
 }
@@ -146,15 +150,15 @@ function loadAsStated(change: PreparedScenario, checkouts: Checkouts, option: st
 }
 
 /**
- * Returns the baseline's scenario source. If the baseline lacks the file, the new scenario file is used for both
- * versions. Values of `--set` must never reach the baseline.
+ * Returns the scenario source that describes the baseline. If the baseline checkout lacks the file, the file of the
+ * version under test is used. `--set` values are never included, because they apply only to the version under test.
  */
 function sourceOfBase({ scenarioFile, data, sets }: PreparedScenario, file: string): SourceDocument {
   if (scenarioFile !== undefined) return sourceOf(kindOf(file) === 'file' ? file : scenarioFile);
   const keys = [...systemKeys, ...clusterKeys.map((key) => `topology.${key}`)];
   const setting = sets.find((each) => keys.some((key) => each.startsWith(key)));
   if (setting === undefined) return sourceOfData(data, file);
-  const message = `the scenario has no file, so --set ${setting} would apply to the base too`;
+  const message = `the scenario has no file, so --set ${setting} would change the base version too`;
   throw InputError.of('--base', message, 'write the scenario into a file');
 }
 
@@ -173,7 +177,7 @@ function formerFileOf(scenarioFile: string, checkouts: Checkouts): string | unde
   throw InputError.of(
     '--base',
     `the base has no ${basename(scenarioFile)}, which may be new or a rename of ${removed.join(' or ')}`,
-    `copy the scenario that describes the base to ${expected}`,
+    `copy the scenario file of the base version to ${expected}`,
   );
 }
 
@@ -253,7 +257,11 @@ function checkDiffers(base: PreparedScenario, change: PreparedScenario, isOneChe
   if (!(isOneCheckout || isBuiltIn) || !isDeepStrictEqual(identityOf(base), identityOf(change))) return;
   const cause = isBuiltIn ? `${protocol} comes with tutti` : 'this is the checkout under test';
   const remedy = 'name another checkout of your own code, or change a setting with --set or --mutant';
-  throw InputError.of('--base', `${cause}, so both sides would run the same code with the same settings`, remedy);
+  throw InputError.of(
+    '--base',
+    `${cause}, so both compared versions would run the same code with the same settings`,
+    remedy,
+  );
 }
 
 function systemOf(data: Data): Data {

@@ -9,7 +9,11 @@ import type { ParsedScenario } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
 
-/** @throws SetupError if a browser step has never succeeded, and also fails in a run without the scenario's faults. */
+/**
+ * Checks that the user's `definePage` code works at all.
+ * @throws SetupError if one of its steps, such as `open`, has never succeeded, and also fails in a run without the
+ * scenario's faults.
+ */
 export function rejectBrokenSteps(options: RunOptions, { pages, scenario, hasBrokenClient }: RunDetails): void {
   if (pages.length === 0 || scenario.faults.length === 0 || !hasBrokenClient) return;
   run({ ...options, scenario: { ...scenario, faults: [] }, schedule: scheduleOfSeed(scenario.seed) });
@@ -19,10 +23,9 @@ export function rejectBrokenSteps(options: RunOptions, { pages, scenario, hasBro
 const provenPrograms = new WeakMap<SystemUnderTest, ReadonlySet<string>>();
 
 /**
- * Checks that a failed `open` step is not simply wrong for a user who is logged in. A run without faults calls `open`
- * only for a user who is logged out, so this makes a run whose only fault is one reload. `optionsWith` replaces the
- * scenario's operations and faults.
- *
+ * If a browser client's `open` step has failed, checks whether that step simply cannot handle a user who is already
+ * logged in. A run without faults would not show this, because there the user is always logged out. So this function
+ * makes a run whose only fault is one page reload. `optionsWith` replaces the scenario's operations and faults.
  * @throws SetupError if `open` fails in that run too.
  */
 export function rejectBrokenOpen(

@@ -36,7 +36,7 @@ export interface Build {
 }
 
 export const nodeVersionPattern = /^v\d+\.\d+\.\d+$/;
-/** The display name for the Node.js that runs tutti itself, and the programs that have a `run` key. */
+/** The display name of the Node.js binary that runs both tutti itself and every program with a `run` key. */
 export const ownNodeName = 'Node.js';
 const debianReleasePattern = /^[a-z\d][a-z\d+.-]*=\d[\w.+:~-]*$/;
 

@@ -15,19 +15,21 @@ import { entryFilesOf } from './fingerprint.ts';
 import { isProtocolFile, type PreparedScenario } from './prepare.ts';
 
 /**
- * The real paths of corresponding folders in both checkouts. They are equal if the two sides differ only in options.
+ * The real paths of the corresponding folders in the baseline checkout (`base`) and in the checkout under test
+ * (`change`). They are equal if `--base` compares one checkout with itself under different options.
  */
 export interface Checkouts {
   readonly change: string;
   readonly base: string;
 }
 
-export const checkoutRemedy = 'check out the base, as with `git worktree add ../base main`, then install and build it';
+export const checkoutRemedy =
+  'check out the base version, for example with `git worktree add ../base main`, then install and build it';
 
 /**
- * Finds the folder under test that corresponds to the baseline folder `dir`: the working directory or the repository
- * root. `file` is the scenario or protocol under test. If it is in neither, its own folder is used.
- *
+ * Pairs the baseline folder `dir` with its counterpart in the checkout under test, which is the working directory or
+ * the repository root. `file` is the scenario or protocol under test. If neither contains `file`, the counterpart is
+ * the folder of `file`.
  * @throws InputError if `dir` does not exist, or has no counterpart of the file's folder.
  */
 export function findCheckouts(dir: string, file: string): Checkouts {
@@ -75,21 +77,25 @@ export function checkIsolation(base: PreparedScenario, checkouts: Checkouts): vo
     const path = paths.find((each) => isOfChange(each, checkouts));
     if (path === undefined) return;
     const link = realpathSync(path) === path ? '' : `, through ${path}`;
-    throw InputError.of('--base', `the base would use ${realpathSync(path)} of the change${link}`, remedy);
+    throw InputError.of(
+      '--base',
+      `the base would use ${realpathSync(path)} from the checkout under test${link}`,
+      remedy,
+    );
   };
   reject(
     [...modules, ...(services?.composeFiles ?? []), ...programs.flatMap((program) => pathsOf(program, folder))],
-    'in the base, refer to it by a relative path that stays inside the base checkout',
+    'in the base, refer to this file by a relative path that stays inside the base checkout',
   );
   const packageFolders = [...new Set(modules.flatMap((file) => packageFolderOf(file) ?? []))];
   const projects = programs.flatMap((program) => (program.image ? [] : locate(program, folder).sourceRoot));
   reject(
     [...packageFolders, ...modules.flatMap(resolvedPackagesOf), ...projects],
-    `install the base's own packages in ${checkouts.base}, as with npm ci`,
+    `install the base's own packages in ${checkouts.base}, for example with npm ci`,
   );
   reject(
     [checkouts.base, ...packageFolders].flatMap((each) => linksIn(each, checkouts)),
-    "replace the link with the base's own files",
+    "replace the symbolic link with the base checkout's own files",
   );
   for (const file of modules) checkInstalled(file);
 }
@@ -138,7 +144,7 @@ function entriesOf(folder: string): readonly Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch {
-    // A program cannot read this folder either. It may be the volume of a real container.
+    // Skip an unreadable folder, such as the volume of a real container. A simulated program could not read it either.
     return [];
   }
 }
@@ -185,7 +191,7 @@ function checkInstalled(file: string): void {
   const root = nearestWith('package.json', ancestorsOf(file));
   if (root === undefined || packageFolderOf(file) !== undefined) return;
   const manifest = join(root, 'package.json');
-  // tutti provides its own modules.
+  // The package `tutti` need not be installed in the baseline, because the running tutti supplies it.
   const missing = dependenciesIn(manifest).find((name) => name !== 'tutti');
   if (missing !== undefined)
     throw InputError.of(manifest, `the base needs ${missing}, but has no node_modules`, `run npm ci in ${root}`);

@@ -44,7 +44,10 @@ export function controlsOf(options: RunOptions, ran: JudgedRun, onControlRun?: (
   });
 }
 
-/** Marks the findings that the scenario's `known` list accepts, where deciding that needs a run with fewer faults. */
+/**
+ * Marks findings as waived if the scenario's `known` list accepts them. This handles the entries that accept a finding
+ * only under certain faults, which takes control runs with fewer faults to check.
+ */
 export function withKnownWaivers(result: RunResult, { known }: Scenario, controls: ControlRuns): RunResult {
   return known.length === 0 ? result : waive(result, (finding) => knownWaiver(known, finding, controls));
 }

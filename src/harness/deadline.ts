@@ -1,9 +1,12 @@
 /**
- * A wall-time deadline that also passes when it is interrupted. Runs, shrinking and workers poll it. All deadlines that
- * derive from the same deadline share its interrupt flag, even across threads.
+ * A wall-time deadline, which an interrupt (such as Ctrl-C) makes pass at once. Runs, shrinking and workers poll it.
+ * Deadlines that derive from one another share an interrupt flag, even across threads.
  */
 
-/** Monotonic, equal in all threads, and not replaced by the fake timers of a test. */
+/**
+ * Returns the time in milliseconds from a monotonic clock. It is the same in all threads, and a test's fake timers do
+ * not replace it.
+ */
 export function nowMs(): number {
   return process.uptime() * 1_000;
 }

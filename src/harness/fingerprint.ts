@@ -10,7 +10,7 @@ import type { ProgramPlan } from '../scenario/index.ts';
 import { versionsOf } from '../scenario/programs.ts';
 import { envFileName } from './credentials.ts';
 
-/** 16 hex digits. The order of the sources makes no difference. */
+/** Hashes source files to 16 hex digits. The order of the files makes no difference. */
 export function fingerprintOf(sources: readonly (readonly [name: string, text: string])[]): string {
   const hash = createHash('sha256');
   const portable = sources.map(([name, text]) => [name.replaceAll('\\', '/'), text] as const);

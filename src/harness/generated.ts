@@ -66,7 +66,8 @@ export function withGenerated<Prepared extends Source>(prepared: Prepared, { dat
   const parsed = parseChanged(prepared, data);
   if ('errors' in parsed)
     throw new Error(`chaos generated an invalid scenario from ${prepared.file}: ${parsed.errors[0]?.message}`);
-  // The generated data has no `known`, but its runs are judged with it.
+  // Restore the user's `known` findings. They were removed before the scenario was generated, but still apply to its
+  // runs.
   const scenario = { ...parsed.scenario, isDrawn: true as const, known: prepared.scenario.known };
   return { ...prepared, scenario, data: parsed.data, isGenerated: true };
 }
@@ -112,9 +113,9 @@ export function profileOf(prepared: Source, { onProgress, onNotice, onMilestone 
 }
 
 /**
- * Measures the system profile even if a finding has ended the first run early. That finding may be a known bug, which
- * must not reduce the test plan, so additional runs measure the tests that did not start. Those runs get no verdict,
- * because the search runs their tests again.
+ * Measures the system profile even if a finding has ended the test plan's first run early. The finding may be a known
+ * bug, which must not reduce the test plan. So the tests that did not start are measured in additional runs. Those runs
+ * get no verdict, because the search runs the same tests again.
  */
 export function completeProfile(first: RunDetails, options: RunOptions): Profile {
   const { scenario } = options;
@@ -166,8 +167,8 @@ export function parseChanged({ file, system, chosen, services }: Source, data: u
 }
 
 /**
- * Reports a profiling run's progress with `isHealed: false`, so that the end of its faults is not mistaken for the end
- * of the faults in the real run.
+ * Wraps `onProgress` so that a profiling run always reports `isHealed: false`. Otherwise the caller would conclude that
+ * the faults of the real run have ended.
  */
 function whileProfiling(onProgress: OnProgress): OnProgress {
   return onProgress && ((progress) => onProgress({ ...progress, isHealed: false }));

@@ -136,7 +136,8 @@ interface ModuleEvaluator {
 }
 
 /**
- * A syntax error shows as an `InputError` when the module is evaluated. Unchanged sources are compiled once.
+ * Creates an evaluator for a module and its imports. It compiles a source again only if its text has changed. A syntax
+ * error is thrown as an `InputError` when the module is evaluated.
  */
 function createModuleEvaluator(path: string, source: string): ModuleEvaluator {
   const { createJiti } = loadCompiler();

@@ -57,11 +57,13 @@ export interface ChosenProtocol {
   /** The name or path as the user wrote it. */
   readonly protocolSpecifier: string;
   readonly protocol: Protocol;
-  /** Evaluates its modules again, which resets their variables. */
+  /** Evaluates the protocol's modules again, which resets their variables. */
   readonly reloadProtocol?: () => Protocol;
-  /** Calls of banned APIs while its module was loaded. */
+  /** The calls of banned APIs, such as `Date.now`, that the protocol's module made while it was loaded. */
   readonly contractViolations: readonly ContractViolation[];
-  /** A hash of its code. Undefined for a protocol that comes with tutti, empty if the code is unknown. */
+  /**
+   * A hash of the protocol's code. Undefined for a built-in protocol, and empty if the source code is not available.
+   */
   readonly fingerprint?: string;
 }
 
@@ -90,7 +92,10 @@ export interface PreparedScenario extends ParsedScenario {
   /** Returns each binary and container image that the scenario runs, by name. Reads the files to hash them. */
   binaries(): ReadonlyMap<string, Build>;
   readonly system: SystemUnderTest;
-  /** Undefined if the scenario names its protocol, or has programs. */
+  /**
+   * The protocol that replaces the one that the scenario names. Undefined if nothing replaces it, or if the scenario
+   * runs programs.
+   */
   readonly chosen: ChosenProtocol | undefined;
   readonly mutant: string | undefined;
   /** The values of `--set`, which are already applied to `data`. */
@@ -341,7 +346,10 @@ function unknownMutantErrors(
   return [errorAt(location, message, `mutants are ${known.join(', ')}`)];
 }
 
-/** The error with its position: a `path` of keys in the scenario file, or `where` in the protocol's code. */
+/**
+ * Converts a `SetupError` to an error with a source position: in the scenario file if it has a key `path`, or else in
+ * the protocol's code.
+ */
 export function asScenarioError(error: SetupError, source: ErrorSource): ScenarioError {
   const { screenshot } = error;
   return { ...locateError(error, source), ...(screenshot && { screenshot }) };
@@ -375,13 +383,16 @@ export interface ExtraRunOptions
 }
 
 export interface ExecutedRun extends FinishedRun {
-  /** With `chaos`, the generated scenario. */
+  /** The scenario that was run. If the user's scenario has the key `chaos`, this is the generated scenario. */
   readonly prepared: PreparedScenario;
   /** The result without a timeline and without explanations. `withTimeline` and `withExplanations` add them. */
   readonly result: RunResult;
   /** Repeats the run with fewer fault classes on demand, using the same `onProgress`. */
   readonly controls: ControlRuns;
-  /** Adds the timeline of the first finding in `result`, or in a reordered copy. May repeat the run for its trace. */
+  /**
+   * Adds the timeline of the first finding to `result`, which may be a copy of this run's result with its findings
+   * reordered. May repeat the run to record its trace.
+   */
   withTimeline(result: RunResult): RunResult;
   /** Measures the system profile. Valid only for the test plan's first run, which must have kept its trace. */
   profile(): Profile;
@@ -398,14 +409,14 @@ function controlOptionsOf(prepared: PreparedScenario, script: PreparedScenario['
 }
 
 function notesOf({ ignored, system, isGenerated }: PreparedScenario, { details }: FinishedRun): readonly string[] {
-  // Do not report phases that timed out in a generated test. The test plan sets a timeout only where either outcome is
-  // a valid test.
+  // Report phases that timed out only for hand-written scenarios. A generated test gives a phase a timeout only where
+  // timing out is acceptable.
   const ofPhases = isGenerated ? [] : details.patienceNotes;
   const ofTraffic = details.traffic === undefined ? [] : frequentTrafficLines(details.traffic);
   return [...ignored.map((name) => `${system.name} ignores ${name}`), ...ofPhases, ...ofTraffic];
 }
 
-/** Executes a schedule once. */
+/** Runs the scenario once, with the random decisions that `schedule` gives. */
 export function executePrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): ExecutedRun {
   const { keepsTrace, tracer, keepGoing, onProgress, onNotice, onMilestone } = extra;
   // Generating a scenario takes a profiling run, which may be long.
@@ -423,7 +434,8 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     { tracer, keepsTrace, checkpoints: { every: 1 }, rejectsMisuse: true, superviseRepetition },
   );
   const { result, details } = finished;
-  // Generated scenarios do not need this check, because the test plan begins without faults.
+  // Check for mistakes in the user's browser steps. Generated scenarios skip this, because the test plan begins with a
+  // run without faults, which would show them.
   if (!prepared.isGenerated) rejectBrokenSteps(options, details);
   if (result.verdict !== 'passed')
     rejectBrokenOpen(prepared.system, details, (script) => controlOptionsOf(prepared, script));

@@ -26,7 +26,7 @@ export interface ProtocolModule {
 export function compileProtocol(protocolFile: string): readonly ProtocolModule[] {
   const files = [resolve(protocolFile)];
   const modules: ProtocolModule[] = [];
-  // The list grows during the loop.
+  // The loop appends each newly imported file to `files`, and so visits it too.
   for (const file of files) {
     const path = relative(dirname(protocolFile), file).replaceAll(sep, '/');
     const { code, importedFiles } = compileModule(file, path);

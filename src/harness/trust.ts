@@ -55,8 +55,8 @@ function accessesOf(program: ProgramPlan, folder: string): readonly Access[] {
 }
 
 /**
- * Returns the mounts, binaries, addons and images that a program names. The link targets and interpreters of binaries
- * need no check, because they come from the user's own files.
+ * Returns the mounts, binaries, addons and images that a program names. A binary's symlink target and interpreter are
+ * not listed: the user's own files determine them, so a failure file cannot choose them.
  */
 function namedBy(program: ProgramPlan, folder: string): readonly Access[] {
   const versions = versionsOf(program);
@@ -166,7 +166,7 @@ function refusalOf({ kind, name }: Access): Refusal {
   const [reason, remedy] = {
     path: [
       `${name}, which is outside the project of the current folder, ${resolve()}`,
-      'run tutti in the project that failed, or move the file there; your home folder does not count as a project',
+      'run tutti in the project that the failure file belongs to, or move the file there; your home folder does not count as a project',
     ],
     binary: [
       `the binary ${name}, which is neither in the project nor on the PATH`,

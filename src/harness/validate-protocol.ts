@@ -14,7 +14,7 @@ const line = z.string().regex(/^.+$/);
 const lines = z.array(line);
 const bounds = z.object({ min: z.int(), max: z.int() });
 
-/** `chaos` is a narrower range for generated scenarios. */
+/** The schema of a protocol setting. Its optional key `chaos` gives a narrower range for generated scenarios. */
 const setting = bounds
   .extend({ summary: line, default: z.int(), isDuration: z.boolean().optional(), chaos: bounds.optional() })
   .refine(({ min, max, default: value }) => min <= value && value <= max)
@@ -44,13 +44,13 @@ const protocolSchema = z.object({
   topologyOptions: optional(z.array(z.enum(topologyParts)), `a list of ${topologyParts.join(', ')}`),
   settings: optional(
     z.record(z.string(), setting),
-    'settings by name, each { summary, default, min, max, chaos? } with integers and min <= default <= max',
+    'an object that maps each setting name to { summary, default, min, max, chaos? }, with integers and min <= default <= max',
   ),
   codec: optional(
     z.object({ encode: callable, decode: callable, key: callable.optional() }),
     '{ encode, decode, key? } with functions',
   ),
-  admits: optional(callable, 'a function of a packet and the rights of a client'),
+  admits: optional(callable, 'a function that takes a packet and the rights of a client'),
   diskReader: optional(callable, 'a function of a node'),
   observes: optional(z.array(z.enum(observationNames)), `a list of observations (${observationNames.join(', ')})`),
   model: optional(z.object(), '{ links, failures, faulty, lost, damaged }'),
@@ -58,7 +58,7 @@ const protocolSchema = z.object({
   redundantFiles: optional(lines, 'a list of file names'),
   commands: optional(
     z.partialRecord(z.enum(roles), commands),
-    `lists by role (${roles.join(', ')}) of names or { name, arguments?, followedBy? }, where an argument is a list of values, a function or one of ${commandArgumentKinds.join(', ')}`,
+    `an object that maps roles (${roles.join(', ')}) to lists of commands, each a name or { name, arguments?, followedBy? }, where an argument is a list of values, a function or one of ${commandArgumentKinds.join(', ')}`,
   ),
   positions: optional(z.enum(['consecutive', 'sparse']), 'consecutive or sparse'),
   heartbeats: optional(lines, 'a list of packet kinds'),
@@ -70,14 +70,18 @@ const protocolSchema = z.object({
     z.array(z.object({ name: line, checks: z.object(), create: callable })),
     'a list of { name, summary, checks, create }',
   ),
-  mutants: optional(z.record(name, mutant), 'mutants by name, each { summary, breaks, apply }'),
+  mutants: optional(z.record(name, mutant), 'an object that maps each mutant name to { summary, breaks, apply }'),
 } satisfies Record<keyof Protocol, z.ZodType>);
 
 function optional(schema: z.ZodType, requirement: string): z.ZodType {
   return schema.optional().describe(requirement);
 }
 
-/** `source` is the text of the file, for the line of an error. @throws InputError for the first wrong member. */
+/**
+ * Returns `value` if it is a valid protocol. `source` is the text of its file, which is used to find the line of an
+ * error.
+ * @throws InputError for the first invalid member.
+ */
 export function validateProtocol(value: unknown, file: string, source = ''): Protocol {
   // Return the original object instead of zod's parsed copy, because the protocol's methods may rely on `this`.
   const protocol = value as Protocol;

@@ -18,7 +18,7 @@ async function reportOf(folder: string, ...words: readonly string[]): Promise<Re
 it('tutti plan lists the tests that explore tries, and random runs alternate with those after the smoke tests', async () => {
   const folder = temporaryFolder(files);
   expect((await tutti(folder, ['plan'])).out).toMatch(
-    /loses-power +\d+ +the server acknowledges a message before its sync/,
+    /loses-power +\d+ +the server acknowledges a message before syncing it to disk/,
   );
   const smoke = (await tutti(folder, ['plan', '--list', 'smoke'])).out.trimEnd().split('\n');
   const { exitCode, plans, runs } = await reportOf(folder, 'explore', '--seeds', '14', '--workers', '0');

@@ -1,7 +1,8 @@
 /**
- * Adds message edits and deletions to another test by substituting them for some of that test's messages. Edits and
+ * Adds message edits and deletions to another test, by substituting them for some of that test's messages. Edits and
  * deletions are thus tested under each fault, for example while a receiver is offline, restarts, or loads its history.
- * Each message gets only one pattern of changes, because a later change would hide that an earlier one was missed.
+ * Each message gets only one pattern (a short sequence of edits and deletions), because a later edit would hide that a
+ * receiver has missed an earlier one.
  */
 import { itemAt } from '../../base/lists.ts';
 import type { Broadcasts, MessageChange, Script, ScriptTime, TimedOperation } from '../script.ts';
@@ -16,16 +17,22 @@ export const changes: PlanGenerator = {
 };
 
 interface Pattern {
-  /** If set, every receiver gets the message before the test starts, and these changes are also made before it. */
+  /**
+   * The edits and deletions to make before the test starts. If this is set, the message itself is also sent and
+   * delivered before the test starts.
+   */
   readonly earlier?: readonly MessageChange[];
   /**
-   * The changes made back to back during the test. Without `earlier`, the message itself is sent just before them, so
-   * receivers may not have it yet.
+   * The edits and deletions to make back to back during the test. If `earlier` is unset, the message itself is sent
+   * just before them, so receivers may not have it yet.
    */
   readonly now: readonly MessageChange[];
 }
 
-/** The number of patterns is prime, so that cycling through them gives every sender every pattern. */
+/**
+ * The sequences of edits and deletions that a message can get. Their number is prime, so that cycling through them
+ * gives every sender every sequence.
+ */
 const patterns: readonly Pattern[] = [
   { earlier: [], now: ['edit'] },
   { earlier: [], now: ['delete'] },
@@ -45,14 +52,20 @@ const firstPatterns: readonly Pattern[] = [
   { earlier: ['delete'], now: [] },
 ];
 
-/** A pattern takes about three requests. All patterns of a test together have a budget of `maxEvents` events. */
+/**
+ * Sending a message and editing or deleting it (one pattern) takes about three requests. All patterns of a test
+ * together may cost `maxEvents` simulator events.
+ */
 const requestsPerPattern = 3;
 const maxEvents = 4_000;
 const minPatterns = patterns.length;
 const maxPatterns = 40;
 const maxFirstSenders = 3;
 
-/** One message of a series. */
+/**
+ * A single message that a test would send, and that an edit or deletion may replace. `seriesCount` is the length of the
+ * message series that it belongs to.
+ */
 type Slot = Broadcasts & ScriptTime & { readonly seriesCount: number };
 
 export function hasChanges(system: System): boolean {
@@ -75,7 +88,10 @@ function patternsOf(client: string, all: readonly Pattern[], system: System): re
   return all.filter(({ earlier = [], now }) => [...earlier, ...now].every((kind) => requests.includes(kind)));
 }
 
-/** First writes the test into a throwaway script, to learn which messages must exist before the test begins. */
+/**
+ * Writes the test, with edits and deletions in place of some messages. The test is first written into a throwaway
+ * script, to learn which messages must be sent before it begins.
+ */
 function writeWithChanges(context: Context, test: Test): void {
   const { script, parameters, system } = context;
   const draft = script.draft();
@@ -86,8 +102,8 @@ function writeWithChanges(context: Context, test: Test): void {
   const firsts = [...slotsBySender.values()]
     .slice(0, maxFirstSenders)
     .flatMap((slot) => patternsOf(slot.client, firstPatterns, system).map((each) => [slot, each] as const));
-  // Reverse the order, so that the first changes apply to the newest messages. Even a client that keeps only a short
-  // list still has those.
+  // Send the messages in reverse order, so that the test edits or deletes the newest messages first. Even a client that
+  // keeps only its last few messages still has those.
   const older = [...[...chosen].reverse(), ...firsts].filter(([, { earlier }]) => earlier !== undefined);
   const names = new Map<Slot, string>();
   for (const [slot, { earlier = [], now }] of older) {
@@ -97,7 +113,8 @@ function writeWithChanges(context: Context, test: Test): void {
     script.waitTrips(1 + earlier.length);
   }
   script.until('delivered');
-  // Caches and snapshots are written with a delay, and a fault must find the older versions in them.
+  // A service may update its caches and snapshots with a delay. Wait until they contain the messages sent so far, so
+  // that the test's edits and deletions make them stale.
   script.wait(parameters.shortUs);
   script.nextPhase();
   const earlierPhases = script.phases.length;
@@ -132,8 +149,8 @@ function slotsOf(operations: readonly TimedOperation[]): readonly Slot[] {
 }
 
 /**
- * Chooses the messages to change, evenly spread and in time order, and a pattern for each. The last message is always
- * chosen, because the test's fault often targets it.
+ * Chooses which of a test's messages to edit or delete, evenly spread and in time order, and a pattern of edits and
+ * deletions for each. The last message is always chosen, because the test's fault often targets it.
  */
 function choosePatterns(slots: readonly Slot[], { script, parameters, system }: Context): ReadonlyMap<Slot, Pattern> {
   const able = slots.filter(({ client }) => patternsOf(client, patterns, system).length > 0);
@@ -142,8 +159,8 @@ function choosePatterns(slots: readonly Slot[], { script, parameters, system }: 
   return new Map(
     Array.from({ length: count }, (_, nth) => {
       const slot = itemAt(able, Math.ceil(((nth + 1) * able.length) / count) - 1);
-      // A large message or one with special characters is what its test is about. So it is still sent during the test,
-      // and is changed while it is in flight.
+      // If a message is large or has special characters, sending it is the point of the test. So do not move it before
+      // the test: use only the patterns that edit or delete it while it is in flight.
       const fitting = patterns.filter(({ earlier }) => !script.isSpecial(slot) || earlier === undefined);
       const own = patternsOf(slot.client, fitting, system);
       return [slot, itemAt(own, (count - 1 - nth) % own.length)] as const;

@@ -1,6 +1,7 @@
 /**
- * Builds all tests for a system by combining the generators. Each condition (a lasting fault) and each event (such as a
- * crash) is tested at each injection point. Each event is also paired with each condition on the same message path
+ * Builds all tests for a system by combining the test generators. There are two kinds of faults: conditions, which last
+ * for a while (a stalled link), and events, which happen at one instant (a crash). Each fault is tested at each
+ * injection point, such as "when idle". Each event is also paired with each condition that hits the same message path
  * (pairwise testing: Kuhn et al. 2004).
  */
 import { conditions } from './conditions.ts';
@@ -21,7 +22,10 @@ import type { System } from './system.ts';
 export interface Test {
   /** Such as `crashes-when-idle/db2`, or `is-down/db+reconnects/client`. */
   readonly name: string;
-  /** The test's row in the report's result table: the name of its traffic, condition or event generator, or `pairs`. */
+  /**
+   * The test's row in the report's result table: the name of the generator that made the test, or `pairs` for a test
+   * with two faults.
+   */
   readonly row: string;
   /** The program that the test targets, which is its column in the result table. Undefined if it targets several. */
   readonly program: string | undefined;
@@ -84,19 +88,22 @@ function finish(context: Context, { cause, subject }: Injection): void {
   cause.expose(context, subject);
 }
 
-/** Limits the tests for one condition and one event, because more target combinations mostly repeat the first ones. */
+/**
+ * The maximum number of tests that pair the same two fault types. They differ only in the nodes that they hit, so more
+ * of them would add little.
+ */
 const maxPairsOfKind = 6;
 
 /**
- * Builds tests that overlap two faults, of which one is a lasting condition and the other an event. The second fault
- * begins while the first is active, and ends after it.
+ * Builds tests that overlap two faults: a lasting one (a condition) and a one-time one (an event, such as a crash), in
+ * either order. The second fault begins while the first is active, and ends after it.
  */
 export function pairsOf(firsts: readonly Injection[], seconds: readonly Injection[], system: System): readonly Test[] {
   const all = named(firsts).flatMap((first, row) =>
     named(seconds).flatMap((second, column) => {
       if (!canMeet(first, second, system)) return [];
-      // Pairs in which both faults have the same target come first, and pairs with a repeated instance come last. The
-      // rest are ordered by the sum of their two indexes.
+      // Rank the fault pairs. Pairs whose two faults hit the same target come first. Pairs that hit a further instance
+      // of an already tested program (`isRepeat`) come last. The rest are ordered by `row + column`.
       const isSame = first.subject.label === second.subject.label;
       const repeats = [first, second].filter(({ subject }) => subject.isRepeat).length;
       const place = isSame ? row - firsts.length : row + column;
@@ -104,7 +111,8 @@ export function pairsOf(firsts: readonly Injection[], seconds: readonly Injectio
       return { first, second, place: place + repeats * (firsts.length + seconds.length), placeOfEvent };
     }),
   );
-  // A condition queues up work at the busier node, so on a tie prefer the pair whose event hits that node.
+  // Break ties in favour of the pair whose one-time fault (such as a crash) hits the busier node, because the lasting
+  // fault queues up work there. Busier nodes have a lower `placeOfEvent`.
   all.sort((one, other) => one.place - other.place || one.placeOfEvent - other.placeOfEvent);
   return all.slice(0, maxPairsOfKind).map(({ first, second }) => ({
     name: [first, second].map(({ cause, subject }) => nameOf(cause.name, subject.label)).join('+'),
@@ -117,8 +125,8 @@ export function pairsOf(firsts: readonly Injection[], seconds: readonly Injectio
 }
 
 /**
- * Drops the "current leader" target in favour of named instances. The leader is recognized by its first disk write, and
- * in a pair the condition may block that write.
+ * Removes the faults that target "the current leader", and keeps those that name an instance. The leader is recognized
+ * by its first disk write, and in a test with two faults the other fault may block that write.
  */
 function named(injections: readonly Injection[]): readonly Injection[] {
   const standsForInstance = ({ subject }: Injection) =>
@@ -127,8 +135,8 @@ function named(injections: readonly Injection[]): readonly Injection[] {
 }
 
 function canMeet(first: Injection, second: Injection, system: System): boolean {
-  // A tab action can overlap any other fault, because a user can also act on a page that is offline. But two tab
-  // actions cannot overlap on the same page.
+  // An action on a browser tab, such as a reload, can overlap any other fault, because a user can also act on a page
+  // that is offline. But two such actions cannot overlap on the same page.
   const ofTabs = [first, second].filter(({ cause }) => isOfTabs(cause));
   if (ofTabs.length === 2) return first.subject.label !== second.subject.label;
   if (ofTabs.length === 1) return haveCommonPath(first.subject, second.subject, system);
@@ -156,15 +164,16 @@ function writePair(context: Context, first: Injection, second: Injection): void 
   script.talk(system.fewTalkers);
   if (isEventFirst) writeRecoveryInCondition(context, first, second);
   else writeEventInCondition(context, first, second);
-  // Send a burst of messages just as the condition ends.
+  // Send a burst of messages just as the lasting fault ends.
   const burst = { count: parameters.count, everyTrips: 0.7 };
   script.later(-Math.min(script.now.atUs, burstLeadUs), () => script.send(system.fewTalkers, burst));
   finish(context, isEventFirst ? first : second);
 }
 
 /**
- * The nodes that the event has hit come back with a backlog while the condition is active. Leaves the script's time at
- * the end of the condition.
+ * Injects a one-time fault (`event`), such as a crash, and then a lasting fault (`condition`). The nodes that were hit
+ * first must thus catch up while the lasting fault is active. Advances the script's time to the end of the lasting
+ * fault.
  */
 function writeRecoveryInCondition(context: Context, event: Injection, condition: Injection): void {
   const { script, parameters, system } = context;
@@ -177,13 +186,16 @@ function writeRecoveryInCondition(context: Context, event: Injection, condition:
   const restOfEventUs = script.restUs;
   const lengthUs = restOfEventUs + shortUs;
   condition.cause.begin(context, condition.subject, lengthUs);
-  // Several nodes return one after another, and messages come between them.
+  // If several nodes are down, they return one after another. Send messages between their returns.
   if (restOfEventUs > 0) script.spread(system.fewTalkers, count + 1, 1.05 * restOfEventUs);
   script.later(restOfEventUs + shortUs / 100, () => script.spread(system.fewTalkers, count, shortUs));
   script.wait(lengthUs);
 }
 
-/** Injects the event while the condition has work queued up. Leaves the script's time at the end of the condition. */
+/**
+ * Injects a one-time fault (`event`), such as a crash, while a lasting fault (`condition`) has made work queue up.
+ * Advances the script's time to the end of the lasting fault.
+ */
 function writeEventInCondition(context: Context, condition: Injection, event: Injection): void {
   const { script, parameters, system } = context;
   const { count, shortUs } = parameters;

@@ -22,7 +22,11 @@ function specsOf(program: string | undefined, { declared }: System): readonly Co
   return (role === undefined ? [] : (declared.commands?.[role] ?? [])).filter((spec) => typeof spec !== 'string');
 }
 
-/** `round` counts from 0. Odd rounds undo what even ones have changed, where an argument allows that. */
+/**
+ * Adds an operator command, and its follow-up command if it has one, to the test script. `round` counts from 0 and
+ * selects the argument values. For example, an even round names the last shard and an odd round the first, so each
+ * round undoes the previous one.
+ */
 export function giveCommand({ script, parameters, system }: Context, node: string, spec: CommandSpec, round: number) {
   const request = ({ name, arguments: kinds }: CommandSpec) => {
     const entries = Object.entries(kinds ?? {}).map(([key, kind]) => [key, argumentOf(kind, round, system)]);

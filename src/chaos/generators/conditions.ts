@@ -38,9 +38,9 @@ function canBeSplitOff({ name, isPeer }: ProfiledNode, { profile }: System): boo
 }
 
 /**
- * Partitions a server from the other servers, while its clients still reach it. A peer is isolated from all nodes.
- * Servers marked `reliable` must end up on the other side too, but no fault may name them. So in that case the fault
- * isolates the target together with the clients.
+ * Partitions a server from the other servers, while its clients still reach it. A peer-to-peer node is isolated from
+ * all nodes. A fault may not name servers that are marked `reliable`. If there are any, the partition is written the
+ * other way round: it separates the target and the clients from all other nodes.
  */
 export function splitOff(
   { script, system }: Context,
@@ -79,7 +79,7 @@ export const conditions = [
 
   defineCondition({
     name: 'is-away',
-    seededBug: 'a client whose session has expired gets no catch-up',
+    seededBug: 'a client whose session has expired never gets the messages that it missed',
     classes: ['disconnects'],
     stopsNodes: true,
     subjects: (system) =>
@@ -239,8 +239,8 @@ export const conditions = [
     classes: ['tabs'],
     stopsNodes: true,
     subjects: (system) => withPeers(pages(system), system),
-    // Last twice as long, because a page may wait a minute before it reacts to being hidden. This costs little CPU
-    // time.
+    // Hide the tab for twice the length of a long outage, because a page may wait a minute before it reacts to being
+    // hidden. The wait costs little CPU time.
     lengthUs: ({ longUs }) => 2 * longUs,
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'hide-tab', target, forUs }),
   }),

@@ -1,7 +1,9 @@
 /**
- * The types of the generators from which tests are built. A test is one of: traffic without faults; a lasting condition
- * or an event at an injection point; or a pair of a condition and an event. No generator is specific to a product or a
- * known bug, or depends on another generator.
+ * The types of the generators from which tests are built. There are three kinds of tests:
+ * - traffic without faults;
+ * - one fault, either lasting (a condition) or one-time (an event), at an injection point such as "when idle";
+ * - a condition and an event that overlap.
+ * No generator is specific to a product or a known bug, or depends on another generator.
  */
 import type { FaultClass } from '../../scenario/index.ts';
 import type { Parameters } from '../parameters.ts';
@@ -65,11 +67,14 @@ export interface Cause<Name extends string = string> extends PlanGenerator<Name>
   readonly onlyDelays?: true;
   /** The event is a request such as a join, not a fault, so a send or a disk call cannot trigger it. */
   readonly isRequest?: true;
-  /** The event changes the system permanently, so it happens only once, in the last test of a run. */
+  /** The fault changes the system permanently, so it is injected only once, in the last test of a run. */
   readonly isFinal?: true;
   /** Returns the nodes or links that the generator can hit, or an empty list if it does not apply to this system. */
   subjects(system: System): readonly Subject[];
-  /** The usual length of the condition, or of the outage after the event. */
+  /**
+   * How long the fault usually lasts. For a one-time fault such as a crash, this is the length of the outage that
+   * follows.
+   */
   lengthUs(parameters: Parameters): number;
   /** Starts the condition or event at the script's current time, without advancing that time. */
   begin(context: Context, subject: Subject, lengthUs: number): void;
@@ -84,7 +89,7 @@ export function isOfTabs({ classes }: Cause): boolean {
   return classes.includes('tabs');
 }
 
-/** A condition or an event, with the nodes that it hits. */
+/** A fault type (`cause`), together with the nodes or the link that it hits (`subject`). */
 export interface Injection {
   readonly cause: Cause;
   readonly subject: Subject;

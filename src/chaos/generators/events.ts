@@ -245,7 +245,7 @@ export const events = [
 
   defineEvent({
     name: 'loses-power',
-    seededBug: 'the server acknowledges a message before its sync',
+    seededBug: 'the server acknowledges a message before syncing it to disk',
     classes: ['power-loss'],
     cutsFanOuts: true,
     stopsNodes: true,
@@ -275,7 +275,7 @@ export const events = [
       });
     },
     lengthUs: noOutage,
-    // Each command runs twice, so that the second run meets the finished or unfinished work of the first.
+    // Send each operator command twice, to test it on the state that its first execution has left or is still changing.
     begin(context, { nodes, program }) {
       const { script, parameters, system } = context;
       const specs = commandsOf(program, system).flatMap((spec) => [spec, spec]);
@@ -329,11 +329,13 @@ export const events = [
     subjects: (system) => servers(system, ({ syncs }) => syncs),
     lengthUs: outage,
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'failing-syncs', target, forUs }),
-    // The page cache hides the lost write until a power loss. Skip this for a replicated program: a restart would hide
-    // a hung replica, and the other replicas have the messages anyway.
+    // After a failed sync, the page cache still holds the data, so add a power loss to reveal that it is not on disk.
+    // Skip this for a replicated program: a restart would hide a hung replica, and the other replicas have the messages
+    // anyway.
     expose({ script, system, parameters }, { nodes, program = '' }) {
       if (!system.allows('power-loss') || system.isReplicated(program)) return;
-      // The error may end the server, which then starts again. It may also reject all writes until its restart.
+      // Wait for a possible restart: after the disk error, the server may exit, or reject all writes until it is
+      // restarted.
       script.wait(2 * parameters.outageUs);
       script.until('healed');
       script.talk(system.oneSender, {}, parameters.shortUs);
@@ -351,7 +353,8 @@ export const events = [
       const [from, to] = endsOf(link);
       const reset = () => script.fault({ verb: 'reset', target: { from, to } });
       reset();
-      // Each reset hits a different connection. Reset several, because any of them may be the receive-only connection.
+      // A link may have several connections, and each reset hits a different one. Reset several, so as to hit a
+      // connection on which the other end only reads, and so never notices the reset.
       for (let further = 1; further < maxConnectionsPerLink; further++) script.optional(reset);
     },
   }),
@@ -386,7 +389,7 @@ export const events = [
 
   defineEvent({
     name: 'joins',
-    seededBug: 'the server keeps using the list of rooms from the login',
+    seededBug: 'the server ignores rooms that a client joins after its login',
     classes: [],
     isRequest: true,
     isFinal: true,
@@ -408,14 +411,14 @@ export const events = [
 
   defineEvent({
     name: 'never-returns',
-    seededBug: 'a client keeps trying the one server that it has chosen',
+    seededBug: 'a client keeps trying a dead server instead of another one',
     classes: [],
     stopsNodes: true,
     isFinal: true,
     subjects: (system) => (system.allows('power-loss') || system.allows('crashes') ? losses(system) : []),
     lengthUs: ({ longUs }) => longUs,
     begin({ script, system }, { target }) {
-      // A power loss is the harder fault: it resets no connection.
+      // Prefer a power loss to a crash. It is harder to detect, because the other nodes get no connection reset.
       const verb = system.allows('power-loss') ? 'power-loss' : 'crash';
       script.fault({ verb, target, forUs: Number.POSITIVE_INFINITY });
     },
@@ -423,14 +426,15 @@ export const events = [
 
   defineEvent({
     name: 'is-upgraded',
-    seededBug: 'the next version converts the log at its first start, and cannot read the result',
+    seededBug: 'an upgraded server converts the log at its first start, and cannot read the result',
     classes: ['deploys'],
     stopsNodes: true,
     isFinal: true,
     subjects: upgrades,
     lengthUs: outage,
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'upgrade', target, forUs }),
-    // The next version may convert its files at its first start, and read the result only at its second.
+    // The upgraded program may convert its files at its first start, and read the converted files only at its second
+    // start.
     expose({ script, system, parameters: { outageUs, count } }, { nodes }) {
       script.wait(2 * outageUs);
       script.fault({ verb: 'deploy', target: nodes, forUs: outageUs });
@@ -458,7 +462,8 @@ export const events = [
     isFinal: true,
     subjects: (system) => (system.scenario.model.damaged > 0 ? disks(system) : []),
     lengthUs: noOutage,
-    // Bit rot never hits the sectors of the last sync, so first fill the log with enough older data.
+    // Simulated bit rot never corrupts the most recently synced sectors, so first fill the server's log with enough
+    // older data.
     begin({ script, system, parameters: { count, outageUs, largeBytes } }, { target }) {
       script.send(system.oneSender, { count: 2 * count, sizeBytes: Math.min(largeBytes, 1_000) });
       script.later(outageUs, () => script.fault({ verb: 'rot', target }));

@@ -68,7 +68,7 @@ function writeInTraffic(
 
 export const inTraffic = defineInjectionPoint({
   name: 'in-traffic',
-  seededBug: 'a server acknowledges the messages that come while its back end restarts',
+  seededBug: 'a server acknowledges and loses messages while its back end restarts',
   classes: [],
   variants: once,
   write: (context, injection) => writeInTraffic(context, injection),
@@ -85,9 +85,10 @@ function beginWithMessages(context: Context, injection: Injection, senders: read
 
 export const whenIdle = defineInjectionPoint({
   name: 'when-idle',
-  seededBug: 'the server writes an acknowledged message only with the next one',
+  seededBug: 'the server stores an acknowledged message only when the next one arrives',
   classes: [],
-  // Only faults that stop a node, and events on a link, have an effect on an idle system.
+  // Without traffic, only two kinds of faults have an effect: those that stop a node, and one-time faults of a link,
+  // such as a reset.
   variants: ({ cause, subject }) =>
     onceIf(cause.stopsNodes === true || (cause.role === 'event' && subject.peer !== undefined)),
   // The fault comes after the last acknowledgement, so that no later sync or retry can hide a loss.
@@ -104,8 +105,9 @@ function stepsOf(injection: Injection, steps: readonly Step[], system: System) {
   const { program, peer } = injection.subject;
   const isOfOneProgram = program !== undefined;
   const cutsFanOuts = injection.cause.cutsFanOuts && isOfOneProgram;
-  // A link fault is tried at every send. A node fault is tried only at the last send of each handler, except that a
-  // crash is also tried in the middle of a fan-out.
+  // Choose the steps that trigger the fault. For a link fault, use every send. For a node fault, skip a send if its
+  // handler goes on to send or write more. A crash also uses the sends in the middle of a fan-out, so that only some
+  // receivers get the message.
   const isDistinct = (step: Step) => !step.isInsideHandler || (step.isInFanOut && cutsFanOuts);
   return (peer === undefined ? steps.filter(isDistinct) : steps).flatMap((step) => {
     const subject = isRepeatable(injection) ? atStep(injection.subject, step, system) : undefined;
@@ -115,13 +117,16 @@ function stepsOf(injection: Injection, steps: readonly Step[], system: System) {
   });
 }
 
-/** How long to wait for a second message to overtake the delayed one. A lock may legitimately prevent overtaking. */
+/**
+ * How long a test waits for a later message to overtake a message that a fault delays. The wait is limited because a
+ * correct service may prevent overtaking, for example with a lock.
+ */
 const overtakingPatienceUs = 2_000_000;
 
 /**
- * Calls `send`, and injects the fault when the resulting traffic reaches the step `trigger`. While a lasting fault
- * blocks that step, all senders send a message. A fault that only delays ends as soon as those messages have arrived,
- * before a timeout could hide the race.
+ * Calls `send`, and injects the fault when the resulting traffic causes the send, receive or disk call that `trigger`
+ * names. If the fault is a lasting one, all senders send another message while it is active. A fault that only delays
+ * traffic ends as soon as those other messages have arrived, because a timeout in the service could hide the race.
  */
 function beginAtStep(
   context: Context,
@@ -186,7 +191,10 @@ function writeWithOldMessages(context: Context, injection: Injection, lengthUs: 
 
 const aroundTimerUs = 3_000;
 
-/** Returns all sequences of `length` outages, where messages are sent during an outage (`busy`) or not (`quiet`). */
+/**
+ * Returns all sequences of `length` labels, one label per outage. Clients send messages during a `busy` outage, and
+ * none during a `quiet` one.
+ */
 function sequencesOf(length: number): readonly (readonly ('quiet' | 'busy')[])[] {
   if (length === 0) return [[]];
   return sequencesOf(length - 1).flatMap((rest) => [['quiet', ...rest] as const, ['busy', ...rest] as const]);
@@ -228,7 +236,7 @@ export const injectionPoints = [
 
   defineInjectionPoint({
     name: 'at-each-step',
-    seededBug: 'the server stores a message and its key in two writes',
+    seededBug: 'the server stores a message and its idempotency key in separate writes',
     classes: [],
     variants: (injection, system) => stepsOf(injection, system.profile.messageSteps, system),
     write: (context, _, { step, aimed }) => writeAtStep(context, aimed, step),
@@ -248,7 +256,8 @@ export const injectionPoints = [
       const { script, parameters, system } = context;
       const { count, outageUs } = parameters;
       const isCheap = injection.subject.hasClient || injection.cause.stopsNodes === undefined;
-      // One node's fault harms the other nodes only in a narrow race, so use more rounds if rounds are cheap.
+      // Repeat the fault more often if that costs little CPU time, because a fault of one node may harm other nodes
+      // only in a narrow race.
       const rounds = count * (isCheap ? Math.min(4, 2 * injection.subject.nodes.length) : 1);
       for (let round = 0; round < rounds; round++) {
         script.send(round % 2 === 0 ? system.fewTalkers : system.senders, { count: count + 1, everyTrips: 0.5 });
@@ -295,7 +304,7 @@ export const injectionPoints = [
 
   defineInjectionPoint({
     name: 'in-a-reconnect',
-    seededBug: 'a client saves the newest position at its login, before it has caught up',
+    seededBug: 'a client advances its read position at login, before it has caught up',
     classes: ['disconnects'],
     variants(injection, system) {
       const client = injection.subject.nodes.find((name) => system.node(name)?.isClient);
@@ -325,7 +334,7 @@ export const injectionPoints = [
 
   defineInjectionPoint({
     name: 'for-each-length',
-    seededBug: 'a session lasts longer than the buffer from which it resumes',
+    seededBug: 'a session can be resumed after its buffered messages have expired',
     classes: [],
     variants: (injection, system) =>
       isLastingCondition(injection) ? ladderOf(system).map((us) => ({ label: formatDuration(us), us })) : [],
@@ -338,7 +347,7 @@ export const injectionPoints = [
   defineInjectionPoint({
     // No client sends during the failovers, so every disk sync belongs to an election.
     name: 'in-a-failover',
-    seededBug: 'a server saves its new role in two writes',
+    seededBug: 'a failover saves the new role in two writes, which a crash can separate',
     classes: ['network'],
     variants(injection, system) {
       const { program = '', atWork, peer } = injection.subject;
@@ -360,8 +369,8 @@ export const injectionPoints = [
   }),
 
   defineInjectionPoint({
-    // The duration of the command is unknown, so each round waits four times as long as the previous one before the
-    // fault.
+    // It is not known how long the operator command takes. So try several delays between the command and the fault,
+    // each four times as long as the previous one.
     name: 'during-a-command',
     seededBug: 'a compaction removes the old log before the new one is complete',
     classes: [],
@@ -377,7 +386,8 @@ export const injectionPoints = [
         script.send(system.oneSender, { count: 2 });
         script.waitTrips(2);
         giveCommand(context, itemAt(injection.subject.nodes, 0), spec, round);
-        // The last round gives the command time to finish, and sends messages that meet the state it leaves.
+        // In the last round, let the operator command finish before the fault, and send messages meanwhile, to test the
+        // state that the command leaves behind.
         if (round === 5) script.spread(system.senders, parameters.count, outageUs / 2);
         script.wait(round === 5 ? outageUs : 4 ** round * 1_000);
         begin(context, injection);
@@ -405,7 +415,7 @@ export const injectionPoints = [
 
   defineInjectionPoint({
     name: 'after-a-silence',
-    seededBug: 'a client that has been quiet for minutes gets no catch-up',
+    seededBug: 'a client that was idle for minutes never gets the messages that it missed',
     classes: [],
     variants: (injection) => onceIf(isRepeatableEvent(injection) && injection.subject.hasClient),
     write(context, injection) {
@@ -420,10 +430,10 @@ export const injectionPoints = [
   }),
 
   defineInjectionPoint({
-    // The system may start the timer at any stage of a message's delivery, so try just before and just after it
-    // expires.
+    // Injects the fault just before or just after one of the system's timers expires. Both are tried, because it is not
+    // known at which stage of a message's delivery the system starts the timer.
     name: 'around-a-timer',
-    seededBug: 'a timer cleans up after a client that has just returned',
+    seededBug: 'a cleanup timer removes a client that has just reconnected',
     classes: [],
     variants(injection, system) {
       const timersUs = isRepeatableEvent(injection) && injection.cause.stopsNodes ? affordableTimers(system) : [];
@@ -445,7 +455,8 @@ export const injectionPoints = [
   }),
 
   defineInjectionPoint({
-    // Minimal protocol settings, a backlog and failovers make it likely that the code reaches its `sometimes` branches.
+    // Targets the rare branches that the code under test marks with `sometimes`. Minimal protocol settings, a backlog
+    // and failovers make the code more likely to reach them.
     name: 'at-a-rare-branch',
     seededBug: 'a rare code path empties both copies of a log before it rewrites them',
     classes: [],

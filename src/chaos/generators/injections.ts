@@ -1,4 +1,7 @@
-/** Helpers for injection points. An injection is a condition or an event, together with the nodes that it hits. */
+/**
+ * Helpers for deciding when a test injects its fault. An `Injection` is a fault type together with the nodes that it
+ * hits.
+ */
 import type { Sender } from '../script.ts';
 import type { Context, Injection } from './define.ts';
 import type { Subject } from './subjects.ts';
@@ -29,8 +32,9 @@ export function isOfClients({ hasClient, peer }: Subject): boolean {
 }
 
 /**
- * Returns the senders that the fault does not hit, or all senders if it hits every one. A fault on a link between peers
- * also gets all senders, because that link may carry only the messages of its two ends.
+ * Returns the senders that the fault does not hit, or all senders if it hits every one. For a fault on a link between
+ * two peer-to-peer nodes, also returns all senders, because that link may carry only messages that those two nodes
+ * send.
  */
 export function peersOf({ subject }: Injection, senders: readonly Sender[]): readonly Sender[] {
   if (subject.peer !== undefined && !subject.hasClient) return senders;
@@ -61,8 +65,8 @@ export function sparesSender(injection: Injection, senders: readonly Sender[]): 
 }
 
 /**
- * Starts the fault and calls `send`. If the fault hits only clients and spares a sender, it lasts at least until the
- * first acknowledgement, so that those clients have a message to catch up on.
+ * Starts the fault and calls `send`. If the fault hits only clients and leaves a sender unaffected, it lasts at least
+ * until a message is acknowledged. The affected clients then have a message to catch up on.
  */
 export function beginInTraffic(context: Context, injection: Injection, lengthUs: number, send: () => void): void {
   const { script, system } = context;

@@ -19,7 +19,8 @@ interface Load {
   readonly count: number;
   readonly sizeBytes?: number;
   /**
-   * The minimum duration of a lasting fault, which also continues until the load is acknowledged. Default: `outageUs`.
+   * The minimum duration of a lasting fault. The fault also stays active until the load's messages are acknowledged.
+   * Default: `outageUs`.
    */
   readonly lengthUs?: number;
   readonly endsRun: boolean;
@@ -60,8 +61,9 @@ function defineLoad<Name extends string>(
         // In a replicated program, first give the other instances time to take over.
         script.wait(system.isReplicated(injection.subject.program ?? '') ? failoverUs : outageUs / 10);
         script.send(peers, series);
-        // A server fault may legitimately block or reject the load, so that wait has a timeout. An offline client must
-        // not block other senders, so that wait has none.
+        // Wait until the load's messages are acknowledged. Under a server fault the wait has a timeout, because a
+        // correct service may block or reject them. If only other clients are offline, it has none, because they must
+        // not block the senders.
         if (!isSpared) script.until('acknowledged', shortUs);
         else
           script.until('acknowledged', injection.cause.classes.includes('disconnects') ? undefined : blockedPatienceUs);
@@ -89,7 +91,10 @@ function briefStallUs({ parameters: { shortUs, longUs }, system }: Context): num
   return hasDeliveryDeadline ? Math.min(longUs, shortUs + 2 * deliveryUs) : shortUs;
 }
 
-/** Only lasting faults and events that stop a node are tested under load. Other events do not depend on data volume. */
+/**
+ * Whether the fault is tested under heavy load. Lasting faults and faults that stop a node are. The effect of other
+ * faults does not depend on the data volume.
+ */
 const takesLoad = (injection: Injection) =>
   isLastingCondition(injection) || (isRepeatable(injection) && !!injection.cause.stopsNodes);
 const takesExtremeLoad = (injection: Injection) => isLastingCondition(injection) && isOfClients(injection.subject);
@@ -109,7 +114,7 @@ export const withABacklog = defineLoad(
 export const withMegabytes = defineLoad(
   { name: 'with-megabytes', seededBug: 'at startup, the server reads only the first megabytes of its log' },
   (injection, { hasPrograms }) => takesLoad(injection) && (hasPrograms || isOfClients(injection.subject)),
-  // The buffers of a busy connection grow to 3 MB.
+  // Send more than the socket buffers of a busy connection can hold, which is 3 MB.
   (context) => ({ ...loadOfBytes(3_600_000, context), lengthUs: briefStallUs(context) }),
 );
 
@@ -138,8 +143,8 @@ export const withManyWriters = defineInjectionPoint({
     if (needsVirtualUsers) script.world = { ...script.world, clients: writers.length };
     const series = { count: Math.ceil((20 * count) / writers.length), everyUs: 0 };
     const isCondition = injection.cause.role === 'condition';
-    // An event hits the writers' requests in flight, and their retries then mix with new requests. A lasting fault
-    // starts first, so that the requests queue up.
+    // Before a one-time fault such as a crash, start sending, so that it hits requests in flight and their retries mix
+    // with new requests. A lasting fault instead starts before the requests, so that they queue up.
     if (!isCondition) {
       script.send(writers, series);
       script.until('first-acknowledged');
@@ -158,8 +163,8 @@ export const withVirtualUsers = defineInjectionPoint({
   classes: [],
   variants(injection, system) {
     const { cause, subject } = injection;
-    // Skip an event that hits one user, because more users do not make it harder. Keep a lasting fault of one user,
-    // because it may block all the others.
+    // Skip a one-time fault, such as a crash, that hits a single user: additional users do not make it harder to
+    // handle. Keep a lasting fault of a single user, because one stuck user may block all the others.
     const isOfOneUser = isOfClients(subject) && subject.program !== undefined;
     const matters = !subject.isRepeat && !(isOfOneUser && cause.role === 'event');
     return onceIf(system.virtualUserPrograms.length > 0 && isRepeatable(injection) && matters);

@@ -1,5 +1,6 @@
 /**
- * Groups the tests that differ only in target or variant into kinds, and orders them by the table in `priorities.ts`.
+ * Groups tests into kinds, and orders the kinds by the table in `priorities.ts`. The tests of one kind, such as
+ * `crashes-when-idle`, differ only in their target or variant.
  */
 import { changes, hasChanges, withChanges } from './changes.ts';
 import { causes, injectionsOf, kindAt, pairsOf, type Test, testsAt, trafficTests } from './combine.ts';
@@ -12,15 +13,20 @@ import type { System } from './system.ts';
 import { similarRooms, traffic } from './traffic.ts';
 
 /**
- * Spreads out tests of the same kind: the next one moves back this many positions for each unit of the previous one's
- * cost. The unit is one restart of all servers.
+ * Keeps expensive tests of the same kind apart in the test plan. If a test costs as much CPU time as N restarts of all
+ * servers, the next test of its kind comes N times this many positions later.
  */
 const placesPerRestart = 2.5;
 
-/** In the smoke tests, the same test for the next program or the next seed comes this many positions later. */
+/**
+ * The distance, in positions of the smoke test order, between a test and its repetition for another program or seed.
+ */
 const placesPerRound = 12;
 
-/** Tests without faults find fewer bugs than the best fault tests, so their ranks start here. */
+/**
+ * The best rank that a test without faults can have; lower ranks run earlier. Such tests find fewer bugs than the best
+ * fault tests.
+ */
 const firstRankOfTraffic = 8;
 
 export interface Kind {
@@ -63,8 +69,9 @@ export function keepTests(kinds: readonly Kind[], isKept: (test: Test) => boolea
 }
 
 /**
- * Returns a generator's rank. The browser tab generators are ranked among themselves, so they come early if they apply.
- * They are last in their list, so that they do not shift the ranks of the other generators.
+ * Returns the rank of a fault generator, which follows from its position in `events` or `conditions`. Lower ranks run
+ * earlier. Browser tab faults are listed last, so that they do not shift the other ranks. Their position is counted
+ * only among tab faults, so that they still run early.
  */
 function placeOf(cause: Cause): number {
   const list: readonly Cause[] = cause.role === 'event' ? events : conditions;
@@ -72,9 +79,9 @@ function placeOf(cause: Cause): number {
 }
 
 /**
- * Whether a test kind gets a variant with edits and deletions. Tests of requests do not, because a leave or a kick may
- * remove the sender from its room. Neither does the test of similar rooms, because each room would need its own earlier
- * messages.
+ * Whether a test kind gets a variant in which messages are edited and deleted. Two groups do not:
+ * - tests of requests such as a leave or a kick, because those may remove the sender from its room;
+ * - the test with similar room names, because each room would need its own messages to edit.
  */
 function takesChanges({ name }: Kind): boolean {
   const isOfRequest = causes.some((cause) => cause.isRequest && cause.name === name);
@@ -95,8 +102,9 @@ function isForEachProgram({ smoke }: Priority): boolean {
 }
 
 /**
- * Returns the priority table for this system. With browser clients, a message costs a hundred times as much CPU time.
- * So of the general rows, only those that run against every program stay in the smoke tests, with a single seed.
+ * Returns the table that orders this system's tests. With browser clients, a message costs a hundred times as much CPU
+ * time, so there are fewer smoke tests. The browser-specific rows (`needsPages`) are kept. Any other row gives smoke
+ * tests only if it runs against every program, and then with a single seed.
  */
 function prioritiesOf({ pages }: System): readonly Priority[] {
   if (pages.length === 0) return priorities.filter(({ needsPages }) => !needsPages);

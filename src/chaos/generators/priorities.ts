@@ -18,9 +18,13 @@ type PairName = `${ConditionName}+${EventName}` | `${EventName}+${ConditionName}
 export interface Priority {
   readonly kind: SingleName | `${SingleName}+changes` | PairName;
   /**
-   * Selects the tests of this kind that are smoke tests: the first N, all, the first for each program, or those at each
-   * program's most important steps (`Step.isBasic`). A row without `smoke` orders its kind among the tests that follow
-   * the smoke tests.
+   * Selects which tests of this kind are smoke tests:
+   * - a number N: the first N tests;
+   * - `all`: every test;
+   * - `each-program`: the first test for each program;
+   * - `basic-steps`: the tests whose fault is triggered by a program's most important sends and disk calls
+   *   (`Step.isBasic`).
+   * If unset, the row only gives the kind's position among the tests that follow the smoke tests.
    */
   readonly smoke?: number | 'all' | 'each-program' | 'basic-steps';
   /** Only tests that hit a client program can become smoke tests. */
@@ -32,11 +36,12 @@ export interface Priority {
 }
 
 /**
- * A test kind may have several rows. The first applicable row with `smoke` counts, and so does the first without it.
+ * The test kinds in the order in which they run. A kind may have several rows. Its first applicable row with `smoke`
+ * places its smoke tests, and its first row without `smoke` places its remaining tests.
  */
 export const priorities: readonly Priority[] = [
-  // With browser clients, most bugs are in the client. In each pair of faults, a message is still unacknowledged when
-  // the user acts.
+  // If a system has browser clients, most bugs are in the browser code, so these tests come first. The tests with two
+  // faults make sure that a message is still unacknowledged when the user acts, for example by reloading.
   { kind: 'reloads', smoke: 'each-program', needsPages: true },
   { kind: 'link-fails-one-way+reloads', smoke: 1, needsPages: true },
   { kind: 'opens-a-second-tab', smoke: 'each-program', needsPages: true },
@@ -144,7 +149,7 @@ export const priorities: readonly Priority[] = [
   { kind: 'clock-jumps-ahead', smoke: 'each-program' },
   { kind: 'a-crowd-is-present', smoke: 'each-program' },
   { kind: 'disk-rots', smoke: 'each-program' },
-  // A node that sends notices these two faults at once, so they are tested without traffic.
+  // A node that sends data would notice the next two faults at once, so they are tested while the system is idle.
   { kind: 'one-end-is-reset-when-idle', smoke: 'each-program' },
   { kind: 'is-silently-offline-when-idle', smoke: 'each-program' },
 

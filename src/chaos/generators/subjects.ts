@@ -24,8 +24,9 @@ export interface Subject {
    */
   readonly isRepeat: boolean;
   /**
-   * Aims the fault at whichever node or connection is busy. `trigger` is the event that identifies it, counted from the
-   * start of traffic, and `subject` is the target to use once that event has happened.
+   * Aims the fault at whichever node or connection is busy during the run, such as the current leader. After traffic
+   * has started, the test waits for the event `trigger`, which reveals that node, and then injects the fault into
+   * `subject`.
    */
   readonly atWork?: { readonly trigger: Trigger; readonly subject: Subject };
 }
@@ -44,7 +45,8 @@ function nodeSubject({ name, program, isClient, isPeer }: ProfiledNode, isRepeat
 }
 
 /**
- * Targets whichever instance the trigger event happens on. Tests that do not use the trigger hit the first instance.
+ * Returns a fault target for the program instance on which the event `trigger` happens. Tests that do not wait for this
+ * event hit the first instance.
  */
 function instanceAtWork(instances: readonly ProfiledNode[], trigger: Trigger): Subject {
   const first = itemAt(instances, 0);
@@ -119,7 +121,10 @@ export function allClients(system: System): readonly Subject[] {
   return group('all-clients', system.clients, true);
 }
 
-/** The instances of each client program, without its first sender if there is a choice. */
+/**
+ * Returns, for each client program, the instances that faults should hit. The program's first sender is left out unless
+ * it is the only instance.
+ */
 function victimsOf(system: System, applies: (node: ProfiledNode) => boolean): readonly (readonly ProfiledNode[])[] {
   const isFirstSender = ({ name, program }: ProfiledNode) =>
     system.oneSender.find(({ client }) => system.node(client)?.program === program)?.client === name;
@@ -195,7 +200,8 @@ export function directedLinks(system: System): readonly Subject[] {
     };
     const first = endOf(from);
     const second = endOf(to);
-    // Report the link under the later of its two programs. Then one link per program is enough to cover the system.
+    // In the result table, list the link under whichever of its two programs comes later in `nodes`. Testing one link
+    // per program is then enough to cover the system.
     const { program } = nodes.indexOf(from) < nodes.indexOf(to) ? to : from;
     const ends = { nodes: [...first.nodes, ...second.nodes], target: first.nodes, peer: second.nodes };
     const link = { label: `${first.label}/${second.label}`, program, ...ends, hasClient, isRepeat: place > 0 };
@@ -204,8 +210,8 @@ export function directedLinks(system: System): readonly Subject[] {
 }
 
 /**
- * Under traffic, targets the links between the leader and the other instances, because a link between two followers may
- * be idle.
+ * Changes a link target so that tests with traffic hit the links between the current leader and the other instances. A
+ * link between two followers may be idle.
  */
 function withLeader(link: Subject, system: System): Subject {
   const program = defined(link.program, 'the program of a link');
@@ -220,8 +226,9 @@ export function undirectedLinks(system: System): readonly Subject[] {
 }
 
 /**
- * Under traffic, targets the connection on which one end of the link has just sent data to the other. A link that
- * carries no messages may have no connection at all, so it is marked `isRepeat`, which keeps it out of the smoke tests.
+ * Changes a link target so that tests with traffic hit the connection on which data has just been sent. A link that
+ * carries no messages may have no connection at all, so it is instead marked `isRepeat`, which keeps it out of the
+ * smoke tests.
  */
 export function withBytesUnderWay(link: Subject, system: System): Subject {
   const aimed = system.profile.messageSteps.flatMap((step) => {
@@ -229,14 +236,16 @@ export function withBytesUnderWay(link: Subject, system: System): Subject {
     const subject = isOnConnection ? atStep(link, step, system) : undefined;
     return subject === undefined ? [] : { trigger: step, subject };
   });
-  // Use the last send: it carries the message towards its receivers, and the original sender will not retry it.
+  // Use the last send on this link: it carries the message towards its receivers, and the original sender will not
+  // retry it.
   const atWork = aimed.at(-1);
   return atWork === undefined ? { ...link, isRepeat: true } : { ...link, atWork };
 }
 
 /**
- * Returns the target for a fault that this step triggers, or undefined if the step does not happen on `subject`. A step
- * matches all instances of its program, so repeated instances also return undefined.
+ * Returns the target for a fault that is triggered by `step` (a send, receive or disk call). Returns undefined if the
+ * step does not happen on `subject`. Also returns undefined for a further instance of a program (`isRepeat`), because
+ * the first instance's test already covers the step on all instances.
  */
 export function atStep(subject: Subject, step: Step, system: System): Subject | undefined {
   const { target, peer, program, isRepeat } = subject;

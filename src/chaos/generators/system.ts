@@ -53,9 +53,9 @@ export class System {
   readonly stated: Stated;
   readonly declared: Declared;
   readonly failures: AllowedFailures;
-  /** A few senders in the first room that has any. */
+  /** The few clients that send in tests. They all send to the same room: the first room that has a sender. */
   readonly senders: readonly Sender[];
-  /** The first of `senders` from each program, and all that are peers. */
+  /** A subset of `senders`: one sender per client program, plus all senders that are peer-to-peer nodes. */
   readonly oneSender: readonly Sender[];
   /** One sender in a second room. Empty if there is none. */
   readonly secondRoom: readonly Sender[];
@@ -101,7 +101,7 @@ export class System {
     return isFree && receivers.length > 0 && receivers.every(({ takesAnyRoom }) => takesAnyRoom);
   }
 
-  /** The client programs that have more users than instances. */
+  /** The client programs that have virtual users, that is, more simulated users than processes. */
   get virtualUserPrograms(): readonly ProgramPlan[] {
     const { programs = [] } = this.scenario;
     return programs.filter(({ clients, nodes }) => {
@@ -120,8 +120,8 @@ export class System {
   }
 
   /**
-   * One sender in each of two rooms, while the other clients only receive. A client whose send fails reconnects, and
-   * that could hide a broken subscription.
+   * A minimal set of senders: `oneSender`, plus one in a second room. The other clients only receive, because a client
+   * whose send fails reconnects, and that could hide a broken subscription.
    */
   get fewTalkers(): readonly Sender[] {
     return [...this.oneSender, ...this.secondRoom];
@@ -155,8 +155,8 @@ export class System {
   }
 
   /**
-   * The clients that faults may hit, and that are in a room with a sender. A protocol without servers has none, because
-   * its peers have no connection to lose.
+   * The clients that faults may hit, and that are in a room with a sender. Empty for a peer-to-peer protocol, because
+   * its nodes have no server connection to lose.
    */
   get clients(): readonly ProfiledNode[] {
     if (!this.hasPrograms && this.profile.nodes.every(({ isPeer }) => isPeer)) return [];

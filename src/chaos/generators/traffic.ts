@@ -68,8 +68,8 @@ const sizePatienceUs = 10_000_000;
  */
 function sendSizes({ script, system }: Context, sizes: readonly number[]): void {
   script.triesSizes = true;
-  // A client may retry an oversized message forever. The checker tolerates that, which would weaken the checks of other
-  // tests in the same run.
+  // Give this test a run of its own. A client may retry an oversized message forever, and the checker tolerates the
+  // resulting failures, so it could miss bugs in other tests of the same run.
   if (!system.stated.size) script.placeInRun = 'alone';
   for (const sizeBytes of sizes) {
     const isNeeded = system.stated.size || sizeBytes === sizes[0];
@@ -82,7 +82,7 @@ const similarNames = ['team-1', 'team-12', 'team-1-2'];
 
 export const similarRooms = defineTraffic({
   name: 'rooms-with-similar-names',
-  seededBug: 'the server matches a room by its prefix',
+  seededBug: 'the server confuses rooms whose names have the same prefix',
   variants: ({ takesAnyRoom }) => onceIf(takesAnyRoom),
   write({ script, parameters: { count }, system: { oneSender } }) {
     script.world = { rooms: similarNames };
@@ -151,7 +151,8 @@ export const traffic = [
     seededBug: 'a message that arrives while the server closes an idle connection is lost',
     variants: (system) => affordableTimers(system).map((timerUs) => ({ label: formatDuration(timerUs), timerUs })),
     write({ script, system: { oneSender } }, { timerUs }) {
-      // Vary the gap, because the system may start the timer at any stage of a message's delivery.
+      // Vary the pause between messages slightly around `timerUs`, because the system may start its timer at any stage
+      // of a message's delivery.
       for (let eighths = 0; eighths <= 9; eighths++) {
         script.send(oneSender);
         script.wait(timerUs);

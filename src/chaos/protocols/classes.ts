@@ -7,10 +7,11 @@ import type { FaultClass } from '../../scenario/index.ts';
 import { hashText } from '../../simulator/random/index.ts';
 
 export interface SeedClasses {
-  /** From mild to harsh. Empty for a run without faults. */
+  /** The fault classes that this seed may use, from mild to harsh. Empty for a run without faults. */
   readonly classes: readonly FaultClass[];
   /**
-   * The number of earlier seeds with this class alone. For a seed with all classes, the number of all earlier seeds.
+   * If this seed has one fault class or none, the number of earlier seeds with the same `classes`. If it has all
+   * classes, the total number of earlier seeds.
    */
   readonly seedsBefore: number;
 }

@@ -9,7 +9,9 @@ import { minPeersOf } from '../model.ts';
 import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
 import type { Feature, SwarmConfig } from './swarm.ts';
 
-/** These features need elections, or a second copy of the data. */
+/**
+ * The swarm testing features that need several replicas, because they involve elections or a second copy of the data.
+ */
 const replicatedFeatures: readonly Feature[] = ['epochs', 'short-terms', 'rot', 'lost-nodes'];
 
 /** Draws a topology that suits the features enabled for this seed. It sets only the keys that the protocol uses. */
@@ -26,8 +28,8 @@ export function drawTopology(
   // A single replica makes runs cheap, and no other copy hides an error of its disk.
   const singlePercent = features.has('disk-errors') ? 60 : needsReplicas ? 0 : role === 'replica' ? 10 : 70;
   const canTruncate = uses('retention') && observes.includes('truncated');
-  // A numeric `faulty` is a claim about the scenario's cluster size, and may be too high for a smaller cluster. So the
-  // scenario's server counts are kept in that case.
+  // If the fault model tolerates a fixed number of `faulty` nodes, keep the scenario's server counts. That number may
+  // be too high for a smaller cluster.
   const drawsServers = typeof model.faulty !== 'number';
   return {
     ...(uses('shards') && { shards: isArgument('shard') || random.chance(5) ? 2 : 1 }),
@@ -46,7 +48,10 @@ export function drawTopology(
   };
 }
 
-/** Some seeds change few settings. Seeds with the feature `small-limits` change most, usually to small values. */
+/**
+ * Draws random values for the protocol's settings. Each setting is changed with a probability of 20% to 60%, depending
+ * on the seed, or 70% to 95% if the seed has the feature `small-limits`.
+ */
 export function drawSettings(
   random: RandomStream,
   { settings = {} }: SystemUnderTest,
@@ -64,7 +69,10 @@ export function drawSettings(
   return Object.fromEntries(entries);
 }
 
-/** Draws a value that is usually below the default, because a short run fills only small windows, caches and files. */
+/**
+ * Draws a value for a protocol setting. It is usually below the default, because a short run can fill a window, cache
+ * or file only if it is small.
+ */
 function drawValue(random: RandomStream, setting: Setting): number {
   // A setting may state a narrower range for generated scenarios (`chaos`).
   const { min, max } = setting.chaos ?? setting;

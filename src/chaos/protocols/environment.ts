@@ -1,6 +1,6 @@
 /**
- * Draws the quality of links, disks and clocks. Each seed concentrates on a few kinds of faults
- * (`SwarmConfig.features`). Those are frequent, and the others mostly off, because faults mask each other.
+ * Draws the quality of links, disks and clocks for a random run. Each seed makes a few kinds of faults frequent
+ * (`SwarmConfig.features`) and turns most others off, because one fault can mask another.
  */
 
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
@@ -16,7 +16,7 @@ export function drawLatencies(random: RandomStream): ScenarioFragment {
   };
 }
 
-/** Between `ssd` and `hdd`, with a long tail. */
+/** The latencies of a network-attached disk: between the presets `ssd` and `hdd`, with a long tail. */
 const networkDisk = { p50: '300us', p90: '2ms', p99: '20ms', max: '100ms' };
 
 /**

@@ -7,7 +7,7 @@ import { around, duration, type RandomStream, type ScenarioFragment } from '../r
 import type { PacketRoute, Profile } from './profile.ts';
 import type { TargetRole } from './swarm.ts';
 
-/** These limit the number of faults in a long run, and in a large cluster. */
+/** `maxEpochs` and `maxNodesOfRole` limit the number of faults in a long run and in a large cluster. */
 const maxEpochs = 100;
 const maxNodesOfRole = 5;
 

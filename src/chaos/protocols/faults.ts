@@ -28,7 +28,8 @@ export function drawFaults(random: RandomStream, context: RuleContext, commands:
   const generatorOf = (name: string) => new RuleGenerator(random.fork(name), context);
   const featureRules = [...swarm.features].sort().flatMap((feature) => rulesOf[feature]?.(generatorOf(feature)) ?? []);
   const interruptions = generatorOf('commands').duringCommands(commands);
-  // Add few other rules: under constant faults a cluster accepts no message, and so it can lose none.
+  // Add only a few arbitrary fault rules. Under constant faults a cluster acknowledges no message, so the run could not
+  // show a lost one.
   const count = Math.max(0, random.integer(1, 3) - featureRules.length - Math.min(1, interruptions.length));
   const others = Array.from({ length: count }, (_, nth) => generatorOf(`rule ${nth}`).any());
   const rules = [...featureRules, ...interruptions, ...others].filter(verbOf);

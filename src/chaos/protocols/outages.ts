@@ -9,7 +9,7 @@ export interface Outage {
   readonly random: RandomStream;
   /** A client, or one or more servers, as `OutageKind.hits` says. */
   readonly target: string | readonly string[];
-  /** The links that a partition or a clog hits. */
+  /** The links that a partition or a network stall (`clog`) hits. */
   readonly cut: ScenarioFragment;
   /** All clients that faults may hit. */
   readonly clients: Outage['target'];
@@ -29,14 +29,14 @@ export interface OutageKind {
   readonly restarts?: true;
   /** The fault can damage a file only between a write and its sync. */
   readonly losesUnsyncedData?: true;
-  /** The entry of `faults:`. */
+  /** Returns the fault rule for this outage, as an entry of a scenario's `faults` list. */
   rule(outage: Outage): ScenarioFragment;
 }
 
 /** The latency within a city: between the presets `zone` (one availability zone) and `wan`. */
 export const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
 
-/** A fault that lasts for the outage. */
+/** Builds a fault rule that lasts for the length of the outage. */
 const lasting =
   (verb: string, keys?: ScenarioFragment) =>
   ({ target, length }: Outage) => ({ [verb]: target, ...keys, for: length });
@@ -80,7 +80,7 @@ export const outageKinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = 
     { weight: 4, hits: 'client', rule: lasting('disconnect') },
     { weight: 1, hits: 'client', rule: ({ clients, length }) => ({ storm: clients, for: length }) },
   ],
-  // A protocol gets no signals.
+  // Deploys do not apply, because a protocol's nodes are not OS processes and cannot get SIGTERM.
   deploys: [],
   // A protocol has no browser clients.
   tabs: [],
@@ -89,7 +89,7 @@ export const outageKinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = 
     { weight: 3, hits: 'client', restarts: true, rule: crash },
   ],
   'power-loss': [{ weight: 13, hits: 'server', restarts: true, losesUnsyncedData: true, rule: powerLoss }],
-  // The disks of protocols always keep only what POSIX guarantees.
+  // This class adds nothing for a protocol: after any power loss, its disks already keep only what POSIX guarantees.
   'posix-power-loss': [],
   'disk-errors': [
     { weight: 5, hits: 'disk', rule: lasting('disk-stall') },

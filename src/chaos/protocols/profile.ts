@@ -20,9 +20,9 @@ export interface Profile {
   /** The time from a broadcast to its first delivery. A peer's delivery to itself does not count. */
   readonly broadcastUs: number;
   /**
-   * The time from a server's crash to the first delivery of a later message. If no other server took over, it counts
-   * from the restart. If no server may crash, it is the protocol's longest timer. It is at least three times
-   * `broadcastUs`.
+   * How long the protocol takes to recover from a server's crash: the time from the crash to the first delivery of a
+   * later message, and at least three times `broadcastUs`. If no other server took over, the time counts from the
+   * restart. If the fault model lets no server crash, the protocol's longest timer is used instead.
    */
   readonly failoverUs: number;
   /** False if no message was delivered, or none after the crash. Then `failoverUs` is a guess. */
@@ -47,7 +47,7 @@ export interface PacketRoute {
 
 const broadcastGapUs = 250_000;
 
-/** Just before the fourth broadcast. */
+/** The profiling run cuts off one replica at this time, just before its fourth broadcast. */
 const cutAtUs = 4 * broadcastGapUs - 1_000;
 
 /** Makes one replica miss a broadcast, so that profiling also sees the packet types of a catch-up. */
@@ -60,7 +60,7 @@ const missedBroadcast: FaultRule = {
   atLeast: undefined,
 };
 
-/** Just before the fifth broadcast. */
+/** The profiling run crashes a server at this time, just before its fifth broadcast. */
 const crashAtUs = 5 * broadcastGapUs - 1_000;
 
 /**
@@ -83,7 +83,7 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     profiling.record(entry, running?.nodes[entry.node]?.spec.isPeer === true);
     if (profiling.failoverUs !== undefined) running?.stop();
   };
-  // The seed is fixed, and its name has no meaning.
+  // Every profiling run uses the same arbitrary seed.
   const { events, virtualUs, longestTimerUs } = runUnjudged(
     { ...options, scenario: profilingScenarioOf(scenario, downUs), schedule: scheduleOfSeed('calm'), keepGoing: true },
     { tracer: { record }, onStart: ({ simulator }) => (running = simulator) },

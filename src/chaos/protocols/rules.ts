@@ -102,8 +102,8 @@ export class RuleGenerator {
   }
 
   /**
-   * Draws a rule that repeats one of the feature's faults. Each lasts up to `maxGaps` times the interval between
-   * faults.
+   * Draws a rule that periodically injects one of the fault types of `feature`. Each fault lasts up to about `maxGaps`
+   * times the interval between two faults.
    */
   outages(feature: Feature, maxGaps: number): readonly ScenarioFragment[] {
     const gapUs = this.#gapUs(0.4, 3);
@@ -115,14 +115,15 @@ export class RuleGenerator {
   }
 
   /**
-   * Round trips take nearly as long as the timeouts. The fault ends before the liveness checks, so their time limits
-   * need not allow for it.
+   * Draws a fault that slows links until round trips take nearly as long as the protocol's timeouts. It ends before the
+   * liveness checks, so their time limits need not allow for it.
    */
   slowLinks(): readonly ScenarioFragment[] {
     const { failoverUs, scenario, nodes } = this.#profile;
     const delay = `0s..${duration(this.#random.logUniform(failoverUs / 10, failoverUs / 2))}`;
     const length = duration(Math.max(1, Math.min(this.#durationUs, scenario.limits.virtualUs / 4)));
-    // A `grey` fault does not slow the links among its own targets, so each peer needs a separate rule.
+    // A `grey` fault slows the links between its targets and other nodes, but not those among its targets. So each peer
+    // needs a separate rule.
     const peers = nodes.filter(({ role }) => role === 'client').slice(0, maxGreyPeers);
     const targets = this.#aimsAtPeers ? peers.map(({ name }) => name) : [this.#allOfRole()];
     return targets.map((grey) => ({ at: '0s', grey, loss: '0%', delay, for: length }));
@@ -153,7 +154,8 @@ export class RuleGenerator {
       [usesDisks ? 2 : 0, { synced: this.#allOfRole() }],
       [1, { observed: random.oneOf(['broadcast', 'outcome', 'delivered']) }],
     ]);
-    // Often restrict the trigger to one node. If every node failed at this step, the recovery would never get past it.
+    // Often restrict the fault's trigger to one node. If every node failed at the same point of a recovery, no recovery
+    // could ever finish.
     const onlyNode = random.chance(60)
       ? random.oneOf(nodes.filter(({ role }) => role === this.#role))?.name
       : undefined;
@@ -266,7 +268,7 @@ export class RuleGenerator {
     return this.#random.weighted(faults.filter(([, fault]) => this.#allows(verbOf(fault) ?? ''))) ?? {};
   }
 
-  /** Selects one or more nodes of the role. */
+  /** Draws a fault target: one or more nodes with this role. */
   #target(role = this.#role): string {
     if (role !== 'replica') return this.#random.chance(70) ? role : this.#allOfRole(role);
     if (!this.#isReplicated) return this.#random.oneOf(['server', this.#allOfRole(role)]);

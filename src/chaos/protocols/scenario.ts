@@ -60,12 +60,16 @@ function survivesLostReplicas({ scenario }: Profile): boolean {
   return scenario.model.lost === 'minority' && scenario.topology.replicas >= 3;
 }
 
-/** Deadlines allow for many unlucky elections in a row, and for retries that have backed off. */
+/**
+ * Deadlines are this many failover times long, to allow for many failed elections in a row and for retries that have
+ * backed off.
+ */
 const deadlineFailovers = 40;
 const minDeadlineUs = 20_000_000;
 
 /**
- * The number of attempts to draw a valid topology and settings. After that, as many attempts draw only the settings.
+ * The number of attempts to draw a topology and settings that the protocol accepts. If all fail, the same number of
+ * further attempts keep the scenario's topology and draw only settings.
  */
 const attempts = 6;
 
@@ -88,7 +92,8 @@ function drawCluster(random: RandomStream, input: ChaosInput, swarm: SwarmConfig
     });
     const cluster = tryCluster(withDrawn(data, drawLatencies(random.fork('latencies'))), input);
     if (cluster === undefined) continue;
-    // With slow links or disks, a protocol's timeouts may be too short to recover from the crash. That is no bug.
+    // If the cluster did not recover from the profiling run's crash, try again without the drawn latencies. The
+    // protocol's timeouts may just be too short for slow links or disks, which is not a bug.
     return cluster.profile.hasRecovered ? cluster : (tryCluster(data, input) ?? cluster);
   }
   return { data: stated, profile: measureProfile(input) };

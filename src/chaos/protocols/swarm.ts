@@ -14,7 +14,10 @@ import type { SeedClasses } from './classes.ts';
 export type TargetRole = (typeof roles)[number];
 
 interface FeatureSpec {
-  /** The percentage of seeds that get this feature in addition to their predefined feature set. */
+  /**
+   * The probability, in percent, that a seed gets this feature as an extra, on top of the seed's predefined feature
+   * set.
+   */
   readonly extraPercent: number;
   /** The feature is enabled only if the seed allows at least one of these faults. */
   readonly faults?: readonly string[];
@@ -23,8 +26,8 @@ interface FeatureSpec {
 }
 
 /**
- * The first five features are rarely added as extras, because two of them together seldom leave a cluster enough time
- * to accept a message.
+ * The features that swarm testing can enable for a seed. The first five have a low `extraPercent`, because two of them
+ * together seldom leave a cluster enough time to accept a message.
  */
 const specs = {
   restarts: { extraPercent: 5, faults: ['crash', 'power-loss'] },
@@ -63,7 +66,8 @@ const extraPercent = Object.fromEntries(
 ) as Record<Feature, number>;
 
 /**
- * The predefined feature sets for each role. A set is skipped if the seed or the protocol rules out its first feature.
+ * For each targeted node role, the predefined combinations of features that seeds take in turn. A combination is
+ * skipped if its first feature does not apply to the protocol or to the seed's fault classes.
  */
 const sets: Readonly<Record<TargetRole | 'peer', readonly (readonly [Feature, ...Feature[]])[]>> = {
   replica: [

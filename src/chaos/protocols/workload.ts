@@ -12,8 +12,9 @@ import { commandsOf, type SwarmConfig } from './swarm.ts';
 const maxProfiledEvents = 4_000;
 
 /**
- * The workload takes 6 to 30 times `failoverUs`, unless the scenario states its rate. Limits on events and virtual time
- * may shorten it, and peers sometimes send in one burst. `data` is the scenario file that the user wrote.
+ * Draws the workload of a random run. It lasts 6 to 30 times `failoverUs`, unless the scenario sets the message rate.
+ * Limits on events and virtual time may shorten it, and peers sometimes send all messages in one burst. `data` is the
+ * scenario file that the user wrote.
  */
 export function drawWorkload(
   random: RandomStream,
@@ -103,7 +104,10 @@ export function drawOperations(
   return { operations, commands: commands.sort((one, other) => one.atUs - other.atUs) };
 }
 
-/** A command with `followedBy` takes something out of service until the next command, so it is rare. */
+/**
+ * Draws how often a run sends this operator command. A command with `followedBy` is sent at most twice, because it
+ * takes something out of service until its follow-up command.
+ */
 function drawCount(random: RandomStream, spec: CommandSpec, { commands }: SwarmConfig): number {
   const isFrequent = commands.includes(spec);
   if (!isFrequent && !random.chance(spec.followedBy === undefined ? 8 : 3)) return 0;
@@ -153,8 +157,9 @@ function drawArgument(kind: CommandArgument, context: CommandContext): unknown {
 }
 
 /**
- * For each replica of the node's shard, whether the command's argument names it, for example as a new voter. Mostly one
- * replica or all, because a reconfiguration between very different sets is the hard case.
+ * Draws the replicas that an operator command names, for example as the new voters. Returns one flag per replica of the
+ * node's shard. Usually one replica or all are named, because a reconfiguration between very different sets is the hard
+ * case.
  */
 function drawReplicas(context: CommandContext): readonly boolean[] {
   const { random } = context;

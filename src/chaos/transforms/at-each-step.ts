@@ -19,7 +19,7 @@ const slackUs = 1_000_000;
 
 const patienceUs = 10_000_000;
 
-/** A message's trace, recorded in a run without the fault that is being moved. */
+/** The trace of one message, recorded in a run that leaves out the fault whose timing is being varied. */
 export interface TracedMessage {
   readonly id: string;
   readonly place: ScriptPlace;
@@ -38,8 +38,8 @@ export interface Move extends ScriptPlace {
   readonly untilUs: number;
   readonly through: number | undefined;
   /**
-   * Whether the fault now hits the node that performs the step. This applies if the rule originally picked one of
-   * several nodes.
+   * Whether the fault now hits the node whose send, receive or disk call triggers it. This applies if the original rule
+   * picked one of several nodes.
    */
   readonly hitsNodeOfStep: boolean;
 }
@@ -76,7 +76,8 @@ function lastPhaseOf({ phase = 1, through }: FaultRule, place: ScriptPlace, { ph
 }
 
 /**
- * Returns the names of the nodes that the rule may hit, or undefined if they depend on the run or it hits fixed links.
+ * Returns the names of the nodes that the fault rule may hit. Returns undefined if they are known only at run time, or
+ * if the rule names links instead of nodes.
  */
 function victimsOf(rule: FaultRule): readonly string[] | undefined {
   const followsTrigger = targetsOf(rule).some(([{ kind }]) => kind === 'it');

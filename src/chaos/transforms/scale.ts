@@ -37,7 +37,8 @@ export function scale(scenario: Scenario, factor: number): Scenario {
 export function maxFactorOf({ operations, faults, workload, limits }: Scenario): number {
   const hasSeries = operations.some(({ operation }) => operation.kind === 'broadcast' && operation.count !== undefined);
   if (!hasSeries && workload.broadcasts === 0 && faults.length === 0 && operations.length < 2) return 1;
-  // If the workload generates messages, the gaps between faults are not pauses.
+  // `limits.absence` limits the time without activity. If the workload generates messages, the time between two faults
+  // is not idle, so ignore the faults.
   const timedFaults = workload.broadcasts > 0 ? [] : faults.map((rule) => ({ ...rule, atUs: startOf(rule) }));
   const starts = [...operations, ...timedFaults].sort((one, other) => one.atUs - other.atUs);
   const gapsUs = groupBy(starts, ({ test, phase }) => `${test} ${phase}`).flatMap((own) =>

@@ -20,11 +20,11 @@ it('a cheap system has no omissions, and a stated size or room is none', () => {
 
 it.each<[string, Partial<Profile>, object?]>([
   ['long faults last', { events: { ...events, idleSecond: 1_000 } }],
-  ['have 4200 bytes, not 66000', { maxBytes: 4_200 }],
+  ['use 4200 bytes instead of 66000', { maxBytes: 4_200 }],
   ['no second room', { keepsRoomsApart: false }],
-  ['no faults at the steps of a message', { messageSteps: [] }],
+  ["no faults at a message's sends and disk calls", { messageSteps: [] }],
   ['1 of 40 in the boot', { stepTotals: { ...cheap.stepTotals, boot: 40 } }],
-  ['`limits` leave no room for', {}, { limits: { virtual: '5m' } }],
+  ['`limits` are too low to run', {}, { limits: { virtual: '5m' } }],
 ])('the plan says "%s"', (text, measured, keys = {}) => {
   expect(omissionsOf(measured, keys).join('\n')).toContain(text);
 });

@@ -115,14 +115,16 @@ faults: [{ after: { sent: data, from: ${instance} }, partition: { between: [[${i
       const base = temporaryFolder(app);
       mkdirSync(dirname(join(base, path)), { recursive: true });
       symlinkSync(join(change, path), join(base, path));
-      expect(() => loadBase(base, open(change))).toThrow(`would use ${join(change, path)} of the change`);
+      expect(() => loadBase(base, open(change))).toThrow(
+        `would use ${join(change, path)} from the checkout under test`,
+      );
     },
   );
 
   it('may not name a file of the change', () => {
     const change = temporaryFolder(app);
     const base = temporaryFolder(withScenario(`web: { run: ${change}/server.mjs }`));
-    expect(() => loadBase(base, open(change))).toThrow('server.mjs of the change');
+    expect(() => loadBase(base, open(change))).toThrow('server.mjs from the checkout under test');
   });
 
   it('needs its own packages inside the change', () => {
@@ -132,7 +134,7 @@ faults: [{ after: { sent: data, from: ${instance} }, partition: { between: [[${i
     mkdirSync(join(base, 'node_modules'));
     expect(loadBase(base, open(change)).prepared.folder).toBe(base);
     writeFileSync(join(base, 'package.json'), '{ "dependencies": { "ws": "8" } }');
-    expect(() => loadBase(base, open(change))).toThrow(/node_modules.ws of the change/);
+    expect(() => loadBase(base, open(change))).toThrow(/node_modules.ws from the checkout under test/);
   });
 });
 
