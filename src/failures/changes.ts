@@ -24,7 +24,10 @@ export interface Changes {
   readonly otherMachine: { readonly recorded: string; readonly current: string } | undefined;
   /** The binaries and images that differ from those recorded in the failure file. */
   readonly changedBinaries: readonly ChangedBinary[];
-  /** Whether only the machine or an installed binary differs, so that no change could be a fix of the bug. */
+  /**
+   * Whether only the machine or an installed binary differs from the recording. The user has then changed nothing that
+   * could have fixed the bug.
+   */
   readonly isOnlyEnvironment: boolean;
   /** Set if the scenario file now differs from the copy in the failure file. A replay uses that copy. */
   readonly changedScenario: ChangedScenario | undefined;
@@ -49,7 +52,10 @@ export interface ChangedScenario {
   readonly sections: readonly string[];
 }
 
-/** The scenario sections that describe the programs and their guarantees. `chaos` rewrites other sections per run. */
+/**
+ * The scenario sections that describe the programs and their guarantees. Only these are compared with the current
+ * scenario file, because `chaos` generates other sections for each run.
+ */
 export const systemSections = ['compose', 'programs', 'start-date', 'guarantees', 'deadlines', 'heal'];
 
 /** `filesRead` are the files that a new run of the failure has read, if such a run was made. */
@@ -75,9 +81,10 @@ export function changesSinceRecording(
 }
 
 /**
- * Whether the user has changed the code. Added and removed files do not count, because they vary between checkouts and
- * package managers. On another machine only text files count, because the same source builds different binaries and
- * images there. On another architecture npm packages do not count either, because npm installs different ones.
+ * Whether the user has changed the code since the failure was recorded. These differences do not count:
+ * - added and removed files, because they vary between checkouts and package managers;
+ * - on another machine, binaries and images, because the same source builds differently there;
+ * - on another CPU architecture, npm packages too, because npm installs different ones.
  */
 function hasOwnChange(changes: Omit<Changes, 'isOnlyEnvironment'>, folder = '.'): boolean {
   const fileAt = (path: string) => resolve(realpathSync(folder), path);
@@ -100,15 +107,18 @@ export function isCodeChanged(failure: Failure, prepared: PreparedScenario): boo
   return codeChangesOf(failure, prepared, []).isChanged;
 }
 
-/** False for a protocol that was passed as an object instead of a file: its code is unknown, and its hash is empty. */
+/**
+ * Whether the code's hash differs from the recorded one. Returns false if either hash is empty, which it is for a
+ * protocol that was passed as an object instead of a file.
+ */
 function hasOtherFingerprint({ fingerprint: recorded }: Failure, { fingerprint: current }: PreparedScenario): boolean {
   return recorded !== current && recorded !== '' && current !== '';
 }
 
 /**
- * The paths come from the failure file, which is untrusted and must not make tutti read outside the project. A program
- * may legitimately read outside it, through a mount or a linked package. So a path outside the project is compared only
- * if the new run has read it too.
+ * Compares the files and folders that the recorded run read with their current state. Their paths come from the failure
+ * file, which is untrusted and must not make tutti read outside the project. But a program may legitimately read
+ * outside it, through a mount or a linked package. So such a path is compared only if the new run has read it too.
  */
 function codeChangesOf(failure: Failure, prepared: PreparedScenario, filesRead: Iterable<string>) {
   const { folder } = prepared;

@@ -45,7 +45,7 @@ export interface Failure {
   /** For programs: the scenario's folder, which is the base of their paths. Relative to the folder where tutti ran. */
   readonly folder?: string;
   readonly mutant?: string;
-  /** A hash of the protocol's code; empty for a protocol that was passed as a value. */
+  /** A hash of the protocol's code. Empty if the protocol was passed as an object instead of a file. */
   readonly fingerprint: string;
   /** For programs: the hash of each of the user's files that the run read. Paths are relative to `folder`. */
   readonly files?: Readonly<Record<string, string>>;
@@ -88,13 +88,13 @@ export interface Failure {
   readonly events?: number;
   /** The hash that identifies the run. Undefined if a wall-time limit ended the run. */
   readonly digest?: string;
-  /** Set by shrinking: how often the failure recurred with other seeds before any fix. A fix is compared with this. */
+  /** How often the failure recurred with other seeds in the unfixed code. This is the baseline for verifying a fix. */
   readonly variations?: VariationCounts;
-  /** Set by shrinking: the keys of other findings that harder variations of the scenario had before any fix. */
+  /** The keys of other findings that the unfixed code had in harder variations, such as with more messages. */
   readonly harderKeys?: readonly FindingKey[];
   /** Set by `tutti keep`: the verdict must be `passed`. The file is then a regression test. */
   readonly expect?: 'passed';
-  /** Set by shrinking. */
+  /** What remains of the run after shrinking. Undefined if the failure was not shrunk. */
   readonly counterexample?: Counterexample;
   /** Set by shrinking: the original failure, before it was shrunk. */
   readonly found?: FailureAsFound;
@@ -146,7 +146,7 @@ export function runToFailure(
   return { result, failure: failureOfRun(prepared, schedule, toolVersion, { ...ran, result }) };
 }
 
-/** Moves the finding with the `preferred` key to the front, or else the first one without a waiver. */
+/** Reorders the findings so that an unwaived one comes first, if possible one with the `preferred` key. */
 export function withUnwaivedFirst(result: RunResult, preferred?: FindingKey): RunResult {
   const unwaived = findingsToReport(result);
   const leading = unwaived.find(({ key }) => isSameKey(key, preferred)) ?? unwaived[0];
@@ -156,14 +156,14 @@ export function withUnwaivedFirst(result: RunResult, preferred?: FindingKey): Ru
 /** Records which fault classes the finding needs, unless the failure's own run shows that it needs no fault. */
 export function withFaults(failure: Failure, faults: AcceptedFaults | undefined): Failure {
   if (faults === undefined || faults.length === 0 || failure.faults === 'any') return failure;
-  // `checkpoints` stay the last key of the failure file.
+  // Keep `checkpoints` as the last key in the failure file.
   const { checkpoints, ...fields } = failure;
   return { ...fields, faults, ...(checkpoints && { checkpoints }) };
 }
 
 /**
- * Whether a smaller run had faults, but none of the classes that the original finding needs. It then shows a different
- * bug with the same key, perhaps a known one.
+ * Whether a shrunk run had faults, but none of the fault classes that the original finding needs. The run then shows a
+ * different bug with the same finding key, perhaps a known bug.
  */
 export function hasOtherCause({ faults }: Finding, needed: Failure['faults']): boolean {
   return typeof needed === 'object' && faults.length > 0 && !faults.some((faultClass) => needed.includes(faultClass));
@@ -271,8 +271,8 @@ export interface Counterexample {
   /** Descriptions of the extreme values that the failure needs, such as `a text with line breaks`. */
   readonly values?: readonly string[];
   /**
-   * The number of elements when all `random` elements count as one, as they do in `sizeBeforeShrinking`. Omitted if it
-   * equals the length of `elements`.
+   * The size after shrinking, for comparison with `sizeBeforeShrinking`. Both count all elements of kind `random`
+   * together as one. Omitted if it equals `elements.length`.
    */
   readonly size?: number;
   /** Number of elements before shrinking. */

@@ -16,7 +16,7 @@ export interface FileNameParts {
   /** The name of the protocol. */
   readonly protocol: string;
   readonly inputHash: string;
-  /** A suffix for a run, such as a variation, whose file must not overwrite the file that a search wrote. */
+  /** A suffix that names the run, such as a variation. It keeps this file from overwriting the original failure's. */
   readonly run?: string;
 }
 
@@ -80,7 +80,10 @@ function mayWrite(file: string, failure: Failure): boolean {
   }
 }
 
-/** A failure may overwrite a file with the same finding. A regression test is overwritten only by the same run. */
+/**
+ * Whether `failure` may overwrite the file of `existing`. Both must have the same finding key. If they are regression
+ * tests, they must also come from the same original run.
+ */
 function mayReplace(existing: Failure, failure: Failure): boolean {
   if (existing.expect !== failure.expect) return false;
   if (!isSameKey(existing.violation.key, failure.violation.key)) return false;

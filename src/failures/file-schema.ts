@@ -32,9 +32,9 @@ const clusterSchema = z
 const otherKeysSchema = z.array(findingKeySchema).describe("the keys of the run's other findings");
 const injectedRulesSchema = z
   .array(z.string())
-  .describe('the fault rules that were injected; a variation must inject them too');
+  .describe('the fault rules that injected a fault; a rerun that verifies a fix must trigger them too');
 const keepGoingSchema = z.literal(true).describe('the run continued to its end after the violation');
-const eventsSchema = countSchema.describe('length of the run, if it went on after the violating event');
+const eventsSchema = countSchema.describe('total number of events, if the run continued after the violation');
 const digestSchema = z.string().describe('hash of the run: 16 hex digits');
 
 const variationsSchema = z
@@ -49,7 +49,7 @@ const variationsSchema = z
     ({ tried, counted, others }) => counted <= tried && others.every(({ count }) => count <= tried),
     'more variations were counted than tried',
   )
-  .describe('how many variations had this finding, and each other finding, before any fix');
+  .describe('how often this finding and others occurred when the unfixed code was rerun with other seeds');
 
 export const failureSchema = z.strictObject({
   format: z.literal(failureFormat).describe('version of this format'),
@@ -75,7 +75,7 @@ export const failureSchema = z.strictObject({
   releases: z
     .record(z.string(), z.string())
     .optional()
-    .describe('version of Node, pullable digest or Debian package of these binaries'),
+    .describe('for each entry of `binaries`, its Node version, pullable image digest or Debian package'),
   machine: z.string().optional().describe('the distribution, kernel and processor on which Linux programs ran'),
   architecture: z.string().optional().describe('the processor on which Linux programs ran: x64 or arm64'),
   hasPages: z.literal(true).optional().describe('a client is a web page, so the run can produce screenshots'),
@@ -100,11 +100,16 @@ export const failureSchema = z.strictObject({
   events: eventsSchema.optional(),
   digest: digestSchema.optional(),
   variations: variationsSchema.optional(),
-  harderKeys: z.array(findingKeySchema).optional().describe('the other findings of harder variations, before any fix'),
+  harderKeys: z
+    .array(findingKeySchema)
+    .optional()
+    .describe(
+      'other findings that the unfixed code had in harder versions of the scenario, such as with more messages',
+    ),
   expect: z
     .literal('passed', { error: ({ input }) => `expected passed, found ${quoteValue(input)}` })
     .optional()
-    .describe('set by tutti keep: the file is a regression'),
+    .describe('set by tutti keep: the file is a regression test'),
   counterexample: counterexampleSchema.optional(),
   found: z
     .strictObject({

@@ -34,7 +34,7 @@ function jsonText(value: unknown, indent: string, isOneLine = false): string {
   return Array.isArray(value) ? `[${inside}]` : `{${inside}}`;
 }
 
-/** The schema orders the fields, so a failure has the same text before and after it is read. */
+/** Passes the finding through its schema to fix the field order, so that rewriting a file does not change its text. */
 function findingToJson(finding: Failure['violation']): object {
   return findingSchema.safeParse(JSON.parse(JSON.stringify(finding))).data ?? finding;
 }
@@ -49,13 +49,14 @@ export function readFailure(text: string, file: string): Failure | ScenarioError
     return jsonSyntaxError(error, text, file);
   }
   if (typeof data !== 'object' || data === null || !('format' in data) || !('schedule' in data)) {
-    return fileError('is not a failure file', 'tutti explore writes failure files');
+    return fileError('this is not a failure file', 'tutti explore writes failure files');
   }
-  if ('savedBy' in data) return fileError('is a saved run of tutti play', 'repeat it with tutti replay');
+  if ('savedBy' in data)
+    return fileError('this is a run saved from tutti play, not a failure file', 'repeat it with tutti replay');
   const { format } = data;
   if (typeof format === 'number' && format !== failureFormat) {
     return fileError(
-      `is of format ${format}, but this version of tutti reads format ${failureFormat}`,
+      `the file has format ${format}, but this version of tutti reads format ${failureFormat}`,
       format > failureFormat ? 'update tutti' : 'run tutti explore again to write a new failure file',
     );
   }
@@ -91,7 +92,8 @@ type FileData = z.infer<typeof failureSchema>;
 
 function failureFromJson(data: FileData): Failure {
   const { found } = data;
-  // The schema allows undefined for optional keys, and the type does not. JSON has no undefined.
+  // The cast is needed because the schema allows explicit `undefined` values and `Failure` does not. It is safe because
+  // parsed JSON never contains `undefined`.
   return {
     ...data,
     schedule: scheduleFromJson(data.schedule),
@@ -106,7 +108,7 @@ function jsonSyntaxError(error: unknown, text: string, file: string): ScenarioEr
   const before = text.slice(0, offset).split('\n');
   const location = { file, line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
   const isTruncated = /end of JSON|Unterminated/.test(message) || offset >= text.trimEnd().length;
-  const problem = isTruncated ? 'the file is incomplete' : 'is not JSON';
+  const problem = isTruncated ? 'the file is incomplete' : 'the file is not valid JSON';
   return errorAt(location, problem, 'use the file as tutti wrote it');
 }
 

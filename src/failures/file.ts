@@ -26,14 +26,14 @@ type RunSource = Pick<
   'scenario' | 'scenarioFile' | 'protocol' | 'folder' | 'mutant' | 'fingerprint' | 'expect'
 >;
 
-/** A failure file, or a saved run. */
+/** A failure file, or a run that was saved from `tutti play`. */
 export interface RunFile {
   readonly file: string;
   readonly text: string;
   readonly failure: RunSource;
 }
 
-/** A failure with its file, for errors that name a line. */
+/** A failure with the path and text of its file, so that errors can give a line number. */
 export interface FailureFile extends RunFile {
   readonly failure: Failure;
 }
@@ -52,7 +52,7 @@ export function prepareFailure(
   try {
     const chosen = protocol === undefined ? protocolOfFailure(failureFile) : chooseProtocol(protocol);
     const folder = findProgramsFolder(failure, file);
-    // Large messages in the schedule must not count against the size limit of a scenario.
+    // Parse only the `scenario` key, so that large messages in the schedule do not exceed the scenario size limit.
     const input = { file, text: blankAllButValue(text, 'scenario').trimEnd(), mutant: failure.mutant, folder, set };
     const prepared = prepare({ ...input, scenarioFile: findScenarioFile(failure, file), isUntrusted: true }, chosen);
     return 'errors' in prepared
@@ -68,7 +68,8 @@ export function prepareFailure(
 /** Adds the position in the failure file to the error. Returns undefined if the error concerns the protocol's code. */
 export function setupErrorIn({ file, text, failure }: RunFile, error: SetupError): ScenarioError | undefined {
   const path = error instanceof ScheduleError ? ['schedule', ...error.keyPath] : ['scenario', ...error.path];
-  const remedy = failure.expect === 'passed' ? 'if this regression no longer fits your system, delete it' : undefined;
+  const remedy =
+    failure.expect === 'passed' ? 'if this regression test no longer fits your system, delete it' : undefined;
   return path.length === 1 ? undefined : errorAt(locationOfValue(text, file, path), error.message, remedy);
 }
 
@@ -76,7 +77,7 @@ function protocolOfFailure(failureFile: RunFile): ChosenProtocol | undefined {
   const { protocol, fingerprint } = failureFile.failure;
   if (protocol === undefined) return undefined;
   if (fingerprint !== '') return findProtocolFile(failureFile, protocol);
-  const message = `${protocol} was passed as a value when this failure was found, so its file is unknown`;
+  const message = `${protocol} was passed as an object when this failure was found, so its source file is unknown`;
   throw new InputError([
     errorAt(
       locationOfValue(failureFile.text, failureFile.file, ['protocol']),
@@ -111,15 +112,13 @@ function findProtocolFile(failureFile: RunFile, protocolSpecifier: string): Chos
   throw new InputError([
     errorAt(
       location,
-      `there is no protocol file ${protocolSpecifier}, neither in the current folder nor in one above the failure file`,
+      `there is no protocol file ${protocolSpecifier}, either in the current folder or in any parent folder of the failure file`,
       'run tutti in the folder where the failure was found, or correct the path',
     ),
   ]);
 }
 
-/**
- * Finds the folder to which the paths of a failure's programs are relative. The result is relative to the current one.
- */
+/** Finds the base folder of the program paths in a failure file. The result is relative to the working directory. */
 export function findProgramsFolder(failure: RunSource, file: string): string | undefined {
   const { folder, scenario, scenarioFile, expect } = failure;
   if (folder === undefined) return undefined;
@@ -129,15 +128,16 @@ export function findProgramsFolder(failure: RunSource, file: string): string | u
   const programs = Object.values((scenario.programs ?? {}) as Readonly<Record<string, { readonly run?: string }>>);
   const paths = [...programs.map((program) => program?.run), scenario.compose].flat();
   const known = paths.find((path): path is string => typeof path === 'string' && !isAbsolute(path));
-  // The folder where tutti ran is the one from which the scenario or a program can be found.
+  // To find the folder where tutti originally ran, look for one in which these recorded paths exist.
   const signs = [scenarioFile, known && join(folder, known)].flatMap((path) => path ?? []);
   const base = signs.map((path) => findBaseFolder(file, path)).find((each) => each !== undefined);
   return join(base ?? (existsSync(folder) ? '.' : (findBaseFolder(file, folder) ?? '.')), folder);
 }
 
 /**
- * Finds the file of a failure's scenario, relative to the current folder. Returns undefined if the file is gone or lies
- * outside the user's projects. A regression test is moved together with its scenario, so only the file name is used.
+ * Finds the scenario file that a failure came from, relative to the working directory. Returns undefined if the file is
+ * gone or lies outside the user's projects. For a regression test, the recorded folder is ignored, because the test and
+ * its scenario may have been moved together.
  */
 export function findScenarioFile({ scenarioFile, expect }: RunSource, file: string): string | undefined {
   if (scenarioFile === undefined) return undefined;
@@ -146,7 +146,7 @@ export function findScenarioFile({ scenarioFile, expect }: RunSource, file: stri
     const paths = scenarioFoldersOf(file).map((folder) => join(folder, basename(scenarioFile)));
     return paths.find(isFile);
   }
-  // Windows has no relative path to another drive.
+  // The recorded path is absolute if it was on another Windows drive, to which there is no relative path.
   const path = isAbsolute(scenarioFile) ? scenarioFile : join(findBaseFolder(file, scenarioFile) ?? '.', scenarioFile);
   return isFile(path) && isTrustedPath(dirname(path)) ? path : undefined;
 }
@@ -155,7 +155,7 @@ export function isInRegressionFolder(file: string): boolean {
   return basename(dirname(resolve(file))) === regressionFolderName;
 }
 
-/** The inverse of `regressionFoldersOf`. */
+/** The folders that may contain the scenario of this regression file. The inverse of `regressionFoldersOf`. */
 function scenarioFoldersOf(regression: string): readonly string[] {
   const above = join(dirname(regression), '..');
   return basename(resolve(above)) === 'scenarios' ? [above, join(above, '..')] : [above];
@@ -191,6 +191,6 @@ function errorInFailureFile(error: ScenarioError, { file, text }: RunFile): Scen
 /** Adds a hint for renames that tutti cannot detect itself, such as two servers being renamed at once. */
 export function withRenameHint(error: ScenarioError): ScenarioError {
   if (!/^there is no (program|server|client|file|folder) /.test(error.message)) return error;
-  const hint = 'after a rename, replace the old name in this file, everywhere';
+  const hint = 'if you renamed it, replace the old name in this file wherever it occurs';
   return { ...error, remedy: error.remedy === undefined ? hint : `${error.remedy}; ${hint}` };
 }

@@ -18,7 +18,7 @@ export const findingKeySchema = z
     function: z.string().optional(),
     file: z.string().optional(),
   })
-  .describe('the identity of a finding, as `known` names it');
+  .describe("the key that identifies a finding, as used in a scenario's `known` list");
 
 const waiverSchema = z.union([
   z.strictObject({ by: z.enum(['expect', 'base', 'recorded']) }),
@@ -47,21 +47,23 @@ const differenceSchema = z
 
 export const pathDifferenceSchema = z
   .strictObject({ step: z.string(), program: z.string(), output: z.string().optional() })
-  .describe('the step at which the message leaves the path of a healthy one');
+  .describe('the first step at which the message was handled differently from a correctly delivered message');
 
 const explanationSchema = z.strictObject({
   text: z.string().describe('where the message stopped'),
-  messageId: z.string().optional().describe('the message that the text and the timeline follow'),
+  messageId: z.string().optional().describe('the id of the message that the explanation and the timeline are about'),
   difference: pathDifferenceSchema.optional(),
 });
 
 export const sentenceFields = {
   description: z.string().describe('what the user saw'),
-  explanation: explanationSchema.exactOptional().describe('what the trace shows; it affects no verdict'),
+  explanation: explanationSchema
+    .exactOptional()
+    .describe('an explanation derived from the trace; it does not affect the verdict'),
   notes: z.array(z.string()).readonly().exactOptional().describe('diagnoses and remedies'),
 };
 
-/** Not strict, because the property of a protocol may report further fields. */
+/** Allows unknown keys, because a protocol's custom property check may add its own fields to a finding. */
 export const findingSchema = z.object({
   key: findingKeySchema,
   kind: z.enum(findingKinds).exactOptional().describe('what happened to the message'),
@@ -69,7 +71,7 @@ export const findingSchema = z.object({
   check: z.string(),
   ...sentenceFields,
   test: z.string().nullable(),
-  faults: z.array(z.enum(faultClasses)).readonly().describe('the fault classes that were injected before it'),
+  faults: z.array(z.enum(faultClasses)).readonly().describe('the fault classes that were injected before the finding'),
   waiver: waiverSchema.nullable(),
   comparison: comparisonSchema.exactOptional(),
   causedBy: z
@@ -83,7 +85,7 @@ export const findingSchema = z.object({
   room: z.string().exactOptional(),
   position: countSchema.exactOptional().describe('the sequence number of the message in its room'),
   messageId: z.string().exactOptional().describe('the message that the finding is about'),
-  related: z.string().exactOptional().describe('the message that overtook or replaced it'),
+  related: z.string().exactOptional().describe("the message that overtook or replaced the finding's message"),
   exitCount: countSchema.exactOptional().describe('how often the program exited in this way, if more than once'),
   affectedMessageIds: z.array(z.string()).readonly().exactOptional().describe('all messages with the same violation'),
   isAboutProbes: z

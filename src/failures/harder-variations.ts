@@ -20,7 +20,7 @@ import { isMapping } from '../values/fields.ts';
 import { type Failure, lastEventOf } from './failure.ts';
 
 export interface HarderScenario {
-  /** Describes the variation, such as `crash-server at a step of c1-s4`. */
+  /** Describes the variation, such as `crash-server during the delivery of c1-s4`. */
   readonly change: string;
   readonly prepared: PreparedScenario;
 }
@@ -60,19 +60,19 @@ export function* harderScenariosOf(
     const message = withoutFault && tracedMessageOf(measure(withoutFault).details, rule, failure);
     if (message === undefined) continue;
     for (const move of atEachStep(scenario, index, message))
-      yield* ifValid(`${label} at a step of ${message.id}`, dataWithMove(patient, scenario, move));
+      yield* ifValid(`${label} during the delivery of ${message.id}`, dataWithMove(patient, scenario, move));
   }
   const affordable = Math.max(minFactor, Math.floor(maxEvents / Math.max(1, lastEventOf(failure))));
   const factor = Math.min(maxFactor, affordable, maxFactorOf(scenario));
   if (factor > 1)
-    yield* ifValid(`${factor} times the messages and lengths`, dataWithScript(data, scale(scenario, factor)));
+    yield* ifValid(`${factor} times the message counts and durations`, dataWithScript(data, scale(scenario, factor)));
   const larger = withLargerMessages(prepared);
   if (larger !== undefined) yield* ifValid('larger messages', dataWithScript(data, larger));
 }
 
 /**
- * Chooses the rules to move: the last non-repeating faults that were injected in the finding's test. If shrinking has
- * kept some of that test's faults, only those are considered.
+ * Chooses the fault rules whose timing the variations will change: the last few non-repeating rules that injected a
+ * fault in the finding's test. If shrinking has kept some of that test's faults, only those are considered.
  */
 function decidingRulesOf(failure: Failure, neededFaults: readonly string[], { faults }: Scenario) {
   if (failure.faults === 'any') return [];
@@ -123,8 +123,8 @@ function pathOf({ message, sentIndex, deliveries: reports }: MessagePath, graph:
 }
 
 /**
- * If the scenario sets `workload.size`, messages grow only up to that size. Otherwise they may exceed the original
- * sizes: the service then need not accept them, but must not lose them.
+ * Returns the scenario with larger messages. If it sets `workload.size`, they grow only up to that size. If not, they
+ * may outgrow all original messages; the service may reject such a message, but must not accept and then lose it.
  */
 function withLargerMessages({ data, scenario }: PreparedScenario): Scenario | undefined {
   const { workload, operations } = scenario;

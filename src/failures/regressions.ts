@@ -34,7 +34,7 @@ export interface Regression {
   readonly prepared: PreparedScenario;
 }
 
-/** Replaces `expect` and `seed` of a regression's scenario. The file's schedule takes the place of a seed. */
+/** A regression test must pass, whatever its scenario expects. It needs no seed, because its file has a schedule. */
 export const regressionExpectation: { readonly expect: Expectation; readonly seed: string } = {
   expect: { kind: 'passed' },
   seed: '',
@@ -55,7 +55,7 @@ export function regressionFilesOf(scenarioFile: string): readonly string[] {
   return files.filter((file) => {
     const text = readText(file);
     const failure = readFailure(text, file);
-    // A folder of this name may also hold the data of other tests.
+    // Skip JSON files that are not failure files: a `regressions` folder may also hold data of the user's other tests.
     if (!('schedule' in failure)) return isFailureText(text) || !isJson(text);
     if (failure.scenarioFile === undefined) return false;
     return resolve(findScenarioFile(failure, file) ?? scenarioFile) === resolve(scenarioFile);
@@ -105,7 +105,7 @@ export function readRegression(text: string, file: string): FailureFile | Scenar
   if (failure.expect === 'passed') return { file, text, failure };
   return errorAt(
     { file, line: 1, column: 1 },
-    'is the failure of a bug that is not marked as fixed, so it is not a regression test',
+    'this failure file is not a regression test, because its bug is not marked as fixed',
     `once the bug is fixed: tutti keep ${file}`,
   );
 }
@@ -164,8 +164,8 @@ export function withCurrentScenario(failureFile: FailureFile, set: readonly stri
 }
 
 /**
- * Without its scenario, a regression test would run with its stored program settings. It would then pass even if the
- * current settings bring the bug back.
+ * Throws if a regression test runs programs and its scenario file is gone. The test would fall back to its stored
+ * program settings, and so pass even if the current settings bring the bug back.
  */
 function rejectLostPrograms({ file, failure: { scenarioFile, folder } }: FailureFile): void {
   if (scenarioFile === undefined || folder === undefined) return;
@@ -174,9 +174,9 @@ function rejectLostPrograms({ file, failure: { scenarioFile, folder } }: Failure
 }
 
 /**
- * Copies `limits.absence` and `workload.size`, which bound the harder variations, from the current scenario. The other
- * keys of these sections stay, because they may have been generated for the failure's run. The size is not copied for a
- * generated workload, because it would change the messages.
+ * Returns the current scenario's `limits.absence` and `workload.size`, which limit how far harder variations scale up
+ * outages and messages. The other keys of both sections keep their stored values, because they may have been generated
+ * for the failing run. The size is not updated if the workload generates messages, because it would change them.
  */
 function currentLimitsOf(stored: Failure['scenario'], current: Failure['scenario']): Failure['scenario'] {
   const sectionOf = (data: Failure['scenario'], key: string) => (data[key] ?? {}) as Failure['scenario'];

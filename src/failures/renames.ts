@@ -35,8 +35,8 @@ export function withCurrentNames(failure: Failure, current: Data, folder: string
   const update = <Run extends FailureAsFound>(run: Run): Run => {
     const before = programsOf(run.scenario, failure.services);
     if (isRegression) return renameInRun(run, before, programs, renameKey);
-    // Unlike a regression test, a failure keeps its own program settings and instance counts, because they may come
-    // from `--set` or from shrinking.
+    // A failure that is not a regression test keeps its stored program settings and instance counts, because they may
+    // come from `--set` or from shrinking.
     const scenario = { ...run.scenario, programs: updatedPrograms(run.scenario, current, pairs, staleWords) };
     return renameInRun({ ...run, scenario }, before, programsOf(scenario, services), renameKey);
   };
@@ -52,8 +52,9 @@ export function withCurrentNames(failure: Failure, current: Data, folder: string
 }
 
 /**
- * If the code is unchanged, the old names are kept, because they repeat the run exactly. Changed code may connect to
- * the new names, and a renamed compose service exists only under its new name.
+ * Whether a replay must use the new program names. It must if a compose service was renamed, because the old name no
+ * longer exists, or if the code has changed, because it may connect to the new names. Otherwise the old names are
+ * better, because they repeat the recorded run exactly.
  */
 function needsNewNames({ services = {}, files = {} }: Failure, oldNames: readonly string[], folder: string): boolean {
   if (oldNames.some((name) => Object.hasOwn(services, name))) return true;
@@ -86,7 +87,7 @@ function mappingOf(value: unknown): Data {
 function updatedPrograms(stored: Data, current: Data, pairs: readonly ProgramPair[], staleWords: readonly string[]) {
   const isStale = (value: unknown) => {
     const words = JSON.stringify(value).split(/[^\w.-]+/);
-    // A reference to the variable of a service is `${db.PASSWORD}`.
+    // The old name may also be a prefix, as `db` is in the variable reference `${db.PASSWORD}`.
     return staleWords.some((stale) => words.some((word) => word === stale || word.startsWith(`${stale}.`)));
   };
   const updated = (value: unknown, now: unknown): unknown => {
@@ -184,7 +185,7 @@ function renameInSchedule(schedule: Schedule, { nodes, nodeIds, rules }: NewName
       return { ...decision, from: renameNode(from), to: renameNode(to), ...(key && { key: renameConnection(key) }) };
     }
     if ('incarnation' in decision) {
-      // The name of a TCP timer ends with its connection.
+      // A TCP timer's name ends with the name of its connection, so it must be renamed too.
       const renamed = { ...decision, node: renameNode(decision.node), name: renameConnection(decision.name) };
       return decision.connection ? { ...renamed, connection: renameConnection(decision.connection) } : renamed;
     }

@@ -65,8 +65,8 @@ import {
 } from './variations.ts';
 
 /**
- * The result of a replay. The verdict is `passed` if a change has removed the recorded finding from the run and from
- * its variations, and no new finding has appeared.
+ * The result of a replay. The verdict is `passed` if the recorded finding has disappeared after a change to the code or
+ * scenario, also with other seeds (variations), and no new finding has appeared.
  */
 export interface Replay extends Changes, Judgement {
   /** Whether the replayed run itself has the recorded finding. Variations are not considered. */
@@ -76,11 +76,11 @@ export interface Replay extends Changes, Judgement {
    * `--set`, the same finding is enough.
    */
   readonly isReproduced: boolean;
-  /** Whether neither the run nor a variation has the recorded finding. */
+  /** True if the recorded finding has disappeared, both from the replayed run and from all its variations. */
   readonly isOtherFinding: boolean;
   /**
-   * Whether an entry of the scenario's `known` list matches the recorded finding, or its key if the finding is gone.
-   * This is only information: in a replay, `known` does not waive the recorded finding.
+   * Whether the scenario's `known` list has an entry for the recorded finding. If the finding no longer occurs, only
+   * its key is compared. This does not affect the verdict: a replay never waives the recorded finding.
    */
   readonly isKnown: boolean;
   readonly failure: Failure;
@@ -94,27 +94,27 @@ export interface Replay extends Changes, Judgement {
   readonly violation: Finding | undefined;
   /** The events between which the runs first differ. Undefined if they are the same, or the file has no checkpoints. */
   readonly divergence: ReplayDivergence | undefined;
-  /** The results of the variations. Set only if the recorded run passes after a change. */
+  /** The results of reruns with other seeds. Set only if the replay passes after a change to the code or its setup. */
   readonly variations: Variations | undefined;
   /** Decisions and faults in the file that this run never used. */
   readonly unusedDecisions: readonly string[];
 }
 
-/** How the variations of a failure end with the current code. `Failure.variations` has the counts before the change. */
+/** The results of a failure's variations with the current code. `Failure.variations` has those of the unfixed code. */
 export interface Variations extends VariationCounts {
-  /** Whether so few variations are known to have failed before the change that they may now pass by luck. */
+  /** Whether passing variations are weak evidence of a fix, because few are known to have failed before the fix. */
   readonly isWeak: boolean;
   /** Why the first inconclusive variation was not counted. Null if all were counted. */
   readonly whyNotCounted: string | null;
   /** Variations with a harder scenario. They run only if no ordinary variation has the recorded finding. */
   readonly harder: readonly HarderVariation[];
-  /** The first variation with the recorded finding, and the first with a new one. */
+  /** The first variation that failed with the recorded finding, and the first that failed with a new finding. */
   readonly sameFinding: ExplainedFailure | undefined;
   readonly newFinding: ExplainedFailure | undefined;
 }
 
 export interface HarderVariation {
-  /** Describes the variation, such as `10 times the messages and lengths`. */
+  /** Describes the variation, such as `10 times the message counts and durations`. */
   readonly change: string;
   readonly verdict: Verdict;
   /** The reason for an `inconclusive` verdict. Null for other verdicts. */
@@ -127,11 +127,11 @@ export interface ReplayDivergence {
   readonly by: number;
   /** Whether the recorded run ended before `by`. */
   readonly hadEnded: boolean;
-  /** The new run's timeline lines for event `by`, if `by` is `after + 1`. Empty if the run has ended. */
+  /** The new run's timeline lines for the first differing event. Empty unless that exact event is known and exists. */
   readonly steps: readonly TimelineStep[];
 }
 
-/** If the run has several findings, the recorded one comes first. */
+/** Returns the options for replaying the failure. They make the run list the recorded finding before any others. */
 export function replayOptionsOf(failure: Failure, prepared: PreparedScenario): RunOptions {
   const { schedule, violation } = failure;
   // With unchanged code, a replay must reproduce the recorded digest. So it must stop where the recorded run stopped,
@@ -153,8 +153,8 @@ export function replay(
   onProgress?: RunOptions['onProgress'],
 ): Replay {
   const options = { ...replayOptionsOf(failure, prepared), onProgress };
-  // The number of checkpoints is limited, so their spacing (`every`) doubles as a run gets longer. `until` keeps a
-  // longer replay from spacing them wider than the recorded run did.
+  // A run keeps a limited number of checkpoints, so it doubles their spacing as it gets longer. `until` stops this at
+  // the recorded run's length, so that a longer replay does not get coarser checkpoints than the recording.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };
   const ran = withExplanations(
     runWithDetails(options, {
@@ -212,7 +212,7 @@ export function replay(
   };
 }
 
-/** Records the replay as a new failure. It keeps `found`, so that variations still start from the unshrunk run. */
+/** Records the replay as a new failure. It keeps the unshrunk run (`found`), from which variations start. */
 function recordAgain(failure: Failure, prepared: PreparedScenario, run: FinishedRun): Failure {
   const { schedule, toolVersion, found, counterexample, variations } = failure;
   const recorded = defined(failureOfRun(prepared, schedule, toolVersion, run), 'the failure of the replay');
@@ -234,15 +234,15 @@ function isKnown(known: readonly KnownFinding[], key: FindingKey, { findings }: 
   return known.some(({ finding }) => isSameKey(finding, key));
 }
 
-/** Whether the recorded finding has disappeared after a change, so that variations must show whether it is fixed. */
+/** Whether a change to the code or its setup made the finding disappear, so that other seeds must confirm the fix. */
 export function needsVariations(replayed: Replay): boolean {
   const { failure } = replayed;
   return awaitsVariations(replayed) && (failure.expect === 'passed' || hasChange(failure, replayed));
 }
 
 /**
- * Code without a fingerprint counts as changed. So does another environment, so that variations look for the finding
- * there.
+ * Whether the code or its environment may differ from the recording. Code without a recorded hash counts as changed,
+ * because it cannot be compared.
  */
 function hasChange({ fingerprint }: Failure, changes: Changes): boolean {
   return changes.isChanged || isOtherSetup(changes) || fingerprint === '';
@@ -258,8 +258,8 @@ export interface TriedVariation {
 }
 
 /**
- * Runs the variations lazily, one per iteration. Harder variations run only until any variation has the recorded
- * finding.
+ * Runs the failure's variations lazily, one per iteration: first other seeds, then harder scenarios. The harder ones
+ * are skipped as soon as any variation has shown the recorded finding.
  *
  * @throws SetupError
  */
@@ -329,7 +329,10 @@ export function withVariations(replayed: Replay, tried: readonly TriedVariation[
   return { ...replayed, ...judgement, variations, isOtherFinding: replayed.isOtherFinding && same === undefined };
 }
 
-/** Compares runs that have no digest because a handler did not return. The description identifies node and packet. */
+/**
+ * Compares two runs by their violations. This is for runs that have no digest because a handler never returned. The
+ * violation's description identifies the node and the packet.
+ */
 function isSameViolation(found: Replay['violation'], { key, description }: Finding): boolean {
   return found !== undefined && isSameKey(found.key, key) && isSameExceptMasks(found.description, description);
 }
@@ -337,7 +340,7 @@ function isSameViolation(found: Replay['violation'], { key, description }: Findi
 type DivergenceRange = Omit<ReplayDivergence, 'steps'>;
 type CheckpointedRun = { readonly events: number; readonly checkpoints: NonNullable<Failure['checkpoints']> };
 
-/** The range of events in which a run with another digest first differs from the recorded one. */
+/** Finds the range of events in which the replay first diverges from the recorded run, using their checkpoints. */
 function divergenceRangeOf(
   options: RunOptions,
   failure: Failure,
@@ -392,8 +395,8 @@ function unusedDecisionsIn(options: RunOptions, details: RunDetails): readonly s
   const unusedFaults = faults.map(({ fault }) => faultName(fault)).filter((fault) => !injectedFaults.has(fault));
   if (unmatched.length === 0 || base === 'defaults')
     return [...unmatched.map(({ decision }) => idOf(decision)), ...unusedFaults];
-  // An override that restores the default value is not recorded, although it matters if the seed would draw another
-  // value. Only a run without the override can show that.
+  // An override may look unused only because it sets the default value, which runs do not record. It still matters if
+  // the seed would draw another value. To find out, run again without these overrides.
   const scheduleWithout = { ...schedule, overrides: overrides.filter((override) => !unmatched.includes(override)) };
   const madeWithout = recordedDecisionIds(
     runUnjudged({ ...options, schedule: scheduleWithout }, { recordDecisions: true }),
@@ -405,9 +408,9 @@ function unusedDecisionsIn(options: RunOptions, details: RunDetails): readonly s
 }
 
 /**
- * Ids, and the wildcard patterns that match them, of all decisions that did not have their default value. `recorded`
- * ones were drawn or overridden; `determined` ones followed from the state of the run, such as which node "crash the
- * leader" hit.
+ * Returns the ids of all decisions that did not have their default value, and the wildcard patterns that match these
+ * ids. `recorded` decisions were drawn at random or overridden. `determined` decisions followed from the state of the
+ * run, such as which node a "crash the leader" fault hit.
  */
 function recordedDecisionIds({ decisions }: RunDetails): ReadonlySet<string> {
   const { recorded = [], determined = [] } = decisions ?? {};

@@ -62,7 +62,7 @@ export function requireSavedDigest(
   if (!isSameCode || (saved.digest ?? digest) === digest) return;
   throw InputError.of(
     file,
-    `has the digest ${saved.digest}, but its run has ${digest}, although the code has not changed`,
-    'if you have edited the file, remove its digest. Otherwise the protocol behaves differently in a browser',
+    `the saved run has the digest ${saved.digest}, but its replay has ${digest}, although the code has not changed`,
+    'if you have edited the file, remove its digest. If not, the protocol behaves differently in the browser than in Node',
   );
 }

@@ -6,7 +6,7 @@ import type { ExplainedFailure, Failure } from './failure.ts';
 import { type ShrinkProgress, shrinkAndExplain } from './shrink/index.ts';
 import type { TrialLimits } from './shrink/trials.ts';
 
-/** Saves are throttled: with a protocol, shrinking improves every few milliseconds, and a file write takes as long. */
+/** Throttles saves: shrinking a protocol can improve every few milliseconds, so file writes would double its time. */
 const saveEveryMs = 200;
 
 interface Limits extends TrialLimits {
@@ -35,8 +35,8 @@ export function shrinkAndSave(
     ...limits,
     deadline,
     progress(smaller) {
-      // For a handler that never returns, shrinking uses a shorter time limit than a replay does. An intermediate
-      // result would not replay identically, so it is not saved.
+      // A failure without a digest is a handler that never returns. Shrinking gives that handler a shorter time limit
+      // than a replay does, so an intermediate result would not replay identically. Do not save it.
       if (failure.digest === undefined) return;
       unsaved = smaller;
       saveIfDue();

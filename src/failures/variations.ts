@@ -80,7 +80,7 @@ export function hasBaseline({ variations, harderKeys }: Failure): boolean {
   return variations?.tried === variationCount && harderKeys !== undefined;
 }
 
-/** `nth` counts from 1. A failure found in a variation gets the same variation seeds as the failure that was varied. */
+/** Returns the seed of variation `nth` (from 1), such as `7-v2` for seed `7`. An existing suffix is replaced. */
 export function variationSeed(failure: Failure, nth: number): string {
   const seed = seedOf(asFound(failure).schedule) ?? 'defaults';
   return `${seed.replace(/-v\d$/, '')}-v${nth}`;
@@ -92,7 +92,7 @@ export interface VariationRun extends ExecutedRun {
   readonly change?: string;
 }
 
-/** `prepared` is the scenario of the failure, or any other with the same system. @throws SetupError */
+/** Reruns the failure with its nth variation seed. `prepared` supplies the system under test. @throws SetupError */
 export function runVariation(
   failure: Failure,
   prepared: PreparedScenario,
@@ -121,7 +121,7 @@ export function* harderRuns(
   const { schedule } = varied;
   const options = { ...extra, keepGoing: keepsGoing(varied, own), defersControls: true };
   const measure = (changed: PreparedScenario) => executePrepared(changed, schedule, { ...options, keepsTrace: true });
-  // Findings that the unfixed code had only in harder variations are tolerated here, but not in ordinary variations.
+  // In these runs, also tolerate the findings that the unfixed code already had in its harder variations.
   const judged = {
     ...failure,
     otherKeys: [failure.otherKeys ?? [], failure.harderKeys ?? []].flat(),
@@ -132,14 +132,17 @@ export function* harderRuns(
   }
 }
 
-/** Returns the unshrunk failure and its scenario, or the shrunk ones if a `--set` value is invalid for the former. */
+/**
+ * Returns the failure and scenario from which variations start: the unshrunk ones, unless a `--set` value makes the
+ * unshrunk scenario invalid.
+ */
 function toVary(failure: Failure, prepared: PreparedScenario): readonly [Failure, PreparedScenario] {
   const found = asFound(failure);
   const asFoundScenario = prepareWith(prepared, found.scenario, prepared.sets);
   return asFoundScenario === undefined ? [failure, prepared] : [found, asFoundScenario];
 }
 
-/** Whether a run of the failure continues after a violation. A known finding must not hide the recorded one. */
+/** Whether a rerun continues after a violation. It must if a known finding could end it before the recorded one. */
 export function keepsGoing({ keepGoing }: Failure, { scenario }: PreparedScenario): boolean {
   return keepGoing === true || scenario.known.length > 0;
 }
@@ -172,12 +175,12 @@ export function withVariationCounts(
   });
   assert(harder.length === 0 || all.length === variationCount, 'harder variations follow all ordinary ones');
   if (!isComplete && all.length <= (failure.variations?.tried ?? 0)) return failure;
-  // `checkpoints` stay the last key of the failure file.
+  // Keep `checkpoints` as the last key in the failure file.
   const { checkpoints, ...fields } = failure;
   const { key } = failure.violation;
   const harderKeys = countsOfVariations(harder, key).others.map((other) => other.key);
   const variations = countsOfVariations(all, key);
-  // `readFailure` would reject the file otherwise.
+  // `readFailure` rejects a file in which more variations failed than were counted.
   assert(variations.failed <= variations.counted, 'each failed variation is counted');
   return {
     ...fields,

@@ -32,7 +32,7 @@ export interface Extent {
  */
 export interface FoundFailure extends Extent {
   readonly suite: Suite;
-  /** From 1 in each suite, in the order of the search. 0 for an allowed exit. */
+  /** The entry's number in the report, counted from 1 in each suite. 0 for a program exit that the scenario allows. */
   readonly number: number;
   /** `b` or `c` for a variant, which shares the number of its main entry. Empty for a main entry. */
   readonly letter: string;
@@ -55,7 +55,7 @@ export interface FoundFailure extends Extent {
   readonly file: { readonly name: string; readonly recorded: RecordedFailure };
   /** Extra failure files for other fault classes, for variants, and for likely consequences. They are not shrunk. */
   readonly furtherFiles: readonly (FilePurpose & { readonly name: string })[];
-  /** Findings with the same key whose message leaves the healthy path at a different step than in `file`. */
+  /** Sub-entries for findings with the same key whose message went wrong at a different step of its delivery. */
   readonly variants: readonly FoundFailure[];
   /** Set by `listedEntries` if this entry is listed under a related entry, `first`. */
   readonly link?: { readonly first: FoundFailure; readonly by: Relation } | undefined;
@@ -97,7 +97,7 @@ export function factsOfRunAlone(
   { suite, failure, keysAlone }: RecordedFailure,
   { recorded }: Pick<ExplorationResults, 'recorded'>,
 ): Pick<FoundFailure, 'needsOthers' | 'onlyAlone'> {
-  // A mutant has one bug, so its later findings are consequences of its first.
+  // A mutant has exactly one seeded bug, so any further findings are consequences and need no mention.
   if (keysAlone === undefined || failure.mutant !== undefined) return { needsOthers: false, onlyAlone: [] };
   const listed = recorded.flatMap((each) => (each.suite === suite ? each.failure.violation.key : []));
   return {
@@ -162,7 +162,8 @@ function isSearchComplete({ ended, shard, plans, runsWithoutResult }: Exploratio
 }
 
 /**
- * Irreparable damage comes first. A finding without a kind, such as a crash or a broken invariant, ranks as `stuck`.
+ * Finding kinds by severity, irreparable damage first. A finding without a kind, such as a crash or a broken invariant,
+ * ranks as `stuck`.
  */
 const kindsFromWorst = [
   'lost',
@@ -178,7 +179,7 @@ const kindsFromWorst = [
   'late',
 ];
 
-/** 0 is the worst. */
+/** Ranks a finding by the severity of its kind. 0 is the most severe. */
 export function rankOfKind({ kind = 'stuck' }: Finding): number {
   return kindsFromWorst.indexOf(kind);
 }
@@ -197,7 +198,10 @@ export function withVariants(failures: readonly FoundFailure[]): readonly FoundF
   return failures.flatMap((found) => [found, ...found.variants]);
 }
 
-/** The finding that the report's timeline shows. The file may have a smaller run if shrinking did not finish. */
+/**
+ * Returns the finding that the report's timeline shows. If shrinking did not finish, the failure file may hold a
+ * smaller run than this report.
+ */
 export function shownFinding({ report }: FoundFailure): Finding {
   return itemAt(report.findings, 0);
 }

@@ -83,11 +83,12 @@ const firstRunMs = 5_000;
 const minShrinkMs = 10_000;
 
 /**
- * Variations also get as much time as the search took, but at least this much. They are needed to verify a fix later.
+ * The time for rerunning failures with other seeds, which gives the baseline for verifying a fix. These reruns get as
+ * much time as the search took, but at least this much.
  */
 const minVariationsMs = 30_000;
 
-/** How long it takes to shrink most failures. */
+/** The time to reserve for shrinking one failure. It is enough for most failures. */
 const shrinkMs = 60_000;
 const minDrawingMs = 2_000;
 
@@ -172,8 +173,9 @@ function sourcesOf({ regressions, scenarios }: ExplorePlan, workers: number): re
 }
 
 /**
- * Chooses the runs to repeat as a determinism check: those of printed failures that were not shrunk, and the first run
- * of each test plan that has had no such check.
+ * Chooses the runs to repeat as a determinism check:
+ * - the runs of printed failures that were not shrunk;
+ * - the first run of a test plan, if none of the plan's other runs gets this check.
  */
 function runsToRepeat({ log, failures }: SeedLoop, searches: readonly Jobs[], { selfCheckPpm }: ExplorationOptions) {
   const { runs } = log;
@@ -259,7 +261,7 @@ function* jobsOf(
   let open = searches;
   for (let jobIndex = 0; open.length > 0; jobIndex++) {
     for (const jobs of open) {
-      // Each idle worker resumes this generator, so a single `yield` is not enough.
+      // Wait until profiling has finished. This needs a loop, because every idle worker resumes this generator.
       while (jobs.profiling !== undefined) yield jobs.profiling;
       const isOwn = isInShard(jobIndex, shard) || (jobIndex === 0 && jobs.sharesFirstJob);
       if (jobIndex >= jobs.count || loop.log.setupErrors.has(jobs.suite)) open = open.filter((other) => other !== jobs);

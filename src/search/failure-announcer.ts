@@ -13,8 +13,8 @@ import { RunsAlone } from './runs-alone.ts';
 
 export interface ShowListener {
   /**
-   * Called with a group of related failures (see `inBlocks`), after `onFailure` was called for each of them and all
-   * earlier jobs have ended.
+   * Called to print a group of related failures (see `inBlocks`), once all earlier jobs have ended. `onFailure` has
+   * already been called for each of them.
    */
   onShow?(block: readonly NumberedFailure[]): void;
 }

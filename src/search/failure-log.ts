@@ -1,6 +1,6 @@
 /**
- * Collects the failures of a search that get a file. A failure of an earlier job replaces that of a later one,
- * whichever worker is faster.
+ * Collects the failures of a search that get a failure file. If two jobs find the same failure, the job that comes
+ * first in job order wins, even if it finishes later.
  */
 
 import { itemAt } from '../base/lists.ts';
@@ -38,7 +38,7 @@ export class FailureLog {
     return firstFailures(this.recorded).filter(isFinding);
   }
 
-  /** Lists what the failure files of this job and of earlier jobs in its suite already cover. */
+  /** Lists the cases (finding key, fault classes, variant) that already have a file, from this or an earlier job. */
   purposesUpTo({ suite, jobIndex }: JobId): readonly FilePurpose[] {
     const earlier = this.#recorded.filter((known) => known.suite === suite && known.jobIndex <= jobIndex);
     return earlier.map(({ purpose }) => purpose);

@@ -1,11 +1,11 @@
 /**
  * Chooses the findings that get a failure file:
  * - the first finding of each key;
- * - for each key, the first finding that needs a further fault class;
- * - likely consequences of another finding, because accepting the cause does not waive them;
- * - the first finding of each variant, which costs no control run.
+ * - a later finding with that key, if it needs a fault class that no earlier file covers;
+ * - a likely consequence of another finding, because accepting the cause as known does not waive the consequence;
+ * - a later finding with that key, if its message went wrong at a different step (a variant).
  *
- * So once the user has accepted all files of a search as known, the search passes.
+ * So if the user runs `tutti accept` on all files of a search, the same search then passes.
  */
 
 import { itemAt } from '../base/lists.ts';
@@ -20,7 +20,8 @@ import { type AcceptedFaults, joinFaults } from '../scenario/known.ts';
 import type { FilePurpose, RecordedFailure } from './results.ts';
 
 /**
- * `seen` describes the files of earlier runs. Without `controls`, only the first finding of each variant gets a file.
+ * Returns the findings of this run that need a new failure file. `seen` describes the files of earlier runs. Without
+ * `controls`, fault classes cannot be tested, so only the first finding of each key and variant gets a file.
  */
 export function findingsToRecord(
   result: RunResult,
@@ -31,7 +32,7 @@ export function findingsToRecord(
   const consequences = result.findings.filter(
     (finding) => isUnwaived(finding) && !finding.causedBy?.isCertain && !reported.includes(finding),
   );
-  // A mutant has one bug. Its run continues after the first finding, and all later findings are consequences.
+  // A mutant has exactly one seeded bug, so only its first finding gets a file. Later findings are consequences.
   const isMutant = result.mutant !== null;
   const candidates = isMutant ? reported.slice(0, 1) : [...reported, ...(controls ? consequences : [])];
   const purposes = [...seen];
@@ -51,8 +52,8 @@ export function findingsToRecord(
 }
 
 /**
- * Tests which fault classes the finding needs. If files already cover all its fault classes, the only new information
- * would be that it needs no fault at all, so only that is tested.
+ * Makes control runs to find out which fault classes the finding needs. If existing files already cover every class
+ * injected before the finding, it checks only whether the finding also occurs without any fault.
  */
 function testUnlessCovered(finding: Finding, covered: Finding['faults'], controls: ControlRuns) {
   return isSubset(finding.faults, covered) ? faultsOfBaseline(finding, controls) : neededFaults(finding, controls);
@@ -84,8 +85,8 @@ function addsFaults(purpose: FilePurpose, earlier: readonly FilePurpose[]): bool
 }
 
 /**
- * Returns the fault classes that earlier files with this key cover, or undefined if there is no such file. A file
- * written for a consequence does not cover a finding that occurs on its own.
+ * Returns the fault classes that earlier failure files with this finding key cover, or undefined if there is no such
+ * file. For a finding that occurs on its own, files in which that key was caused by another finding do not count.
  */
 function coveredFaults({ key, causeKey }: FilePurpose, earlier: readonly FilePurpose[]): AcceptedFaults | undefined {
   const own = earlier.filter((each) => isSameKey(each.key, key) && (causeKey !== undefined || !each.causeKey));
@@ -114,8 +115,8 @@ export function furtherFailuresOf(first: RecordedFailure, all: readonly Recorded
 }
 
 /**
- * Drops the tested fault classes. A worker retests classes that an earlier job covers only if that job has not finished
- * yet, and results must not depend on such timing.
+ * Removes from a failure the result of testing which fault classes it needs. If an earlier job covers these classes,
+ * the test was made only because that job had not finished yet. Results must not depend on such timing.
  */
 function withoutTestedFaults(further: FurtherFailure): FurtherFailure {
   const { needs, ...purpose } = further.purpose;

@@ -59,7 +59,10 @@ export function numberOf(found: RecordedFailure, all: readonly RecordedFailure[]
   return own.map(keyOfFailure).indexOf(keyOfFailure(found)) + 1;
 }
 
-/** Such a failure is not shrunk, because a smaller run might show only the milder bug that the base version has too. */
+/**
+ * Whether the base version has this finding too, but less badly. Such a failure is not shrunk, because a smaller run
+ * might show only the milder bug of the base version.
+ */
 export function isWorseThanBase({ failure }: RecordedFailure): boolean {
   return failure.violation.comparison?.result === 'worse';
 }

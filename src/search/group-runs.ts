@@ -30,7 +30,7 @@ import type { JobId, TestOutcome } from './results.ts';
 export type Outcome = Omit<TestOutcome, keyof JobId>;
 
 export interface GroupContext {
-  /** Whether the test has a fault in the first boot. */
+  /** Whether the test injects a fault while the system first starts up. */
   isInStartup(name: string): boolean;
   /** Runs these tests together. Returns undefined if the search has ended. */
   attempt(names: readonly string[]): Promise<Attempt | undefined>;
@@ -38,7 +38,7 @@ export interface GroupContext {
   settle(outcome: Outcome): void;
 }
 
-/** `first` is the run of all `names`. */
+/** Makes runs until each test in `names` has a verdict. `first` is the run with all of them, which is already done. */
 export async function decideGroup(
   names: readonly string[],
   first: Attempt | undefined,
@@ -74,7 +74,7 @@ function outcomesOf(names: readonly string[], { result, why }: Attempt, context:
   }
   const begun = result.tests.map(({ name }) => name);
   if (begun.length === 0 && isCutShort(result) && !context.isInStartup(itemAt(names, 0))) {
-    // A system that fails at its start would do so in each further run.
+    // The system failed during startup. It would fail again in every further run, so do not rerun the other tests.
     return { outcomes: [withoutFigures(itemAt(names, 0), merge(result, { questions: [notStarted] }))], again: [] };
   }
   const ran = begun.length === 0 ? names.slice(0, 1) : begun;
@@ -103,8 +103,9 @@ function hasRecoveredFromAll({ tests }: RunResult): boolean {
 }
 
 /**
- * Returns the findings of one test. If the system stops working only during the final reads, any test may be the cause,
- * and none was fully checked. So every test also gets the last test's findings, which include that failure.
+ * Returns the findings of one test. If the system stops working only during the final reads, that finding is recorded
+ * for the last test, although any test may have caused it. So in that case every test also gets the last test's
+ * findings.
  */
 function findingsOf(name: string, result: RunResult, ran: readonly string[]): readonly Finding[] {
   const hasFailedFinalReads = isCutShort(result) && hasRecoveredFromAll(result) && !hasDiedAtFinalCrash(result);

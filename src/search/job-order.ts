@@ -1,6 +1,6 @@
 /**
- * Orders jobs by index, then by suite. If a search stops at its first failure, this order decides which jobs count,
- * so that the speed of the workers does not.
+ * Defines a fixed order of jobs: by job index, then by suite. If a search stops at its first failure, only the jobs up
+ * to that failure in this order count. So the results do not depend on which worker is faster.
  */
 
 import { assert } from '../base/assert.ts';
@@ -37,7 +37,9 @@ export class JobOrder {
     this.#lastShown = this.placeOf(failure);
   }
 
-  /** With `stopOnFirst`, ends the search at this run, but never before a failure that was already printed. */
+  /**
+   * With `stopOnFirst`, discards all jobs after this failed run. Failures that were already printed are always kept.
+   */
   stopAt(run: JobId): void {
     if (!this.#stopOnFirst) return;
     this.#firstFailure = Math.max(this.#lastShown, Math.min(this.#firstFailure, this.placeOf(run)));

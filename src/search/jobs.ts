@@ -1,6 +1,6 @@
 /**
  * Lists the jobs of one scenario in order: those of its test plan if it has the key `chaos`, or else one job per seed.
- * The budget decides only where the list ends.
+ * A smaller budget only shortens this list, and never changes its jobs.
  */
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
@@ -107,7 +107,7 @@ export class Jobs {
       return { ...id, run, requestAlone: (name) => this.#requestOf([name], { ...id, seed }) };
     }
     const seed = String(firstSeed + job.randomRun);
-    // For a protocol, generating a random run takes its own profiling run, so that is left to a worker.
+    // A worker generates the random runs of a protocol, because generating each one requires a profiling run.
     const generated = this.#prepared.scenario.programs && this.#chaos?.randomRun(seed, this.#profile);
     return { ...id, run: (runner) => runner.attempt({ ...id, seed, generated }) };
   }
@@ -130,8 +130,8 @@ export class Jobs {
       for (const [index, attempt] of attempts.entries()) {
         const context = this.#contextOf(runner, request);
         const group = this.#plan?.profilingGroups[index] ?? [];
-        // The measured profile may rule out a test of the first run, such as crashing a program that has already
-        // exited.
+        // The profiling run may include a test that turned out not to apply, such as crashing a program that has
+        // already exited. The group then differs from that run, and needs a new run.
         const isOfGroup = attempt.request.planned?.join() === group.join();
         await decideGroup(group, isOfGroup ? attempt : await context.attempt(group), context);
       }

@@ -101,7 +101,7 @@ export interface RunWithoutResult extends JobId, RunIdentity {
 
 export interface TestOutcome extends JobId, Judgement {
   readonly name: string;
-  /** How many of its messages were rejected. */
+  /** The number of this test's messages that the system rejected. */
   readonly rejected: number;
   readonly slowestDeliveryUs: number;
   /** The test's share of the wall time of the run that gave it its verdict. */
@@ -130,7 +130,10 @@ export interface PlanResults {
   readonly jobCount: number | undefined;
 }
 
-/** The case that a failure file covers. Shrinking does not change it, so that all shards keep the same files. */
+/**
+ * Describes the case for which a failure file was written, to decide whether a later failure needs its own file.
+ * Shrinking does not change this description, so the choice of files is the same with and without CI shards.
+ */
 export interface FilePurpose {
   readonly key: FindingKey;
   /** The fault classes that the finding needs. Undefined if they were not tested. */
@@ -139,7 +142,7 @@ export interface FilePurpose {
    * Set if the finding is likely a consequence of another: the key of that cause, whose report entry lists this file.
    */
   readonly causeKey?: FindingKey;
-  /** The step at which the message left the healthy path. It distinguishes variants of findings with the same key. */
+  /** The delivery step at which the message went wrong. Findings with one key but different steps are variants. */
   readonly difference?: PathDifference;
 }
 
@@ -152,13 +155,13 @@ export interface RecordedFailure extends ExplainedFailure, JobId {
   /** Set if the failed test was rerun alone: the keys of the unwaived findings of that run. */
   readonly keysAlone?: readonly FindingKey[];
   /**
-   * The failure before a smaller run replaced it. It is kept because merging shards may turn this failure into a
-   * variant of an earlier one, and variants are reported unshrunk.
+   * The failure before shrinking replaced it. When CI shards are merged, this failure may become a sub-entry (variant)
+   * of another shard's failure, and sub-entries are reported unshrunk.
    */
   readonly original?: Pick<RecordedFailure, 'failure' | 'report' | 'planned'>;
 }
 
-/** Wall time, which differs between executions. */
+/** Wall-clock timing. Unlike the other results, it differs each time the search is run. */
 export interface Timing {
   readonly wallMs: number;
   readonly workers: number;
@@ -174,13 +177,13 @@ export interface ExplorationResults {
   readonly suites: readonly Suite[];
   /** Whether a time limit decided the number of runs. */
   readonly isTimeLimited: boolean;
-  /** One for each suite with the key `chaos`, unless the caller listed the exact runs. */
+  /** The test plan results of each suite that has the key `chaos`. Empty if the caller listed the exact runs. */
   readonly plans: readonly PlanResults[];
   /** Undefined unless these are the results of a single shard. */
   readonly shard: Shard | undefined;
   /** In order of suite and seed index. */
   readonly runs: readonly RunRecord[];
-  /** Runs without a result, because their worker died or they reached `--timeout`. With any, the search cannot pass. */
+  /** Runs whose worker died or that reached `--timeout`. If there are any, the search cannot pass. */
   readonly runsWithoutResult: readonly RunWithoutResult[];
   /** Runs that were aborted when the `--for` budget ran out. They count as not run. */
   readonly runsCutOff: readonly RunWithoutResult[];

@@ -7,7 +7,7 @@ import type { Pool } from './workers/pool.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 import type { TaskResult } from './workers/tasks.ts';
 
-/** A run with more tests than this gets a multiple of the default timeout. */
+/** The default timeout of a run is multiplied by its number of tests divided by this value, rounded up. */
 const testsPerTimeout = 7;
 
 export interface RunListener {
@@ -15,8 +15,8 @@ export interface RunListener {
   /** Called even if the run has no result. */
   onRunEnd?(request: RunRequest, suite: Suite): void;
   /**
-   * A program has failed at its start, a client keeps failing, or the first run has reached a milestone. Called during
-   * the run, once for each text.
+   * Called during a run with a notice for the user, e.g. that a program failed to start or a client keeps failing. The
+   * first run also reports its progress this way. Each distinct text is reported once.
    */
   onNotice?(text: string, suite: Suite): void;
 }

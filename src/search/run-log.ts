@@ -24,7 +24,7 @@ export class RunLog {
   readonly #setupErrorJobs = new Map<number, number>();
   /** The first result of each suite. */
   readonly #firstResults = new Map<number, RunResult>();
-  /** The scenarios of the runs that a worker cannot generate from their seed. */
+  /** The generated scenario of each run for which the seed alone is not enough to generate it again. */
   readonly #generated = new WeakMap<RunResult, PlannedRun['generated']>();
 
   constructor(order: JobOrder) {

@@ -1,6 +1,6 @@
 /**
- * Reruns a failed test without the other tests of its group, to get a smaller failure. Like the shrinker's runs, these
- * runs are not part of the results. Only the first failure of each key is rerun, and that differs between shards.
+ * Reruns a failed test without the other tests of its group, to get a smaller failure. Only the first failure of each
+ * finding key is rerun. That failure differs between CI shards, so these reruns do not count in the search's results.
  */
 
 import { itemAt } from '../base/lists.ts';

@@ -50,7 +50,10 @@ export interface SearchOptions extends PoolOptions {
   readonly onProgress: (progress: SearchProgress) => void;
 }
 
-/** The search is at runs with `deviations` deviations. It has extended `done` of the `total` runs with one fewer. */
+/**
+ * The search is trying runs with `deviations` deviations. It builds them from the `total` runs that have one deviation
+ * fewer, and has finished `done` of those.
+ */
 export interface SearchProgress {
   readonly deviations: number;
   readonly total: number;
@@ -178,7 +181,7 @@ class SearchCounts {
     this.runs.push(0);
   }
 
-  /** An expansion is the result of all runs that extend one branch. */
+  /** Adds the results of all runs that extend one branch by one deviation. */
   add({ runs, events, runsAtLimit, states, failing, waived }: Expansion): void {
     this.runs.push((this.runs.pop() ?? 0) + runs);
     this.events += events;
@@ -284,11 +287,11 @@ async function searchInParallel(
 /** The run without deviations. */
 export interface DefaultOrder {
   readonly nodes: readonly string[];
-  /** Earlier deviations are not tried, so every run starts its workload at this time. */
+  /** The start time of the workload. It is the same in all runs, because no deviation is tried before it. */
   readonly workloadStartUs: number;
   /**
-   * The time 1 µs after the workload's last request or the last of its `effects`, relative to `workloadStartUs`. No
-   * deviations are tried after this time.
+   * The end of the period in which deviations are tried, relative to `workloadStartUs`. It is 1 µs after the workload's
+   * last request or that request's last effect, such as a delivery or a disk sync.
    */
   readonly lastEffectUs: number;
   readonly deliversNothing: boolean;

@@ -94,7 +94,7 @@ export class SeedLoop {
     if (itemAt(this.#suites, job.suite).isRegression || !isSelfChecked(job.jobIndex, this.#options.selfCheckPpm))
       return;
     const ran = this.log.lastRunOf(job);
-    // The first run of a test plan is checked at the end of the search instead, so that it does not delay findings.
+    // Postpone the determinism check of a test plan's first job until the search ends, to report findings sooner.
     if (ran === undefined || job.measuresProfile) return;
     await this.#selfCheck(worker, ran, job.deadline);
   }
@@ -162,7 +162,7 @@ export class SeedLoop {
   }
 }
 
-/** Whether a run is repeated: always the first one, then the given fraction, spread evenly. */
+/** Whether a job gets a determinism check: always the first job, then the given fraction of jobs, spread evenly. */
 export function isSelfChecked(jobIndex: number, fractionPpm: number): boolean {
   if (fractionPpm === 0) return false;
   const upTo = (count: number) => Math.floor((count * fractionPpm) / 1_000_000);

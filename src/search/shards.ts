@@ -60,7 +60,7 @@ export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeR
     const { index } = results.shard ?? { index: 1 };
     const other = byIndex.get(index);
     if (explorationKey(one) !== explorationKey(reference)) {
-      problems.push({ file, description: `is from another exploration than ${reference.file}, and was ignored` });
+      problems.push({ file, description: `was ignored, because it is not from the same search as ${reference.file}` });
     } else if (other !== undefined) {
       problems.push({ file, description: `was ignored, because ${other.file} is also shard ${index} of ${of}` });
     } else byIndex.set(index, one);
@@ -179,7 +179,7 @@ export function* blobLines({ runs, ...results }: ExplorationResults): Generator<
   yield checksumMark + checksum.digest('hex');
 }
 
-/** The last line begins with this. */
+/** The prefix of the checksum line, which is the last line of a shard's result file. */
 const checksumMark = 'sha256 ';
 
 /** The error for a shard whose content is not what tutti writes. */
@@ -232,8 +232,8 @@ export function readBlob(lines: Iterable<string>, file: string): ExplorationResu
 type BlobHeader = Omit<ExplorationResults, 'runs'> & { readonly blob: number };
 
 /**
- * Validates the fields that merging reads, and those that are not in the JSON report. `tutti merge` validates the
- * remaining fields through that report.
+ * Returns the first schema error in a shard's results, if any. It covers the fields that merging reads and those that
+ * the JSON report omits. `tutti merge` checks all other fields when it validates that report.
  */
 function mistakeInFrame(results: ExplorationResults): string | undefined {
   const suites = Array.isArray(results.suites) ? results.suites.length : 0;

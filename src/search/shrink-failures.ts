@@ -12,7 +12,7 @@ import { onEachWorker, type Pool } from './workers/pool.ts';
 export interface ShrinkListener {
   onShrinkProgress?(done: number, total: number): void;
   onShrinkRun?(): void;
-  /** Shrinking has ended, and the variations of a failure begin. */
+  /** Called when tutti starts to rerun a failure with other seeds, which happens after shrinking. */
   onVariations?(): void;
 }
 

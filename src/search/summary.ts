@@ -52,9 +52,7 @@ import type {
 
 export interface ExplorationSummary extends Judgement {
   readonly results: ExplorationResults;
-  /**
-   * One for each suite with runs. A suite that a scenario error aborted is left out, unless its runs failed.
-   */
+  /** The runs and verdict of each suite that has run. A suite that a scenario error aborted is omitted if it passed. */
   readonly batches: readonly { readonly suite: Suite; readonly batch: Batch }[];
   /** One for each finding key that is not waived, sorted by suite and number. */
   readonly failures: readonly FoundFailure[];
@@ -69,7 +67,7 @@ export interface ExplorationSummary extends Judgement {
 /** Saves a failure and returns its file name, which differs from `preferredName` if another failure has that name. */
 type SaveFailure = (preferredName: string, failure: Failure) => string;
 
-/** If only some of the seeds were run, coverage points that no seed reached do not fail a suite. */
+/** Evaluates the results of a search. If only some seeds were run, unreached coverage points do not fail a suite. */
 export function summarize(results: ExplorationResults, save: SaveFailure = (name) => name): ExplorationSummary {
   const { suites, runs, ended, shard, suitesEndedByError } = results;
   const isPartial = ended !== 'done' || shard !== undefined || results.bug !== undefined;
@@ -78,7 +76,8 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     if (own.length === 0) return [];
     const isAborted = suitesEndedByError.includes(index);
     const records = suite.isRegression ? conclusiveRecords(own) : own;
-    // A regression test counts only runs that were conclusive on their own, so their batch needs no coverage check.
+    // Treat the runs of a regression test as partial, which skips the coverage check across runs. That check is not
+    // needed, because inconclusive runs were just dropped.
     const batch = batchOfRecords(suite, records, suite.isRegression ? records.length > 1 : isPartial || isAborted);
     if (isAborted && batch.verdict === 'passed') return [];
     const unfinished = results.runsWithoutResult.filter((run) => run.suite === index).map(questionOfUnfinished);
@@ -140,7 +139,7 @@ function assertEachFindingIsReported({ suites, runs, recorded }: ExplorationResu
   const files = new Set(firstFailures(recorded).map(keyOfFailure));
   for (const ran of runs) {
     const { suite, result } = ran;
-    // A regression test is already a failure file, and all findings of a mutant's run share one file.
+    // A regression test needs no new failure file. A mutant's run gets only one file for all its findings.
     const needsFiles = suites[suite]?.isRegression === false && result.mutant === null;
     for (const key of unwaivedKeys(result)) {
       const isReported = includesKey(reported, key) && (!needsFiles || files.has(`${suite} ${idOfKey(key)}`));

@@ -12,8 +12,8 @@ const refutedClaims = new Map<string, readonly OrderClaim[]>([
 ]);
 
 /**
- * The checks that weaker guarantees can turn off. The other checks for missing messages cannot be turned off: weaker
- * guarantees only exempt some messages from them.
+ * The checks that a system can turn off by claiming weaker guarantees. Except for `uniformity`, the checks for missing
+ * messages are not listed, because weaker guarantees exempt only some messages from them.
  */
 const optionalChecks = new Set([...refutedClaims.keys(), 'delivered-twice', 'uniformity']);
 

@@ -15,7 +15,7 @@ interface Occurrence {
 /** The decisions and events of a run, grouped by series and sorted by time. */
 export type Occurrences = ReadonlyMap<string, readonly Occurrence[]>;
 
-/** A match is rejected if it is more than this much further away in time than the previous match in its series. */
+/** How much the time offset between two matched occurrences may grow from one match of a series to the next. */
 const slackUs = 5_000;
 
 export class Alignment {
@@ -26,7 +26,7 @@ export class Alignment {
   /** For each series, the index of the first occurrence in the reference run that can still be matched. */
   readonly #cursors = new Map<string, number>();
 
-  /** Without a `reference`, every id stays as it is. */
+  /** `reference` is the earlier run to match against. Without it, ids are not translated. */
   constructor(reference: Occurrences | undefined) {
     this.#reference = reference;
   }

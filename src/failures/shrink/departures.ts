@@ -44,8 +44,8 @@ export function departuresOf(entries: readonly TraceEntry[], workloadStartUs: nu
  * time, because it will wait again.
  */
 export function withSameDepartures(smaller: Schedule, original: Schedule, departures: Departures): Schedule {
-  // A run skips operations after `healAtUs`, the time at which faults end. That time may move only if there are no
-  // faults.
+  // A run skips operations after `healAtUs`, the end of the fault-injection phase. Without faults, that phase is
+  // extended as needed. With faults it must not change, so no message is moved past its end.
   const { healAtUs = 0, faults = [] } = smaller;
   const kept = new Set(smaller.operations);
   const clientsWithRemovals = new Set<string>();
@@ -66,7 +66,7 @@ export function withSameDepartures(smaller: Schedule, original: Schedule, depart
 /** The name of the event in which a message leaves its client. These event names exist only during shrinking. */
 const departureOf = (id: MessageId) => `departure of ${id}`;
 
-/** Expresses the fault time `atUs` as a delay after the latest earlier departure of one of these messages. */
+/** Expresses the fault time `atUs` as a delay after the last of `messages` that left its client before that time. */
 export function afterDeparture(
   atUs: number,
   messages: readonly MessageId[],

@@ -161,7 +161,7 @@ function describeDiskDecision(decision: DiskDecision, value: number | string): s
     case 'kept':
       return `${operation} is undone by the power loss: ${part}`;
     case 'name kept':
-      return `${operation} is undone by the power loss: its directory entry`;
+      return `${operation} is undone by the power loss, because its directory entry was not synced`;
   }
 }
 

@@ -13,10 +13,10 @@ import type { Candidate, FailingRun } from './trials.ts';
 
 export type ScenarioData = PreparedScenario['data'];
 
-/** A candidate whose scenario is not parsed yet. */
+/** A candidate run while edits are being applied to it. Its scenario is still raw, unparsed data. */
 export interface Draft {
   readonly data: ScenarioData;
-  /** Replaces `topology.rooms`, which has many notations. */
+  /** If set, replaces `topology.rooms` in `data`. Edits use this parsed form because the key has many notations. */
   readonly rooms?: readonly RoomSpec[];
   readonly schedule: Schedule;
 }

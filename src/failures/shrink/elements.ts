@@ -26,7 +26,10 @@ export interface ScheduleElement {
   readonly name: string;
 }
 
-/** A duplicated packet and all decisions about the duplicate are one element. So are latency and reordering. */
+/**
+ * Maps each packet decision to its kind and category. A packet's decisions of one category are removed together, such
+ * as its duplication and the latency of the duplicate.
+ */
 const packetElements: Readonly<Record<PacketDecision['what'], Pick<ScheduleElement, 'kind' | 'category'>>> = {
   loss: { kind: 'fault', category: 'loss' },
   latency: { kind: 'random', category: 'latency' },

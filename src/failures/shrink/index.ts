@@ -83,7 +83,8 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
   const withFewerUsers = smallerRuns.next().value;
   let first = withFewerUsers ?? firstRun(original, failure, trials);
   if (first === undefined) return undefined;
-  // An explicit schedule is not divided into tests, so it cannot show a finding whose damage a later test repairs.
+  // Shrinking works on an explicit schedule, which does not check each test separately. It misses a finding if a later
+  // test repairs the damage. In that case, return the failure unshrunk.
   const needsTests = first.result.tests.length > 1 && trials.reproduce(first) === undefined;
   if (needsTests) return { run: { ...first, schedule: failure.schedule }, failure };
   const sizeBeforeShrinking = failure.counterexample?.sizeBeforeShrinking ?? withTimingAsOne(first.elements).length;
@@ -115,7 +116,7 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
   return { run, failure: failureOf(run, verdictWithout, shrinker.neededValues()) };
 }
 
-/** A run with more events takes most of a minute, and its recorded decisions may not fit into memory. */
+/** A run with more events than this takes most of a minute, and its recorded decisions may not fit into memory. */
 const hugeRunEvents = 200_000;
 
 /**
@@ -154,7 +155,7 @@ interface Effort {
   readonly sizeBeforeShrinking: number;
   readonly runs: number;
   readonly values?: readonly string[];
-  /** Undefined unless each element is known to be needed. */
+  /** Returns how the run ends without a given element. Undefined unless every element is known to be needed. */
   readonly verdictWithout: Shrinker['verdictWithout'] | undefined;
 }
 
@@ -174,7 +175,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const size = counted.length;
   const counterexample = { elements, ...(size !== elements.length && { size }), ...effort, isMinimal };
   const failure = failureOfRun(run.prepared, run.schedule, original.toolVersion, withExplanations(run));
-  // `checkpoints` stay the last key of the failure file.
+  // Keep `checkpoints` as the last key in the failure file.
   const { checkpoints, ...fields } = withFaults(defined(failure, 'the failure of a failing run'), original.faults);
   // Keep the original run's file hashes, because it may have read more files. Drop them if the code has changed since.
   const isSameCode = !isCodeChanged(original, run.prepared);

@@ -22,7 +22,10 @@ export interface MilderValue extends Change {
 
 type MilderValues = (run: FailingRun) => readonly MilderValue[];
 
-/** One function for each kind of value. Each lists edits of the smallest run so far, with the lowest value first. */
+/**
+ * One function for each kind of extreme value, such as message size. Each returns edits that cap that value in the
+ * given run, ordered from the lowest cap to the highest.
+ */
 export const milderValues: readonly MilderValues[] = [
   (run) =>
     sizesBytes.flatMap((bytes) =>

@@ -27,7 +27,8 @@ export function nextRemoval<Item extends Removable>(
 ): readonly Item[] {
   const probabilities = new Map(items.map(({ name, prior }) => [name, prior]));
   const probabilityOf = (name: string) => defined(probabilities.get(name), 'the probability of an item');
-  // Items that have since been removed were not needed, so the rest of each failed removal is more likely needed.
+  // Each failed removal contains a needed item. Drop the items that have since been removed successfully: the needed
+  // item must be among the rest.
   const suspects = failedRemovals.map((names) => [...names].filter((name) => probabilities.has(name)));
   for (const names of suspects) {
     const ofAny = 1 - names.reduce((product, name) => product * (1 - probabilityOf(name)), 1);
@@ -41,7 +42,8 @@ export function nextRemoval<Item extends Removable>(
   let left = total;
   let success = 1;
   for (const item of items.toSorted((one, other) => risk(one) - risk(other))) {
-    // Skip a superset of a failed removal. The probabilities alone would allow it, because they assume independence.
+    // Never remove all items of an earlier failed removal, because the failure would disappear again. The probabilities
+    // alone do not rule this out, because they treat the items as independent.
     if (notChosen.some((names) => names.size === 1 && names.has(item.name))) continue;
     chosen.push(item);
     for (const names of notChosen) names.delete(item.name);

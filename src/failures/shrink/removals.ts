@@ -13,14 +13,17 @@ import { type Edit, hasTrigger, needsEventNode, type Pass } from './edit.ts';
 import { isChoice, type ScheduleElement } from './elements.ts';
 import type { FailingRun } from './trials.ts';
 
-/** Among similar elements, the nth nearest has the prior `nearest / n ** decay`. */
+/**
+ * The prior probability that the failure needs an element is `nearest / n ** decay`, where n ranks similar elements by
+ * their distance in time from the finding or its messages.
+ */
 const nearest = 0.6;
 const decay = 1.5;
 
 /** The prior probability that the failure needs a category of decisions, such as packet losses. */
 const groupPrior = 0.25;
 
-/** The weight and prior of an edit that removes nothing, but makes the failure depend on fewer elements. */
+/** The weight and prior probability of edits that remove nothing themselves, but make later removals possible. */
 const loosening = { weight: 6, prior: 0.15 } as const;
 
 /** The prior probability that the failure needs an element that comes after the finding. */
@@ -51,8 +54,8 @@ function removals(run: FailingRun, elements: readonly ScheduleElement[], needed:
   const groups: Edit[] = [];
   for (const members of groupBy(elements.filter(isDecision), ({ category }) => category)) {
     const name = members[0].category;
-    // The weight grows only with the square root. With the full weight of its members, every trial would remove the
-    // category.
+    // Use the square root of the members' total weight. With the full weight, a large category would look so rewarding
+    // that every trial would try to remove it.
     const weight = Math.sqrt(faultWeight * weightOf(members));
     if (needed.has(name)) singles = singles.concat(members);
     else groups.push({ name, removes: members.map((each) => each.name), weight, prior: groupPrior });
@@ -96,8 +99,8 @@ function findingUsOf({ violation, workloadStartUs }: FailingRun): number {
 }
 
 /**
- * The times of the finding and of the messages that it names. A stuck run is detected late, so the time of its last
- * delivery replaces the time of the finding.
+ * Returns the times near which elements are most likely needed: those of the finding and of the messages that it names.
+ * A stuck run is detected long after its cause, so its last delivery is used instead of the finding.
  */
 function focusOf(run: FailingRun): readonly number[] {
   const { messageIds, timesUs, result, trace, details, workloadStartUs } = run;

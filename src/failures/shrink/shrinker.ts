@@ -55,7 +55,8 @@ export class Shrinker {
   }
 
   /**
-   * Describes the extreme values that the smallest run needs: for each kind, the highest limit under which it passed.
+   * Describes the extreme values that the shrunk failure needs. For example, if the run passes once its messages are
+   * cut to 1000 bytes, but not 10000, it needs `a text above 1000 bytes`.
    */
   neededValues(): readonly string[] {
     const passes = (change: Change) => {
@@ -71,8 +72,8 @@ export class Shrinker {
     for (let misses = 0; misses < maxMisses && !this.#trials.isOver; ) {
       const suspects = failed.map((names) => [...names].filter((name) => !applied.has(name)));
       const needed = new Set(suspects.flatMap((names) => (names.length === 1 ? names : [])));
-      // Forget each failed removal that included an edit known to be needed, because that edit explains the result.
-      // This holds even if the pass has since split the edit into smaller ones.
+      // A set of edits that made the failure disappear says nothing more if one of these edits does so on its own.
+      // Forget such sets, even if the pass has since split that edit into smaller ones.
       const unexplained = suspects.filter((names) => names.length === 1 || !names.some((name) => needed.has(name)));
       failed = unexplained.map((names) => new Set(names));
       const edits = pass(this.best, needed).filter(({ name }) => !applied.has(name));
@@ -93,7 +94,7 @@ export class Shrinker {
     }
   }
 
-  /** Returns whether any value is lower now. */
+  /** Tries to reduce extreme values, such as huge messages or long outages. Returns whether any was reduced. */
   #lowerValues(): boolean {
     const before = this.best;
     for (const changesOf of this.#milderValues) changesOf(this.best).some((change) => this.#try([change]));
@@ -111,8 +112,8 @@ export class Shrinker {
   }
 
   /**
-   * Tries the edits with all random choices reset to their defaults, because most failures need none of them. If that
-   * does not fail, it is tried again only after the run has shrunk to less than half its size.
+   * Tries the edits with all random choices reset to their defaults, because most failures need none of them. If the
+   * failure disappears, the next attempt waits until the run has shrunk to less than half its size.
    */
   #tryDefaultTiming(edits: readonly Edit[]): boolean {
     const removes = this.best.elements.filter(isChoice).map(({ name }) => name);
@@ -122,8 +123,8 @@ export class Shrinker {
   }
 
   /**
-   * One occurrence of a race may depend on many messages and faults by coincidence, so that none can be removed. If the
-   * race is frequent, another seed can trigger it with fewer.
+   * Tries the edits with a new seed. With the current timing, a race may depend on many messages and faults by
+   * coincidence, so that none can be removed. If the race is frequent, another seed can trigger it with fewer.
    */
   #tryNewSeed(edits: readonly Edit[]): boolean {
     const candidate = candidateOf(this.best, edits);
@@ -132,7 +133,7 @@ export class Shrinker {
     const overrides = schedule.overrides.filter(({ decision }) => isOfFault(decision));
     const base = { seed: String(++this.#seeds) };
     const other = this.#trials.reproduce({ ...candidate, schedule: { ...schedule, base, overrides } });
-    // The seed may have drawn new faults.
+    // Check that the run is really smaller, because the new seed may have added random faults such as packet losses.
     return other !== undefined && sizeOf(other) < sizeOf(this.best) && this.#adopt(other);
   }
 

@@ -13,8 +13,8 @@ import { type Draft, type Edit, type Pass, type ScenarioData, sectionOf, withKey
 import type { Candidate, FailingRun } from './trials.ts';
 
 /**
- * The prior probabilities that the failure needs a part of the cluster, or a scenario line that the schedule does not
- * use.
+ * The prior probabilities that the failure needs a given part of the cluster (`partPrior`), or a scenario setting that
+ * the schedule does not refer to (`linePrior`).
  */
 const partPrior = 0.3;
 const linePrior = 0.05;
@@ -36,8 +36,8 @@ function edit(name: string, prior: number, change: (draft: Draft) => Partial<Dra
 }
 
 /**
- * Keeps the clients and rooms that the operations use, and the room of the finding. A remaining client stays a member
- * of its rooms, because a program subscribes regardless of the topology.
+ * Proposes edits that remove the clients and rooms that neither the operations nor the finding use. A remaining client
+ * is never removed from a room, because a client program subscribes regardless of the topology.
  */
 function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violation, details }: FailingRun) {
   const { rooms, clients } = prepared.scenario.topology;
@@ -103,8 +103,8 @@ function withAtMost(data: ScenarioData, key: string, count: number): ScenarioDat
 }
 
 /**
- * Resets scenario keys to their defaults. The scenario's `operations` can go because the schedule lists all operations.
- * They would only prevent the removal of the nodes and rooms that they name.
+ * Proposes edits that reset scenario keys to their defaults. The scenario's `operations` section is redundant, because
+ * the schedule lists all operations. Keeping it would prevent the removal of the nodes and rooms that it names.
  */
 function defaultKeys({ prepared: { data } }: FailingRun): readonly Edit[] {
   const without = (from: ScenarioData, removed: string) =>

@@ -33,15 +33,13 @@ export interface Candidate {
   readonly prepared: PreparedScenario;
   readonly schedule: Schedule;
   /**
-   * The earlier run whose decision ids the schedule uses. `Alignment` matches them by time. If unset, ids must be
-   * equal.
+   * The earlier run from which the schedule's decision ids come. `Alignment` matches them to this run's decisions by
+   * time. If unset, a decision applies only where its id matches exactly.
    */
   readonly alignedTo?: Occurrences | undefined;
 }
 
-/**
- * A finished run whose schedule is explicit: it needs no seed or alignment, and has only the decisions that were used.
- */
+/** A finished run with a self-contained schedule, which lists exactly the decisions used and so needs no seed. */
 export interface RecordedRun extends Omit<Candidate, 'alignedTo'>, FinishedRun {
   readonly trace: Trace;
   readonly occurrences: Occurrences;
@@ -144,15 +142,18 @@ export class Trials {
   }
 
   /**
-   * Returns how a rejected candidate ended: `passed`, `inconclusive`, `cannot be run`, `runs too long`, or the
-   * description of a finding's key. The original finding's key gets the prefix `another`. Returns undefined if the
-   * candidate was accepted or has not run.
+   * Returns how a rejected candidate ended: `passed`, `inconclusive`, `cannot be run`, `runs too long`, or the key of
+   * its finding in words. A different bug with the original finding's key is returned as `another KEY`. Returns
+   * undefined if the candidate was accepted or has not run.
    */
   verdict(candidate: Candidate): string | undefined {
     return this.#verdicts.get(hashOf(candidate, this.keepGoing));
   }
 
-  /** Ignores the original run's other findings, so that a second bug does not hide which elements this one needs. */
+  /**
+   * Describes how a rejected run ended. Findings that the original run also had are ignored, so that a second bug does
+   * not hide which elements the bug being shrunk needs.
+   */
   #endOf(result: RunResult): string {
     const { key } = this.#found;
     if (hasKey(result, key)) return `another ${describeKey(key)}`;
@@ -161,8 +162,8 @@ export class Trials {
   }
 
   /**
-   * Whether the run shows the original bug. `violation` is the run's first finding; one with the original key sorts
-   * first.
+   * Whether the run shows the original bug. `violation` is the run's first finding. Checking that one is enough,
+   * because a finding with the original key is always listed first.
    */
   #isSameFailure({ prepared, result, details }: RecordedRun, violation: Finding): boolean {
     const { key, isAboutProbes } = this.#found;
@@ -171,12 +172,13 @@ export class Trials {
     if (violation.causedBy !== undefined && this.#found.causedBy === undefined) return false;
     if (hasOtherCause(violation, this.#neededFaults)) return false;
     const { prepared: original, damage, where } = this.#original;
-    // Keys omit line numbers so that they survive code edits. All trials run the same code, so compare the line too.
+    // Finding keys omit line numbers so that they survive code edits. The code does not change during shrinking, so a
+    // different line means a different bug.
     if (violation.where !== where) return false;
     const hasNewDamage = lastingDamageOf(details, prepared.system).some((each) => !damage.includes(each));
     if (hasNewDamage && result.stuck !== null) return false;
-    // The candidate may fail on a probe where the original failed on a message of the workload. That is the same bug
-    // only if the original scenario also fails this way with probes alone.
+    // The original may have failed on a workload message, and the candidate only on the probe messages sent after the
+    // faults. That is the same bug only if the original scenario also fails this way with nothing but probes.
     const hasMovedToProbes = violation.isAboutProbes === true && !isAboutProbes;
     if (hasMovedToProbes && !includesKey(this.#faultFreeKeys(original), key)) return false;
     if (clusterOf(prepared) === clusterOf(original)) return true;
@@ -184,7 +186,7 @@ export class Trials {
     return this.#faultFreeKeys(prepared).every((each) => includesKey(this.#faultFreeKeys(original), each));
   }
 
-  /** Empty if the scenario passes without faults and operations. */
+  /** Returns the finding keys of the scenario when it runs without faults and operations. Empty if that run passes. */
   #faultFreeKeys(prepared: PreparedScenario): readonly FindingKey[] {
     return getOrCreate(this.#faultFree, clusterOf(prepared), () => {
       const run = this.#run({ prepared, schedule: emptySchedule });

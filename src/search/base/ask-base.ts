@@ -47,7 +47,7 @@ export function askBase(options: AskOptions): RunResult {
 
   const compare = (group: readonly Finding[], failsAnyway: boolean) => {
     const experiments = runs.experimentsFor(symptomOfGroup(group));
-    // Other findings with these keys already fail the build, so running variations would not change the result.
+    // Findings with these keys have already failed the build, so it is not worth comparing them with more seeds.
     const isDecided = group.every(({ key }) => includesKey(failingKeys, key));
     if (isDecided && needsVariations(experiments.first)) return 'skipped';
     return compareWithBase({
@@ -58,8 +58,8 @@ export function askBase(options: AskOptions): RunResult {
     });
   };
 
-  // First look for a clear failure with cheap comparisons. One new bug often causes many later findings, and only
-  // expensive variations of the entire run would reproduce those.
+  // First compare all findings cheaply, and look for one that is clearly new or worse. If there is one, the expensive
+  // reruns of the entire run can be skipped. This matters because one new bug often causes many later findings.
   const failsCheaply = (group: readonly Finding[]) => {
     const answer = compare(group, true);
     return answer !== 'skipped' && failsClearly(answer);
@@ -83,7 +83,7 @@ export function askBase(options: AskOptions): RunResult {
   return withQuestions(withComparisons(result, comparisons), questions);
 }
 
-const aborted = 'a timeout or an interrupt has ended the comparison';
+const aborted = 'a timeout or an interrupt has ended the comparison with the base version';
 
 function withComparisons(result: RunResult, comparisons: ReadonlyMap<Finding, BaseComparison>): RunResult {
   const findings = result.findings.map((finding): Finding => {

@@ -21,7 +21,7 @@ export interface BaseRunsOptions extends Pick<RunOptions, 'onProgress'> {
   readonly ran: ExecutedRun;
   /** For a run of the test plan: for each of its tests, a scenario with only that test. */
   readonly scenariosAlone?: ReadonlyMap<string, GeneratedScenario> | undefined;
-  /** Called before each run. */
+  /** Called before each extra run that the comparison with the base version makes. */
   onControlRun(): void;
 }
 
@@ -30,7 +30,7 @@ interface Obstacle {
   readonly reason: string;
 }
 
-/** Returns the run with the nth variation of the seed. 0 is the seed of the original run. */
+/** Runs one scenario with the nth seed derived from the original run's seed. 0 is the original seed itself. */
 type Variations = (nth: number) => RunResult | Obstacle;
 
 interface Sides {
@@ -45,9 +45,9 @@ export class BaseRuns {
   lastObstacle = 'the base has no result';
   readonly #options: BaseRunsOptions;
   readonly #runsOfBase = new Set<RunResult>();
-  /** Keyed by test name. Null stands for the entire run, with all its tests. */
+  /** The cached runs of both versions, by test name. The key null stands for the entire run, with all its tests. */
   readonly #sides = new Map<string | null, Sides>();
-  /** Keyed by the test's name in the test plan of the base version. */
+  /** Cached runs of the base version with the fault at another step, by the test's name in the base's test plan. */
   readonly #steps = new Map<string, Variations>();
 
   constructor(options: BaseRunsOptions) {
@@ -80,8 +80,8 @@ export class BaseRuns {
     const { result, prepared } = this.#options.ran;
     const { tests } = prepared.scenario;
     const whole = this.#experimentOf(this.#sidesOf(null), symptom);
-    // A finding of the boot or the final reads belongs to no test. Any test will do, because every run has these
-    // phases.
+    // A finding during startup or the final reads belongs to no test. Use the first test then, because any test's run
+    // includes these phases.
     const test = tests.find((name) => name === symptom.test) ?? tests[0];
     const hasOthers = test !== undefined && tests.length > 1;
     const alone = hasOthers ? this.#experimentOf(this.#sidesOf(test), symptom) : whole;
@@ -116,7 +116,10 @@ export class BaseRuns {
     });
   }
 
-  /** A hand-written test may depend on another, e.g. it edits an earlier message. In that case all tests are kept. */
+  /**
+   * Returns the scenario with only this test. If that is invalid, e.g. because the test edits a message of an earlier
+   * test, returns the scenario with all tests.
+   */
   #scenarioAlone(test: string): PreparedScenario {
     const { prepared } = this.#options.ran;
     const generated = this.#options.scenariosAlone?.get(test);
@@ -125,8 +128,8 @@ export class BaseRuns {
   }
 
   /**
-   * Looks for the same finding with the fault at other steps of the base version. Step numbers shift between versions:
-   * one added query moves a bug from a server's second send to its third.
+   * Looks for the same finding in the base version with the fault injected at a different step, such as another send.
+   * Step numbers shift between versions: one added query moves a bug from a server's second send to its third.
    */
   #atOwnStep(symptom: Symptom, alone: Experiment): Experiment | undefined {
     const steps = this.#stepsLike(symptom.test).flatMap(([test, variations]) => {
@@ -207,14 +210,17 @@ function hasReached({ tests, finalReads }: RunResult, { test }: Symptom): boolea
   return test === null || tests.some(({ name }) => name === test);
 }
 
-/** Prefers a crash as the cause, because it is more informative than the run's last finding, that it is stuck. */
+/**
+ * Describes why a run ended early: a limit, or else a finding such as a crash, or else the last finding. The last
+ * finding is the least informative, because it usually says only that the run is stuck.
+ */
 function causeOf({ limit, findings }: RunResult): string {
   const cause: Pick<Finding, 'description' | 'notes'> | undefined =
     limit ?? findings.find(({ kind }) => kind === undefined) ?? findings.at(-1);
   return cause === undefined ? '' : `: ${[cause.description, ...(cause.notes ?? [])].join('; ')}`;
 }
 
-/** Rejects a base that never works, because a change that gets stuck or loses messages would look no worse. */
+/** Throws if the base version delivers nothing even without faults. Any change would look no worse than such a base. */
 function rejectBroken(run: RunResult): void {
   if (run.deliveries > 0 || run.findings.length === 0) return;
   if (run.findings.every(({ faults }) => faults.length > 0)) return;

@@ -67,15 +67,15 @@ export interface ComparisonRow {
 
 export interface ComparisonOptions extends Omit<ExplorationOptions, 'seeds'> {
   /**
-   * The number of random runs per protocol and model. The test plan is not used, because it adapts the workload to each
-   * protocol.
+   * The number of random runs per protocol and fault model. The test plan is not used, because it would give each
+   * protocol a different workload.
    */
   readonly seeds: number;
   /** Values of `--set`. */
   readonly set: readonly string[];
 }
 
-/** What one search has shown about one scenario. */
+/** The results of one search of one scenario. */
 interface Round {
   readonly runs: readonly RunResult[];
   readonly recorded: readonly RecordedFailure[];
@@ -88,7 +88,12 @@ const diverged: OpenQuestion = {
   remedy: 'tutti explore shows where',
 };
 
-/** After an interrupt, the claims without a finding are inconclusive. @throws InputError for a scenario that cannot run. */
+/**
+ * Checks each candidate protocol under each fault model. After an interrupt, the guarantees that have not been violated
+ * yet are inconclusive.
+ *
+ * @throws InputError for a scenario that cannot run.
+ */
 export async function compare(
   candidates: readonly Candidate[],
   options: ComparisonOptions,
@@ -139,7 +144,7 @@ async function runRound(scenarios: readonly ExploredScenario[], options: Compari
   });
 }
 
-/** The rounds of one protocol under one model. */
+/** Accumulates the results of one protocol under one fault model, over several rounds of runs. */
 class Trial {
   /** The scenario for the next round. */
   scenario: ExploredScenario;
@@ -205,7 +210,10 @@ class Trial {
       if (withoutFailures.#isViolated(claim) && !this.#isViolated(claim)) this.#cells.set(claim, cell);
   }
 
-  /** Whether another round without the violated claims may decide an undecided one. `reliable` cannot be dropped. */
+  /**
+   * Whether a violated guarantee may be hiding the violation of another, so that a further round without it is useful.
+   * A violation of `reliable` does not count, because that guarantee cannot be turned off.
+   */
   get mayHideViolation(): boolean {
     const { guarantees } = this.scenario.prepared.scenario;
     const canDrop = (claim: Claim) => claim !== 'reliable' && this.#isViolated(claim) && isClaimed(claim, guarantees);
@@ -230,7 +238,7 @@ function gapsOfModel(prepared: PreparedScenario, runs: readonly RunResult[]): re
   const { model } = prepared.scenario;
   if (model.failures === 'none') return [];
   if (!mayAnyFail(machinesOf(prepared), model.faulty))
-    return [unmet('the fault model lets none of its few servers or peers crash', 'raise `model.faulty`')];
+    return [unmet('there are too few servers or peers for the fault model to allow a crash', 'raise `model.faulty`')];
   const hasCrash = runs.some(({ faults }) => faults.has('crash') || faults.has('power-loss'));
   return hasCrash ? [] : [unmet('no run had a crash', 'raise --seeds')];
 }

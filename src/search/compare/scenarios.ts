@@ -5,7 +5,7 @@ import type { Claim } from '../../judge/claims.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { ExploredScenario } from '../explore.ts';
 
-/** One row of the table. */
+/** A protocol to compare. Each candidate is one row of the comparison table. */
 export interface Candidate {
   /** Unique among the candidates, and usable in a file name. */
   readonly name: string;
@@ -13,7 +13,7 @@ export interface Candidate {
   readonly mutant: string | undefined;
 }
 
-/** From mild to harsh. */
+/** The fault models under which protocols are compared, from the mildest to the harshest. */
 export const comparedModels = [
   { name: 'no-failures', links: 'reliable', failures: 'none' },
   { name: 'crash-stop', links: 'reliable', failures: 'crash-stop', faulty: 'minority' },
@@ -42,7 +42,7 @@ export function rejectFixedKeys(set: readonly string[]): void {
     /^(model=|(model\.failures|guarantees|protocol|mutant|expect|known)[.=])/.test(each),
   );
   if (fixed === undefined) return;
-  const remedy = 'set another key, such as model.links, or use tutti explore';
+  const remedy = 'use --set only for other keys, such as model.links, or use tutti explore instead';
   throw InputError.of(`--set ${fixed}`, 'tutti compare chooses this key itself', remedy);
 }
 

@@ -24,7 +24,10 @@ import {
   startOfRun,
 } from './deviations.ts';
 
-/** A run, given by its deviations. Further deviations are tried up to the point `until` in that run. */
+/**
+ * A run of the exhaustive search, identified by its deviations from the default order (lost packets, crashes and so
+ * on). The search tries to add one more deviation anywhere up to the position `until`.
+ */
 export interface Branch {
   readonly deviations: readonly Deviation[];
   readonly until: RunPosition;
@@ -32,7 +35,7 @@ export interface Branch {
 
 export interface BranchOptions {
   readonly healAtUs: number;
-  /** `healAtUs`, the time at which faults end, is relative to this time. */
+  /** The start time of the workload. `healAtUs`, the time at which faults end, is measured from it. */
   readonly workloadStartUs: number;
   /** The states that earlier runs have reached. If undefined, no run is abandoned and no states are collected. */
   readonly knownStates: KnownStates | undefined;
@@ -54,7 +57,7 @@ export interface Expansion {
   readonly runsAtLimit: number;
   /** The hashes of the states that no earlier run had reached. */
   readonly states: Float64Array;
-  /** Each run, ready to be extended. */
+  /** One branch for each of these runs, to which the next level of the search adds another deviation. */
   readonly branches: readonly Branch[];
   /** The failing runs. There is at most one unless `keepsGoing` is set. */
   readonly failing: readonly FailingRun[];
@@ -106,7 +109,7 @@ export function executeAll(
     const executeBatch = () => {
       while (branches.length < end && !isOver()) executeNext();
     };
-    // The run that exceeded the shared limit runs again with a limit of its own.
+    // If the batch exceeds its shared time limit, repeat the interrupted run with a time limit of its own.
     if (!runWithSharedTimeLimit(executeBatch, handlerMs)) executeNext();
   }
   return { runs: branches.length, events, runsAtLimit, states: Float64Array.from(states), branches, failing, waived };
@@ -145,7 +148,7 @@ function executeOne(
   const tracer = new StateTracer({ afterEvent }, deviations.at(-1)?.position ?? startOfRun);
   const { end, events, hasViolation, finding } = executeDeviations(prepared, deviations, healAtUs, tracer);
   if (tracer.isAbandoned && hasViolation) {
-    // The run has a violation, whose kind is known only at the end. Repeat the run, and do not abandon it.
+    // The run was abandoned with a violation, which can be classified only at the end of a run. So repeat it in full.
     return executeOne(prepared, deviations, states, { ...options, knownStates: undefined });
   }
   const isAtLimit = end === 'events' || end === 'virtual-time';
@@ -255,7 +258,7 @@ export class StateTracer implements Tracer {
     this.#simulator?.schedule(atUs, () => this.#afterEvent(node));
   }
 
-  /** Points in a run sort by time, rank and trace entry. Outages between events have rank 0, all else rank 1. */
+  /** Returns the current position in the run. Rank 1 sorts it after any outage that begins in the same microsecond. */
   #positionAt(atUs: number): RunPosition {
     return [atUs, 1, this.#entries];
   }

@@ -27,7 +27,7 @@ import {
 export interface Deviation {
   readonly position: RunPosition;
   readonly overrides: readonly Override[];
-  /** Undefined for a deviation of a packet. */
+  /** The crash or power loss. Undefined if the deviation is a lost or late packet. */
   readonly outage: NodeOutage | undefined;
 }
 
@@ -44,9 +44,10 @@ export interface NodeOutage {
 }
 
 /**
- * A point in a run, for ordering. `rank` is 0 for outages, which come first in their microsecond, and 1 for everything
- * else. `nth` is the node of an outage, or the number of trace entries so far. A crash inside a handler has rank 1, and
- * lies halfway between two entries.
+ * A point in a run. Positions are compared element by element. There are three forms:
+ * - `[time, 0, node]` for an outage between events, which comes first in its microsecond;
+ * - `[time, 1, n]` for the nth trace entry;
+ * - `[time, 1, n + 0.5]` for a crash inside a handler, between trace entries n and n + 1.
  */
 export type RunPosition = readonly [atUs: number, rank: 0 | 1, nth: number];
 
@@ -113,7 +114,7 @@ interface SentPacket {
 }
 
 interface NodeActivity {
-  /** Number of packets sent and of observations. */
+  /** The number of packets that the node has sent, plus the observations that it has reported to the checker. */
   outputs: number;
   /** The node's output count and disk state at the last point where a crash was added, as a string. */
   lastCrashState: string;
@@ -189,7 +190,7 @@ export class PossibleDeviations {
       activity.outputs++;
       if (what === 'send' && node !== other) this.#sent(entry, nth);
     } else if (what !== 'violation' && what !== 'duplicate' && what !== 'straggler') {
-      // The excluded entries happen within another event.
+      // Record the time of an event. Violations, duplicates and stragglers are only entries within another event.
       activity.eventsUs.push(atUs);
       if (what === 'receive') this.#received(entry, activity);
       if (what === 'disk' && syncOperations.has(name)) this.#addPowerLosses(node, activity.atRisk, atUs);
@@ -246,7 +247,7 @@ export class PossibleDeviations {
     const { failures, faulty } = this.#model;
     const victim = this.#simulator.node(id);
     const { participants } = this.#simulator;
-    // An earlier outage of the same microsecond may not have begun yet.
+    // Count earlier deviations' outages in the same microsecond too, because their nodes may not be down yet.
     const simultaneous = this.#earlier.flatMap(({ outage }) => (outage?.atUs === atUs ? outage.node : []));
     const failing = participants.filter((node) => node === victim || simultaneous.includes(node.name));
     const isInModel = failures !== 'none' && mayFail(failing, participants, faulty);

@@ -6,7 +6,8 @@ import { setFlagsFromString } from 'node:v8';
 
 /** Measured with the built-in Raft chat in Node 20: together they save 10 to 20% of the CPU time of 100 seeds. */
 const flags = [
-  // A run spreads its time over a thousand functions. With the default of 920, compiling takes a quarter of the time.
+  // Inline less: a run spreads its time over a thousand functions, so with V8's default limit of 920, JIT compilation
+  // takes a quarter of the time.
   '--max-inlined-bytecode-size-cumulative=200',
   // Delayed packets are long-lived, which makes V8 allocate all packets in the old generation, even in later runs.
   '--no-allocation-site-pretenuring',
@@ -17,7 +18,7 @@ const flags = [
   '--no-parallel-scavenge',
 ];
 
-/** V8 prints an error for a flag that it does not know, so newer versions keep their defaults. */
+/** The flags are set only up to this Node version, because a newer V8 may not know them and would print an error. */
 const newestTestedNode = 26;
 
 const isTestedNode = Number.parseInt(process.versions.node, 10) <= newestTestedNode;

@@ -162,7 +162,7 @@ class WorkerThread {
     this.#checksWithoutHeartbeat = 0;
     this.#heartbeatTimer = setInterval(() => {
       if (++this.#checksWithoutHeartbeat < checksPerTimeout) return;
-      // A busy machine can cause this, so it is not reported as a bug in tutti, even if the worker never became ready.
+      // A missed heartbeat can be due to a busy machine. So it is not reported as a bug in tutti, even during startup.
       this.hasFailed = true;
       this.#reply({ kind: 'worker-died', why: `its worker did not respond for ${ms / 1000}s` });
     }, ms / checksPerTimeout);

@@ -49,9 +49,9 @@ export interface RunRequest extends PlannedRun, JobId {
   /** The wall-time limit of a single run, in addition to `deadline`. It restarts for each control run. */
   readonly timeoutMs?: number | undefined;
   /**
-   * If set, `deadline` no longer applies once the run's faults have ended; only `timeoutMs` and an interrupt abort the
-   * run. Runs that wait for a lost message are the slowest, so the deadline would abort failing runs more often than
-   * passing ones.
+   * If set, a run whose faults have ended may finish after `deadline`; only `timeoutMs` or an interrupt aborts it. This
+   * avoids a bias: runs that wait for a lost message are the slowest, so the deadline would abort failing runs more
+   * often than passing ones.
    */
   readonly finishesIfHealed?: boolean;
 }
@@ -96,7 +96,7 @@ export type SeedReply =
   | { readonly kind: 'checked'; readonly selfCheck: SelfCheck | undefined }
   /** The run reached its deadline or its timeout. */
   | ({ readonly kind: 'timed-out'; readonly wallMs: number } & Reached)
-  /** The deadline was interrupted. */
+  /** The user interrupted the search. */
   | { readonly kind: 'given-up' }
   /** The worker thread died. */
   | { readonly kind: 'worker-died'; readonly why: string }
@@ -117,7 +117,7 @@ interface RunHooks extends TaskHooks {
   onControlRun(): void;
   /** Aborts if the task's deadline has passed. Ignores an interrupt and the timeout of a single run. */
   abortIfTimeIsOver(): void;
-  /** Applies the task's deadline to `action`, even with `finishesIfHealed`. For extra runs that change no verdict. */
+  /** Aborts `action` at the task's deadline, even with `finishesIfHealed`. Used for runs that affect no verdict. */
   withinDeadline<Value>(action: () => Value): Value;
 }
 
@@ -218,7 +218,7 @@ function judgeFindings(task: RunTask, { base }: LoadedSuite, ran: ExecutedRun, h
   const judged = base
     ? askBase({ ...hooks, base, ran, scenariosAlone: task.scenariosAlone, provesBase })
     : withWaiversUntilAbort(result, prepared.scenario, controls);
-  // If the search's time budget ran out during the extra runs, count the run as not made instead of inconclusive.
+  // If the time budget cut the comparison runs short, discard this run instead of reporting it as inconclusive.
   if (result.verdict === 'failed' && judged.verdict === 'inconclusive') hooks.abortIfTimeIsOver();
   return judged;
 }
@@ -227,7 +227,7 @@ function withFindingFirst(result: RunResult, first: Finding): RunResult {
   return { ...result, findings: [first, ...result.findings.filter((other) => other !== first)] };
 }
 
-/** `nth` is 0 for the recorded run. */
+/** Makes one run of a regression test: the recorded run if `nth` is 0, or else its nth variation. */
 function runRegression(
   { name, failureFile: { failure }, prepared }: Regression,
   nth: number,
@@ -250,8 +250,8 @@ function runRegression(
 }
 
 /**
- * With `--base`, a finding that the base has too must not end the run before a new finding can occur. Runs of programs
- * need no flag, because they continue anyway unless the system has stopped working.
+ * Whether the run must continue after a violation. With `--base` it must, so that an old finding does not hide a new
+ * one. Only protocols need this flag, because runs of programs continue anyway unless the system has stopped working.
  */
 function keepsGoingForBase({ base, prepared }: LoadedSuite): true | undefined {
   return base !== undefined && prepared.scenario.programs === undefined ? true : undefined;

@@ -157,7 +157,7 @@ function locate(error: SetupError, suite: LoadedSuite): ScenarioError {
 function openRegression({ text, file }: Extract<SuiteSource, { kind: 'regression' }>): Regression {
   const failureFile = readRegression(text, file);
   if (!('failure' in failureFile))
-    throw new Error(`${file} was read before, and cannot be read: ${failureFile.message}`);
+    throw new Error(`${file} was valid in the main thread, but a worker cannot load it: ${failureFile.message}`);
   return requirePrepared(prepareRegression(failureFile));
 }
 
@@ -165,7 +165,7 @@ function openRegression({ text, file }: Extract<SuiteSource, { kind: 'regression
 function requirePrepared<Value extends object>(read: Value | InvalidScenario): Value {
   if (!isInvalid(read)) return read;
   const [error] = read.errors;
-  throw new Error(`${error?.file} was read before, and cannot be read: ${error?.message}`);
+  throw new Error(`${error?.file} was valid in the main thread, but a worker cannot load it: ${error?.message}`);
 }
 
 function isInvalid(read: object): read is InvalidScenario {

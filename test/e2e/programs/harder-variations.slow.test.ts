@@ -47,10 +47,12 @@ it.each([
   ],
 ])('a fault %s moves to each step of the message', async (_, fault) => {
   const { replayWith } = await failureWith('saves-late', 500, `${message}\nfaults: [${fault}]`);
-  expect(await replayWith('EXTENT=1')).toMatchObject(notFixed('crash-\\w+ at a step of c1-s1'));
+  expect(await replayWith('EXTENT=1')).toMatchObject(notFixed('crash-\\w+ during the delivery of c1-s1'));
   expect(await replayWith('BUGS=none')).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/at a step of c1-s1: passed \(\d runs\).*10 times the messages and lengths: passed/s),
+    out: expect.stringMatching(
+      /during the delivery of c1-s1: passed \(\d runs\).*10 times the message counts and durations: passed/s,
+    ),
   });
 });
 
@@ -64,17 +66,19 @@ phases:
 operations: [{ in: late, phase: 2, at: 0s, trips: 2, client: c1, broadcast: general, text: hi }]
 faults: [{ in: late, phase: 3, at: 200ms, trips: 1, crash: server, restart: 100ms, through: 3 }]`;
   const { replayWith } = await failureWith('saves-late', 500, script);
-  expect(await replayWith('EXTENT=1')).toMatchObject(notFixed('crash-server at a step of c1-s1-2-1'));
+  expect(await replayWith('EXTENT=1')).toMatchObject(notFixed('crash-server during the delivery of c1-s1-2-1'));
   expect(await replayWith('BUGS=none')).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/at a step of \S+: passed \(\d runs\).*10 times the messages and lengths: passed/s),
+    out: expect.stringMatching(
+      /during the delivery of \S+: passed \(\d runs\).*10 times the message counts and durations: passed/s,
+    ),
   });
 });
 
 it('counts and lengths grow, also default ones, within the limits of the current scenario', async () => {
   const backlog = 'workload: { broadcasts: 40, every: 30ms, senders: [c1] }\nfaults: [{ at: 0.1s, disconnect: c2 }]';
   const { replayWith, addToScenario } = await failureWith('replays-only-the-newest', 2, backlog);
-  expect(await replayWith('EXTENT=45')).toMatchObject(notFixed('10 times the messages and lengths'));
+  expect(await replayWith('EXTENT=45')).toMatchObject(notFixed('10 times the message counts and durations'));
   addToScenario('limits: { absence: 1s }');
   expect((await replayWith('EXTENT=45')).code).toBe(0);
 });
@@ -87,7 +91,7 @@ it('a large size grows, up to the one that the current scenario states', async (
   const replayed = await replayWith('EXTENT=16000');
   expect(replayed).toMatchObject(notFixed('larger messages'));
   // The message comes after a silence of one second.
-  expect(replayed.out).toContain('3 times the messages and lengths: passed');
+  expect(replayed.out).toContain('3 times the message counts and durations: passed');
   addToScenario('workload: { size: 16B..12kB }');
   expect((await replayWith('EXTENT=16000')).code).toBe(0);
 });

@@ -63,7 +63,7 @@ describe('replay()', () => {
   });
 
   it('refuses other files', () => {
-    expect(() => replay(twoPeople)).toThrow(`${twoPeople}:1:1: is not JSON`);
+    expect(() => replay(twoPeople)).toThrow(`${twoPeople}:1:1: the file is not valid JSON`);
     expect(() => loadFailure('failures/none.json')).toThrow('failures/none.json: there is no such file');
   });
 });

@@ -79,7 +79,7 @@ describe('parts', () => {
     [
       'of something else',
       [part(1, { fingerprint: 'other' }), part(1), part(2)],
-      [{ file: 'p/1', description: 'is from another exploration than p/1, and was ignored' }],
+      [{ file: 'p/1', description: 'was ignored, because it is not from the same search as p/1' }],
     ],
   ])('are refused if they are %s', (_, parts, gaps) => {
     const [first, ...others] = parts;

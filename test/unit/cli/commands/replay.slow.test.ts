@@ -96,7 +96,10 @@ describe('tutti replay', () => {
       code: 3,
       printed: expect.stringMatching(/none of the faults/),
     });
-    expect(await replayed(failure, { set })).toMatchObject({ code: 1, printed: expect.stringMatching(/at a step of/) });
+    expect(await replayed(failure, { set })).toMatchObject({
+      code: 1,
+      printed: expect.stringMatching(/during the delivery of/),
+    });
   });
 
   it('does not call a shrunk failure fixed if its fault waits for an event that never comes', async () => {
@@ -135,7 +138,7 @@ describe('tutti replay', () => {
     } as const;
     const ofValue = simulate({ ...talk, workload: { broadcasts: 20 } }, { protocol: soundRelay }).failure() as Failure;
     expect(await refused(ofValue)).toMatch(
-      /^F:\d+:15: sound-relay was passed as a value when this failure was found, so its file is unknown\n {2}name the file: --protocol FILE$/,
+      /^F:\d+:15: sound-relay was passed as an object when this failure was found, so its source file is unknown\n {2}name the file: --protocol FILE$/,
     );
     const protocol = 'test/fixtures/protocols/sound-relay.ts';
     expect((await replayed(ofValue, { protocol })).printed).toMatch(/^✗ {2}failed {2}reproduced/);
@@ -316,13 +319,13 @@ describe('tutti replay', () => {
 
   it.each([
     ['breaks off', text.slice(0, 700), /^F:\d+:\d+: the file is incomplete$/],
-    ['is no JSON', 'name: x', /^F:1:\d: is not JSON$/],
+    ['is no JSON', 'name: x', /^F:1:\d: the file is not valid JSON$/],
     [
       'is newer',
       edited('"format": 5', '"format": 6'),
-      /^F:1:1: is of format 6, but this version of tutti reads format 5$/,
+      /^F:1:1: the file has format 6, but this version of tutti reads format 5$/,
     ],
-    ['is a scenario', '{ "name": "x" }', /^F:1:1: is not a failure file$/],
+    ['is a scenario', '{ "name": "x" }', /^F:1:1: this is not a failure file$/],
     ['has another key', edited('"toolVersion"', '"more": 1, "toolVersion"'), /^F:3:11: unknown key "more"$/],
     [
       'has a wrong fault',
