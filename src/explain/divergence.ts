@@ -17,12 +17,15 @@ export function findFirstDifference(options: RunOptions, isShared: boolean): Fir
   const maxLength = Math.max(first.length, second.length);
   let nth = 0;
   while (nth < maxLength && first[nth]?.text === second[nth]?.text && first[nth]?.atUs === second[nth]?.atUs) nth++;
-  // If all descriptions are equal, show the event itself.
+  // If both runs describe this event identically, show the first description, which is that of the event itself.
   const index = nth === maxLength ? 0 : nth;
   return { event, first: eventAt(index, first), second: eventAt(index, second) };
 }
 
-/** Returns the description at `index`. If the event has fewer descriptions, returns its first one with a remark. */
+/**
+ * `events` describes the trace entries of one event. Returns the description at `index`. If there are fewer, returns
+ * the first one, followed by "and nothing more".
+ */
 function eventAt(index: number, events: readonly DescribedEvent[]): DescribedEvent | null {
   const [event] = events;
   return events[index] ?? (event === undefined ? null : { ...event, text: `${event.text}, and nothing more` });
@@ -56,7 +59,7 @@ export function firstDivergence(one: Execute, other: Execute): DivergenceView | 
       both((run) => traceWindow(run, current)),
       current,
     );
-    // Give up if the window no longer shrinks.
+    // Give up if the range of events that contains the first difference no longer shrinks.
     window = part !== undefined && part.by - part.after < current.by - current.after ? part : undefined;
   }
   if (window === undefined) return undefined;
@@ -74,7 +77,7 @@ interface EventWindow {
   readonly by: number;
 }
 
-/** One execution, traced within a window. */
+/** The result of executing a run once, with tracing limited to a range of events. */
 interface WindowTrace {
   readonly events: number;
   readonly digest: string;

@@ -1,24 +1,34 @@
 /**
- * Groups findings for display. Findings with the same key are separate variants if their messages went wrong at
- * different steps. Findings with different keys form a group if they concern the same message or the same step. Only
- * reports use this: it affects no verdict.
+ * Groups findings for display, which affects no verdict.
+ * - Findings with the same key (the same type of violation) are shown as separate variants if their messages went wrong
+ *   at different steps. For example, one message was never forwarded, and another was never synced to disk.
+ * - Findings with different keys are shown together if they concern the same message, or went wrong at the same step.
  */
 import { itemAt } from '../base/lists.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import type { Finding, PathDifference } from '../judge/index.ts';
 
-/** The limit per finding key, counting the first finding. Each variant costs a timeline and a failure file. */
+/**
+ * The maximum number of variants to report for one finding key, including the first finding. Each variant needs its own
+ * timeline and failure file.
+ */
 const maxVariants = 3;
 
 type Difference = PathDifference | undefined;
 
-/** Whether two messages went wrong at the same step. Returns false if either step is unknown. */
+/**
+ * Whether two messages went wrong in the same way, such as "not forwarded by the gateway". Returns false if the cause
+ * is unknown for either message.
+ */
 export function isSameDifference(one: Difference, other: Difference): boolean {
   if (one === undefined || other === undefined) return false;
   return one.step === other.step && one.program === other.program && one.output === other.output;
 }
 
-/** Whether two messages went wrong at different steps. Returns false if either step is unknown. */
+/**
+ * Whether two messages went wrong in different ways, such as "not forwarded" and "not synced to disk". Returns false if
+ * the cause is unknown for either message.
+ */
 export function isOtherDifference(one: Difference, other: Difference): boolean {
   return one !== undefined && other !== undefined && !isSameDifference(one, other);
 }
@@ -28,8 +38,8 @@ export function differenceOf({ explanation }: Finding): Difference {
 }
 
 /**
- * Given items with the same finding key, returns the first item, and the first item for each other step that went
- * wrong.
+ * Picks one example for each way in which a message went wrong, such as "not forwarded" or "not synced to disk". All
+ * items must have the same finding key. The first item is always included.
  */
 export function variantsAmong<Item>(items: readonly Item[], of: (item: Item) => Difference): readonly Item[] {
   const variants = items.slice(0, 1);
@@ -58,7 +68,7 @@ function subjectsOf({ kind, explanation, messageId, related }: Finding): readonl
 
 interface Grouped<Item> {
   readonly item: Item;
-  /** Undefined for the first item of a group. */
+  /** How this item is related to the first item of its group. Undefined for that first item. */
   readonly link?: { readonly first: Item; readonly by: Relation };
 }
 

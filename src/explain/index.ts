@@ -47,9 +47,10 @@ export function explanationOf(trace: Trace, finding: Violation): Explanation | u
 }
 
 /**
- * Adds the timeline and the explanation of the first finding. Without a finding, the timeline shows the faults and the
- * messages sent around them. `isShrunk` means that the finding needs every fault and operation of the run. If the run
- * is long and its trace does not cover the finding, the run is executed again.
+ * Adds the timeline and the explanation of the run's first finding. If the run is so long that its trace does not cover
+ * the finding, the run is executed again. Without a finding, the timeline shows the faults and the messages sent around
+ * them.
+ * Set `isShrunk` if the run was minimized, so that the finding needs every one of its faults and operations.
  */
 export function withTimeline<Result extends { readonly findings: readonly Finding[] }>(
   trace: Trace,
@@ -68,7 +69,8 @@ export function withTimeline<Result extends { readonly findings: readonly Findin
 
 export function timelineOf(trace: Trace, finding: Violation, isShrunk = false): readonly TimelineStep[] {
   if (!covers(trace, finding.event)) {
-    const text = 'no timeline: the trace does not reach this event. `tutti shrink` looks for a shorter run';
+    const text =
+      'no timeline: the run is too long to trace up to the violation. `tutti shrink` looks for a shorter run';
     return [{ atUs: finding.atUs, event: finding.event, text, mark: 'violation' }];
   }
   const subject = subjectOf(HopGraph.of(trace), finding);

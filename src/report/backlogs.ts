@@ -23,7 +23,10 @@ export function capacityLines(backlogs: readonly Backlog[]): string[] {
   return [busiest === undefined ? 'no program stayed at its capacity' : describe(busiest)];
 }
 
-/** A table with a column for each sample. Empty if no program stayed at its capacity. */
+/**
+ * Returns a table that shows how many events waited for the busiest program at each sampled time. Returns no lines if
+ * no program was overloaded.
+ */
 export function backlogLines(backlogs: readonly Backlog[]): string[] {
   const busiest = busiestOf(backlogs);
   if (busiest === undefined) return [];

@@ -16,7 +16,10 @@ export function resultInWords({ result }: BaseComparison): string {
   return resultWords[result];
 }
 
-/** `change: 9 of 9 runs, up to 20 messages; base: 0 of 9 runs` */
+/**
+ * Says how often a finding occurs in the changed code and in the base revision, such as `change: 9 of 9 runs, up to 20
+ * messages; base: 0 of 9 runs`.
+ */
 export function sidesText({ change, base }: BaseComparison, { check }: FindingKey): string {
   const unit = check === 'threw' ? 'exit' : 'message';
   const namesMessages = Math.max(change.messages, base.messages) > 1;

@@ -23,7 +23,7 @@ export function changesSinceRecordingSection(changes: ChangesSinceRecording, fil
   const paths = [...changes.changedFiles.filter((path) => !entries.has(path)), ...entries.values()];
   const more = paths.length > maxChangedFiles ? ` and ${paths.length - maxChangedFiles} more` : '';
   const names = paths.length === 0 ? '' : `: ${paths.slice(0, maxChangedFiles).join(', ')}${more}`;
-  const lines = isChanged ? [`the code under test has changed since the file was written${names}`] : [];
+  const lines = isChanged ? [`the code under test has changed since the failure was recorded${names}`] : [];
   lines.push(...environmentLines(changes));
   if (changedScenario !== undefined) {
     const keys = changedScenario.sections.map((key) => `\`${key}\``).join(', ');
@@ -33,6 +33,6 @@ export function changesSinceRecordingSection(changes: ChangesSinceRecording, fil
     );
   }
   if (failure.toolVersion !== toolVersion)
-    lines.push(`the file was written by ${failure.toolVersion}; this is ${toolVersion}`);
+    lines.push(`the failure was recorded by ${failure.toolVersion}; this is ${toolVersion}`);
   return section('changed', lines, colors.warn);
 }

@@ -71,7 +71,8 @@ function guaranteesLines(runs: readonly RunResult[]): string[] {
 
 function finalReadsLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
   const allFinalReads = allFinalReadsOf(runs);
-  // Do not count runs that hit a limit: the limit cut their final reads short, so the reading client is not at fault.
+  // Do not count runs that hit a limit. The limit stopped them before the history was fully read, so advice about the
+  // client would be wrong.
   const uncheckedCount = runs.filter(
     ({ finalReads, limit }) => finalReads?.isHistoryUnchecked && limit === null,
   ).length;
@@ -104,16 +105,16 @@ function changeLines(runs: readonly RunResult[], isVerbose: boolean): string[] {
     compared.length > 0 ? `state compared between devices${inRuns(compared.length, runs)}` : uncomparedStateText;
   return [
     isVerbose && acknowledged.length > 0 ? `acknowledged changes: ${acknowledged.join(', ')}` : '',
-    lacking.length > 0 ? `not tested, because no client defines it: ${lacking.join(', ')}` : '',
+    lacking.length > 0 ? `operations not tested, because no client implements them: ${lacking.join(', ')}` : '',
     stated.length > 0 && (isVerbose || compared.length === 0) ? state : '',
   ];
 }
 
 const uncomparedStateText =
-  'client state not compared: the comparison needs a history or `devices`, and a run without findings';
+  'client state not compared: that needs a run without findings, and either a `history` guarantee or several `devices` per user';
 
 const uncheckedHistoryText =
-  'a fresh client got no old message, or a list with only the newest; load all pages and report `fromStart`, or claim `history: N`';
+  'a fresh client got no old messages, or only the newest; make it load all pages and report `fromStart`, or set `history: N` in `guarantees`';
 
 function inRuns(count: number, runs: readonly RunResult[]): string {
   return count === runs.length ? '' : ` in ${count} of ${runs.length} runs`;

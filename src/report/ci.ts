@@ -323,7 +323,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Suit
       });
     }
     const replayLines = suite.isRegression ? [replayLine(suite.file)] : [];
-    // A failing regression test writes no new failure file, so take its findings from the batch.
+    // A failing regression test writes no new failure file, so take its findings from the scenario's combined result.
     for (const finding of own.length === 0 ? findingsToReport(batch) : []) {
       const { description } = finding;
       problems.push({
@@ -334,7 +334,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Suit
         details: [...explanationLines(finding), ...replayLines],
       });
     }
-    // A finding can end its run early and so cause coverage gaps. Do not report those for a failed batch.
+    // A finding can end its run early and so cause coverage gaps. Do not report those gaps for a scenario that failed.
     const { questions } = batch.verdict === 'failed' ? withoutCoverageGaps(batch) : batch;
     for (const question of questions) problems.push({ suite, ...problemOfQuestion(question) });
   }

@@ -27,8 +27,8 @@ export function scenarioOptionsOf({ protocolSpecifier, mutant, sets }: Suite): O
  */
 export function repeatCall(file: string, { seed, planned = [] }: RunIdentity, options: OptionValues = {}): CommandCall {
   if (planned.length <= 1) return { command: 'run', file, options: { test: planned, seed, ...options } };
-  // `explore --seed` accepts only a positive integer. Any other seed comes from the scenario, and is the default
-  // anyway.
+  // `explore --seed` accepts only a positive integer. Any other seed must be the one in the scenario file, which
+  // `explore` uses by default, so the option can be omitted.
   const count = /^[1-9]\d{0,11}$/.test(seed) ? seed : undefined;
   return { command: 'explore', file, options: { test: planned, seed: count, ...options } };
 }
@@ -50,7 +50,7 @@ export function optionFlag(name: string, isOn = true): string {
 
 /** Returns a path that commander cannot mistake for an option: `./-a.yaml` for `-a.yaml`. */
 function fileArgument(file: string): string {
-  // Backslashes would need quotes in Git Bash.
+  // Use forward slashes on Windows, because backslashes would need quotes in Git Bash.
   const path = isWindows ? file.replaceAll('\\', '/') : file;
   return path.startsWith('-') ? `./${path}` : path;
 }

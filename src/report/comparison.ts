@@ -41,7 +41,7 @@ interface CostsJson {
 export interface ProtocolJson {
   readonly protocol: string;
   readonly ownModel: ModelPlan;
-  /** Null if the run without faults has not passed. */
+  /** The protocol's packet counts and latency, measured in a run without faults. Null if that run did not pass. */
   readonly costs: CostsJson | null;
   readonly models: readonly ModelJson[];
 }
@@ -112,13 +112,20 @@ export function comparisonText(rows: readonly ProtocolJson[], seeds: number, col
       'marks',
       [
         meanings,
-        'a ✓ is a sample and no proof; tutti explore searches further, and also runs the test plan',
+        'a ✓ means that the sampled runs passed, and is no proof; tutti explore searches further, and also runs the test plan',
         'each cell has one mark for each model:',
         ...models,
       ],
       colors.strong,
     ),
-    ...section('claims', ['reliable: among the nodes that keep running. uniform: also crashed ones'], colors.strong),
+    ...section(
+      'claims',
+      [
+        'reliable: if a node that never crashes delivers a message, all such nodes do',
+        'uniform: the same, even if the node that delivered the message crashes',
+      ],
+      colors.strong,
+    ),
     ...section('costs', costsLines(rows), colors.strong),
     ...section('assumes', assumptionLines(rows), colors.strong),
     ...section('not tested', reasonLines(rows, 'untested'), colors.strong),
@@ -173,7 +180,7 @@ function costsLines(rows: readonly ProtocolJson[]): readonly string[] {
 function assumptionLines(rows: readonly ProtocolJson[]): readonly string[] {
   return rows
     .filter(({ ownModel, models }) => models.every(({ model }) => model.links !== 'fifo') && ownModel.links === 'fifo')
-    .map(({ protocol }) => `${protocol} assumes FIFO links; to give it those, add --set model.links=fifo`);
+    .map(({ protocol }) => `${protocol} assumes FIFO links; to test it with FIFO links, add --set model.links=fifo`);
 }
 
 /**

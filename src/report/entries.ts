@@ -147,7 +147,9 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
   const remarks = [
     occurrenceText(found),
     ...namesakes.map(({ number }) => `${knownLabel(number)} accepts it only under other faults`),
-    ...(found.needsOthers ? ['it does not occur when its test runs alone, so replay the failure file'] : []),
+    ...(found.needsOthers
+      ? ['the finding does not occur when its test runs alone; to reproduce it, replay the failure file']
+      : []),
   ];
   const isPartlyShrunk = counterexample?.isMinimal === false;
   const fileLine = isPartlyShrunk ? `to shrink further: ${commandLine({ command: 'shrink', file })}` : file;
@@ -196,7 +198,7 @@ function onlyAloneLines({ onlyAlone, suite, planned, seed }: FoundFailure): stri
   ];
 }
 
-/** `in 12 tests and 3 random runs, under crashes, power-loss` */
+/** Says where a finding occurred, such as `in 12 tests and 3 random runs, under crashes, power-loss`. */
 export function occurrenceText(found: FoundFailure): string {
   const { faults, number, letter } = found;
   if (letter !== '') return `a variant of ${entryLabel({ number })}, ${extentText(found, found.suite)}`;
@@ -210,8 +212,8 @@ function extentText({ tests, seeds }: Extent, { hasChaos }: Suite): string {
     ...(tests.length === 0 ? [] : [`${pluralize(tests.length, 'test')} (${firstNames(tests)})`]),
     ...(seeds.length === 0 ? [] : [pluralize(seeds.length, hasChaos ? 'random run' : 'run')]),
   ];
-  // Both lists can be empty: if the test plan's first run is repeated with other senders, the original run counts for
-  // no test.
+  // Both counts can be zero. If the first run of the test plan is repeated with other senders, the original run
+  // belongs to no test.
   return `in ${counts.join(' and ') || 'the first run'}`;
 }
 
@@ -223,7 +225,10 @@ function firstNames(names: readonly string[]): string {
 
 function knownText(entry: KnownEntry, colors: Colors): string {
   const { tests, seeds, suite, isStale } = entry;
-  if (isStale) return colors.warn(`warning: stale, it did not occur. If it is fixed, remove it from ${suite.file}`);
+  if (isStale)
+    return colors.warn(
+      `warning: stale entry, this finding did not occur. If the bug is fixed, remove the entry from ${suite.file}`,
+    );
   const extent = tests.length + seeds.length === 0 ? 'not in this part of the search' : extentText(entry, suite);
   return `${extent}: ${entry.reason.replace(/\s+/g, ' ').trim()}`;
 }

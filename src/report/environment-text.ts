@@ -11,13 +11,13 @@ import type { ChangedBinary, Changes } from '../failures/changes.ts';
 export function environmentLines({ changedBinaries, otherMachine }: Changes): string[] {
   const lines = [...new Set(changedBinaries.map(describeBinary))];
   if (otherMachine === undefined) return lines;
-  return [...lines, `the file was written on ${otherMachine.recorded}`, `this machine is ${otherMachine.current}`];
+  return [...lines, `the failure was recorded on ${otherMachine.recorded}`, `this machine is ${otherMachine.current}`];
 }
 
 function describeBinary({ name, isNode, recorded, current }: ChangedBinary): string {
-  if (recorded === undefined || recorded === current) return `the file was written with another build of ${name}`;
+  if (recorded === undefined || recorded === current) return `the failure was recorded with another build of ${name}`;
   const build = isNode ? `Node ${recorded}` : `${recorded} as ${name}`;
-  return `the file was written with ${build}; this is ${current ?? 'another build'}`;
+  return `the failure was recorded with ${build}; this is ${current ?? 'another build'}`;
 }
 
 /** Returns the commands that restore the recorded environment, if any. `repeat` is the command line of the replay. */

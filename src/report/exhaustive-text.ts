@@ -28,7 +28,7 @@ export interface ExhaustiveReport extends Judgement {
   readonly workers: number;
 }
 
-/** `command` repeats the search. */
+/** Formats the result of an exhaustive search. `command` is printed as the way to repeat the search. */
 export function exhaustiveText(search: ExhaustiveReport, colors: Colors, command: CommandCall): string {
   const { result, scenario, found, notes, wallMs, workers } = search;
   const { runs, states, hasMoreStates } = result;
@@ -78,7 +78,8 @@ export function exhaustiveJson(
         key,
         faults: failure.faults ?? null,
         ...sentencesOf(failure.violation),
-        // The run has no seed: every random choice has its default value, except the deviations.
+        // The run has no seed. Every random choice has its default value, except those that the search changed on
+        // purpose.
         seed: 'defaults',
         planned: [],
         tests: [],

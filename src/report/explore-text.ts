@@ -48,8 +48,8 @@ export function explorationText(exploration: ExplorationSummary, options: EntryO
     const table = own && tableText(resultTable(own, out, isVerbose), colors);
     const extent = own && extentText(own);
     const wallMs = batches.length === 1 ? results.timing.wallMs : undefined;
-    // Leave out the reasons about runs without a result, because the `no result` section describes those runs in
-    // detail.
+    // Do not list runs without a result as reasons for an inconclusive verdict, because the `no result` section already
+    // describes those runs in detail.
     const questions = batch.questions.filter((question) => question.kind !== 'no-result' || question === incomplete);
     return {
       runs: batch.runs,
@@ -122,13 +122,14 @@ export function foundTexts({ failures }: Pick<ExplorationSummary, 'failures'>, o
 }
 
 /**
- * Formats the variants of the findings. They are printed last, because they are known only when the search has ended.
+ * Formats the variants of the findings: the same violation, but with a different cause. They are printed last, because
+ * they are known only when the search has ended.
  */
 export function variantTexts(failures: readonly FoundFailure[], options: EntryOptions): string[] {
   return foundTexts({ failures: failures.flatMap(({ variants }) => variants) }, options);
 }
 
-/** The call that repeats a run. */
+/** Returns the CLI command that repeats a run. */
 function rerunOf(suite: Suite, run: RunIdentity): CommandCall {
   const { file, isRegression } = suite;
   return isRegression ? { command: 'replay', file } : repeatCall(file, run, scenarioOptionsOf(suite));

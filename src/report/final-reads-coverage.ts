@@ -29,7 +29,9 @@ export function instanceCoverage(runs: readonly RunResult[]): { read: string[]; 
   return { read, notRead };
 }
 
-/** The servers that restarted in some run that tested persistence, and the others. */
+/**
+ * Splits the servers into those that restarted in at least one run that tested persistence, and those that never did.
+ */
 export function restartCoverage(runs: readonly RunResult[]): { tested: string[]; others: string[] } {
   const allFinalReads = allFinalReadsOf(runs.filter(({ persistence }) => persistence === 'tested'));
   const tested = uniqueTexts(allFinalReads.flatMap(({ restarted }) => restarted));
@@ -39,7 +41,7 @@ export function restartCoverage(runs: readonly RunResult[]): { tested: string[];
   return { tested, others };
 }
 
-/** Returns the shared volumes that got no disk faults, in runs whose guarantees include persistence. */
+/** Returns the shared volumes whose persistence was claimed but not tested, because they got no disk faults. */
 export function sparedVolumes(runs: readonly RunResult[]): { volume: string; writers: string[] }[] {
   const claiming = runs.filter(({ persistence }) => persistence !== 'not-claimed');
   const spared = claiming.flatMap(({ finalReads }) => finalReads?.sparedVolumes ?? []);

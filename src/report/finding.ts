@@ -71,9 +71,11 @@ const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-ord
  */
 export function countsLines(counts: Counts, sentRemark = ''): string[] {
   const { sent, acknowledged, violated, exempted, ledger, isLowerBound } = counts;
-  // Omit the zero for an exempted kind: "0 duplicated" would contradict a line about tolerated duplicates.
+  // Do not print "0 duplicated" if some duplicates were exempted, because it would contradict the line about tolerated
+  // duplicates. The same goes for other kinds.
   const isExempted = (kind: FindingKind) => exempted.some((each) => each.kind === kind);
-  // The checker does not count a misrouted message as lost, so it has not established "0 lost".
+  // One kind of finding can hide another. For example, a misrouted message is not also counted as lost, so "0 lost"
+  // could be false.
   const mayBeHidden = (kind: FindingKind) => causesOfKinds[kind]?.some((cause) => violated[cause]);
   const knownZeros = alwaysCounted.filter((kind) => !isExempted(kind) && !mayBeHidden(kind));
   const kinds = findingKinds.filter((kind) => violated[kind] || knownZeros.includes(kind));
@@ -105,8 +107,8 @@ export function ledgerText(ledgers: readonly Ledger[]): string {
 }
 
 /**
- * Returns one line for each exemption reason, with its total counts: `tolerated: 3 duplicated (at-least-once allows
- * it)`. An undecided message might still arrive, so its line does not call it lost.
+ * Returns one line for each reason why anomalies were exempted, such as `tolerated: 3 duplicated (at-least-once allows
+ * it)`. A missing message that might still arrive is not called lost.
  */
 export function exemptedLines(exempted: Counts['exempted']): string[] {
   return Object.entries(exemptions).flatMap(([reason, { state, text, remedy }]) => {
@@ -120,7 +122,7 @@ export function exemptedLines(exempted: Counts['exempted']): string[] {
   });
 }
 
-/** `6 messages have not arrived, 2 late` */
+/** Counts the messages that could not be judged yet, such as `6 messages have not arrived, 2 late`. */
 function listUndecided(kinds: readonly FindingKind[], counts: Counts['violated']): string {
   const missingCount = (counts.lost ?? 0) + (counts['not-delivered'] ?? 0);
   const missing = missingCount === 0 ? [] : [`${pluralize(missingCount, 'message has', 'messages have')} not arrived`];

@@ -18,7 +18,7 @@ const countsSchema = z.record(z.string(), countSchema);
 const verdictSchema = z
   .enum(['passed', 'failed', 'inconclusive'])
   .describe(
-    'failed if a finding is not waived; otherwise inconclusive if `questions` gives a reason; otherwise passed',
+    '`failed`: a finding is not waived. `inconclusive`: not failed, but `questions` lists a reason for doubt. `passed`: neither',
   );
 const questionsSchema = z
   .array(
@@ -55,12 +55,15 @@ const scenarioFields = { scenario: z.string(), protocol: z.string(), mutant: mut
 const plannedSchema = z
   .array(z.string())
   .readonly()
-  .describe('the planned tests that this run executes; empty for a run that only has a seed');
+  .describe('the tests of the test plan that this run executes; empty if the run is not part of the plan');
 
 const acceptedFaultsSchema = z.union([z.literal('any'), faultClassesSchema]);
 const extentFields = {
   tests: z.array(z.string()).readonly().describe('the planned tests in which the finding occurred'),
-  seeds: z.array(z.string()).readonly().describe('the seeds of the other runs in which the finding occurred'),
+  seeds: z
+    .array(z.string())
+    .readonly()
+    .describe('the seeds of the runs outside the test plan in which the finding occurred'),
 };
 
 const knownSchema = z.strictObject({
@@ -70,12 +73,14 @@ const knownSchema = z.strictObject({
   faults: acceptedFaultsSchema,
   reason: z.string(),
   ...extentFields,
-  isStale: z.boolean().describe('true if the search was complete and no finding needed this entry'),
+  isStale: z.boolean().describe('true if a complete search had no finding that this `known` entry waives'),
 });
 
 const failureSchema = z.strictObject({
   ...scenarioFields,
-  number: countSchema.describe('from 1 in each scenario; 0 for an allowed exit'),
+  number: countSchema.describe(
+    'the number of the failure in the report, from 1 in each scenario; 0 for a program exit that the scenario allows',
+  ),
   key: findingKeySchema,
   faults: acceptedFaultsSchema
     .nullable()
@@ -90,14 +95,21 @@ const failureSchema = z.strictObject({
     .array(findingKeySchema)
     .readonly()
     .describe('the keys of findings that occurred only when the test ran alone'),
-  file: z.string().nullable().describe('failure file; null if the seed did not fail again'),
+  file: z
+    .string()
+    .nullable()
+    .describe('the path of the failure file; null if the failure did not recur when its run was repeated'),
   furtherFiles: z
     .array(z.string())
-    .describe('failure files for further fault classes, variants and likely consequences'),
+    .describe(
+      'more failure files: for this finding under other fault classes, for its variants, and for findings that it probably caused',
+    ),
   variants: z
     .array(z.strictObject({ letter: z.string(), ...sentenceFields, ...extentFields, file: z.string().nullable() }))
     .optional()
-    .describe('findings with the same key whose message went wrong at a different step'),
+    .describe(
+      'the same violation with a different cause, such as a message that was not forwarded instead of not synced',
+    ),
   counterexample: z
     .strictObject({
       elements: z.array(
@@ -119,13 +131,13 @@ const coverageSchema = z.strictObject({
     z.strictObject({
       protocol: z.string(),
       mutant: z.string().nullable(),
-      reached: countsSchema.describe('names of `sometimes`, with the number of seeds that reached them'),
+      reached: countsSchema.describe('for each coverage point (`sometimes`), the number of seeds that reached it'),
       notReached: z.array(z.string()),
     }),
   ),
   scenarios: z
     .array(z.strictObject({ ...scenarioFields, notReached: z.array(z.string()) }))
-    .describe('scenarios whose `sometimes` was not reached by any seed'),
+    .describe('scenarios that list a coverage point in `sometimes` that no seed reached'),
 });
 
 const planSchema = z.strictObject({
@@ -147,9 +159,9 @@ const planSchema = z.strictObject({
         failures: z.array(countSchema).describe('the `number` of each entry of `failures` that the test found'),
       }),
     )
-    .describe('the tests that have run, and any smoke tests or tests selected by --test that have not'),
+    .describe('the tests that have run; smoke tests and tests selected by --test are listed even if they have not run'),
   sizes: z.record(z.string(), countSchema).describe('by stage, the number of tests in the whole plan'),
-  omissions: z.array(z.string()).readonly().describe('each part of the plan that is shortened or left out'),
+  omissions: z.array(z.string()).readonly().describe('the parts of the test plan that were shortened or left out'),
   randomRuns: countSchema,
 });
 
@@ -180,12 +192,14 @@ const explorationFields = {
   runsWithoutResult: z
     .array(z.strictObject({ ...scenarioFields, seed: z.string(), planned: plannedSchema, why: z.string() }))
     .optional()
-    .describe('seeds without a result, because their worker died or they hang'),
+    .describe('runs without a result, because they hung or their worker died'),
   runsCutOff: z
     .array(z.strictObject({ ...scenarioFields, seed: z.string(), planned: plannedSchema, why: z.string() }))
     .optional()
-    .describe('seeds that were in progress when --for ended'),
-  runsNotStarted: countSchema.optional().describe('runs of --seeds for which --for left no time'),
+    .describe('runs that were in progress when the time limit (--for) was reached'),
+  runsNotStarted: countSchema
+    .optional()
+    .describe('how many of the runs requested with --seeds did not start before the time limit (--for)'),
   shard: z
     .strictObject({ index: countSchema, of: countSchema })
     .nullable()
@@ -194,11 +208,15 @@ const explorationFields = {
   search: z
     .strictObject({
       ...scenarioFields,
-      deviations: countSchema.describe('the maximum number of deviations from the default order in one run'),
-      runs: z.array(countSchema).describe('number of runs with no deviation, with one, …'),
+      deviations: countSchema.describe('the maximum number of deviations from the default event order in one run'),
+      runs: z
+        .array(countSchema)
+        .describe('item N is the number of runs that deviate N times from the default event order'),
       states: countSchema.describe('number of distinct states'),
-      hasMoreStates: z.boolean().describe('whether there were more states than can be counted'),
-      isComplete: z.boolean().describe('whether the search covered every run within the bound'),
+      hasMoreStates: z
+        .boolean()
+        .describe('true if the search saw too many distinct states to count, so that `states` is a lower bound'),
+      isComplete: z.boolean().describe('whether the search covered every run with at most `deviations` deviations'),
     })
     .optional()
     .describe('the runs that explore --exhaustive has searched'),
@@ -228,14 +246,16 @@ const ledgerEntriesSchema = z
           endUs: countSchema.nullable(),
         })
         .nullable()
-        .describe('null if undecided, and for damage outside the model'),
+        .describe(
+          'the fault that explains the loss; null if the message might still arrive, or if the faults exceeded the fault model',
+        ),
     }),
   )
   .readonly();
 
 const ledgerSchema = z.strictObject({
   total: countSchema.describe(
-    'the number of pairs of a message and a possible receiver: the sum of the next five fields',
+    'the number of possible deliveries, one per message and receiver; the sum of the next five fields',
   ),
   delivered: countSchema,
   notExpected: countSchema,
@@ -243,7 +263,9 @@ const ledgerSchema = z.strictObject({
   findings: countSchema,
   undecided: countSchema,
   toleratedLosses: ledgerEntriesSchema.describe('the first 100 tolerated losses, each with the fault that explains it'),
-  undecidedAcknowledged: ledgerEntriesSchema.describe('the first 100 undecided entries of acknowledged messages'),
+  undecidedAcknowledged: ledgerEntriesSchema.describe(
+    'the first 100 deliveries of acknowledged messages that could not be judged before the run ended',
+  ),
 });
 
 const runSchema = z.strictObject({
@@ -261,7 +283,7 @@ const runSchema = z.strictObject({
       persisted: z.boolean(),
       history: z.union([z.enum(['all', 'none']), countSchema, z.strictObject({ ageUs: countSchema })]),
     })
-    .describe('the run was checked against these'),
+    .describe('the guarantees that the run was checked against'),
   model: z
     .strictObject({
       links: z.enum(modelValues.links),
@@ -275,7 +297,9 @@ const runSchema = z.strictObject({
       damaged: countSchema,
     })
     .describe('the faults that the system claims to survive'),
-  deliveryDeadlineUs: countSchema.nullable().describe('`deadlines.delivery`, if it is stated and was checked'),
+  deliveryDeadlineUs: countSchema
+    .nullable()
+    .describe('the delivery deadline (`deadlines.delivery`); null if the scenario sets none, or it was not checked'),
   counts: z.strictObject({
     sent: countSchema,
     acknowledged: countSchema,
@@ -298,8 +322,8 @@ const runSchema = z.strictObject({
       ),
     isLowerBound: z.literal(true).optional().describe('counting stopped after a million missing deliveries'),
   }),
-  // `not-exercised`: no server restarted after an acknowledgement or delivery. `untestable`: one did, but nothing could
-  // show whether messages survived.
+  // `not-exercised`: no server restarted after an acknowledgement or delivery. `untestable`: a server restarted, but
+  // nothing could show whether messages survived.
   persistence: z.enum(['not-claimed', 'not-exercised', 'tested', 'untestable']),
   finalReads: z
     .strictObject({
@@ -317,7 +341,7 @@ const runSchema = z.strictObject({
       instancesRead: z
         .array(z.string())
         .readonly()
-        .describe('the server instances that gave a fresh client the history'),
+        .describe('the server instances from which a new client read the history at the end of the run'),
       instancesNotRead: z.array(z.string()).readonly(),
       hasCrashedServers: z
         .boolean()
@@ -331,7 +355,9 @@ const runSchema = z.strictObject({
         .describe('shared volumes with several writers: they had no disk faults, so their persistence is not tested'),
     })
     .nullable()
-    .describe('null for a protocol, and for a run that ended before its final reads'),
+    .describe(
+      'what was checked by reading the history at the end of the run; null if the run ended earlier, or tests a protocol instead of programs',
+    ),
   failedChecks: z
     .array(z.string())
     .readonly()
@@ -377,9 +403,7 @@ const runSchema = z.strictObject({
       offlineUs: countSchema,
       clockStepUs: countSchema,
     })
-    .describe(
-      'the extremes of the run: the largest message and clock step, and the longest idle period, fault and time that a client was offline',
-    ),
+    .describe('the most extreme values that the run tested, such as the largest message and the longest fault'),
   sometimes: countsSchema,
   unreachedCoveragePoints: z.array(z.string()),
   outsideModel: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),
@@ -394,22 +418,27 @@ const runSchema = z.strictObject({
         startUs: countSchema,
         faults: countsSchema,
         rejected: countSchema,
-        waitedFor: z.string().nullable().describe('the event that the test waited for, if that event never happened'),
+        waitedFor: z
+          .string()
+          .nullable()
+          .describe('the event that this test waited for but that never happened; null if there is none'),
         slowestDeliveryUs: countSchema,
-        hasRecovered: z.boolean().describe('whether probe messages were delivered after the test'),
+        hasRecovered: z
+          .boolean()
+          .describe('whether the system recovered: probe messages that were sent after this test were delivered'),
       }),
     )
     .describe('the planned tests that started in this run'),
   generatedScenario: z
     .record(z.string(), z.unknown())
     .nullable()
-    .describe('the scenario that `chaos` drew for this seed'),
+    .describe('the random scenario that `chaos` generated for this seed'),
   notes: z.array(z.string()),
   warnings: z.array(z.string()),
   crashes: z
     .array(z.strictObject({ program: z.string(), reason: z.string() }))
     .optional()
-    .describe('the errors with which programs crashed by themselves, and were restarted'),
+    .describe('the errors of programs that crashed by themselves and were then restarted'),
   uncheckedEntries: z
     .strictObject({ count: countSchema, example: z.string() })
     .optional()
@@ -433,10 +462,10 @@ const runSchema = z.strictObject({
     .describe('for each node with a `capacity`, the longest time in which it was never idle'),
   latencyUs: z
     .strictObject({ p50: countSchema, p99: countSchema, max: countSchema })
-    .describe('from the broadcast to its first delivery at each client'),
+    .describe('the time from the sending of a message to its first delivery at each client'),
   reconnects: z
     .strictObject({ count: countSchema, p50: countSchema, p99: countSchema, max: countSchema })
-    .describe('clients that were disconnected, and microseconds until they had caught up'),
+    .describe('how often a disconnected client missed messages, and the microseconds that it took to catch up'),
 });
 
 const eventSchema = z.strictObject({ atUs: countSchema, text: z.string() });
@@ -445,7 +474,9 @@ const selfCheckSchema = z.strictObject({
   seed: z.string().describe('the seed that was run twice'),
   divergence: z
     .strictObject({
-      cause: z.enum(['shared', 'unrepeatable']).describe('shared: processes share state, or keep it across a restart'),
+      cause: z
+        .enum(['shared', 'unrepeatable'])
+        .describe('why the two runs differ; `shared` means that processes share state, or keep it across a restart'),
       event: countSchema.nullable().describe('the first event that differs; null if unknown'),
       first: eventSchema
         .nullable()
@@ -453,7 +484,7 @@ const selfCheckSchema = z.strictObject({
       second: eventSchema.nullable().describe('the event in the second run'),
     })
     .nullable()
-    .describe('null if both runs have the same digest'),
+    .describe('how the two runs of this seed differ; null if they are identical'),
 });
 
 const scenarioResultSchema = z.strictObject({
@@ -466,7 +497,7 @@ const scenarioResultSchema = z.strictObject({
 
 const errorSchema = z.strictObject({
   file: z.string().describe('the file or command-line option with the mistake'),
-  line: countSchema.nullable().describe('from 1; null if the mistake is not in a file'),
+  line: countSchema.nullable().describe('the line number of the error, from 1; null if the error is not in a file'),
   column: countSchema.nullable(),
   message: z.string(),
   remedy: z.string().nullable(),

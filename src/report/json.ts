@@ -19,7 +19,7 @@ export function reportOf(outcome: {
   readonly interrupted: boolean;
   readonly errors: readonly ErrorJson[];
   readonly batches: readonly Batch[];
-  /** Additional runs that belong to no batch. */
+  /** Additional runs to report, which are not part of any scenario's result. */
   readonly runs?: readonly RunResult[] | undefined;
 }): Report {
   const { toolVersion, judgement, exitCode, interrupted, errors, batches, runs = [] } = outcome;
@@ -30,7 +30,7 @@ export function reportOf(outcome: {
     exitCode,
     interrupted,
     errors: [...errors],
-    // `unit` is internal: the word that the text uses for the runs.
+    // Leave out `unit`, which only tells the text report whether to count "seeds" or "runs".
     scenarios: batches.map(({ runs: _, unit: __, selfChecks, ...rest }) => ({
       ...rest,
       selfChecks: selfChecks.map(selfCheckJson),

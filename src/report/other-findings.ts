@@ -21,8 +21,8 @@ export function otherFindingLines(replay: Replay, file: string): string[] {
   if (!replay.isOtherFinding) return lines;
   const statuses = new Set(others.map(({ status }) => status));
   const noBaseline = [
-    'tutti cannot tell if the old code had that finding: not all variations have run with that code',
-    `to record them, restore the old code and run ${commandLine({ command: 'shrink', file })}; then replay its result`,
+    'tutti cannot tell if the old code had the finding marked "new or old": not all timing variations were run with that code',
+    `to find out, restore the old code and run ${commandLine({ command: 'shrink', file })}; then replay the new failure file with your fix`,
   ];
   const hasUnknown = others.some(({ status }) => status !== 'known');
   return [
@@ -40,8 +40,8 @@ function statusOf(key: FindingKey, { findings, failure, result }: Replay): Statu
   if (failure.expect === 'passed') return 'not known';
   if (!waivers.includes(undefined)) return 'as before';
   if (includesKey(keysShownBefore(failure), key)) return 'more often';
-  // The recorded run was always executed with the old code. So a finding in that run is new, even if the variations
-  // have no baseline.
+  // The failure file always lists what the recorded run found with the old code. So another finding in that run is new.
+  // A finding in a rerun with other timing is known to be new only if those reruns were recorded too.
   return hasKey(result, key) || hasBaseline(failure) ? 'new' : 'new or old';
 }
 

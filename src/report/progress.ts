@@ -4,7 +4,9 @@ import { nameOfRun, type Progress, type RunResult } from '../run/index.ts';
 import type { PlanResults } from '../search/results.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
 
-/** A run is long once it has taken this time, and `longRunFactor` times as long as the mean run. */
+/**
+ * A run counts as long-running once it has taken at least this time, and also `longRunFactor` times the mean run time.
+ */
 const longRunMs = 10_000;
 const longRunFactor = 3;
 
@@ -43,7 +45,7 @@ export class ExplorationProgress {
     this.#startMs = nowMs();
   }
 
-  /** `name` is like `chat seed 7`. */
+  /** Records that a run has started. `name` is for display, such as `chat seed 7`. */
   startRun(name: string): void {
     this.#startsMs.set(name, this.#nowMs());
   }
@@ -71,7 +73,7 @@ export class ExplorationProgress {
     this.#shrunk = `${formatCount(done)} of ${pluralize(total, 'failure')} done`;
   }
 
-  /** Called before each run that shrinks a failure. */
+  /** Counts one more run that tries to shrink a failure. */
   addShrinkRun(): void {
     this.#shrinkRuns++;
   }
@@ -86,7 +88,7 @@ export class ExplorationProgress {
     if (this.#shrunk !== undefined) {
       const left = this.#forMs === undefined ? [] : this.#left(elapsedMs);
       const shrinking = this.#isVarying
-        ? 'counting the variations that fail, to test a fix later'
+        ? 'counting how many timing variations fail, as a baseline for a fix'
         : `shrinking: ${this.#shrunk}, ${pluralize(this.#shrinkRuns, 'run')}`;
       return [shrinking, ...left, 'Ctrl-C skips the rest and prints the report'].join('  ');
     }

@@ -28,12 +28,12 @@ export interface ReplayTextOptions {
   readonly found?: boolean | undefined;
   /** Name and version of this tutti. */
   readonly toolVersion: string;
-  /** Events that are printed instead of those that led to the violation. */
+  /** Events that the user asked to list. They are printed instead of the failure's timeline. */
   readonly listing?: readonly TimelineStep[] | undefined;
   /** The path of the failure file that was saved for each failing variation (a rerun with other timing). */
   readonly saved?: ReadonlyMap<ExplainedFailure, string>;
   readonly isVerbose?: boolean | undefined;
-  /** Replaces the advice on the next step. */
+  /** A text to print instead of the default advice on what to do next. */
   readonly next?: string | undefined;
 }
 
@@ -152,7 +152,7 @@ function isFixed({ verdict, failure }: Replay): boolean {
 
 /**
  * Whether to print where the replay diverged from the recorded run. That is only useful if the two were expected to be
- * identical. A regression file has no checkpoints to compare.
+ * identical. It is impossible for a regression test, whose file has no digest checkpoints to compare with.
  */
 function hasDifference(replay: Replay): boolean {
   const isOtherRun = replay.sets.length > 0 || replay.isOtherArchitecture || replay.failure.expect === 'passed';
@@ -200,7 +200,7 @@ function weakLines({ variations, failure, verdict }: Replay): string[] {
 function knownLines({ isKnown, verdict }: Replay): string[] {
   if (!isKnown) return [];
   if (verdict === 'passed')
-    return ['the entry in `known` for this finding can go once a complete search reports it as stale'];
+    return ['remove this finding from `known` once a complete search reports its entry as stale'];
   return ['the recorded finding is known, so a search without --base accepts it; a replay still reports it'];
 }
 
@@ -209,7 +209,7 @@ function nextStepLines(replay: Replay, file: string): string[] {
   const hasOnlyKnownFindings = findings.every(({ waiver }) => waiver?.by === 'known');
   if (!isFixed(replay) || !hasOnlyKnownFindings) return [];
   const keep = `keep it as a regression: ${commandLine({ command: 'keep', file })}`;
-  return [sets.length > 0 ? `make the change in your scenario, and ${keep}` : keep];
+  return [sets.length > 0 ? `copy the --set values into your scenario, and ${keep}` : keep];
 }
 
 /** Describes the violation recorded in the failure file. Returns no lines if the replay reproduced it exactly. */
@@ -234,7 +234,8 @@ function recordedLines(replay: Replay): string[] {
 function divergenceLines(replay: Replay): string[] {
   const { failure, divergence, result } = replay;
   if (!hasDifference(replay) || failure.digest === undefined) return [];
-  if (result.digest === failure.digest) return ['the run is the same, but the checks report something else'];
+  if (result.digest === failure.digest)
+    return ['the run is identical to the recorded one, but the checks now report a different result'];
   if (divergence === undefined)
     return [`at an unknown event: the file has ${failure.checkpoints === undefined ? 'no' : 'wrong'} checkpoints`];
   const { after, by, hadEnded, steps: nextSteps } = divergence;
@@ -255,16 +256,16 @@ function divergenceSteps(replay: Replay, colors: Colors): string[] {
 const maxUnusedDecisions = 3;
 
 /**
- * Lists the recorded random decisions that the replay never used. Skipped if variations ran, because a fix usually
- * leaves decisions unused, and variations draw their own.
+ * Lists the random decisions in the failure file that the replay never used. Returns no lines if the replay was testing
+ * a fix by rerunning with other timing, because unused decisions are normal then.
  */
 function unusedDecisionLines({ unusedDecisions: all, variations }: Replay): string[] {
   if (all.length === 0 || variations !== undefined) return [];
   const [one = ''] = all;
-  if (all.length === 1) return [`this run never used a decision of the file: ${one}`];
+  if (all.length === 1) return [`this run never used a decision in the failure file: ${one}`];
   const more = all.length > maxUnusedDecisions ? [`and ${formatCount(all.length - maxUnusedDecisions)} more`] : [];
   return [
-    `this run never used ${formatCount(all.length)} decisions of the file:`,
+    `this run never used ${formatCount(all.length)} decisions in the failure file:`,
     ...all.slice(0, maxUnusedDecisions),
     ...more,
   ];

@@ -11,9 +11,9 @@ import { slownessLines } from './slowness.ts';
 import { crashGroups, sumCounts, sumOf, uniqueTexts, unreachedPoints, worstOf } from './totals.ts';
 
 /**
- * Lists the activity of the runs, the coverage points that they never reached, and skipped checks. Counts of several
- * runs are added up; latencies are those of the slowest. `isComplete` adds the checks that were skipped because the
- * protocol does not report the events that they need.
+ * Lists what the runs did, the coverage points that they never reached, and skipped checks. Counts are summed over the
+ * runs, and latencies are those of the slowest run. With `isComplete`, also lists the checks that were skipped because
+ * the protocol does not report the necessary events.
  */
 export function exercisedSections(runs: readonly RunResult[], colors: Colors, isComplete: boolean): string[] {
   const deliveries = sumOf(runs, (run) => run.deliveries);
@@ -67,7 +67,7 @@ function broadcastsText(runs: readonly RunResult[]): string {
   return `${pluralize(sent, 'broadcast')}: ${count('acknowledged')} acknowledged, ${count('rejected')} rejected, ${count('unknown')} unknown`;
 }
 
-/** `420 packets, 4 per broadcast or probe, and 96 heartbeats` */
+/** Returns a text such as `420 packets, 4 per broadcast or probe, and 96 heartbeats`. */
 function packetsText(runs: readonly RunResult[]): string {
   const sent = sumOf(runs, ({ packets }) => packets.sent);
   const heartbeats = sumOf(runs, ({ packets }) => packets.heartbeats);
@@ -96,8 +96,8 @@ export function faultsSection(runs: readonly Pick<RunResult, 'faults'>[], colors
 }
 
 /**
- * Names a run. A run shared by several tests is not given its usual name, because that would wrongly blame its first
- * test.
+ * Names a run for a report. A run that executes several tests is called `a run of 3 tests`, because naming it after its
+ * first test would wrongly blame that test.
  */
 function placeOf(run: RunResult): string {
   return run.planned.length > 1 ? `a run of ${run.planned.length} tests` : nameOfRun(run);
@@ -128,8 +128,8 @@ function outageLines(runs: readonly RunResult[]): string[] {
 }
 
 /**
- * Says where something happened: `(crashes/db)`, or `(chat, seed 7)` if there are several scenarios. Only planned tests
- * are named, because other test names are not meaningful.
+ * Says in which test or seed something happened: `(crashes/db)`, or `(chat, seed 7)` if there are several scenarios. A
+ * test is named only if it comes from the test plan.
  */
 function placeAmong(runs: readonly RunResult[], run: RunResult, test: { readonly name: string } | undefined) {
   const hasSeveralScenarios = runs.some(({ scenario }) => scenario !== run.scenario);

@@ -45,10 +45,11 @@ export interface BatchTextOptions {
   /** Adds the delivery counts. With `detail: 'full'`, also adds all statistics. */
   readonly isVerbose: boolean;
   /**
-   * Whether the batch's findings were already printed. If so, what the runs exercised is printed only with `isVerbose`.
+   * Whether the scenario's findings were already printed. If so, the summary of what its runs exercised is printed only
+   * with `isVerbose`.
    */
   readonly hasShownFailures?: boolean;
-  /** Replaces the number of seeds in the headline. */
+  /** A text for the headline that says how much was run. By default, the headline shows the number of seeds. */
   readonly extent?: string | undefined;
   /** Replaces the summed wall time of the runs in the headline. */
   readonly wallMs?: number | undefined;
@@ -56,7 +57,7 @@ export interface BatchTextOptions {
   readonly rerun: (run: RunResult) => CommandCall;
 }
 
-/** The part of a batch that is known before its first run. */
+/** What is known about a batch (all runs of one scenario) before its first run starts. */
 export interface BatchOutline {
   readonly scenario: string;
   readonly protocol: string;
@@ -67,10 +68,13 @@ export interface BatchOutline {
   readonly expectsViolation?: boolean;
 }
 
-/** A batch prints one run for each kind of violation, up to this many. */
+/** The maximum number of failed runs to print for one scenario. Each shows a different kind of violation. */
 const maxRunsShown = 3;
 
-/** Widths that fit every planned batch, so that each line can be printed as soon as its batch is done. */
+/**
+ * Returns column widths that fit the result lines of all scenarios, so that each line can be printed as soon as its
+ * scenario is done.
+ */
 export function batchWidths(planned: readonly BatchOutline[]): number[] {
   const widest = (texts: readonly string[]) => Math.max(0, ...texts.map((text) => text.length));
   const names = widest(planned.map(({ scenario }) => scenario));
@@ -87,7 +91,7 @@ export function batchWidths(planned: readonly BatchOutline[]): number[] {
   ];
 }
 
-/** Formats one batch, without a trailing newline. */
+/** Formats the result of all runs of one scenario, without a trailing newline. */
 export function batchText(batch: Batch, options: BatchTextOptions): string {
   const { colors, detail, isVerbose, hasShownFailures = false } = options;
   const { selfChecks, runs, verdict } = batch;
@@ -128,8 +132,8 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   const needsExample = full && !hasShownFailures && notableRuns.length === 0 && divergedRun === undefined;
   const reruns = (needsExample ? runs.slice(0, 1) : notableRuns).map((run) => options.rerun(run));
   if (divergedRun !== undefined) {
-    // Make the command execute the run twice. `tutti run` checks determinism only if it has several seeds, and only for
-    // the first.
+    // The printed command must reproduce the nondeterminism, so it has to execute the run twice. `tutti run` repeats
+    // its first seed only if it has several seeds, so pass `--seeds 2`.
     const { options: repeated, ...call } = options.rerun(divergedRun);
     const twice = call.command === 'explore' ? { selfCheck: '100%' } : { seeds: '2' };
     reruns.unshift({ ...call, options: { ...repeated, ...twice } });
@@ -210,7 +214,10 @@ function batchHeadline(batch: Batch, { colors, widths, extent, wallMs }: BatchTe
   return formatRow(row, widths, [coloured, coloured, name, left, left, figure, figure, figure]);
 }
 
-/** Chooses one run for each finding key. If the batch failed, runs that have only waived findings are left out. */
+/**
+ * Chooses one example run for each distinct finding. If the scenario failed, runs whose findings are all waived are
+ * left out.
+ */
 function runsToShow({ runs, verdict }: Batch): readonly RunResult[] {
   const byKey = new Map<string, RunResult>();
   for (const run of verdict === 'failed' ? runs.filter((each) => each.verdict === 'failed') : runs) {

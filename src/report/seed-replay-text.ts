@@ -11,7 +11,7 @@ import { findingLines, timelineLines } from './violation.ts';
 
 interface SeedReplayOptions {
   readonly colors: Colors;
-  /** Events that are printed instead of the timeline. */
+  /** Events that the user asked to list. They are printed instead of the failure's timeline. */
   readonly listing: readonly TimelineStep[] | undefined;
   readonly command: string;
   readonly isVerbose: boolean;

@@ -36,7 +36,10 @@ export interface ResultTable {
 }
 
 interface TableRow {
-  /** The traffic pattern, condition or event that the row tests, or else `pairs`, `final crash` or `random runs`. */
+  /**
+   * The traffic pattern, condition or event that the row tests. Three special rows are named `pairs`, `final crash` and
+   * `random runs`.
+   */
   readonly name: string;
   readonly cells: readonly TableCell[];
 }
@@ -46,11 +49,14 @@ interface TableCell {
   readonly text: string;
   /** The number of passed runs, if `text` is a check mark with a count. 0 for any other text. */
   readonly runs: number;
-  /** The number of inconclusive results that `text` counts beside other results. */
+  /** The number of inconclusive results that the cell shows in parentheses: 2 for `✓ 3 (2 inconclusive)`. */
   readonly inconclusive: number;
   /** `warn`: some results are inconclusive, or all findings are waived. `faint`: no test of this cell has run. */
   readonly mark: 'good' | 'warn' | 'bad' | 'faint';
-  /** The failure file paths of the findings whose numbers begin `text`, in the same order. */
+  /**
+   * The failure files of the findings in the cell. For the text `#1 #2`, these are the files of #1 and #2, in that
+   * order.
+   */
   readonly files: readonly string[];
 }
 
@@ -68,7 +74,7 @@ const ownLines = ['pairs', finalCrashRow, randomRow];
 const maxAdvice = 5;
 const maxReasons = 4;
 
-/** `out` is the folder of failure files. */
+/** Builds the result table of a test plan. `out` is the folder of failure files. */
 export function resultTable(table: PlanTable, out: string, isVerbose = true): ResultTable {
   const { suite, runs, tests } = table;
   const programs = [null, ...new Set(tests.flatMap(({ program }) => program ?? []))];
@@ -125,7 +131,10 @@ function cellOf(tests: readonly TriedTest[], table: PlanTable, out: string): Tab
   return cellOfResults(ran, table, out);
 }
 
-/** Such as `✓ 3`, `#1 #2`, `k1 (2 inconclusive)`, or `inconclusive` if all results are. */
+/**
+ * Returns the table cell for some test results, such as `✓ 3`, `#1 #2` or `k1 (2 inconclusive)`. If all results are
+ * inconclusive, the cell just says `inconclusive`.
+ */
 function cellOfResults(results: readonly Judgement[], table: PlanTable, out: string): TableCell {
   const decided = results.filter(({ verdict }) => verdict !== 'inconclusive');
   if (decided.length === 0) return otherCellOf('inconclusive', 'warn');
@@ -197,7 +206,7 @@ function planLines({ tests, runs }: PlanTable): string[] {
   return [`${states.join(', ')}, in ${pluralize(planRuns.length, 'run')}`];
 }
 
-/** `hard-texts and 2 more` */
+/** Returns the first test's name and the number of others, such as `hard-texts and 2 more`. */
 function nameTests([first, ...others]: readonly TriedTest[]): string {
   return others.length === 0 ? `${first?.name}` : `${first?.name} and ${others.length} more`;
 }
@@ -251,7 +260,7 @@ function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: 
   const advice = [
     claims.length > 0 && { text: `If these findings are by design, claim ${claims.join(' and ')} in \`guarantees\`.` },
     failsWithRooms && {
-      text: 'If the service has only certain rooms, or ignores rooms, state them in `topology.rooms`.',
+      text: 'If the service has only certain rooms, or ignores rooms, list the rooms to test in `topology.rooms`.',
     },
     inconclusive !== undefined && withCommand('To see an inconclusive test:', 'run', { test: inconclusive.name }),
     inconclusiveRuns[0] !== undefined &&

@@ -64,7 +64,7 @@ function toJsonValue(_key: string, value: unknown): unknown {
   if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
   if (value instanceof Uint8Array) return cachedText(value);
   if (!Array.isArray(value)) return value;
-  // Leaves out optional last arguments that a call, such as an observation, has omitted.
+  // Drop trailing `undefined` items, which are optional arguments that a call omitted. JSON would print them as null.
   let { length } = value;
   while (length > 0 && value[length - 1] === undefined) length--;
   return value.slice(0, length);

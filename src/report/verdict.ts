@@ -50,7 +50,10 @@ export function questionText({ reason, remedy }: OpenQuestion): string {
 
 const waiverWords = { expect: 'expected', known: 'known', base: 'existing', recorded: 'as recorded' } as const;
 
-/** `not delivered`, or with a waiver `known: not delivered`. */
+/**
+ * Returns a finding's short label, such as `not delivered`. A waived finding gets a prefix, as in `known: not
+ * delivered`.
+ */
 export function findingLabel(finding: Finding): string {
   const { waiver, comparison } = finding;
   const name = kindInWords(nameOfKind(kindOfFinding(finding)));
@@ -58,7 +61,10 @@ export function findingLabel(finding: Finding): string {
   return waiver === null ? name : `${waiverWords[waiver.by]}: ${name}`;
 }
 
-/** Describes the first finding with each label, as `prefix`, label and description, followed by its explanation. */
+/**
+ * Describes the findings, keeping only the first of those with the same label. Each text has `prefix`, the label, the
+ * description, and then the explanation.
+ */
 export function findingTexts(findings: readonly Finding[], prefix = ''): string[] {
   const labels = findings.map(findingLabel);
   return findings.flatMap((finding, index) => {

@@ -154,8 +154,8 @@ function describeCluster(counts: NodeCounts): string {
 const maxElements = 30;
 
 /**
- * If there are more messages than this, only their number is printed, unless shrinking has proved that each one is
- * needed.
+ * The report of a partly shrunk failure lists at most this many sent messages. If there are more, it prints only their
+ * number. A fully shrunk failure has no such limit, because it needs every message.
  */
 const maxUnprovenMessages = 3;
 
@@ -163,7 +163,9 @@ function counterexampleLines(failure: ShrunkFailure): string[] {
   if (failure.counterexample === undefined) return [];
   const { elements, values = [], size = elements.length, sizeBeforeShrinking, isMinimal } = failure.counterexample;
   if (!isMinimal && elements.length >= sizeBeforeShrinking)
-    return [`not yet: the run still has all ${pluralize(sizeBeforeShrinking, 'element')}`];
+    return [
+      `not yet: the run still has all ${pluralize(sizeBeforeShrinking, 'element')} (faults, operations, random choices)`,
+    ];
   const minimal = isMinimal ? ', and each one is needed' : ', which may not all be needed';
   const needed =
     elements.length === 0
@@ -172,7 +174,7 @@ function counterexampleLines(failure: ShrunkFailure): string[] {
   // Before shrinking is done there can be hundreds of delays and random numbers, and most of them do not matter.
   const others = elements.filter(({ kind }) => kind !== 'random');
   const listed = isMinimal || elements.length - others.length === 1 ? elements : others;
-  // Most messages do not matter either, and the timeline shows those that do.
+  // If shrinking is incomplete, most of the sent messages are irrelevant, and the timeline shows those that matter.
   const messages = listed.filter(({ isMessage }) => isMessage);
   const counted = isMinimal || messages.length <= maxUnprovenMessages ? [] : messages;
   const elementLines = listed
@@ -182,7 +184,7 @@ function counterexampleLines(failure: ShrunkFailure): string[] {
       return resultWithout === undefined ? description : `${description} (without this: ${resultWithout})`;
     });
   const rest = elements.length - elementLines.length - counted.length;
-  // Random choices come last.
+  // The random choices are the last lines. Group them under a heading.
   if (isMinimal && size < elements.length) {
     const choices = elementLines.splice(others.length);
     elementLines.push('this timing:', ...choices.map((line) => `  ${line}`));
@@ -218,8 +220,8 @@ function consequenceLines({ findings }: FailureReport): string[] {
 }
 
 /**
- * Lists the findings after the first one, once per key and variant, with related findings together. A consequence of
- * another finding is listed only if it would fail the run by itself.
+ * Lists the run's findings after the first one. Findings with the same key and cause get one line, and related findings
+ * are listed together. A finding that is a consequence of another is listed only if it would fail the run by itself.
  */
 function otherFindingLines(run: FailureReport): string[] {
   const causes = run.findings.filter(({ causedBy }, index) => index === 0 || causedBy === undefined);
@@ -242,8 +244,8 @@ function otherFindingLines(run: FailureReport): string[] {
 }
 
 /**
- * Counts the findings of each variant. All `findings` must have the same key. A finding that matches no variant counts
- * toward the first.
+ * Groups findings that have the same key by how their message went wrong. Returns an example and a count for each
+ * group. A finding that fits no group counts toward the first.
  */
 function countedVariants(findings: readonly Finding[]) {
   const variants = variantsAmong(findings, differenceOf);

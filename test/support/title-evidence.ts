@@ -26,7 +26,7 @@ const statements: readonly Statement[] = [
     lines: [`{node} receives .*${id}.* from {from}`],
   },
   {
-    words: /(?<id>\S+) was seen as far as (?<node>\w+), which read it from (?<from>\w+)/,
+    words: /(?<id>\S+) was last seen at (?<node>\w+), which read it from (?<from>\w+)/,
     lines: [`{node} receives .*${id}.* from {from}`],
   },
   {

@@ -24,7 +24,7 @@ const stackLine = /^(\s+(at|File) | {4}|\t|\W*$|Traceback \(|goroutine \d|create
 /** Lines are truncated, because a line of minified code can be megabytes long. */
 const maxLineLength = 500;
 
-/** The lines that an entry prints, without stack traces. */
+/** Returns the log lines that a node prints in this trace entry, without stack traces and routine output. */
 export function printedAt(graph: HopGraph, index: number): readonly Act[] {
   const entry = graph.at(index);
   if (!isObservation(entry, 'printed')) return [];
@@ -49,14 +49,14 @@ export function actsIn(graph: HopGraph, transfer: Transfer): readonly Act[] {
 }
 
 export interface Reaction {
-  /** The reader's next write on the same connection, or its next packet to the sender. */
+  /** The receiver's response to a transfer: its next write on the same connection, or its next packet to the sender. */
   readonly answer: Transfer | undefined;
   readonly output: readonly Act[];
 }
 
 /**
- * Returns the response and the log output of a transfer's receiver, within `promptUs` of the read and before the
- * receiver's next fault.
+ * Returns how a node reacted to data that it read: its response and its log output. Looks only at the `promptUs` after
+ * the read, and stops earlier if a fault hits the node.
  */
 export function reactionTo(graph: HopGraph, { from, to, ids, connection, readIndex }: Transfer): Reaction {
   if (readIndex === undefined) return { answer: undefined, output: [] };
@@ -75,7 +75,7 @@ export function writesOf(graph: HopGraph, node: NodeId, fromIndex: number, endIn
   return graph.indicesOf(node, fromIndex, endIndex).flatMap((index) => graph.writtenAt(index) ?? []);
 }
 
-/** The entry that begins an event: the packet, timer or request that the node handles in it. */
+/** Returns the index of the trace entry that triggers an event: the packet, timer or request that the node handles. */
 export function triggerOf(graph: HopGraph, event: number): number | undefined {
   for (let index = graph.endOf(event - 1); graph.entries[index]?.event === event; index++)
     if (isEvent(graph.at(index))) return index;

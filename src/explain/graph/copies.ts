@@ -19,7 +19,7 @@ export interface Copy {
   /** The first sync that covers the write. It may have failed. */
   syncIndex?: number;
   readonly renames: number[];
-  /** The first power loss that has damaged another part of the file. */
+  /** The trace index of the first power loss that damaged this file but left this copy intact. */
   damageIndex?: number;
   /** The trace entry that destroyed this copy. If the write itself failed, this equals `writeIndex`. */
   endIndex?: number;
@@ -27,7 +27,7 @@ export interface Copy {
 
 const writesByGraph = new WeakMap<HopGraph, ReadonlyMap<MessageId, readonly number[]>>();
 
-/** The entries in which any node writes the message to a file. */
+/** Returns the indices of the trace entries in which any node writes the message to a file. */
 export function diskWritesOf(graph: HopGraph, id: MessageId): readonly number[] {
   const index = () => {
     const writes = new Map<MessageId, number[]>();
@@ -41,9 +41,9 @@ export function diskWritesOf(graph: HopGraph, id: MessageId): readonly number[] 
 }
 
 /**
- * Proves that the node did not write the message to disk before `endIndex`. Returns the index of the node's write of
- * some message, which shows that tutti can recognize messages in its files. Returns undefined if there is no such
- * proof.
+ * Looks for proof that the node did not write the message to disk before `endIndex`. Seeing no write is not enough,
+ * because the node's files may be compressed or encrypted. So the proof is a visible write of any message by the same
+ * node. Returns the trace index of that write, or undefined if there is no proof.
  */
 export function proofOfNoWrite(graph: HopGraph, path: MessagePath, node: NodeId, endIndex: number): number | undefined {
   const writeOf = (id: MessageId) => diskWritesOf(graph, id).find((index) => graph.at(index).node === node);
@@ -91,7 +91,8 @@ function advance(graph: HopGraph, copy: Copy, index: number): void {
   if (entry.what === 'data-loss' && entry.detail.file === copy.file) copy.damageIndex ??= index;
   if (entry.what !== 'disk' || (entry.name !== 'sync' && entry.name !== 'rename')) return;
   const [path = '', newPath] = entry.diskArguments.map(String);
-  // A sync covers only the writes that were complete when it was issued, in the event `cause`.
+  // A sync covers only the writes that were complete when the sync was issued. `entry.cause` is the event that issued
+  // it.
   const isCovered = entry.cause >= graph.at(copy.writeIndex).event;
   if (entry.name === 'sync' && path === copy.file && isCovered) copy.syncIndex ??= index;
   if (entry.name === 'rename' && entry.detail === undefined && isWithin(copy.file, path)) {

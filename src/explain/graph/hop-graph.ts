@@ -53,7 +53,8 @@ export class HopGraph {
   readonly outcomes = new Map<MessageId, number>();
   readonly idsIn: (value: unknown) => readonly MessageId[];
   /**
-   * The index at which the final reads begin: the first entry of a fresh client. Without one, the length of the trace.
+   * The trace index at which the final reads begin, in which newly started clients read the history. If the run has no
+   * such client, this is the length of the trace.
    */
   readonly finalReadsIndex: number;
   readonly #written = new Map<number, Transfer>();
@@ -145,14 +146,14 @@ export class HopGraph {
     return partitionPoint(this.entries, (entry) => entry.atUs <= atUs);
   }
 
-  /** The entries of a node, from `fromIndex` to just before `endIndex`. */
+  /** Returns the indices of the node's trace entries, from `fromIndex` to just before `endIndex`. */
   indicesOf(node: NodeId, fromIndex = 0, endIndex = this.entries.length): readonly number[] {
     const all = this.#ofNodes.get(node) ?? [];
     const placeOf = (bound: number) => partitionPoint(all, (index) => index < bound);
     return all.slice(placeOf(fromIndex), placeOf(endIndex));
   }
 
-  /** The transfer that this entry begins. */
+  /** Returns the packet or socket write that starts at this trace entry, if any. */
   writtenAt(index: number): Transfer | undefined {
     return this.#written.get(index);
   }
@@ -202,7 +203,8 @@ export class HopGraph {
 }
 
 /**
- * Removes the ids that are only quoted in another message's text. They directly follow the id of the quoting message.
+ * Removes the ids that occur only because one message's text quotes another message. A quoted id directly follows the
+ * id of the message that quotes it.
  */
 function withoutQuoted(ids: readonly MessageId[], quotes: ReadonlyMap<MessageId, readonly MessageId[]>) {
   let expected: readonly MessageId[] = [];

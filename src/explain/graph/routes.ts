@@ -12,7 +12,8 @@ export interface Route {
 }
 
 /**
- * Returns the hops of the message that the node began to read before the entry `index`, in the order of their reads.
+ * Returns the packets and socket writes that brought the message to the node, in the order in which the node read them.
+ * Includes only those that it began to read before the trace entry `index`.
  */
 export function inputsOf(graph: HopGraph, { hops }: MessagePath, node: NodeId, index: number): readonly ReadHop[] {
   return hops
@@ -30,8 +31,8 @@ export function acknowledgementOf(graph: HopGraph, path: MessagePath): ReadHop |
 }
 
 /**
- * Returns the hops that brought the message to the writer of `last`, followed by `last` itself. A node may have
- * received the message many times. The chain uses the node's latest input, and visits a node at most twice, as in
+ * Follows the message backwards from the hop `last` to its sender, and returns the hops in forward order. If a node
+ * received the message several times, the chain uses the latest one. The chain visits a node at most twice, as in
  * client, server, db, server, client.
  */
 export function chainTo(graph: HopGraph, path: MessagePath, last: Transfer): readonly Transfer[] {
@@ -39,7 +40,8 @@ export function chainTo(graph: HopGraph, path: MessagePath, last: Transfer): rea
   for (let hop = last; !graph.isAt(hop.from, path.sender); ) {
     const { from, index } = hop;
     const inputs = inputsOf(graph, path, from, index);
-    // Another client may name the message in an acknowledgement or a cursor.
+    // Ignore data from clients other than the sender: they only mention the message's id, in an acknowledgement or a
+    // cursor.
     const upstream = inputs.filter((each) => !graph.isClient(each.from) || graph.isAt(each.from, path.sender));
     const isRevisit = chain.some(({ to }) => to === from);
     const previous = (isRevisit ? undefined : upstream.at(-1)) ?? inputs[0];
@@ -66,7 +68,7 @@ export function healthyRoute(graph: HopGraph, path: MessagePath, target: NodeId,
       delivery.node === other.sender,
       delivery.index >= endIndex,
       other.room !== path.room,
-      // Prefer a later message, because the target may have moved to another server.
+      // Prefer to compare with a message that was sent later, because the receiver may have moved to another server.
       other.sentIndex < path.sentIndex,
       other.sender !== path.sender,
       Math.abs(other.sentIndex - path.sentIndex),
@@ -91,9 +93,10 @@ function compareLists(one: readonly number[], other: readonly number[]): number 
 const blindSpotsByGraph = new WeakMap<HopGraph, ReadonlySet<string>>();
 
 /**
- * Whether a hop of this message between the two nodes would be visible in the graph. Returns false if the trace begins
- * after the message was sent, if `from` sent unreadable bytes to `to`, or if any message reached the program of `to`
- * without a visible hop.
+ * Whether tutti would have seen the message if `from` had sent it to `to`. Returns false in these cases:
+ * - The trace begins after the message was sent.
+ * - `from` sent unreadable bytes to `to`, such as TLS records.
+ * - Some message reached the program of `to` by a way that tutti could not see.
  */
 export function isObservable(graph: HopGraph, { sentIndex }: MessagePath, from: NodeId, to: NodeId): boolean {
   if (graph.at(sentIndex).event < graph.trace.firstEvent) return false;

@@ -1,7 +1,7 @@
 /**
- * Timeline rules 2 to 6 of `../README.md`: the events around the path of a message. The decisive event often contains
- * no message, such as a cursor update, a lock or an election. No rule depends on the name of a command. Each rule takes
- * the candidates that are nearest in time to the path.
+ * Selects the surrounding events for a finding's timeline (rules 2 to 6 of `../README.md`). The event that explains a
+ * finding often does not contain the affected message: it may be a cursor update, a lock or an election. Each rule
+ * picks the events that are nearest in time to the message's path. No rule depends on the name of a command.
  */
 import { groupBy, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
@@ -16,10 +16,13 @@ import { isBetween, type Transfer } from '../trace/transfers.ts';
 import { beginsFault, endOfFault, nameOfFault } from './faults.ts';
 import { type Line, linesAt } from './lines.ts';
 
-/** The maximum number of events that one rule adds to a timeline. */
+/** The maximum number of events that one selection rule, such as "unusual log output", adds to a timeline. */
 export const maxPerRule = 4;
 
-/** Up to this many suspect faults are all shown, because a hand-written scenario may need every one of them. */
+/**
+ * If at most this many faults could have affected the message, the timeline shows them all, because a hand-written
+ * scenario may need every one of them.
+ */
 export const fewFaults = 10;
 
 /** A range of trace entry indices, including both ends. */
@@ -35,13 +38,13 @@ export interface Context extends Subject {
   /** The nodes on the message's path. */
   readonly nodes: ReadonlySet<NodeId>;
   /**
-   * The periods of normal operation. Each runs from the send request to the delivery of another message, and contains
-   * no fault and no entry of the path.
+   * The periods of normal operation. Each lasts from the sending of some other message to its delivery. It contains no
+   * fault, and no event of the message that is being explained.
    */
   readonly healthy: readonly Span[];
   /**
-   * For each entry of the path, the period between the `healthy` deliveries before and after it. This excludes other
-   * tests in the same run.
+   * The periods in which to look for the cause. Around each event of the affected message, one period extends from the
+   * previous normal delivery to the next. This keeps out events of other tests in the same run.
    */
   readonly suspect: readonly Span[];
 }
@@ -49,8 +52,8 @@ export interface Context extends Subject {
 export function contextOf(subject: Subject, title: Title, anchors: readonly number[]): Context {
   const { graph, path, target, endIndex } = subject;
   const others = [...graph.paths.values()].filter((other) => other !== path);
-  // A server or a producer receives no messages, and a fresh client receives them all at the end. For these targets, a
-  // delivery to any other client counts as normal operation.
+  // Normally, only a delivery to the target counts as normal operation. But a server or a producer gets no deliveries,
+  // and a fresh client gets them all at the end of the run. For such a target, a delivery to any client counts.
   const isReceiver =
     !graph.isFreshClient(target) && others.some(({ deliveries }) => deliveries.some(({ node }) => node === target));
   const ofPath = anchors.filter((index) => title.clauses.every(({ healthyIndex }) => healthyIndex !== index));
@@ -86,7 +89,8 @@ function overlaps(spans: readonly Span[], from: number, to = from): boolean {
 }
 
 /**
- * Returns the candidates in a `suspect` span that are nearest in time to the message's path, at most one of each kind.
+ * Returns the candidate events that are nearest in time to the events of the affected message, at most one of each
+ * kind. Candidates outside the `suspect` periods are ignored.
  */
 function nearest<Item extends { readonly index: number; readonly endIndex?: number | undefined }>(
   { graph, anchors, suspect }: Context,
@@ -106,8 +110,8 @@ function nearest<Item extends { readonly index: number; readonly endIndex?: numb
 }
 
 /**
- * Rule 2: selects the faults to show. For a shrunk run, shows all faults, preemptions and operations, because each is
- * needed.
+ * Selects the faults that a timeline shows (rule 2). For a shrunk run, selects all faults, preemptions and operations,
+ * because the failure needs each of them.
  */
 export function faultLines(context: Context, isShrunk: boolean): { lines: readonly Line[]; all: readonly number[] } {
   const { graph, nodes } = context;
@@ -127,7 +131,7 @@ export function faultLines(context: Context, isShrunk: boolean): { lines: readon
     const preemptions = linesWhere(context, ({ what }) => what === 'preemption');
     return { all, lines: [...distinct, ...preemptions, ...requests, ...sendLines(context)] };
   }
-  // Skip packet faults: rule 1 (`path.ts`) already shows those that hit the message's own packets.
+  // Skip faults that hit single packets, because `path.ts` already shows those that hit the message's own packets.
   const ofNodes = distinct.filter(({ index }) => !isPacketEntry(graph.at(index)));
   const matters = (node: NodeId) => nodes.has(node) || !graph.isClient(node);
   const near = ofNodes.filter(({ index }) => sidesOf(graph.at(index)).every((side) => side.some(matters)));
@@ -153,8 +157,8 @@ function sendLines(context: Context): readonly Line[] {
 }
 
 /**
- * Rule 3: the connections between the two nodes where the message went wrong. Shows the response to each last hop, the
- * close of a connection, and the first requests after a reconnect.
+ * Selects events on the connections between the two nodes where the message went wrong (rule 3): the response to the
+ * write that carried the message, the close of a connection, and the first requests after a reconnect.
  */
 export function connectionLines(context: Context): readonly Line[] {
   const { graph, title, endIndex } = context;
@@ -165,7 +169,7 @@ export function connectionLines(context: Context): readonly Line[] {
   const hops = [...title.hops, ...healthyHops].filter((hop) => isBetween(hop, [node, peer]));
   const isCommand = (each: Transfer) => each.isRequest && each.ids.length === 0 && actsIn(graph, each).length > 0;
   const requests = transfers.filter(isCommand);
-  // If a hop is a response, show its request too, because a request for a page or a stream contains the cursor.
+  // If the message arrived in a response, show the request too, because its cursor says which messages were asked for.
   const causes = hops
     .filter(({ isRequest }) => !isRequest)
     .map((hop) => requests.findLast(({ connection, index }) => connection === hop.connection && index < hop.index));
@@ -213,8 +217,8 @@ function startupEndOf({ entries }: HopGraph): number {
 }
 
 /**
- * Rule 4: the log output and commands on the path that are new, meaning that they occur neither earlier in the run nor
- * while another message is delivered normally.
+ * Selects unusual log lines and commands of the nodes that handled the message (rule 4). Unusual means that they occur
+ * neither earlier in the run, nor while another message is delivered normally.
  */
 export function unusualLines(context: Context): readonly Line[] {
   const { graph, nodes, healthy, path } = context;
@@ -228,7 +232,7 @@ export function unusualLines(context: Context): readonly Line[] {
   const output = printers.flatMap((node) => outputOf(graph, node, 0, graph.entries.length));
   const naming = output.filter(({ text }) => path !== undefined && graph.idsIn(text).includes(path.id));
   const printed = nearest(context, [...naming, ...unusual(output)], ({ pattern }) => pattern);
-  // A server that is not on the path may still matter, such as a lock server. An uninvolved client does not.
+  // A server that never handled the message may still matter, such as a lock server. An uninvolved client does not.
   const isHeard = (node: NodeId) => nodes.has(node) || !graph.isClient(node);
   const isNear = ({ node, other }: TraceEntry) =>
     isHeard(node) && isHeard(other) && (nodes.has(node) || nodes.has(other));
@@ -247,8 +251,8 @@ export function unusualLines(context: Context): readonly Line[] {
 }
 
 /**
- * Finds a request that is missing after a fault, such as a subscription that was not renewed. Returns the last request
- * on the comparison message's connection that its sender has not repeated since the fault.
+ * Finds a request that is missing after a fault, such as a subscription that was not renewed. Looks at the connection
+ * on which an earlier message did arrive, and returns its last request that was not repeated after the fault.
  */
 function unrepeatedLines({ graph, title, path, endIndex }: Context): readonly Line[] {
   const { node, peer, step, route } = title;
@@ -266,8 +270,8 @@ function unrepeatedLines({ graph, title, path, endIndex }: Context): readonly Li
 }
 
 /**
- * Rule 5: the nearest other message that the node read, among those that awaited their outcome at the same time as this
- * one.
+ * Selects a message that may have raced with the affected one (rule 5). Both awaited their acknowledgement at the same
+ * time, and both were sent to the server where things went wrong. Of several, the nearest in time is chosen.
  */
 export function rivalLines(context: Context): readonly Line[] {
   const { graph, title, path } = context;

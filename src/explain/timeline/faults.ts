@@ -86,8 +86,8 @@ function endTestOf(fault: TraceEntry): ((entry: TraceEntry) => boolean) | undefi
     return orHealed(
       (entry) => isAtNode(entry, 'boot') || (isAtNode(entry, 'resume', 'slowdown-end') && entry.name === name),
     );
-  // A browser page has one fault at a time, so its next `tab` entry ends this one. That entry is also recorded when all
-  // faults end.
+  // A browser tab has one fault at a time, so the tab's next trace entry ends this fault. The trace also has such an
+  // entry when the fault-injection phase ends.
   if (what === 'tab' && name !== 'reload') return (entry) => entry !== fault && isAtNode(entry, 'boot', 'tab');
   if (what === 'disk-fault' && (name === 'stall' || name === 'full'))
     return orHealed((entry) => entry.node === node && entry.name === `${name}-end`);

@@ -47,8 +47,8 @@ export function describeEntry(graph: HopGraph, index: number, followed: readonly
 }
 
 /**
- * Describes a state change. The removal of a `followed` message comes first, because a long list of changes is
- * truncated.
+ * Describes a change of a node's state. If the change removes one of the `followed` messages, that is said first,
+ * because a long list of changes is truncated.
  */
 function describeState(graph: HopGraph, index: number, followed: readonly MessageId[]): string {
   const { node, detail } = graph.at(index);
@@ -58,7 +58,7 @@ function describeState(graph: HopGraph, index: number, followed: readonly Messag
   return describeStateChanges([...new Set([...drops, ...changes])]);
 }
 
-/** `c1 sends c1-2 to server: PUBLISH general c1-2` */
+/** Returns a text such as `c1 sends c1-2 to server: PUBLISH general c1-2`. */
 function describeWrite(graph: HopGraph, transfer: Transfer, followed: readonly MessageId[]): string {
   const { nameOf, entries } = graph;
   const { index, from, to, ids, connection, reads, readIndex } = transfer;

@@ -60,7 +60,10 @@ function firstApplication({ graph, path, endIndex }: MessageSubject): number | u
   return index >= 0 && index < endIndex ? index : undefined;
 }
 
-/** Returns lines for the chain of hops that ends with `last`. A read gets its own line only if it was delayed. */
+/**
+ * Returns timeline lines for the hops from the message's sender up to the hop `last`. Each write gets a line. The
+ * receiver's read gets its own line only if it was delayed.
+ */
 export function hopLines(graph: HopGraph, path: MessagePath, last: Transfer): readonly Line[] {
   return chainTo(graph, path, last).flatMap(({ index, readIndex = index, faults }) => {
     const isLate = graph.timeOf(readIndex) - graph.timeOf(index) > promptUs;
@@ -104,8 +107,8 @@ export function copyLines(
 }
 
 /**
- * Returns lines for the destruction of a copy. If a power loss removed the file's directory entry, they include the
- * call that created or renamed the file, and the next directory sync.
+ * Returns timeline lines that show how a message was erased from a disk. If a power loss removed the file's directory
+ * entry, the lines include the call that created or renamed the file, and the next directory sync.
  */
 function erasureLines(
   { graph, path }: MessageSubject,
@@ -136,7 +139,7 @@ export function violatingIndexOf({ graph, finding, isMissing }: Subject): number
   const [victim = 0] = finding.nodes;
   const inEvent = graph.indicesOf(victim, graph.endOf(event - 1), graph.endOf(event));
   if (kind === 'stuck' || inEvent.length === 0 || graph.timeOf(lastOf(inEvent)) < atUs) return undefined;
-  // One event may report many messages.
+  // A client may report many messages in one event, so look for the trace entry that has the right message id.
   const names = (id: string) => (index: number) => id !== '' && mentions(graph.at(index).detail, id);
   const reports = inEvent.filter((index) => graph.at(index).what === 'observe' && graph.at(index).name !== 'printed');
   const ending = inEvent.find((index) => ['exit-reason', 'violation'].includes(graph.at(index).what));
@@ -147,8 +150,8 @@ export function violatingIndexOf({ graph, finding, isMissing }: Subject): number
 }
 
 /**
- * Returns an event and the chain of its causes, nearest first. Stops at a TCP segment, because its causes are mostly
- * ACKs.
+ * Returns timeline lines for an event, the event that caused it, and so on. Stops at a TCP segment, because the events
+ * that cause segments are mostly ACKs, which explain nothing.
  */
 export function causeLines(graph: HopGraph, event: number, maxCount: number): readonly Line[] {
   const index = maxCount > 0 ? triggerOf(graph, event) : undefined;
@@ -158,7 +161,7 @@ export function causeLines(graph: HopGraph, event: number, maxCount: number): re
   return isSegment ? [] : [{ index }, ...causeLines(graph, entry.cause, maxCount - 1)];
 }
 
-/** An exit, with the last input and the last output of its process. */
+/** Returns timeline lines for a process's exit, and for its last input and last log output. */
 export function exitLines(graph: HopGraph, exitIndex: number): readonly Line[] {
   const { node, atUs } = graph.at(exitIndex);
   const own = graph.indicesOf(node, 0, exitIndex);

@@ -11,7 +11,10 @@ import type { Subject } from '../title/subject.ts';
 import { shorten } from '../trace/transfer-text.ts';
 import type { Line } from './lines.ts';
 
-/** How a list shows the messages of the finding. Two lists with the same `key` differ only in other messages. */
+/**
+ * How a client's message list shows the messages that a finding is about. Two lists have the same `key` if they differ
+ * only in unrelated messages.
+ */
 interface View {
   readonly key: string;
   readonly text: string;

@@ -88,8 +88,8 @@ function firstExitsIn(graph: HopGraph, lines: readonly Line[]): readonly number[
 }
 
 /**
- * For each packet arrival in the timeline, adds the state change that it caused, its network faults, and its send if it
- * arrived late.
+ * Returns extra lines for each packet arrival in the timeline: the state change that the packet caused, and the network
+ * faults that hit it. If the packet arrived late, there is also a line for when it was sent.
  */
 function packetLines(graph: HopGraph, lines: readonly Line[], lastIndex: number): readonly Line[] {
   return lines.flatMap(({ index }) => {
@@ -162,7 +162,10 @@ function arrivalLines(graph: HopGraph, path: MessagePath, faultIndex: number): r
   ];
 }
 
-/** Converts the selected lines to steps, in trace order. One extra step summarizes the `faults` that have no line. */
+/**
+ * Converts the selected trace entries to timeline steps, in trace order. One extra step summarizes the `faults` that
+ * were not selected.
+ */
 function toSteps(graph: HopGraph, lines: readonly Line[], faults: readonly number[], followed: readonly MessageId[]) {
   const ofEntries = groupBy(
     lines.toSorted((one, other) => one.index - other.index),

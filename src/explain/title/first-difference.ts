@@ -15,7 +15,10 @@ import type { MessageSubject, Subject } from './subject.ts';
 import { clause, readClause, type Title } from './title.ts';
 import { alterationTitle, delayTitle, duplicateTitle, lastArrivalOf, orderTitle } from './wrong-output.ts';
 
-/** The returned title has no clauses if the trace adds nothing to the finding. */
+/**
+ * Returns the one-sentence explanation of a finding. It has no clauses if the trace reveals nothing beyond the
+ * finding's own description.
+ */
 export function titleOf(subject: Subject): Title {
   const { path, target } = subject;
   const ofMessage = path && (titleOfKind({ ...subject, path }) ?? plainTitle({ ...subject, path }));
@@ -78,7 +81,10 @@ function swapOrGap(subject: MessageSubject, other: MessagePath): Title | undefin
   return gap?.step === 'not-sent' ? { ...gap, hops: [...gap.hops, ...(swap?.hops ?? [])] } : swap;
 }
 
-/** Says how the message has reached the target, or that tutti cannot see it. */
+/**
+ * The fallback explanation: says from which node the target read the message, or that tutti cannot find the message in
+ * the traffic.
+ */
 function plainTitle(subject: MessageSubject): Title | undefined {
   const { graph, path, target, endIndex } = subject;
   const input = lastArrivalOf(subject)?.input ?? inputsOf(graph, path, target, endIndex).at(-1);

@@ -15,7 +15,10 @@ import { erasureAt, holdersOf } from './storage.ts';
 import type { MessageSubject } from './subject.ts';
 import { type Clause, clause, formatTime, readClause, type Title } from './title.ts';
 
-/** The point where a message stopped: `node` had it, but did not send it to `next` as it did the comparison message. */
+/**
+ * The point where a message stopped: `node` had it, but did not send it to `next`. A comparable message that arrived
+ * did take that hop.
+ */
 interface Gap {
   readonly node: NodeId;
   /** The hop that brought the message to `node`. Undefined if `node` is the sender. */
@@ -42,7 +45,7 @@ export function missingTitle(subject: MessageSubject): Title | undefined {
   return erasures[0] ?? (onNetwork && { ...onNetwork, route });
 }
 
-/** Whether no client has got the message after this entry. */
+/** Whether no client got the message after the trace entry at `index`. */
 function isLastSign({ path }: MessageSubject, index: number): boolean {
   return path.deliveries.every((delivery) => delivery.index < index);
 }
@@ -54,7 +57,8 @@ function titleAtTarget(subject: MessageSubject): Title | undefined {
   const counts = (index: number) => graph.isFreshClient(target) || graph.at(index).name !== 'readReturned';
   const deliveries = path.deliveries.filter(({ node, index }) => node === target && counts(index));
   const acknowledgement = acknowledgementOf(graph, path);
-  // Look past the violation, because a client may first skip a message and read it from the network only later.
+  // Also search the trace after the violation, because a client may first skip a message and read it from the network
+  // only later.
   const horizon = path.deliveries.some(({ node }) => node === target)
     ? endIndex
     : Math.max(endIndex, graph.finalReadsIndex);
@@ -84,9 +88,9 @@ function unreadTitle({ graph, path }: MessageSubject, hop: Transfer): Title {
 }
 
 /**
- * Finds the point on the comparison route where the message stopped. On the way from the sender, any instance of a
- * program matches, because senders choose their servers. On the way back out, only the instance that serves the target
- * matches.
+ * Finds where the message stopped, by comparing its hops with those of a message that arrived. Take the route client,
+ * server, db, server, client. The first server may be any instance, because each sender chooses its own. The second
+ * server must be the instance that serves the target client.
  */
 function titleOnRoute(subject: MessageSubject, { hops: healthy }: Route): Title | undefined {
   const { graph, path, target, endIndex } = subject;
@@ -149,7 +153,10 @@ function endOfProcessAt({ graph, path, endIndex }: MessageSubject, node: NodeId)
   return later.find((index) => isEnd(graph.at(index)));
 }
 
-/** Mentions a restart only if it could have lost the message, because tutti sees no copy on the node's disk. */
+/**
+ * Returns the clause "restarted" if the node restarted and tutti sees no copy of the message on its disk. Only then
+ * could the restart have lost the message.
+ */
 function restartClauses(
   { graph, path, endIndex }: MessageSubject,
   node: NodeId,
@@ -160,8 +167,8 @@ function restartClauses(
 }
 
 /**
- * Quotes the node's first log line, or else its response, that it produced for this message but not for the comparison
- * message.
+ * Quotes a reaction that the node had to this message, but not to a comparable message that arrived. Prefers a log
+ * line, and otherwise quotes the node's response.
  */
 function unusualReaction(
   { graph, path }: MessageSubject,
@@ -204,7 +211,10 @@ function leaderTitle({ graph, path, target, endIndex }: MessageSubject): Title |
   return { step: 'not-read', node, hops: [], clauses: [applied, unaware] };
 }
 
-/** The fallback without a comparison route: names the last server that the message is known to have reached. */
+/**
+ * Names the last server that the message is known to have reached. This is the fallback if a comparison with a
+ * delivered message explains nothing.
+ */
 function lastSeenTitle(subject: MessageSubject): Title | undefined {
   const { graph, path, endIndex } = subject;
   const hops = path.hops.filter(({ index }) => index < endIndex);
@@ -213,7 +223,7 @@ function lastSeenTitle(subject: MessageSubject): Title | undefined {
   const input = firstReads.at(-1) ?? reads[0];
   if (input === undefined) return hops.length === 0 ? undefined : unreadTitle(subject, lastOf(hops));
   const { clauses, output } = unusualReaction(subject, { node: input.to, input, healthyInput: undefined });
-  const text = `${path.id} was seen as far as ${graph.nameOf(input.to)}, which read it from ${graph.nameOf(input.from)}`;
+  const text = `${path.id} was last seen at ${graph.nameOf(input.to)}, which read it from ${graph.nameOf(input.from)}`;
   return {
     step: 'last-seen',
     node: input.to,

@@ -71,8 +71,9 @@ function receiverOf({ graph, path, target, endIndex }: MessageSubject): NodeId {
 }
 
 /**
- * Chooses a message to trace for a stuck client, because that finding names none. A message sent during a fault or
- * before the client subscribed may not be expected, so this prefers the first undelivered message after both.
+ * Chooses a message to trace for a stuck client, because a `stuck` finding names no message. Prefers the first
+ * undelivered message that was sent after the faults and after the client subscribed, because the client may not be
+ * entitled to earlier ones.
  */
 function stalledMessage({ graph, target, endIndex }: Subject): MessagePath | undefined {
   if (!graph.isClient(target)) return undefined;

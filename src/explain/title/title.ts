@@ -31,7 +31,10 @@ export interface Clause {
   readonly text: string;
   /** The indices of the trace entries that the clause describes. */
   readonly shows: readonly number[];
-  /** If the clause says that a step did not happen: the trace entry in which another message does take that step. */
+  /**
+   * For a clause such as "did not send it to c2": the trace entry in which another message does take that step. It
+   * proves that tutti would have seen the step.
+   */
   readonly healthyIndex?: number | undefined;
 }
 
@@ -54,17 +57,17 @@ export function clause(text: string, ...shows: readonly (number | undefined)[]):
   return { text, shows: shows.filter((index) => index !== undefined) };
 }
 
-/** `a`, `a, and b`, or `a, b, and c`. */
+/** Joins the clauses into one sentence: `a`, `a, and b`, or `a, b, and c`. */
 export function sentenceOf({ clauses }: Title): string {
   return clauses.map(({ text }, nth) => (nth > 0 && nth === clauses.length - 1 ? `and ${text}` : text)).join(', ');
 }
 
-/** `server read c1-2 from c1` */
+/** Returns a clause such as `server read c1-2 from c1`. */
 export function readClause({ nameOf }: HopGraph, what: string, { from, to, readIndex }: Transfer): Clause {
   return clause(`${nameOf(to)} read ${what} from ${nameOf(from)}`, readIndex);
 }
 
-/** In the format of the timeline's first column. */
+/** Formats a time like the first column of a timeline. */
 export function formatTime(atUs: number): string {
   return `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`;
 }

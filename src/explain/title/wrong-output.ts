@@ -39,7 +39,8 @@ export function duplicateTitle(subject: MessageSubject): Title | undefined {
   }
   const isReadOnce = first === second && countIn(second, path) === 1;
   const hops = [first, second];
-  // The sender already has its own message, so a single read can be a duplicate for it.
+  // The sender has its own message from the start. So if it reads that message from the network even once, it may show
+  // a duplicate.
   const isUpstream = (!isReadOnce || target === path.sender) && (receivers.length > 1 || isRepeatedForAll(subject));
   const retry = isUpstream ? retryTitle(subject, hops) : undefined;
   if (retry !== undefined) return retry;
@@ -79,7 +80,8 @@ function isRepeatedForAll({ graph, path, target }: MessageSubject): boolean {
 }
 
 /**
- * Whether no restart and no read from position 1 lies between two deliveries. Either of those may repeat all messages.
+ * Whether the client neither restarted nor read the history from its start between two deliveries. After either of
+ * those, it may get all messages again.
  */
 function isInOnePass(graph: HopGraph, first: Delivery, second: Delivery): boolean {
   return graph.indicesOf(first.node, first.index + 1, second.index + 1).every((index) => {
@@ -89,8 +91,9 @@ function isInOnePass(graph: HopGraph, first: Delivery, second: Delivery): boolea
 }
 
 /**
- * Explains a duplicate as a retry. Finds the first node that sent the message repeatedly: the sending client in more
- * than one request, or a server in more requests than it used for another message.
+ * Explains a duplicate as the result of a retry, by finding the first node that retried. The sending client has retried
+ * if it sent the message in more than one request. A server has retried if it used more requests for this message than
+ * for some other message.
  */
 function retryTitle({ graph, path, endIndex }: MessageSubject, hops: readonly Transfer[]): Title | undefined {
   const { nameOf } = graph;
@@ -108,7 +111,7 @@ function retryTitle({ graph, path, endIndex }: MessageSubject, hops: readonly Tr
     );
     return counts.some((count) => count > 0 && count < own.length);
   };
-  // An attempt that is read after the duplicate was sent is not its cause.
+  // A retry cannot have caused the duplicate if it was read only after the duplicate was sent.
   const isInTime = (hop: ReadHop) => hops.includes(hop) || hop.readIndex < lastOf(hops).index;
   const attempts = groupBy(requestsOf(path).filter(isInTime), ({ from }) => from).find(isRepeated);
   if (attempts === undefined) return undefined;
@@ -123,7 +126,8 @@ function retryTitle({ graph, path, endIndex }: MessageSubject, hops: readonly Tr
 }
 
 /**
- * Explains why `early` overtook the subject's message at the target. The finding's second node saw the opposite order.
+ * Explains why the message `early` overtook the finding's message at the target client. The finding also names a second
+ * client, which saw the opposite order.
  */
 export function orderTitle({ graph, finding, path, target }: MessageSubject, early: MessagePath): Title | undefined {
   const [, observer] = finding.nodes;
@@ -135,7 +139,10 @@ export function orderTitle({ graph, finding, path, target }: MessageSubject, ear
   return titles.find((title) => title?.step !== undefined) ?? titles[0];
 }
 
-/** Walks upstream from a client that has delivered `first` before `second`, as long as the input has that order too. */
+/**
+ * Finds the node that swapped two messages. Starts at a client that delivered `first` before `second`, and walks
+ * towards the sender for as long as each node also received them in that order.
+ */
 function inversionAt(graph: HopGraph, client: NodeId, first: MessagePath, second: MessagePath): Title | undefined {
   const { nameOf } = graph;
   const order = `${first.id} before ${second.id}`;
@@ -178,8 +185,9 @@ function inversionAt(graph: HopGraph, client: NodeId, first: MessagePath, second
 }
 
 /**
- * Returns the read that fixed the message's order at a node. For a client, that is its last read. For a server, it is
- * the first read from the peer that sent the message most recently.
+ * Returns the read that determined the message's place in a node's order. For a client, that is its last read of the
+ * message. For a server, take the peer that sent it the message most recently, and return the first read from that
+ * peer.
  */
 function firstInputOf(graph: HopGraph, path: MessagePath, node: NodeId, outputIndex = 0): ReadHop | undefined {
   const inputs = inputsOf(graph, path, node, outputIndex);
@@ -196,7 +204,7 @@ export function alterationTitle(subject: MessageSubject): Title | undefined {
   const arrival = lastArrivalOf(subject);
   if (arrival === undefined) return undefined;
   const { delivery, input } = arrival;
-  // A long text takes several writes, and only the first has the id.
+  // A long message takes several socket writes, and only the first contains its id. So search the later writes too.
   const has = ({ from, index, connection }: Transfer, { bytes }: Message) => {
     const writes = writesOf(graph, from, index, delivery.index).filter((each) => each.connection === connection);
     return hasText(

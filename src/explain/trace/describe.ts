@@ -56,7 +56,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'data-loss':
       return `${node} loses ${describeLostData(entry.detail)}`;
     case 'disk-damage':
-      return `the disk of ${node} reports a sync, and makes nothing durable`;
+      return `the disk of ${node} reports a successful sync, but makes nothing durable`;
     case 'timer':
       return `${node}: timer ${entry.name} fires`;
     case 'disk':
@@ -137,7 +137,7 @@ function describeSocketCall({ name, detail }: SocketCall, peer: string): string 
   }
 }
 
-/** `12 bytes of data/log (not synced)` */
+/** Returns a text such as `12 bytes of data/log (not synced)`. */
 export function describeLostData({ file, isNameLost, ranges }: LostData): string {
   if (isNameLost) return `the new file ${file} (its directory was not synced)`;
   let count = 0;
@@ -175,8 +175,8 @@ function describeDiskFault({ name, detail }: EntryOf<'disk-fault'>, node: string
 function describeSlowdown({ what, name, detail }: EntryOf<'degrade' | 'slowdown-end'>, node: string): string {
   if (name === 'slow-handler') {
     return what === 'degrade'
-      ? `${node} has a slow handler: messages arrive, but it finishes none`
-      : `${node} finishes its messages again`;
+      ? `${node} has a slow handler: messages arrive, but it does not finish processing them`
+      : `${node} processes its messages again`;
   }
   if (what === 'slowdown-end') return name === 'slow' ? `${node} is fast again` : `${node} reads again`;
   if (name === 'stop-reading') return `${node} stops reading`;
@@ -202,7 +202,7 @@ function describeLoss({ name, detail }: EntryOf<'lost'>, from: string, to: strin
   if (name === 'cut') return `${packet} is lost to a partition on its way to ${to}`;
   if (name === 'sender-down') return `${packet} to ${to} is lost, because its sender has crashed`;
   if (name === 'grey-drop') return `the grey link loses ${packet} to ${to}`;
-  if (name === 'tail-drop') return `${packet} does not fit into the buffer to ${to}`;
+  if (name === 'tail-drop') return `${packet} is dropped, because the buffer of the link to ${to} is full`;
   return `${packet} is lost, because ${to} is down`;
 }
 
@@ -256,7 +256,7 @@ function describeReport({ name, detail }: EntryOf<'observe'>, nameOf: NameOf): s
   const kinds = observations[name].arguments.map(([, kind]) => kind);
   const isNode = (nth: number) => kinds[nth] === 'client' || kinds[nth] === 'server';
   const text = [...detail].flatMap((value, nth) => {
-    // A system without positions reports 0.
+    // Omit position 0, which means that the system does not number its messages.
     if (value === undefined || (value === 0 && kinds[nth] === 'position')) return [];
     return isNode(nth) && typeof value === 'number' ? nameOf(value) : describeValue(value);
   });

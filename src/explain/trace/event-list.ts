@@ -14,7 +14,9 @@ import { mentions } from './mentions.ts';
 /** When the trace reaches twice this length, its older half is dropped. */
 const keptEntries = 2_000_000;
 
-/** One line of the list. `violating` is the number of the event that broke a guarantee. */
+/**
+ * Converts a trace entry to one line of the event list. `violating` is the number of the event that broke a guarantee.
+ */
 export function stepOf(entry: TraceEntry, nameOf: NameOf, violating: number | undefined): TimelineStep {
   const { atUs, event } = entry;
   // A fault can itself be the violating event.
@@ -23,7 +25,10 @@ export function stepOf(entry: TraceEntry, nameOf: NameOf, violating: number | un
   return { atUs, event, text: describeEvent(entry, nameOf), mark };
 }
 
-/** Whether the entry is an event of its own, and not something that happened during one. */
+/**
+ * Whether the trace entry is a simulator event, such as a timer that fires, and not an action within an event, such as
+ * a send.
+ */
 export function isEvent({ what }: TraceEntry): boolean {
   return eventKinds[what].number >= 0;
 }

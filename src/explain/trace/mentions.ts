@@ -8,10 +8,15 @@ import type { AnyPacket, Message, MessageId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { isTcpPacket, type TcpPacket } from '../../simulator/network/tcp-packet.ts';
 
-/** After an id, this pattern shows that the id is only the start of a longer one, such as `c1-1.2`. */
+/**
+ * If this pattern matches right after a message id, the id is only a prefix of a longer one, as `c1-1` is of `c1-1.2`.
+ */
 const restOfId = String.raw`[\w~-]|\.\d`;
 
-/** `%2D`, `\u002d` and `\/`. JSON within JSON has more backslashes. */
+/**
+ * Matches a character that is escaped for a URL or JSON, such as `%2D`, `\u002d` or `\/`. JSON within JSON has more
+ * backslashes.
+ */
 const escapedCharacter = /%([2-7][\da-f])|\\{1,8}(?:u00([2-7][\da-f])|\/)/gi;
 
 /**
@@ -25,9 +30,9 @@ const alignments = [
 ];
 
 /**
- * Ids outside these length bounds are not searched for. They can occur because the id of a garbled message is just its
- * first word. The pattern for a shorter id would match at every offset, and that for a much longer id is too large for
- * V8.
+ * Message ids outside these length bounds are not searched for. A shorter id would match almost everywhere, and the
+ * regular expression for a much longer id is too large for V8. Such ids occur when a message is garbled, because its
+ * first word is taken as its id.
  */
 const idLength = { min: 2, max: 1_000 };
 
@@ -55,7 +60,10 @@ export function isSegment(packet: AnyPacket): packet is Segment {
   return isTcpPacket(packet) && 'bytes' in packet && packet.bytes instanceof Uint8Array;
 }
 
-/** Returns a function that lists the messages in some bytes, in order. It finds only those sent in `entries`. */
+/**
+ * Returns a function that lists the messages whose ids occur in some bytes, in order. It knows only the messages that
+ * were sent in the trace `entries`.
+ */
 export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Array) => readonly Message[] {
   const messages = new Map<MessageId, Message>();
   for (const { what, detail } of entries) {

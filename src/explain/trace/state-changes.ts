@@ -8,7 +8,7 @@ import { isPlaceholder, isStateRecord, omittedKey } from '../../simulator/index.
 interface StateChange {
   /** The path of the field, such as `cursors.general`. Empty if the state is not an object. */
   readonly path: string;
-  /** Undefined on the side that lacks the field. */
+  /** The field's value before and after the change. Undefined where the field does not exist. */
   readonly before: unknown;
   readonly after: unknown;
 }
@@ -17,7 +17,10 @@ const maxChanges = 5;
 const maxItems = 3;
 const maxValueLength = 100;
 
-/** `before` is undefined for a new process. Lists are compared as a whole. */
+/**
+ * Returns the fields that differ between two state snapshots. `before` is undefined for a new process. A list counts as
+ * one field.
+ */
 export function stateChanges(before: unknown, after: unknown): readonly StateChange[] {
   return changesAt('', before === undefined && isStateRecord(after) ? {} : before, after);
 }

@@ -44,7 +44,8 @@ export function commandsOf(graph: Messages, transfer: Transfer): readonly Comman
           message.http === undefined ? message.text : describeHttp(message.http),
           maxDecodedCharacters,
         );
-        // The decoders read only the start of a long write, and may cut a character.
+        // The decoders read only the start of a long write, so they may cut a UTF-8 character in half. Replace that
+        // with `…`.
         const text = [...new Set(ids)]
           .reduce((rest, id) => withoutBody(rest, id, graph), line)
           .replace(/\ufffd(\.{3}|$)/g, '…')

@@ -26,7 +26,10 @@ export interface Transfer {
   isUnreadable: boolean;
   /** The id of the TCP connection. Undefined for a packet. */
   readonly connection: string | undefined;
-  /** Whether the writer has opened the connection. For a packet, whether a client sends it. */
+  /**
+   * Whether the data goes from the side that opened the connection to the side that accepted it. For a packet, whether
+   * its sender is a client.
+   */
   readonly isRequest: boolean;
   /** The indices of the trace entries in which the receiver reads some of the content. */
   readonly reads: number[];
@@ -136,8 +139,8 @@ export function transfersOf(
 }
 
 /**
- * A write up to this size that contains a message id counts as complete even if the message is longer, because it may
- * be an acknowledgement.
+ * A write that is shorter than the message whose id it contains is usually continued by the next write. But up to this
+ * size it counts as complete, because it may be just an acknowledgement.
  */
 const largeWriteBytes = 4_000;
 const maxIdBytes = 40;
@@ -150,11 +153,12 @@ function idFinderWithoutTls(messages: ReadonlyMap<MessageId, Message>): IdsIn {
   return (value) => (value instanceof Uint8Array && tlsRecordLength(value) !== undefined ? [] : idsIn(value));
 }
 
-/** Adds a call to the last write of the stream. */
+/** Appends the bytes of one `write` call to the stream's last transfer. */
 function extend(stream: Stream, call: Pick<Write, 'isIncomplete' | 'end'> & { bytes: Uint8Array }, idsIn: IdsIn): void {
   const last = lastOf(stream.writes);
   last.parts.push(call.bytes);
-  // Searching megabytes again after each part would take quadratic time.
+  // Search for message ids only while the write is small. Searching megabytes again after each part would take
+  // quadratic time.
   if (last.plainLength <= largeWriteBytes) join(last, idsIn);
   last.plainLength += call.bytes.length;
   last.isIncomplete = call.isIncomplete;

@@ -16,7 +16,7 @@ export interface DiagramData {
   readonly omitted: readonly string[];
 }
 
-/** Each level also shows the rows of the levels before it. */
+/** The viewer's levels of detail, from least to most. Each level also shows the rows of the levels before it. */
 export const levels = ['timeline', 'traffic', 'all'] as const;
 
 export type Level = (typeof levels)[number];
@@ -37,7 +37,10 @@ export interface Row {
   readonly level: Level;
   readonly label: string;
   readonly payload?: string | undefined;
-  /** For an arrow, the row of its read. For a read, the row of its arrow. */
+  /**
+   * Links the two rows of one transfer. For the arrow that shows the send, this is the index of the row in which the
+   * receiver reads the data, and vice versa.
+   */
   readonly counterpart?: number | undefined;
   readonly messageIds: readonly string[];
 }

@@ -25,7 +25,10 @@ export interface PageRun {
   readonly picture?: Markup | undefined;
   /** The screenshots, from `screensSvg`. Only a run with browser clients has them. */
   readonly screens?: Markup | undefined;
-  /** Set if the run has not ended as the original one did, or could not be executed again. */
+  /**
+   * A warning to show if the run could not be executed again for its diagram, or if it ended differently the second
+   * time.
+   */
   readonly warning?: string | undefined;
 }
 

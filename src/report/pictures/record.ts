@@ -31,7 +31,8 @@ import { statesOf } from './states.ts';
 
 export interface DiagramLimits {
   /**
-   * The maximum number of event rows; one event takes two or three. Log lines have a separate limit of the same size.
+   * The maximum number of diagram rows for events. One event takes two or three rows. Log lines have a separate limit
+   * of the same size.
    */
   readonly rows: number;
   readonly nodes: number;
@@ -142,7 +143,7 @@ export function diagramOf({ trace, timeline, lastEvent, nodes, log }: RecordedRu
       `Before event ${formatCount(firstEvent)}, only the timeline and the faults are kept.`,
     trace.firstEvent > 0 && `The traffic before event ${formatCount(trace.firstEvent)} is left out.`,
     lastEvent > trace.lastEvent && `The events after ${formatCount(trace.lastEvent)} are left out.`,
-    lines.length > limits.rows && 'The start of the logs is left out; tutti replay --logs prints all.',
+    lines.length > limits.rows && 'The start of the logs is left out; tutti replay --logs prints the complete logs.',
     numbered.rows.some(({ payload }) => payload === omittedPayload) && 'Some payloads are left out.',
     hiddenCount > 0 && `The events of ${pluralize(hiddenCount, 'more node')} are left out.`,
   ].filter((sentence) => sentence !== false);
@@ -195,7 +196,10 @@ function placeStep(step: TimelineStep, entries: readonly TraceEntry[], narrator:
   return { index, draft: { ...row, ...words, level: 'timeline' }, step };
 }
 
-/** The entries that a picture of the timeline also needs: the write of each read, and the end of each fault. */
+/**
+ * Returns the indices of the extra trace entries that are needed to draw a timeline: for each read, the write that sent
+ * its data, and for each fault, its end.
+ */
 function contextOf(steps: readonly Placed[], spans: readonly Span[], narrator: Narrator) {
   return [
     ...steps.flatMap(({ index }) => narrator.arrowOf(index) ?? []),
@@ -222,8 +226,8 @@ function outputLines(entries: readonly TraceEntry[], isShown: (entry: TraceEntry
 const omittedPayload = '(left out, to limit the size of the report)';
 
 /**
- * Formats payloads until `maxLength` is used up: the timeline's first, then the other traffic. Within each level, small
- * payloads come first, so that one large download cannot displace many requests.
+ * Formats payloads until their total length reaches `maxLength`. The payloads of timeline events go first, then the
+ * other traffic. Within each group, small payloads go first, so that one large download cannot displace many requests.
  */
 function payloadsOf(placed: readonly Placed[], maxLength: number): ReadonlyMap<Draft, string> {
   const payloads = new Map<Draft, string>();

@@ -1,6 +1,7 @@
 /**
- * Puts trace entries into words, as the rows of a sequence diagram. An arrow is a transfer, as in a timeline: a packet
- * of a protocol, or a write of a program. TCP segments, timers, heartbeats and disk operations are details.
+ * Turns trace entries into the labelled rows of a sequence diagram. Each packet of a protocol and each socket write of
+ * a program becomes an arrow. TCP segments, timers, heartbeats and disk operations are shown only at the highest level
+ * of detail.
  */
 import { itemAt } from '../../base/lists.ts';
 import type { HopGraph } from '../../explain/graph/hop-graph.ts';
@@ -112,8 +113,8 @@ export class Narrator {
 
 function kindOf(entry: TraceEntry): Row['kind'] {
   const { what } = entry;
-  // Only a random drop is a fault of its own. Other losses are ordinary steps, because one link fault causes many of
-  // them.
+  // Mark a lost packet as a fault only if it was dropped at random. Other losses are the effect of a fault that has its
+  // own row, such as a partition.
   if (what === 'lost') return entry.name === 'drop' ? 'fault' : 'step';
   if (isFault(entry) || what === 'data-loss' || what === 'exit-reason') return 'fault';
   if (what === 'operation') return 'request';
@@ -126,7 +127,10 @@ function levelOf(entry: TraceEntry): Level {
   return isPacketEntry(entry) || ['timer', 'disk', 'preemption'].includes(entry.what) ? 'all' : 'traffic';
 }
 
-/** Returns the payload of a row. A read has none, because the arrow of the matching write has it. */
+/**
+ * Returns the payload to show for a row. A socket read has none, because the row of the matching write shows the same
+ * data.
+ */
 function contentOf(entry: TraceEntry): unknown {
   if (entry.what === 'disk') return diskArgumentsOf(entry);
   if (entry.what === 'socket') return entry.name === 'write' ? entry.detail.bytes : undefined;

@@ -54,7 +54,8 @@ function captionOf({ name, isFreshClient, sent, remark, sightings }: PageScreen)
 function describeSighting({ id, elements, gap, elsewhere }: Sighting): string {
   if (elements.length === 0) {
     const place = gap === undefined ? ', or any message before it' : '; it belongs at the dashed line';
-    const other = elsewhere === undefined ? '' : `. Its text is in "${elsewhere}", which \`messages\` does not match`;
+    const other =
+      elsewhere === undefined ? '' : `. Its text is in "${elsewhere}", which the \`messages\` selector does not match`;
     return `does not show ${id}${place}${other}`;
   }
   const pendingCount = elements.filter(({ isPending }) => isPending).length;
@@ -89,7 +90,7 @@ function marksOf({ elements, gap }: Sighting): readonly Markup[] {
     );
 }
 
-/** The first line is bold. */
+/** Draws lines of text at this position, with the first line in bold. */
 function textAt(x: number, y: number, lines: readonly string[]): readonly Markup[] {
   return lines.map(
     (line, nth) =>

@@ -69,7 +69,7 @@ it('a change of any file that the run has read counts, also in a package', async
 
   writeFileSync(join(folder, packageFile), 'module.exports = 1;');
   const { code, out } = await tutti(folder, ['replay', file]);
-  expect(out).toContain(`has changed since the file was written: ${packageFile}`);
+  expect(out).toContain(`has changed since the failure was recorded: ${packageFile}`);
   expect(code).toBe(0);
 });
 

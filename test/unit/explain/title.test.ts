@@ -52,7 +52,7 @@ describe('a message that a client misses', () => {
   const skipped = { kind: 'not-delivered', messageId: 'c1-2', nodes: [c2] } as const;
   const missed = (...steps: Steps) => explain([passed('c1-1'), pause, ...steps], skipped);
   const edit = { kind: 'edit', room: 'general', request: 'c1-edit-1', messageId: 'c1-2', text: 'c1-2 c1-edit-1' };
-  const lastSeen = 'c1-2 was seen as far as server, which read it from c1';
+  const lastSeen = 'c1-2 was last seen at server, which read it from c1';
 
   it.each<[string, Steps]>([
     ['c1 was asked to send c1-2, and did not send it to server', [asked('c1-2')]],

@@ -57,8 +57,8 @@ function chunkedBodyAt(bytes: Buffer, start: number): Body {
 }
 
 /**
- * Attributes to each write the output that its bytes decompress to. In a flushed stream, each event therefore stays in
- * its own write.
+ * Decompresses an HTTP body piece by piece, and assigns each piece of output to the socket write that it came from. So
+ * if a server flushes after each streamed event, each event stays in its own write.
  */
 function inflateChunks(stream: WrittenStream, encoding: string, chunks: readonly Range[]): readonly Replacement[] {
   const parts = chunks.flatMap((chunk) => splitAtWrites(stream, chunk));

@@ -9,14 +9,14 @@ const maxBytesOfTrace = 256 << 20;
 export class Inflater {
   #bytesLeft = maxBytesOfTrace;
 
-  /** Raw deflate blocks, which may refer to the earlier output in `dictionary`. */
+  /** Decompresses raw deflate blocks, which may refer to the earlier output in `dictionary`. */
   inflateBlocks(blocks: Buffer, dictionary: Buffer): Buffer | undefined {
     const { constants, inflateRawSync } = defined(platform.zlib, 'zlib');
     const options = { maxOutputLength, finishFlush: constants.Z_SYNC_FLUSH };
     return this.#attempt(() => inflateRawSync(blocks, dictionary.length > 0 ? { ...options, dictionary } : options));
   }
 
-  /** The output that each part of an HTTP body adds. The list ends before the first part that fails. */
+  /** Decompresses an HTTP body, and returns the output of each of its parts. Stops at the first part that fails. */
   inflateBody(encoding: string, parts: readonly Buffer[]): readonly Buffer[] {
     const stream = streamOf(encoding, parts[0]?.[0] ?? 0);
     if (stream === undefined) return [];
@@ -53,7 +53,7 @@ export class Inflater {
   }
 }
 
-/** The synchronous functions of `node:zlib` cannot continue a stream. minizlib drives the same decoders, and can. */
+/** Uses minizlib, because the synchronous functions of `node:zlib` cannot decompress a stream piece by piece. */
 function streamOf(encoding: string, firstByte: number) {
   const { BrotliDecompress, Gunzip, Inflate, InflateRaw } = defined(platform.zlib, 'zlib');
   const options = { maxOutputLength, async: false };

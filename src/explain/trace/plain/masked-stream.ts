@@ -48,7 +48,8 @@ function maskOnWire(
   if (plain !== undefined && maskedPlain !== undefined) {
     if (Buffer.compare(plain, maskedPlain) === 0) return;
     if (isVerbatim) {
-      // XOR keeps the masking key of a WebSocket frame valid.
+      // The bytes may be XORed with a WebSocket masking key. Apply the change with XOR too, so that the frame still
+      // decodes.
       const part = wire.subarray(last.end - plain.length, last.end);
       part.set(part.map((byte, index) => byte ^ itemAt(plain, index) ^ itemAt(maskedPlain, index)));
       return;

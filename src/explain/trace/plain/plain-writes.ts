@@ -17,7 +17,10 @@ export interface PlainWrite {
   /** Unreadable parts stay as they were on the wire. */
   readonly bytes: Uint8Array;
   readonly isUnreadable?: boolean;
-  /** True if all of this write's content is attributed to a later write. */
+  /**
+   * True if this write holds only the start of a WebSocket message or TLS record. Its content then counts as part of
+   * the later write that completes it.
+   */
   readonly isIncomplete?: boolean;
 }
 

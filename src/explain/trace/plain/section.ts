@@ -20,7 +20,7 @@ export interface Range {
 export interface Replacement extends Range {
   /** The decoded content of the range. Undefined if the range is unreadable. */
   readonly plain: Uint8Array | undefined;
-  /** True if the content of this range is included in a later replacement. */
+  /** True if this range is a fragment of a message. The decoded message is stored with its last fragment. */
   readonly isFragment?: boolean;
   /** True if the range ends with the content of `plain`, either unchanged or XORed with a WebSocket masking key. */
   readonly isVerbatim?: boolean;
@@ -34,8 +34,8 @@ export interface Section {
   readonly replacements: readonly Replacement[];
   readonly upgradesToWebSocket?: boolean;
   /**
-   * Used instead of `replacements` when searching for secrets. All other code unmasks uncompressed WebSocket frames
-   * itself.
+   * Like `replacements`, but also removes the XOR mask of uncompressed WebSocket frames. Only the search for secrets
+   * needs this, because other code removes that mask itself.
    */
   readonly unmaskFrames?: () => readonly Replacement[];
 }

@@ -10,7 +10,7 @@ const opcodes = [0, 1, 2, 8, 9, 10];
 const maskBytes = 4;
 const windowBytes = 32_768;
 
-/** The sender removes these bytes from the end of each message. */
+/** In permessage-deflate, the sender removes these bytes from the end of each compressed message. */
 const flushMarker = Buffer.from([0, 0, 0xff, 0xff]);
 
 /** A WebSocket frame. The `end` of the last frame may lie beyond the end of the stream. */

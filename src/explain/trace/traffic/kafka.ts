@@ -81,7 +81,10 @@ function acksOf(body: string, version: number): number {
   return idLength === 0 ? Number.NaN : integerAt(body, idLength === 0xffff ? 2 : 2 + idLength, 2);
 }
 
-/** A response for one partition, in versions 5 to 12. Other responses of this shape have fewer bytes after the topic. */
+/**
+ * Describes a Produce response (versions 5 to 12) for one partition. Responses to other requests can begin the same
+ * way, but have fewer bytes after the topic.
+ */
 function describeProduceResponse(message: string): string | undefined {
   const isFlexible = message.startsWith('\0\x02', 4);
   const oneItem = isFlexible ? '\x02' : '\0\0\0\x01';

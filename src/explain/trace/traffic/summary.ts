@@ -34,7 +34,7 @@ export function summaryOf(packet: AnyPacket & Fields): string | undefined {
 
 function summaryOfSegment(packet: TcpPacket & Fields): string | undefined {
   if (packet.kind === 'syn') return `SYN to port ${packet.port}`;
-  // Only a SYN and the reply to it have epoch 0, so this RST answers a SYN.
+  // In the simulated TCP, only a SYN and its reply have `epoch` 0. So this RST refuses a connection.
   if (packet.kind === 'rst' && packet.epoch === 0) return 'RST (connection refused)';
   const control = controlSegments.get(packet.kind);
   return isSegment(packet) ? describeBytes(packet.bytes) : control;

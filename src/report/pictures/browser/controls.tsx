@@ -20,7 +20,8 @@ export function Filters({ diagram, filter, onFilter }: FiltersProps) {
     const ids = new Set(diagram.rows.flatMap(({ messageIds }) => messageIds));
     return Array.from(ids, (id) => <option key={id}>{id}</option>);
   }, [diagram]);
-  // The timeline level has only a few events per message or node, so switch to all traffic when the user filters.
+  // The viewer's "timeline" view has only a few events per message or node. So switch to the view with all traffic when
+  // the user filters by one.
   const follow = (change: Partial<Filter>) =>
     onFilter({ ...filter, ...change, level: filter.level === 'timeline' ? 'traffic' : filter.level });
   return (

@@ -1,7 +1,10 @@
 /** Filters and searches the rows of a diagram. Lists of row indices are always in ascending order. */
 import { type DiagramData, type Level, levels, type Row } from '../diagram-data.ts';
 
-/** The selection that all panes share. A pane that lacks the selected row highlights its last row before it. */
+/**
+ * The selected row, which all panes of the viewer share. If a pane does not show that row, it highlights the nearest
+ * earlier row.
+ */
 export interface RowSelection {
   readonly diagram: DiagramData;
   readonly selected: number;

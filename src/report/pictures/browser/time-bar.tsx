@@ -111,8 +111,8 @@ function withLabel(bar: Bar): Bar {
 }
 
 /**
- * Assigns faults to labelled lanes, starting with the faults in the timeline. A fault that fits in no lane becomes an
- * unlabelled mark on the track.
+ * Arranges the faults as labelled bars in a few horizontal lanes. Faults that appear in the finding's timeline are
+ * placed first. A fault that fits in no lane becomes an unlabelled mark on the time bar.
  */
 function arrangeFaults(diagram: DiagramData, { percentOf }: TimeScale) {
   const ends = new Map(diagram.spans.map(({ from, to = diagram.rows.length - 1 }) => [from, to]));

@@ -150,7 +150,7 @@ describe('tutti replay', () => {
     const { code, printed } = await replayed(vain);
     expect(code).toBe(1);
     expect(printed).toContain(`
-  unused      this run never used 5 decisions of the file:
+  unused      this run never used 5 decisions in the failure file:
               send c9>chat1 send #1 loss
               send c9>chat1 send #2 loss
               send c9>chat1 send #3 loss
@@ -273,10 +273,10 @@ describe('tutti replay', () => {
     expect(printed).toMatch(/^✓ {2}passed {2}still fixed {2}/);
   });
 
-  it('says what changed since the file was written', async () => {
+  it('says what changed since the failure was recorded', async () => {
     const { printed } = await replayed({ ...failure, toolVersion: 'tutti 0.0.9', fingerprint: '0'.repeat(16) });
-    expect(printed).toContain('changed     the code under test has changed since the file was written');
-    expect(printed).toContain(`the file was written by tutti 0.0.9; this is ${toolVersion}`);
+    expect(printed).toContain('changed     the code under test has changed since the failure was recorded');
+    expect(printed).toContain(`the failure was recorded by tutti 0.0.9; this is ${toolVersion}`);
   });
 
   it('prints the counterexample, and for each element the result without it', async () => {

@@ -47,7 +47,7 @@ describe('tutti shrink', () => {
 
   it('says that the code has changed since, whether it still fails or not', async () => {
     const before = { ...failure, fingerprint: '0123456789abcdef' };
-    const changed = '  changed     the code under test has changed since the file was written';
+    const changed = '  changed     the code under test has changed since the failure was recorded';
     expect((await shrunk(before)).printed).toContain(`\n${changed}\n`);
     expect(JSON.parse((await shrunk(before, { json: true })).printed)).toMatchObject({ codeChanged: true });
     expect((await shrunk(failure)).printed).not.toContain('changed');
