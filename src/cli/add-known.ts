@@ -15,7 +15,7 @@ export interface AddedKnown {
   readonly text: string;
   /** `widened`: the finding was already listed, and its entry got more fault classes. The entry keeps its `reason`. */
   readonly change: 'added' | 'widened' | 'none';
-  /** The entry as it is in `text`. */
+  /** The finding's entry under `known`, as it appears in the edited `text`. */
   readonly entry: KnownFinding;
 }
 
@@ -47,7 +47,8 @@ function dataOf(text: string, file: string): Readonly<Record<string, unknown>> {
   const keys = Object.keys(read.data);
   const hasSystem = ['programs', 'compose', 'protocol'].some((key) => keys.includes(key));
   const hasForeignKey = keys.some((key) => !Object.hasOwn(sections, key));
-  if (!hasSystem || hasForeignKey) throw InputError.of(file, 'is not a valid scenario', `tutti run ${file} says why`);
+  if (!hasSystem || hasForeignKey)
+    throw InputError.of(file, 'this file is not a valid scenario', `tutti run ${file} says why`);
   return read.data;
 }
 
@@ -81,7 +82,8 @@ function addEntry(document: Document, entry: KnownFinding): void {
 function addFaults(document: Document, index: number, missing: AcceptedFaults): void {
   const path = ['known', index, 'faults'];
   const list = document.getIn(path, true);
-  // A YAML alias is not edited. `addKnown` then sees that the result is wrong, and reports an error.
+  // If the fault list is a YAML alias, leave it unchanged. `addKnown` then notices the missing edit, and reports an
+  // error.
   if (!isSeq(list)) return;
   if (missing !== 'any') list.items.push(...missing);
   else document.setIn(path, Object.assign(document.createNode(missing), { comment: commentsIn(list).join('\n') }));
@@ -111,7 +113,7 @@ function withEditedSection(text: string, edit: (document: Document) => void): st
   const startOfLine = (offset: number) => text.slice(0, offset).lastIndexOf('\n') + 1;
   const indent = ' '.repeat(root.range[0] - startOfLine(root.range[0]));
   const pair = root.items.find(({ key }) => isScalar(key) && key.value === 'known');
-  // The document ends before the marker `...`.
+  // In YAML, a line with `...` ends the document.
   const documentEnd = /^\.\.\.(\s|$)/m.exec(text)?.index ?? text.length;
   const from = pair === undefined ? documentEnd : startOfLine(pair.key.range[0]);
   const to = pair === undefined ? documentEnd : (pair.value ?? pair.key).range[2];

@@ -14,7 +14,7 @@ import { processTerminal, type Terminal, version } from './terminal.ts';
 interface CommandEntry {
   readonly name: string;
   readonly summary: string;
-  /** The heading of the command in `--help`. */
+  /** The heading under which `--help` lists the command. */
   readonly group?: string;
   /** Imports the command's code, which takes up to a second. */
   readonly load?: () => Promise<CommandSetup>;
@@ -228,7 +228,10 @@ function createProgram(): Command {
     .addHelpText('after', '\nExample:\n  tutti run scenarios\n\ntutti COMMAND --help explains a command.');
 }
 
-/** Loads only the command that `names` selects. The others get a name and a summary, for `--help`. */
+/**
+ * Registers all commands, but imports the code of only the one named on the command line. The other commands get just a
+ * name and a summary, for `--help`.
+ */
 async function addCommands(
   parent: Command,
   entries: readonly CommandEntry[],

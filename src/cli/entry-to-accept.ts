@@ -12,8 +12,9 @@ import type { KnownFinding } from '../scenario/index.ts';
 import { openFailure, type PreparedFailure, withErrorsInFile } from './inputs.ts';
 
 /**
- * `set` holds the `--set` overrides for the current scenario.
- * @throws InputError if the finding no longer occurs, or if the fault classes that it needs cannot be determined.
+ * Returns the entry for the scenario's `known` list that matches the finding in a failure file. `set` holds the `--set`
+ * overrides to apply to the scenario.
+ * @throws InputError if the finding no longer occurs, or if the fault classes that cause it cannot be determined.
  */
 export function entryToAccept(file: string, set: readonly string[]): Pick<KnownFinding, 'finding' | 'faults'> {
   const opened = openFailure(file, {});
@@ -22,20 +23,28 @@ export function entryToAccept(file: string, set: readonly string[]): Pick<KnownF
   // shrinking.
   const shown = showFinding(opened) ?? (failure.found && showFinding(openFailure(file, { found: true })));
   if (shown === undefined)
-    throw InputError.of(file, 'its finding is gone', 'delete the file if the bug is fixed, or else explore again');
+    throw InputError.of(
+      file,
+      'the finding in this file no longer occurs',
+      'delete the file if the bug is fixed, or else explore again',
+    );
   const { changedScenario } = changesSinceRecording(failure, prepared);
   const current = changedScenario ? openFailure(file, { set }, (stored) => asRegression(asFound(stored))) : opened;
   if (changedScenario && !showFinding(current)) {
-    const message = `its finding is gone with the current ${changedScenario.sections.join(', ')} of its scenario`;
-    throw InputError.of(file, message, 'delete the file if the bug is fixed, or else repeat the --set of the search');
+    const message = `the finding in this file no longer occurs after the changes to these scenario keys: ${changedScenario.sections.join(', ')}`;
+    throw InputError.of(
+      file,
+      message,
+      'delete the file if the bug is fixed, or else pass the same --set values as you gave to explore',
+    );
   }
-  // Prefer the fault classes that the search recorded. It tested the original run, which may need more classes than the
-  // shrunk run.
+  // Prefer the fault classes stored in the failure file. The search determined them from the run before shrinking,
+  // where the finding may depend on more fault classes than in the shrunk run.
   const faults = (shown.isRecordedRun ? failure.faults : undefined) ?? shown.testFaults();
   if (faults !== undefined) return { finding: current.failure.violation.key, faults };
   throw InputError.of(
     file,
-    'the control run without faults, which shows whether the finding needs them, reaches a limit',
+    'tutti cannot tell whether the finding depends on faults, because the control run without faults hit a limit',
     'raise `limits`, and explore again',
   );
 }

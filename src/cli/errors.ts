@@ -16,7 +16,7 @@ export function errorJson({ file, line, column, message, remedy }: ScenarioError
   return { file, ...position, message, remedy: remedy ?? null };
 }
 
-/** Converts a FileError. Any other error is a bug, and is rethrown. */
+/** Converts a FileError to an error for the user. Any other error is a bug, and is rethrown. */
 export function fileProblem(error: unknown, remedy?: string): ScenarioError {
   if (!(error instanceof FileError)) throw error;
   return usageError(error.path, error.description, remedy);

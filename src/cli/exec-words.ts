@@ -16,8 +16,10 @@ export function withExecWordsAsValues(words: readonly string[]): readonly string
 }
 
 /**
- * Returns the index at which the command ends. After `--`, all arguments belong to the command. A first argument with
- * spaces is the entire command. In other cases the command ends before the first option in `optionsOfVisit`.
+ * Returns the index at which the COMMAND of `--exec NODE COMMAND` ends:
+ * - After `--`, all remaining arguments belong to the command.
+ * - If the first argument contains spaces, it is the entire command.
+ * - Otherwise the command ends before the first option that is listed in `optionsOfVisit`.
  */
 function endOfCommand(words: readonly string[]): number {
   const [first = ''] = words;

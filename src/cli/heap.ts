@@ -11,7 +11,10 @@ import { availableHeapMb } from '../search/workers/memory.ts';
 
 const forwardedSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** A terminal sends Ctrl-C to both processes. The signal is forwarded only if the child still runs after this time. */
+/**
+ * A terminal sends Ctrl-C to both this process and its child. So forward a signal only if the child is still running
+ * after this delay.
+ */
 const forwardDelayMs = 300;
 
 /**
@@ -30,7 +33,8 @@ export async function rerunWithMoreHeap(v8Flags: readonly string[]): Promise<Exi
   for (const one of forwardedSignals) process.off(one, forward);
   if (code !== null) return code;
   if (signal === 'SIGINT') return ExitCode.interrupted;
-  // Ends this process by the same signal, so that its parent sees how the run ended.
+  // The child process was killed by a signal. Kill this process with the same signal, so that its parent sees the
+  // cause.
   process.kill(process.pid, signal ?? 'SIGKILL');
   return ExitCode.bug;
 }

@@ -14,7 +14,8 @@ export function historyLines(options: RunOptions): Iterable<string> {
     events.push(event);
   };
   const { result, details } = runWithDetails(options, { onHistoryEvent });
-  // Disk damage beyond the fault model may block messages forever, so such a run is exported as unfinished.
+  // More disk damage than the fault model allows may block messages forever. Export such a run as unfinished, so that
+  // `tutti check` does not require their delivery.
   const isBlockedByDamage = result.counts.exempted.some(({ reason }) => reason === 'outside-model');
   return exportHistory({
     events,

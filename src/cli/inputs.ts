@@ -33,10 +33,10 @@ import { OutputFolder, saveFailure } from './output-folder.ts';
 import { scenariosByName, shortPath } from './scenario-names.ts';
 import { toolVersion as nameAndVersion } from './terminal.ts';
 
-/** Scenario files and regressions. Paths are relative if those on the command line are. */
+/** The scenario files and regression files to run. A path is relative if it was relative on the command line. */
 export interface ScenarioFiles {
   readonly files: readonly string[];
-  /** Those of `files` that were found in a folder. */
+  /** The subset of `files` that were found by searching a folder, rather than named directly. */
   readonly inFolders: ReadonlySet<string>;
   readonly regressions: readonly string[];
   readonly errors: readonly ScenarioError[];
@@ -212,7 +212,7 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
       continue;
     }
     const given = { file, text, set: request.set, mutant: request.mutant };
-    // `--protocol` and `--mutant` do not apply to programs.
+    // `--protocol` and `--mutant` apply only to scenarios that run a protocol, not to those that run programs.
     const needsProtocol = chosenProtocol !== undefined || request.mutant !== undefined;
     if (needsProtocol && found.inFolders.has(file) && hasPrograms(given)) continue;
     // Without `--protocol`, the scenario may name its own protocol file.
@@ -222,14 +222,14 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
     else if (prepared.scenario.large === true && found.inFolders.has(file)) large.push(prepared.scenario.name);
     else scenarios.push({ input, prepared });
   }
-  // A wrong option gives the same error for every file.
+  // Remove duplicate errors, because a wrong option causes the same error for every scenario file.
   const distinctErrors = new Map(errors.map((error) => [JSON.stringify(error), error]));
   if (distinctErrors.size > 0) throw new InputError([...distinctErrors.values()]);
   if (scenarios.length + regressions.length === 0 && large.length > 0) {
     const names = large.join(', ');
     throw InputError.of(
       given.join(' '),
-      'this folder has only large scenarios, which must be named one by one',
+      'this folder has only large scenarios, which run only if you name them individually',
       `their names are ${names}`,
     );
   }
@@ -276,7 +276,7 @@ export function prepareSeed(
   const { file = given, mutant, seed } = parseScenarioAndSeed(given) ?? {};
   const request = { ...(mutant !== undefined && { mutant }), ...(protocol !== undefined && { protocol }) };
   const [planned] = planScenarios([file], { ...request, ...(set && { set }) }).scenarios;
-  if (planned === undefined) throw InputError.of(given, 'is not a scenario');
+  if (planned === undefined) throw InputError.of(given, 'this file is not a scenario');
   const { prepared } = planned;
   const chosenSeed = seed ?? prepared.scenario.seed;
   const problem = seedError(chosenSeed);
@@ -296,8 +296,8 @@ function recordFailure(given: string, protocol: string | undefined): string {
   const [question] = judgeRun(result, { kind: 'passed' }).questions;
   const error =
     question === undefined
-      ? usageError(given, `does not fail with seed ${chosenSeed}`, 'tutti explore finds seeds that fail')
-      : usageError(given, `is inconclusive with seed ${chosenSeed}: ${question.reason}`, question.remedy);
+      ? usageError(given, `this scenario does not fail with seed ${chosenSeed}`, 'tutti explore finds seeds that fail')
+      : usageError(given, `this scenario is inconclusive with seed ${chosenSeed}: ${question.reason}`, question.remedy);
   throw new NoFailureError([error]);
 }
 
@@ -314,7 +314,7 @@ function failureFileOf(file: string, protocol: string | undefined): string {
   );
   requireSavedDigest(saved, result.digest, nameAndVersion);
   if (failure !== undefined) return writeFailure(failure, prepared, 'play');
-  throw new NoFailureError([usageError(file, 'is a run without a finding', 'repeat it with tutti replay')]);
+  throw new NoFailureError([usageError(file, 'this saved run has no finding', 'repeat it with tutti replay')]);
 }
 
 /** Writes a failure file to `failures`, and returns the path. @throws InputError if it cannot be written. */
@@ -327,10 +327,10 @@ function writeFailure(failure: Failure, prepared: PreparedScenario, seed: string
 }
 
 /**
- * Reads a failure file and loads its protocol. `my.yaml:55` runs this seed, and writes its failure file first.
- * `found` gives the failure as it was before it was shrunk.
+ * Reads a failure file and loads its protocol. If `given` is a scenario with a seed, such as `my.yaml:55`, first runs
+ * that seed and writes its failure file. With the option `found`, returns the failure as it was before shrinking.
  *
- * @throws InputError if the file or the protocol is missing or wrong.
+ * @throws InputError if the file or the protocol is missing or invalid.
  */
 export function openFailure(
   given: string,

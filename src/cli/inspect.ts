@@ -22,7 +22,7 @@ export const inspectOptions = {
   inspect: {
     value: 'program',
     isValueOptional: true,
-    help: 'wait for Chrome or VS Code, and debug the protocol, all programs with run:, or one program or node',
+    help: 'wait for Chrome or VS Code, and debug the protocol, all Node programs (those with `run:`), or the named program or node',
   },
 } as const;
 
@@ -78,7 +78,11 @@ function selectPrograms({ scenario }: PreparedScenario, name: string | true): re
   if (scenario.programs === undefined) {
     if (name === true) return [];
     const remedy = `leave out "${name}", and give the breakpoint a condition`;
-    throw InputError.of('--inspect', 'the nodes of a protocol share their code', remedy);
+    throw InputError.of(
+      '--inspect',
+      'a single node of a protocol cannot be selected, because all nodes share their code',
+      remedy,
+    );
   }
   const all = scenario.programs.map((program) => ({
     program,
@@ -99,8 +103,8 @@ function selectPrograms({ scenario }: PreparedScenario, name: string | true): re
   if (selected.length > 0) return selected;
   throw InputError.of(
     '--inspect',
-    `${name === true ? 'every program' : name} runs with exec: or image:, and only one with run: can be debugged`,
-    'start a Node program with run:, or look at it with --logs and --exec',
+    `${name === true ? 'every program' : name} is started with exec: or image:, but only programs started with run: can be debugged`,
+    'if it is a Node program, start it with run: in the scenario; otherwise inspect it with --logs and --exec',
   );
 }
 
@@ -136,6 +140,6 @@ If no breakpoint is set, the run pauses at its first line.`;
 function outcomeText(digest: string | undefined, recorded: string | undefined): string {
   if (digest === undefined) return 'the debugged run has ended early; the replay without the debugger follows';
   if (recorded === undefined) return `the debugged run has the digest ${digest}`;
-  if (digest === recorded) return `the debugged run has the recorded digest, ${digest}`;
+  if (digest === recorded) return `the debugged run matches the recording: both have the digest ${digest}`;
   return `the debugged run has the digest ${digest}, not the recorded ${recorded}: the code or --set differs from the recording, or an expression in the debugger had a side effect`;
 }

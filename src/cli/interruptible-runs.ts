@@ -24,7 +24,7 @@ export interface InterruptibleRuns extends Interrupts {
  */
 interface SigintWatchdog {
   startSigintWatchdog(): void;
-  /** Whether a signal has arrived since the last script. */
+  /** Whether a SIGINT has arrived since the last `node:vm` script ran. */
   watchdogHasPendingSigint(): boolean;
   /** Returns whether a signal is pending. */
   stopSigintWatchdog(): boolean;
@@ -40,7 +40,10 @@ const forwardSigterm = `
   Object.assign(new Signal(), { onsignal }).start(require('node:os').constants.signals.SIGTERM);
   require('node:worker_threads').parentPort.postMessage('ready');`;
 
-/** If this version of Node lacks the binding for SIGTERM, that signal ends the process without a report. */
+/**
+ * Starts to watch for SIGINT and SIGTERM. Catching SIGTERM needs an internal binding of Node. If the binding is
+ * missing, SIGTERM ends the process without a report.
+ */
 export async function watchInterruptsDuringRuns(): Promise<InterruptibleRuns> {
   const watchdog = (process as unknown as { binding(name: string): SigintWatchdog }).binding('contextify');
   const deadline = new Deadline();

@@ -18,7 +18,8 @@ export type RunChoice = Parameters<typeof openFailure>[1];
 export interface OpenedRun {
   readonly prepared: PreparedScenario;
   /**
-   * Undefined if the run comes from a seed or from `tutti play`. Such a run may pass, and no failure file is written.
+   * The recorded failure. Undefined if the run comes from a seed or from `tutti play`, because such a run has no
+   * failure file and may pass.
    */
   readonly failure: Failure | undefined;
   readonly options: RunOptions;

@@ -26,13 +26,13 @@ interface OptionSpec {
   readonly isList?: true;
   /** Whether the flag turns something off: the key `shrink` becomes `--no-shrink`, which sets the value to false. */
   readonly isNegated?: true;
-  /** The heading of the option in `--help`. */
+  /** The heading under which `--help` lists the option. */
   readonly group?: string;
 }
 
 export type OptionTable = Readonly<Record<string, OptionSpec>>;
 
-/** The values from the command line, by the keys of a table. */
+/** The parsed command-line values of the options in `Table`, under the same keys. */
 export type OptionValues<Table extends OptionTable> = {
   readonly [Name in keyof Table]?: Table[Name] extends { isList: true }
     ? readonly string[]
@@ -42,7 +42,7 @@ export type OptionValues<Table extends OptionTable> = {
 };
 
 interface ArgumentSpec {
-  /** As commander writes it: `<file>`, `[folder...]`. */
+  /** The argument in Commander's syntax, such as `<file>` or `[folder...]`. */
   readonly syntax: string;
   readonly help: string;
   readonly default?: string;
@@ -99,7 +99,7 @@ function expandArgument(given: string | readonly string[] | undefined): typeof g
   if (paths.length === 1) return paths[0];
   throw InputError.of(
     given,
-    `matches ${paths.length} files, but this command takes one`,
+    `this pattern matches ${paths.length} files, but this command takes one`,
     `name one, such as ${paths[0]}`,
   );
 }
@@ -210,7 +210,7 @@ export const runAndExploreOptions = {
     test: {
       value: 'name',
       isList: true,
-      help: 'run only this test, the tests that begin with NAME/, or a stage: smoke, steps, pairs or random; explore also makes the first (profiling) run (repeatable)',
+      help: 'run only the test NAME, the tests that begin with NAME/, or one stage of the test plan (smoke, steps, pairs or random); explore always makes its profiling run too (repeatable)',
     },
   }),
   ...scenarioOptions,

@@ -96,7 +96,7 @@ export class OutputFolder {
     }
   }
 
-  /** Whether the file was written. */
+  /** Calls `write` with the file's path, and handles a FileError. Returns whether the file was written. */
   #attempt(name: string, write: (path: string) => void): boolean {
     try {
       markOutputPath(join(this.path, name), this.#projects);
@@ -146,8 +146,8 @@ export function fileWithSameFailure(given: Failure, file: string): string | unde
 }
 
 /**
- * Writes a failure file, replacing an earlier file for the same finding. The earlier failure is kept if it is a smaller
- * form of the same run of the same code. Returns the file name, which gets a number if the preferred name is taken.
+ * Writes a failure file, and returns its name. The name gets a number if another finding already uses `preferredName`.
+ * An earlier file for the same finding is replaced, unless it holds the same run of the same code, shrunk further.
  */
 export function saveFailure(output: OutputFolder, preferredName: string, failure: Failure): string {
   const name = availableFileName(output.path, preferredName, failure);

@@ -1,4 +1,4 @@
-/** The options that draw or export one run, and the HTML report of many. */
+/** The options that draw or export a single run, and the HTML report that covers several runs. */
 
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -25,14 +25,14 @@ import type { Terminal } from './terminal.ts';
 
 export const pictureOptions = {
   html: { value: 'file', help: 'draw the run in a web page that needs no server' },
-  svg: { value: 'file', help: 'draw its main events in a small picture' },
-  history: { value: 'file', help: 'export its messages and faults as a log for tutti check' },
+  svg: { value: 'file', help: 'draw the main events of the run in a small picture' },
+  history: { value: 'file', help: 'export the messages and faults of the run as a log for tutti check' },
 } as const;
 
 type PictureRequest = OptionValues<typeof pictureOptions>;
 type Format = keyof typeof pictureOptions;
 
-/** Enough for 100,000 events, in a page of a few megabytes. */
+/** Size limits for the diagram in an HTML page. They allow about 100,000 events, in a page of a few megabytes. */
 const pageLimits: DiagramLimits = { rows: 300_000, nodes: 40, payloadLength: 32_000_000 };
 
 export interface RunToDraw extends Omit<PageRun, 'result'> {
@@ -64,9 +64,9 @@ export function pictureFiles(request: PictureRequest): (readonly [Format, string
 }
 
 /**
- * `outputs` are pairs of an option and its file.
+ * Checks the output files of a command. Each element of `outputs` is an option's name and the file that it writes.
  *
- * @throws InputError if one would overwrite an input or another output; FileError if a picture cannot be written.
+ * @throws InputError if an output would overwrite an input or another output; FileError if a picture cannot be written.
  */
 export function requireDistinctFiles(
   outputs: readonly (readonly [string, string])[],
@@ -155,7 +155,7 @@ export function* reportPages(
   for (const [nth, run] of toDraw.entries()) {
     const limit = nth === 0 ? undefined : deadline;
     if (limit?.hasPassed || !('options' in run)) continue;
-    terminal.progress(`drawing failure ${nth + 1} of ${toDraw.length}; Ctrl-C leaves out the remaining pictures`);
+    terminal.progress(`drawing failure ${nth + 1} of ${toDraw.length}; Ctrl-C skips the remaining pictures`);
     const options = { ...run.options, onProgress: () => limit?.abortIfPassed() };
     pages[nth] = unlessAborted(() => withPicture({ ...run, options }, limits)) ?? run;
     yield reportPageOf(project, pages, overview);

@@ -5,7 +5,7 @@ import { basename, dirname, join, resolve, sep } from 'node:path';
 /** The folders in which a project keeps tutti's files. */
 const ownFolders = ['tutti', 'scenarios', 'regressions'];
 
-/** The name of the package around a scenario's folder, or else that of the folder. */
+/** Returns the name of the npm package that contains the scenario's folder. Falls back to a folder name. */
 export function projectNameOf(scenarioFolder: string): string {
   // A scenario that comes with tutti belongs to the project that has installed it.
   let [folder = ''] = resolve(scenarioFolder).split(`${sep}node_modules${sep}`);

@@ -15,7 +15,7 @@ import { allowOnly } from './options.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
 
 interface LogsRequest extends RunChoice {
-  /** A program or a node; true for all. */
+  /** The name of the program or node whose output to print, or true to print the output of all programs. */
   readonly logs?: string | true;
   readonly json?: boolean;
 }

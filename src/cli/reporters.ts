@@ -56,7 +56,7 @@ export type Reporter = (typeof reporters)[number];
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Names may be separated by commas. In GitHub Actions, `github` is always included. */
+/** Parses the values of `--reporter`, each of which may be a comma-separated list. In GitHub Actions, adds `github`. */
 export function reportersOf(named: readonly string[], environment: Environment): ReadonlySet<Reporter> {
   const words = named.flatMap((word) => word.split(',')).map((word) => word.trim());
   const chosen = new Set(words.map((word) => pickOne('--reporter', word, reporters)));
@@ -71,7 +71,7 @@ export interface ReportRequest {
   readonly output: OutputFolder;
   readonly terminal: Terminal;
   readonly environment: Environment;
-  /** Errors that were printed before, for the JSON report. */
+  /** Errors that have already been printed, and that the JSON report must list too. */
   readonly knownErrors?: readonly ErrorJson[];
   /** Whether to print the failures with the summary, because they were not printed when they were found. */
   readonly showsFailures?: boolean;
@@ -172,7 +172,7 @@ function writeFiles(
   if (wanted.has('blob')) output.writeChunks(files.blob, joinLines(blobLines(results)));
   if (wanted.has('ndjson')) output.writeChunks(files.ndjson, joinLines(runLines(exploration)));
   if (wanted.has('junit')) output.write(files.junit, junitText(exploration, errors(), output.path));
-  // The JSON report comes last, because it lists the files that could not be written.
+  // Write the JSON report after the reports above, because it lists the files that could not be written.
   if (wanted.has('json')) output.writeChunks(files.json, json());
 }
 
@@ -255,7 +255,10 @@ export function readShardOption(option: string | undefined, environment: Environ
   return { shard: parseShard(`${Number(podIndex) + 1}/${pods}`, from), from };
 }
 
-/** A warning for an indexed job of Kubernetes, which gives a pod its index, but not the number of pods. */
+/**
+ * Returns a warning if this is a Kubernetes indexed job and `TUTTI_SHARDS` is not set. Kubernetes gives each pod its
+ * index, but not the number of pods.
+ */
 export function missingShardVariable(environment: Environment): string | undefined {
   if (!environment.JOB_COMPLETION_INDEX || environment.TUTTI_SHARDS || environment.TUTTI_SHARD) return undefined;
   return 'JOB_COMPLETION_INDEX is set but TUTTI_SHARDS is not, so this machine runs all seeds; set TUTTI_SHARDS';

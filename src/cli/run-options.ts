@@ -23,8 +23,9 @@ export const runOptions = {
 export type RunRequest = OptionValues<typeof runOptions>;
 
 /**
- * @throws InputError if an output file holds one run and the command makes several, or if it would overwrite another
- * file.
+ * Checks the output files of `tutti run`.
+ * @throws InputError if an option such as `--trace` needs a single run but the command makes several, or if an output
+ * would overwrite another file.
  */
 export function checkOutputs(
   planned: readonly ScenarioRuns[],
@@ -37,7 +38,7 @@ export function checkOutputs(
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
   const [option] = outputs[0] ?? [];
   if (option !== undefined && runs !== 1) {
-    const message = `${option === 'trace' ? 'a trace' : 'this file'} holds one run, and this command makes ${formatCount(runs)}`;
+    const message = `${option === 'trace' ? 'a trace' : 'this file'} can hold only one run, but this command makes ${formatCount(runs)} runs`;
     throw InputError.of(
       `--${option}`,
       message,

@@ -21,8 +21,9 @@ export type DrawnRun = PageRun & RunToDraw;
 
 /** Returns the first run for each distinct finding. If the command makes only one run, returns it even if it passed. */
 export function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): DrawnRun[] {
-  // For a regression, only the recorded run can be drawn here, because each variation has its own scenario and
-  // schedule. `tutti replay` saves a failing variation as a failure file, which can then be drawn.
+  // A regression test consists of a recorded run and variations of it with other timing. Only the recorded run can be
+  // drawn here, because each variation has its own scenario and schedule. To draw a failing variation, use the failure
+  // file that `tutti replay` saves for it.
   const drawable = one.regression === undefined ? runs : runs.filter(({ seed }) => seed === one.runs[0]?.seed);
   const findings = drawable.flatMap((run, nth) => {
     const planned = defined(one.runs[nth], 'the plan of a run');

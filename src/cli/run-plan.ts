@@ -19,7 +19,10 @@ interface RunSelection {
   readonly test?: readonly string[];
 }
 
-/** A scenario with its runs, or a regression with its recorded run and its variations. */
+/**
+ * The runs to make for one scenario or regression test. For a regression test, these are the recorded run and its
+ * variations with other timing.
+ */
 export interface ScenarioRuns {
   readonly prepared: PreparedScenario;
   /** The name under which the results are reported. */

@@ -32,8 +32,8 @@ export function drawScreens(
 }
 
 /**
- * Writes a screenshot for each failure with browser clients, and returns the pictures by file name. Each one repeats a
- * run, so the worst findings come first. The deadline applies only once the first picture is written.
+ * Writes a screenshot for each failure that has browser clients, and returns the pictures by file name. Each screenshot
+ * needs a slow replay, so the worst findings come first. The deadline is ignored until one screenshot has been written.
  */
 export function writeScreensOfFailures(
   failures: readonly FoundFailure[],
@@ -48,7 +48,7 @@ export function writeScreensOfFailures(
     if (!failure.hasPages || output.failedFiles.has(saved.name)) continue;
     const prepared = prepareFailure({ file: join(output.path, saved.name), failure, text: failureText(failure) });
     if ('errors' in prepared) continue;
-    terminal.progress(`taking the screens of #${number}; Ctrl-C leaves out the remaining ones`);
+    terminal.progress(`taking screenshots of failure #${number}; Ctrl-C skips the remaining screenshots`);
     const picture = withInterrupts(() => drawScreens(replayOptionsOf(failure, prepared), report));
     if (picture === undefined) continue;
     const name = screensFileOf(saved.name);
@@ -58,7 +58,9 @@ export function writeScreensOfFailures(
   return written;
 }
 
-/** Writes the screenshot of an error, and names the file in its remedy. */
+/**
+ * Saves the screenshot attached to an error, and adds the file's path to the error's advice for the user (`remedy`).
+ */
 export function withSavedScreenshot({ screenshot, ...error }: ScenarioError, output: OutputFolder): ScenarioError {
   if (screenshot === undefined) return error;
   const name = `error-${createHash('sha256').update(screenshot).digest('hex').slice(0, 6)}.png`;

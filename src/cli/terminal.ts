@@ -99,7 +99,10 @@ function exitOnWriteError(error: NodeJS.ErrnoException): void {
   process.exit(ExitCode.usage);
 }
 
-/** Node's stdout ignores a short write to a file, and so silently loses output on a full disk. */
+/**
+ * Writes to stdout. If stdout is a file, bypasses `process.stdout`, which ignores short writes and would silently lose
+ * output on a full disk.
+ */
 function writeResults(text: string | Uint8Array): void {
   const { fd } = process.stdout;
   if (!fstatSync(fd).isFile()) {

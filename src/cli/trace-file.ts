@@ -20,7 +20,7 @@ import { toolVersion } from './terminal.ts';
 
 export const traceOptions = {
   trace: { value: 'file', help: 'write every event of the run to a file, as JSON lines' },
-  pcap: { value: 'file', help: 'write the traffic of its programs to a file, for Wireshark' },
+  pcap: { value: 'file', help: 'write the network traffic of the programs to a file, for Wireshark' },
 } as const;
 
 type TraceRequest = OptionValues<typeof traceOptions>;
@@ -96,7 +96,7 @@ export function openTrace(request: TraceRequest, { name, captureTraffic }: Syste
     },
     end(result) {
       if (tracer?.flush() === undefined) writeLine(traceEndLine(result));
-      // Closes before results are printed, because printing to a closed pipe ends the process.
+      // Close the trace files before results are printed, because printing to a closed pipe ends the process.
       close();
     },
     close,
@@ -129,7 +129,7 @@ class MaskingTracer implements Tracer {
   flush(): ScenarioError | undefined {
     for (const entry of maskedEntries(this.#held.splice(0), this.#secrets)) this.#write(entry);
     if (!this.#isCutShort) return undefined;
-    const message = `the trace or capture is incomplete: tutti masks at most ${maxHeldEntries} entries`;
+    const message = `the trace or capture is incomplete: tutti can mask secrets in at most ${maxHeldEntries} entries`;
     return usageError('tutti', message, 'add --show-secrets to write all of them');
   }
 }

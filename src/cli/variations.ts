@@ -23,15 +23,16 @@ export interface DecidedReplay {
   /** The path of the failure file that was written for each failing variation. */
   readonly saved: ReadonlyMap<ExplainedFailure, string>;
   /**
-   * The path of the new failure file, if the finding recurred in a run that differs only because of the environment.
+   * The path of a newly recorded failure file. It is written if the finding occurred again, but a changed environment
+   * made the replay differ from the recorded run.
    */
   readonly recordedAgain: string | undefined;
   readonly exitCode: ExitCode;
 }
 
 /**
- * Runs variations if the replay needs them, and computes the exit code. After an interrupt, the result covers the
- * variations that have finished.
+ * Computes the exit code of a replay. If the replay alone is not decisive, first runs variations: the same faults with
+ * other timing. After an interrupt, the result covers only the variations that have finished.
  */
 export async function decideReplay(
   opened: PreparedFailure,

@@ -37,7 +37,7 @@ export async function inspect(options: InspectOptions): Promise<string | undefin
     const target = new Target({
       files: options.files,
       notify: (method, params) => socket.send(JSON.stringify({ method, params })),
-      // The first debugger that is ready gets the run.
+      // If several debuggers connect, the first one that has set its breakpoints controls the run.
       onReady: () => debuggers.emit('ready', target),
       onPausedThreads: (count) => link.setPausedThreads(count),
     });

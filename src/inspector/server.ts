@@ -32,7 +32,7 @@ export async function listen(port: number, title: string, onSocket: (socket: Web
   server.on('request', (request, response) => {
     const page = isLocal(request) ? pageOf(request, { id, title }) : undefined;
     const body = JSON.stringify(page ?? {});
-    // chrome://inspect ignores an answer without a length.
+    // chrome://inspect ignores a response without `Content-Length`.
     const headers = { 'Content-Type': 'application/json; charset=UTF-8', 'Content-Length': Buffer.byteLength(body) };
     response.writeHead(page ? 200 : 404, headers).end(body);
   });
@@ -49,7 +49,7 @@ export async function listen(port: number, title: string, onSocket: (socket: Web
 function pageOf({ url = '', headers }: IncomingMessage, { id, title }: { id: string; title: string }) {
   if (/^\/json\/version\b/.test(url)) return { Browser: `node.js/${process.version}`, 'Protocol-Version': '1.1' };
   if (!/^\/json(?:\/list)?\/?(?:\?|$)/.test(url)) return undefined;
-  // The debugger may reach the port through a tunnel.
+  // Use the request's `Host` header instead of our own address, because the debugger may connect through a tunnel.
   const socket = `${headers.host}/${id}`;
   const devtoolsFrontendUrl = `devtools://devtools/bundled/js_app.html?experiments=true&v8only=true&ws=${socket}`;
   const addresses = { url: 'file://', devtoolsFrontendUrl, webSocketDebuggerUrl: `ws://${socket}` };

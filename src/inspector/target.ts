@@ -67,10 +67,11 @@ export class Target {
     void session.request('Runtime.enable');
     void session.request('Debugger.enable');
     for (const [method, params] of this.#settings) this.#apply(thread, method, params);
-    // A pause before each new script leaves time to set its breakpoints.
+    // Pause before each new script executes, so that its breakpoints can be set first.
     await session.request('Debugger.setInstrumentationBreakpoint', { instrumentation: 'beforeScriptExecution' });
     if (this.#state === 'starting') {
-      // Without a breakpoint, the run would be over before the user could set one.
+      // If the user has set no breakpoint yet, pause at the start. Otherwise the run would end before they could set
+      // one.
       const hasBreakpoint = [...this.#breakpoints.values()].some(({ isIn }) => this.sources.all.some(isIn));
       this.#state = hasBreakpoint ? 'running' : 'pausing';
     }
@@ -200,8 +201,8 @@ export class Target {
   }
 
   /**
-   * Returns the requests that skip a pause which the debugger must not see, or an empty list if it should see the
-   * pause.
+   * Some V8 pauses, such as those in Node's internals, must be hidden from the debugger. For such a pause, returns the
+   * inspector requests that continue past it. Returns an empty list if the debugger should see the pause.
    */
   #requestsToSkip(thread: Thread, location: Location, { reason, hitBreakpoints = [], callFrames }: Fields): string[] {
     const resume = 'Debugger.resume';

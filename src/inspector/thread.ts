@@ -27,7 +27,10 @@ export interface Script {
 
 const escapeRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
-/** Node's inspector and `pathToFileURL` differ in the special characters that they encode. */
+/**
+ * A regex for the URL of tutti's own code. Special characters become wildcards, because Node's inspector and
+ * `pathToFileURL` encode them differently.
+ */
 const ownFolder = pathToFileURL(shippedPath('dist/')).href.replace(/(?:%\w\w|[^\w/:-])+/g, '[^/]+');
 
 /**

@@ -14,7 +14,7 @@ export const errorReply = (message: string): Reply => ({ error: { code: -32_000,
 
 const ended = errorReply('the process has ended');
 
-/** The thread handles requests in order, also while it is blocked. */
+/** An inspector session with one worker thread. The thread handles requests in order, even while it is blocked. */
 export class WorkerSession {
   onEvent: (method: string, params: Fields) => void = () => undefined;
   onEnd: () => void = () => undefined;
@@ -59,7 +59,8 @@ export class Workers {
   readonly #waiting = new Map<number, (session: WorkerSession) => void>();
 
   constructor() {
-    // Node interrupts running JavaScript to deliver an event. The port defers it to the event loop.
+    // Node interrupts running JavaScript to deliver an inspector event. Pass the event through a message port, so that
+    // it is handled later, from the event loop.
     this.#session.on('inspectorNotification', (event) => this.#events.port1.postMessage(event));
     this.#events.port2.on('message', ({ method, params }) => this.#receive(method, params));
     this.#session.connect();
@@ -83,7 +84,7 @@ export class Workers {
     const session = new WorkerSession((text) =>
       this.#session.post('NodeWorker.sendMessageToWorker', { sessionId, message: text }),
     );
-    // Only the title has the thread's id: `[worker 3]`.
+    // The inspector reports the thread id only as part of the worker's title, such as `[worker 3]`.
     const threadId = Number(/\d+/.exec(workerInfo.title));
     this.#bySessionId.set(sessionId, session);
     this.#byThreadId.set(threadId, session);

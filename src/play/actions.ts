@@ -16,7 +16,8 @@ const editSchema = z.discriminatedUnion('kind', [
     room: name,
     text: z.string().max(maxTextLength),
   }),
-  // The fault lasts until all faults end. If `after` names an event, the fault begins after that event, not at `atUs`.
+  // Injects a fault that lasts until the end of the fault-injection phase. The fault begins at `atUs`, or, if `after`
+  // is set, after the event with that name.
   z.strictObject({
     kind: z.enum(['crash', 'power-loss', 'partition']),
     atUs: timeUs,
@@ -25,7 +26,7 @@ const editSchema = z.discriminatedUnion('kind', [
   }),
   // Drops or delays a packet, or ends a fault early.
   z.strictObject({ kind: z.literal('decide'), decision: decisionSchema, value: timeUs }),
-  // `id` is that of a `FaultSwitch`.
+  // Turns a fault on or off. `id` identifies the fault's `FaultSwitch`.
   z.strictObject({ kind: z.literal('switch'), id: name, isOn: z.boolean() }),
 ]);
 

@@ -16,8 +16,8 @@ import { drawingLimits } from './scene.ts';
 /** @throws InputError if the scenario runs programs rather than a protocol. */
 export function requireProtocol({ file, scenario }: PreparedScenario): void {
   if (scenario.programs === undefined) return;
-  const remedy = 'to see their run, use tutti replay with --html run.html';
-  throw InputError.of(file, 'runs programs, and only a protocol can run in a browser', remedy);
+  const remedy = 'to view a run of this scenario, use tutti replay with --html run.html';
+  throw InputError.of(file, 'this scenario runs programs, but only a protocol can run in a browser', remedy);
 }
 
 /** @throws InputError if the run exceeds the limits. @throws SetupError as `run` does. */
@@ -30,8 +30,12 @@ export function baseRunOf(
   const { file, data, protocolSpecifier, mutant, fingerprint } = prepared;
   const requireAtMost = (what: keyof typeof limits, count: number, smaller: string) => {
     if (count <= limits[what]) return;
-    const problem = `is too large to draw: it has more than ${formatCount(limits[what])} ${what}`;
-    throw InputError.of(file, problem, `shrink its failure, or make it smaller, for example with --set ${smaller}`);
+    const problem = `this run is too large to draw: it has more than ${formatCount(limits[what])} ${what}`;
+    throw InputError.of(
+      file,
+      problem,
+      `shrink the failure first, or make the scenario smaller, for example with --set ${smaller}`,
+    );
   };
   requireAtMost('nodes', nodeNamesOf(prepared).length, 'topology.clients=5');
   const onProgress: RunOptions['onProgress'] = ({ events }) =>
@@ -61,8 +65,8 @@ export function baseRunOf(
 function listedScheduleOf(schedule: Schedule, details: RunDetails): Schedule {
   const recorded = decisionsOf(details).schedule;
   const nameOf = nodeNamerOf(details);
-  // The script of a generated test can extend its faults while it runs. A schedule with listed operations runs no
-  // script, so copy the recorded fault decisions as overrides.
+  // A generated test has a script that can prolong its faults during the run. The returned schedule does not run that
+  // script, so copy the recorded fault decisions into it as overrides.
   const hasScript = details.tests.length > 0;
   const ofScript = hasScript ? recorded.overrides.filter(({ decision }) => decision.about === 'fault') : [];
   return {

@@ -16,7 +16,10 @@ export interface PageData {
   readonly workerCode: string;
 }
 
-/** One entry of the page's protocol menu: one run, or two side by side. Each run has the digest computed in Node. */
+/**
+ * One entry of the page's protocol menu: one run, or two side by side. Each run includes the hash (digest) that it had
+ * in Node, so that the page can check that the browser reproduces it.
+ */
 export interface Setup {
   readonly name: string;
   readonly summary: string;
@@ -105,7 +108,10 @@ export interface ScreenLine extends Instant {
 /** A packet in flight; a duplicate is a separate flight. The inherited `event` and `atUs` are those of the send. */
 export interface Flight extends Instant {
   readonly packet: PacketId;
-  /** The event name of this send, which a fault can use as its `after` trigger. */
+  /**
+   * The name of the event that sent this packet. A fault with this name as its `after` trigger begins right after the
+   * send.
+   */
   readonly sendName: string;
   readonly endUs: number;
   /** `dropped`: the network lost the packet when it was sent. `endUs` then only says how long the page shows it. */

@@ -52,15 +52,16 @@ async function respond(
     ];
   }
   if (method !== 'POST' || !path.startsWith('/commands/'))
-    return [404, 'There are GET /health, GET /metrics and POST /commands/NAME.'];
+    return [404, 'The available endpoints are GET /health, GET /metrics and POST /commands/NAME.'];
   if (!isSameSecret(headers.authorization ?? '', `Bearer ${cluster.secret}`))
     return [401, 'Send the header Authorization: Bearer SECRET.'];
   return performCommand(path.slice('/commands/'.length), new URLSearchParams(query), options);
 }
 
 /**
- * Prevents DNS rebinding: a web page can point its own name at this port, but the browser still sends that name.
- * Browsers always send `Host`; some health checkers do not.
+ * Checks the `Host` header to prevent DNS rebinding: a web page can point its own domain at this server, but the
+ * browser then still sends that domain as `Host`. A missing header is allowed, because browsers always send it and some
+ * health checkers do not.
  */
 function isOwnHost(header: string | undefined, { admin, address }: Server): boolean {
   if (header === undefined) return true;
@@ -107,8 +108,8 @@ function performCommand(name: string, query: URLSearchParams, { cluster, self, p
 }
 
 /**
- * Converts a query parameter to the type that it has in a simulation. An undeclared argument becomes a number if it has
- * only digits.
+ * Converts a query parameter of an operator command to the type that the protocol expects. If the protocol declares no
+ * type (`kind`), a string of digits becomes a number.
  */
 function parseArgument(text: string, kind: CommandArgument | undefined): unknown {
   if (typeof kind === 'object') return kind.find((choice) => String(choice) === text);

@@ -15,12 +15,17 @@ import { hashOf, Listener } from './listener.ts';
 import type { Monitor } from './monitor.ts';
 import { corkUntilNextTick, type OnPacket } from './peers.ts';
 
-/** The send buffer of one client. Further packets are dropped, and the protocol retransmits them. */
+/**
+ * The size limit of one client's send buffer. When it is full, packets are dropped, and the protocol retransmits them.
+ */
 const maxBufferedBytes = 1 << 20;
 const maxMissedPings = 3;
 /** The number of bytes that a client may send before it is authenticated. Enough for a token and a close frame. */
 const maxLoginBytes = 1_024;
-/** The rate limit counts this many bytes, sent or received, as one packet: a small request can get a large response. */
+/**
+ * For the rate limit, this many bytes count as one packet. Bytes in both directions count, because a small request can
+ * cause a large response.
+ */
 const bytesPerPacket = 8 << 10;
 
 interface Connection {
@@ -120,7 +125,8 @@ export class ClientSockets {
     );
     let connection: Connection | undefined;
     let loginBytes = 0;
-    // Counts TCP bytes, because the WebSocket emits no event for a message that never ends.
+    // Count the bytes on the TCP socket, because the WebSocket emits no event while a client keeps a message
+    // unfinished.
     raw.on('data', ({ length }: Buffer) => {
       if (connection !== undefined) return this.#charge(connection, length / bytesPerPacket);
       loginBytes += length;
@@ -177,7 +183,7 @@ export class ClientSockets {
       if (packet === undefined) return 'a frame holds no packet';
       return protocol.admits?.(packet, rights) === false ? 'the packet is not allowed for this user' : packet;
     } catch (error) {
-      this.#monitor.warn('protocol', `the protocol throws in decode or admits: ${error}`);
+      this.#monitor.warn('protocol', `the protocol's decode() or admits() threw an error: ${error}`);
       return 'the packet cannot be checked';
     }
   }
@@ -211,7 +217,7 @@ export class ClientSockets {
     this.#usage.set(id, usage);
     if (usage < rate || socket.isPaused) return;
     socket.pause();
-    this.#monitor.reject('rate', `${name} is above limits.rate, ${rate} packets a second, and has to wait`);
+    this.#monitor.reject('rate', `${name} is throttled for exceeding limits.rate (${rate} packets per second)`);
   }
 
   #drainBuckets(): void {

@@ -52,8 +52,8 @@ const configSchema = mapping({
     shards: count(1, 64).prefault(1),
     replicas: count(1, 7).prefault(3),
     gateways: count(0, 1_000).prefault(2),
-    // The number of client nodes, which is the maximum number of users. Each user's `slot` selects one, counting from
-    // 1.
+    // The number of client nodes, and so the maximum number of users. Each user's `slot` is the number of their node,
+    // from 1.
     slots: count(1, 1_000_000).prefault(100),
     rooms: list('room names', roomName())
       .refine(

@@ -25,7 +25,7 @@ export function initFolder(cluster: Cluster, { folder, spec }: Server): Promise<
       if (names.includes(identityFile) || (names.length > 0 && !names.includes(partialIdentityFile))) {
         throw InputError.of(
           folder,
-          `is not empty: it has ${names[0]}`,
+          `this folder is not empty: it has ${names[0]}`,
           '--init is for new nodes, and overwrites nothing',
         );
       }
@@ -59,12 +59,16 @@ export function openFolder(cluster: Cluster, { folder, spec }: Server): Promise<
     const file = join(folder, identityFile);
     const found = await readIdentity(file);
     if (typeof found.format !== 'number')
-      throw InputError.of(file, 'is damaged', 'copy it from another node, and correct "node"');
+      throw InputError.of(
+        file,
+        'this file is damaged',
+        'copy this file from another node, and set its "node" field to the name of this node',
+      );
     if (found.format !== formatVersion) {
       throw InputError.of(
         file,
         `the data has format ${found.format}, and this tutti reads format ${formatVersion}`,
-        'start it with the version of tutti that wrote it',
+        'start the node with the version of tutti that wrote the data',
       );
     }
     for (const [key, value] of Object.entries({ node: spec.name, ...cluster.identity })) {
@@ -74,7 +78,7 @@ export function openFolder(cluster: Cluster, { folder, spec }: Server): Promise<
         throw InputError.of(
           file,
           `this folder belongs to ${key} ${stored}, not to ${configured}`,
-          `check \`data\` in ${cluster.file}; these values are fixed at the first start`,
+          `check \`data\` in ${cluster.file}; a data folder keeps the node name and cluster settings of its first start`,
         );
     }
     await lock(folder);
@@ -90,14 +94,14 @@ async function readIdentity(file: string): Promise<Readonly<Record<string, unkno
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     const remedy =
       'before the first start, run this command with --init; if a replica has lost its data, replace it with a spare replica';
-    throw InputError.of(dirname(file), `is not a tutti data folder: it has no ${identityFile}`, remedy);
+    throw InputError.of(dirname(file), `this is not a tutti data folder: it has no ${identityFile}`, remedy);
   }
 }
 
 async function lock(folder: string): Promise<() => Promise<void>> {
   const result = await lockFolder(folder);
   if ('release' in result) return result.release;
-  throw InputError.of(folder, `is in use by process ${result.holderPid}`, 'stop that process first');
+  throw InputError.of(folder, `this folder is in use by process ${result.holderPid}`, 'stop that process first');
 }
 
 export async function writeSynced(path: string, content: string | Uint8Array): Promise<void> {

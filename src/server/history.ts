@@ -33,7 +33,10 @@ export class HistoryFile {
     }
   }
 
-  /** The observer of one process. A send (`broadcast`) has only the message's id; `sent` supplies the body. */
+  /**
+   * Returns an observer that records the events of `node`. A `broadcast` event has only the message's id, so `sent` is
+   * called to look up the message.
+   */
   observer(node: string, sent?: (messageId: string) => Message): Partial<Observer> {
     const joinedRooms = new Set<RoomId>();
     const delivered: Observer['delivered'] = (room, position, message) =>
@@ -45,7 +48,8 @@ export class HistoryFile {
       outcome: (_room, message, event, reason) => {
         if (event !== 'unknown') this.write({ event, message, reason });
       },
-      // After a restart or a snapshot, a replica continues at another position. The history records that as a new join.
+      // After a restart or a snapshot, a replica may resume at another position in the room. So the history records it
+      // as joining the room again.
       restored: (room) => joinedRooms.delete(room),
       applied: (room, position, message) => {
         if (!joinedRooms.has(room)) this.write({ event: 'joined', node, room });

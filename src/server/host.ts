@@ -18,10 +18,10 @@ export interface HostOptions<Packet extends AnyPacket> {
   readonly observers: readonly Partial<Observer>[];
 }
 
-/** `setTimeout` fires at once for longer delays. */
+/** The longest delay that `setTimeout` supports. With a longer delay, it fires at once. */
 const maxDelayMs = 2 ** 31 - 1;
 
-/** After `stop`, no timer fires. */
+/** Creates a `Host` with real clocks and timers. No timer fires after `stop` has been called. */
 export function realHost<Packet extends AnyPacket>({
   id,
   send,

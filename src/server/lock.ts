@@ -16,7 +16,7 @@ import { join } from 'node:path';
 
 export const isLockFile = (name: string): boolean => /^lock-\d+-[\da-f]+$/.test(name);
 
-/** The path of a Unix socket is limited to 104 bytes, and the socket's own name needs the rest. */
+/** The longest folder path to use directly. A Unix socket's path is limited to 104 bytes, including its file name. */
 const maxFolderBytes = 80;
 
 export type Lock = { readonly release: () => Promise<void> } | { readonly holderPid: number };
@@ -53,7 +53,7 @@ async function isHeld(path: string): Promise<boolean> {
     await once(socket, 'connect');
     return true;
   } catch (error) {
-    // Other errors, such as a full backlog, do not show that the holder is dead.
+    // Only these two errors prove that the lock holder is dead. Others, such as a full backlog, count as alive.
     return !['ECONNREFUSED', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? '');
   } finally {
     socket.destroy();

@@ -2,7 +2,10 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Observer } from '../contract/index.ts';
 
-/** At most one warning per topic in this time, so that bad input cannot flood the log. The metrics count every case. */
+/**
+ * At most one warning per topic is logged in this interval, so that bad input cannot flood the log. The metrics still
+ * count every occurrence.
+ */
 const warningIntervalMs = 10_000;
 
 /** Rare events that an operator should see in the log, if a protocol reports them. */

@@ -16,7 +16,7 @@ import { Monitor } from './monitor.ts';
 import { type OnPacket, Peers } from './peers.ts';
 
 export interface ServeOptions {
-  /** Allows addresses beyond loopback without TLS. */
+  /** Allows addresses other than loopback even if TLS is not configured. */
   readonly isInsecure?: boolean | undefined;
   /** Listens on this host instead of the configured ones, for example in a container. */
   readonly bind?: string | undefined;
@@ -132,7 +132,7 @@ function checkEncryption({ tls, servers, errorAt }: Cluster, self: Server, { isI
   if (tls !== undefined || isInsecure) return;
   const isExposed = (host?: string) => host !== undefined && !/^(localhost|::1|127(\.\d+){3})$/.test(host);
   const problem = [
-    'is not loopback, and there is no TLS',
+    'is not a loopback address, and TLS is not configured',
     'add tls: { cert, key }, or pass --insecure in a network that you trust',
   ] as const;
   if (isExposed(bind)) throw InputError.of('--bind', `${bind} ${problem[0]}`, problem[1]);

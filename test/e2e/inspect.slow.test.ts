@@ -88,7 +88,7 @@ async function startDebugging(files: Readonly<Record<string, string>>, ...names:
   const client = await attach(command.address);
   const expectRecordedRun = async () => {
     const { code, out, err } = await command.ended;
-    expect(err).toContain(`the debugged run has the recorded digest, ${project.digest}`);
+    expect(err).toContain(`the debugged run matches the recording: both have the digest ${project.digest}`);
     expect(out).toBe((await tutti(project.folder, ['replay', project.file])).out);
     expect(code).toBe(1);
   };
@@ -177,7 +177,10 @@ describe('programs', () => {
     client.detach();
     await expectRecordedRun();
     const result = await tutti(folder, ['replay', file, '--inspect', 'idle']);
-    expect(result).toMatchObject({ code: 2, err: expect.stringContaining('only one with run: can be debugged') });
+    expect(result).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('only programs started with run: can be debugged'),
+    });
   });
 
   it('end at Ctrl-C during a pause', async () => {

@@ -83,7 +83,7 @@ describeLinux('replay --exec', [], () => {
     [['no-such-tool'], /db has no command "no-such-tool"/],
     [[], /expected a node and a command/],
     [['sleep 1000'], /does not end within 30s/],
-    [['kill 2; sleep 1'], /the program of db has ended before the command: SIGTERM/],
+    [['kill 2; sleep 1'], /the program of db ended before the command could finish: SIGTERM/],
   ])('rejects %j', async (words, message) => {
     const result = await database().replay('--exec', 'db', ...words);
     expect(result).toEqual({ code: 2, out: '', err: expect.stringMatching(message) });

@@ -73,7 +73,7 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
       ...files,
     });
     const { out } = await tutti(root, ['init', '--client', 'polling', ...options], { environment });
-    expect(out).toMatch(/The application is chat.*chat:8065.*Question: Do messages depend on client\?/s);
+    expect(out).toMatch(/The application is chat.*chat:8065.*Question: Does message delivery depend on client\?/s);
     const file = join(root, 'tutti/tutti.yaml');
     writeFileSync(
       file,

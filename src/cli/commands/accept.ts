@@ -22,7 +22,10 @@ import type { Terminal } from '../terminal.ts';
 
 const acceptOptions = {
   reason: { value: 'text', help: 'why the findings are acceptable, or their ticket (required)' },
-  set: { ...setOption, help: 'the --set values of the search, if the findings need them (repeatable)' },
+  set: {
+    ...setOption,
+    help: 'repeat a --set value that you gave to explore, if the findings occur only with it (repeatable)',
+  },
 } as const;
 
 export const acceptCommand = defineCommand({
@@ -68,7 +71,9 @@ interface Addition {
   readonly entry: KnownFinding;
 }
 
-/** Returns the lines that report the changes. */
+/**
+ * Adds the entries to the `known` sections of the scenario files. Returns lines that describe the changes to the user.
+ */
 function writeEntries(additions: readonly Addition[]): readonly string[] {
   const editedTexts = new Map<string, string>();
   const lines: string[] = [];
@@ -88,8 +93,8 @@ function isOneLine(text: string): boolean {
 }
 
 /**
- * Drops the files that only record a process exit that the injected fault allows. A search writes them to the same
- * folder as real failures, so a glob matches both.
+ * Filters out files that record only an allowed process exit, such as a server that exits on an injected disk error. A
+ * search writes these files to the same folder as real failures, so a shell glob matches both.
  * @throws InputError if no file remains.
  */
 function withoutAllowedExits(all: readonly { readonly file: string; readonly failure: Failure }[]) {
@@ -97,7 +102,7 @@ function withoutAllowedExits(all: readonly { readonly file: string; readonly fai
   if (findings.length > 0) return findings;
   throw InputError.of(
     itemAt(all, 0).file,
-    'records a process exit that the injected fault allows, so there is nothing to accept',
+    'this file records only a process exit that is allowed after the injected fault, so there is nothing to accept',
     'leave this file out',
   );
 }
@@ -108,10 +113,14 @@ function readAcceptable(file: string): Failure {
   if (!('schedule' in failure)) throw new InputError([failure]);
   if (failure.expect === 'passed') {
     const remedy = 'to accept this bug, delete the regression file, run tutti explore, and accept the new failure file';
-    throw InputError.of(file, 'is a regression test, and `known` does not apply to regression tests', remedy);
+    throw InputError.of(file, 'this file is a regression test, and `known` does not apply to regression tests', remedy);
   }
   if (!isOneLine(Object.values(failure.violation.key).join()))
-    throw InputError.of(file, 'the key of its finding is not one line of text', 'use the file as tutti wrote it');
+    throw InputError.of(
+      file,
+      'the finding key in this file is not a single line of text',
+      'use the file as tutti wrote it',
+    );
   return failure;
 }
 
@@ -123,11 +132,19 @@ function writableScenarioOf(failure: Failure, file: string): string {
   const scenarioFile = findScenarioFile(failure, file);
   if (scenarioFile === undefined || !isUsersFile(scenarioFile)) {
     const message = `its scenario ${JSON.stringify(failure.scenarioFile)} is not a file of your project`;
-    throw InputError.of(file, message, 'run tutti in the project of the failure, or explore your own scenario again');
+    throw InputError.of(
+      file,
+      message,
+      'run tutti in the project where the failure was found, or run tutti explore on your own scenario',
+    );
   }
   if (isProtocolModule(scenarioFile)) {
     const remedy = 'write a scenario with this `protocol` and `chaos: everything`, and explore it';
-    throw InputError.of(scenarioFile, 'is a protocol, and only a scenario has known findings', remedy);
+    throw InputError.of(
+      scenarioFile,
+      'this file is a protocol, but known findings can be listed only in a scenario file',
+      remedy,
+    );
   }
   return scenarioFile;
 }
@@ -135,7 +152,8 @@ function writableScenarioOf(failure: Failure, file: string): string {
 /** @throws InputError if the file is not valid UTF-8, because writing the text back would then corrupt it. */
 function readScenario(file: string): string {
   const text = readText(file);
-  if (text.includes('\uFFFD')) throw InputError.of(file, 'has bytes that are not UTF-8', 'save the file as UTF-8');
+  if (text.includes('\uFFFD'))
+    throw InputError.of(file, 'this file has bytes that are not UTF-8', 'save the file as UTF-8');
   return text;
 }
 

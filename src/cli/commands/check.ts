@@ -20,8 +20,14 @@ const checkOptions = {
   },
   to: { value: 'receivers', help: 'members (default), subscribed, connected (pub/sub) or one (a work queue)' },
   persisted: { value: 'true|false', help: 'whether messages survive restarts of servers (default: true)' },
-  history: { value: 'extent', help: 'what a final read returns: all, the newest (100), the recent (1d) or none' },
-  latency: { value: 'duration', help: 'the longest time from sending to delivery; lines need a `time`' },
+  history: {
+    value: 'extent',
+    help: 'which messages a final read must return: all, none, the newest N (such as 100), or those up to an age (such as 1d)',
+  },
+  latency: {
+    value: 'duration',
+    help: 'the longest allowed time from sending to delivery; the log lines need a `time` field',
+  },
   healWithin: { value: 'duration', help: 'the time to recover from each fault (default: 3m)' },
   complete: { help: 'assume that the log records every broadcast, join and fault' },
   unfinished: { help: 'do not require delivery of messages that are in flight when the log begins or ends' },

@@ -35,7 +35,7 @@ const compareOptions = {
   seeds: {
     short: 'n',
     value: 'count',
-    help: `random runs for each protocol and model (default: ${defaultSeeds})`,
+    help: `number of random runs for each protocol and fault model (default: ${defaultSeeds})`,
   },
   seed: { short: 's', value: 'seed', help: 'the first seed (default: 1)' },
   set: { ...setOption, help: 'change the scenarios, for example --set topology.clients=9 (repeatable)' },

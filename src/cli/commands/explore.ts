@@ -124,7 +124,7 @@ export async function exploreScenarios(
   // Check the output folder now, so that the command does not fail after hours of searching.
   if (request.out !== undefined) output.requireWritable();
   if (plan.scenarios.every(({ prepared }) => !prepared.system.cost.needsCodeCache)) setV8Flags();
-  // Without workers the runs block this thread.
+  // Without worker threads, the runs block the main thread, so an ordinary signal listener would not see Ctrl-C.
   const inMainThread = settings.workers === 0 ? await watchInterruptsDuringRuns() : undefined;
   const interrupts = inMainThread ?? watchInterrupts(stopSignals);
   const deadline = new Deadline().within(settings.forMs);
@@ -148,7 +148,8 @@ export async function exploreScenarios(
         ...watchFailures(output, terminal, json),
         onPlan: (results) => {
           const { entries, jobCount } = results;
-          // If the search has only a time limit, it has no total, so the progress bar counts the smoke tests.
+          // A search with only a time limit has no fixed number of runs. Its progress bar then counts only the smoke
+          // tests.
           const due = entries.filter(({ job, stage }) => (jobCount === undefined ? stage === 'smoke' : job < jobCount));
           progress.setPlan({ ...results, entries: due.filter(({ job }) => job === 0 || isInShard(job, shard)) });
         },

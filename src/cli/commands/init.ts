@@ -135,7 +135,7 @@ function programStart(folder: string): Start {
       copy('server.mjs', 'examples/node/http-chat/server.mjs', 'a chat server: replace it with your own service'),
       copy('client.mjs', 'clients/sse.mjs', 'a person who uses it'),
     ],
-    next: `Run it, and see which message somebody misses:\n  npx tutti run ${shellQuoted(path)}`,
+    next: `Run the scenario, and see which message a client misses:\n  npx tutti run ${shellQuoted(path)}`,
   };
 }
 
@@ -175,7 +175,10 @@ export const initCommand = defineCommand({
     }
     const projectFolders = compose === undefined ? [] : ['.', ...[compose].flat().map((path) => dirname(path))];
     const folder = projectFolders.some((each) => relative(given, each) === '') ? join(given, 'tutti') : given;
-    let start: Start = { templates: [], next: 'Commit it, with your lock file and the archive of tutti.' };
+    let start: Start = {
+      templates: [],
+      next: 'Commit the workflow, together with your lock file and the package archive of tutti.',
+    };
     if (ci === undefined || !exists(join(folder, 'tutti.yaml'))) {
       if (compose) start = await composeStart(compose, folder, { service, client }, terminal);
       else if (isPage) start = pageStart(folder);
@@ -211,7 +214,7 @@ function preparationOf(client: string | undefined, folder: string): string | und
 function writeTemplates(files: readonly Template[], { colors, print }: Terminal): void {
   const existing = files.filter(({ path }) => exists(path));
   if (existing.length > 0) {
-    const remedy = 'delete it; or, for a new scenario, repeat the command with the name of a new folder at its end';
+    const remedy = 'delete the file, or write a new scenario to another folder: tutti init FOLDER';
     throw new InputError(
       existing.map(({ path }) =>
         usageError(path, 'this file exists already, and init does not overwrite files', remedy),

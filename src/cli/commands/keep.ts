@@ -52,8 +52,8 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
   const { file, failure, prepared } = opened;
   terminal.progress(`${file}  replaying`);
   const recorded = withErrorsInFile(opened, () => replay(failure, prepared));
-  // A run that passes only because the environment has changed proves no fix. The regression file does not record the
-  // environment, so compare with the original failure file.
+  // If the replay passes although only the environment has changed, that does not prove a fix. To detect this case,
+  // compare with the original failure file, because a regression file does not record the environment.
   const changes = changesSinceRecording(opened.original, prepared);
   const hasOtherPrograms = changes.changedScenario?.sections.some((name) => name === 'programs' || name === 'compose');
   const isUnfixed = changes.isOnlyEnvironment && !hasOtherPrograms;
@@ -75,7 +75,8 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
     const kept = isInRegressionFolder(file)
       ? file
       : join(folder, availableFileName(folder, basename(file).replace(/(\.json)?$/, '.json'), regression));
-    // A regression file is a source file of the project. So, unlike the files in `failures`, it gets no output marker.
+    // Do not mark this path as tutti's output, as is done for `failures`: a regression file is part of the project's
+    // source.
     createFolder(dirname(kept));
     writeAtomically(kept, [failureText(regression)]);
     next = `kept as ${kept}: commit it; it runs with ${commandLine({ command: 'explore', file: scenarioFile ?? 'scenarios' })}`;

@@ -45,7 +45,7 @@ export const listCommand = defineCommand({
     { syntax: '<kind>', help: listKinds.join(' | ') },
     {
       syntax: '[scope...]',
-      help: `for keys: programs or protocols; for scenarios: their folders (default: ${defaultScenariosHelp})`,
+      help: `after "keys": either programs or protocols; after "scenarios": the folders to search (default: ${defaultScenariosHelp})`,
     },
   ],
   options: listOptions,
@@ -166,7 +166,8 @@ function protocolItem(protocol: Protocol): Item {
     details: [
       ['claims', guaranteesText(completeGuarantees(protocol.guarantees ?? {}))],
       ['model', modelText({ model: completeModel({}, protocol.model), protocol: name })],
-      // Every protocol reports `broadcast`, `outcome` and `delivered`, so it does not declare them.
+      // Every protocol reports the events `broadcast`, `outcome` and `delivered`, so they are not in its `observes`
+      // list.
       ...about('observes', ['broadcast', 'outcome', 'delivered', ...observes]),
       ...Object.entries(commands).flatMap(([role, words]) => about(`${role} commands`, words.map(commandName))),
       ...about('sometimes', sometimes),

@@ -98,9 +98,9 @@ function readShard(file: string): ExplorationResults | ScenarioError {
 const wrongTypeCodes = ['invalid_type', 'invalid_value', 'invalid_union'];
 
 /**
- * Validates results that were read from shard files, and returns the problem, if any. It builds all reports without
- * writing them, and checks the JSON report against its schema, so the results need no schema of their own. Intact
- * results pass, because the machine that wrote the shard built its report from the same data.
+ * Checks that results read from shard files are well-formed, and returns the problem, if any. The results have no
+ * schema. Instead, this function builds all reports from them in memory, and validates the JSON report. Undamaged
+ * results always pass, because the machine that wrote the shard built its own report from the same data.
  */
 function whyNotReportable(results: ExplorationResults): string | undefined {
   const out = defaultFolder;

@@ -18,7 +18,10 @@ export const planCommand = defineCommand({
   arguments: [{ syntax: '[file]', help: 'a scenario with the key chaos', default: 'tutti.yaml' }],
   options: {
     list: { value: 'name', help: 'list the tests that --test NAME selects, such as smoke or crashes' },
-    print: { value: 'name', help: 'print this test as a scenario; save it beside the file' },
+    print: {
+      value: 'name',
+      help: 'print this test as a scenario, which you can save in the same folder as the original scenario',
+    },
     json: jsonOption,
     ...scenarioOptions,
   },

@@ -75,8 +75,9 @@ function openSetup(given: string, request: PlayRequest): { prepared: PreparedSce
 }
 
 /**
- * Opens `SCENARIO:SEED`. It does not use `openRun`, which would start a scenario's programs to generate the run, and
- * would stop at the first finding where `tutti run` may continue.
+ * Opens the run that an argument `SCENARIO:SEED` names. `openRun` is not used, for two reasons:
+ * - It would start the scenario's programs to generate the run.
+ * - It would stop at the first finding, even where `tutti run` continues.
  */
 function openSeed(given: string, request: PlayRequest) {
   const { prepared, seed } = prepareSeed(given, request);

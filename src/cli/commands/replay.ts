@@ -158,7 +158,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     const { colors } = terminal;
     const next =
       recordedAgain &&
-      `test a fix with the run of this environment: ${commandLine({ command: 'replay', file: recordedAgain })}`;
+      `to test a fix, replay the failure as it was recorded again in this environment: ${commandLine({ command: 'replay', file: recordedAgain })}`;
     terminal.print(
       replayText(result, {
         colors,

@@ -52,13 +52,13 @@ interface RunOutcome {
   readonly screens: Map<string, Markup>;
   /** Errors from writing trace files and pictures. */
   readonly errors: ScenarioError[];
-  /** The virtual time at which an interrupt ended a run. */
+  /** The virtual time that the current run had reached when the user interrupted it. */
   reachedUs: number;
 }
 
 /**
- * Runs every scenario with every seed, one after another in this thread. If a scenario is marked `large`, `rerun` may
- * run the command in a new process with more heap, and its exit code is returned.
+ * Runs every scenario with every seed, one after another in this thread, and returns the exit code. If a scenario is
+ * marked `large`, `rerun` may instead run the whole command in a new process with more heap.
  */
 export async function runScenarios(
   files: readonly string[],
@@ -158,7 +158,7 @@ function runScenario(
     // comes sooner. `tutti accept` makes these runs when it needs them.
     testsFaults: runs.length > 1,
     buildsTimelines: true,
-    // Check determinism with the smallest possible sample, which repeats only the first run.
+    // The determinism check repeats a sample of the runs. The lowest rate, 1 per million, repeats only the first run.
     selfCheckPpm: runs.length > 1 ? 1 : 0,
     // No timeout, so that the user can examine a seed that timed out in `tutti explore`.
     timeoutMs: Number.POSITIVE_INFINITY,

@@ -95,7 +95,8 @@ function shrinkAndReport(
     }
     return ExitCode.diverged;
   }
-  // If the given file or an earlier `-shrunk` file already holds this result, use that file and keep no second one.
+  // Avoid duplicate files: if the input file or an earlier `-shrunk` file already holds the shrunk failure, use that
+  // file.
   const out = (options.out === undefined ? fileWithSameFailure(shrunk.failure, file) : undefined) ?? target;
   if (out !== target) removeIfPossible(target);
   const problem = out === target ? tryWrite(out, failureText(shrunk.failure)) : undefined;

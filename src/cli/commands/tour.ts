@@ -46,7 +46,7 @@ topology: { rooms: [general] }
 chaos: [disconnects, crashes, power-loss]
 `;
 
-/** The tests that the tour selects. The first run of the test plan covers four more. */
+/** The tests that the tour selects from the test plan. The initial profiling run executes four more tests. */
 const tests = ['loses-power/server', 'loses-power-when-idle/server'];
 
 const largeRoom: ScenarioData = {
@@ -74,7 +74,7 @@ export const tourCommand = defineCommand({
 });
 
 async function showNewsfeed(terminal: Terminal): Promise<void> {
-  await showTitle('1. A gateway crashes under a gossip newsfeed, and under rooms, a chat on Raft.', terminal);
+  await showTitle('1. A gateway crashes in two systems: a gossip newsfeed, and rooms, a Raft chat.', terminal);
   for (const protocol of ['newsfeed', 'rooms']) {
     const run = simulate({ ...gatewayCrash, protocol });
     const result = run.findings[0]?.description ?? `${formatCount(run.deliveries)} deliveries checked`;

@@ -14,12 +14,12 @@ export function candidatesOf(all: Services): Services {
   const mayBeEntry = (service: ComposeService) =>
     open.includes(service) || (!isWorker(service) && (service.published.length > 0 || !isUsed(service, all)));
   const possible = all.filter((service) => mayBeEntry(service) && !onlyForwards(service, all));
-  // The first criterion in which two services differ decides.
+  // Criteria for ranking the services, most important first. A later criterion only breaks ties.
   const criteria: readonly ((service: ComposeService) => boolean | number)[] = [
     isOpen,
     (service) => !service.published.some(isStorePort),
-    // Prefer a service with back ends. One without them only serves pages, or leaves the data to another exposed
-    // service.
+    // Prefer a service that uses back ends, such as a database. A service without back ends probably only serves static
+    // pages, or leaves the data to another exposed service.
     (service) => backEndsOf(service, all).length > 0,
     ({ routes }) => routes.some(({ isDefault }) => isDefault),
     (service) => backEndsOf(service, all).length,
@@ -35,7 +35,10 @@ export function candidatesOf(all: Services): Services {
 
 const Exposure = { closed: 0, loopback: 1, public: 2 };
 
-/** Returns how widely the service is exposed, directly or through a proxy. A database or broker counts as closed. */
+/**
+ * Returns how widely the service is reachable from outside, directly or through a proxy. A database or broker counts as
+ * not exposed (`closed`), even if it publishes a port.
+ */
 function exposureOf({ published, routes, definition: { ports = [] } }: ComposeService): number {
   if (routes.some(({ port }) => !isStorePort(port))) return Exposure.public;
   if (published.length === 0 || published.some(isStorePort)) return Exposure.closed;

@@ -37,7 +37,7 @@ export interface Client {
 }
 
 export interface Server extends Pick<Client, 'packages'> {
-  /** The names of its images, without registry and account. */
+  /** The names of the server's Docker images, without registry and account, such as `redis`. */
   readonly images: readonly string[];
   url(service: Endpoint): string;
   /** Whether the client takes the URLs of all members of a cluster. */
@@ -109,7 +109,7 @@ export const servers: Readonly<Record<string, Server>> = {
     url: ({ host, value }) => `mqtt://${host}:${value('listener') ?? '1883'}`,
     todo: ({ value }) =>
       value('password_file') !== undefined && value('allow_anonymous') !== 'true'
-        ? 'add USER:PASSWORD@ to SERVER, since the password file has only hashes'
+        ? 'add USER:PASSWORD@ to the URL in SERVER; tutti cannot get the password from the hashed password file'
         : undefined,
     guarantees: '{ to: subscribed, delivery: at-least-once, order: per-sender }',
     chaos: except('crashes', 'power-loss', 'posix-power-loss', 'disk-errors'),

@@ -76,7 +76,7 @@ export async function composeStart(
 }
 
 function needQuestion(services: string): string {
-  return `Do messages depend on ${services}? The compose file does not show it.`;
+  return `Does message delivery depend on ${services}? tutti cannot tell from the compose file.`;
 }
 
 function translated(compose: ComposeFiles, leftOut: readonly string[]): Translation {

@@ -44,7 +44,7 @@ function configsAt(path: string, depth = 2): readonly string[] {
     );
     return entries.slice(0, maxEntries).flatMap(({ name }) => configsAt(join(path, name), depth - 1));
   } catch {
-    // The path may be missing, or a data folder of another user.
+    // Ignore a path that cannot be read: it may be missing, or be a data folder that another user owns.
     return [];
   }
 }

@@ -10,7 +10,9 @@ interface HostAddress {
 
 /** The registered ports of databases, caches and brokers. */
 const storePorts = [1433, 1521, 1883, 2181, 2379, 3306, 4222, 5432, 5672, 6379, 9042, 9092, 11211, 26379, 27017];
-/** FTP, SSH, mail, DNS, STUN, XMPP, IRC, MQTT with TLS, debuggers and gRPC. */
+/**
+ * Other ports that do not serve plain HTTP: FTP, SSH, mail, DNS, STUN, XMPP, IRC, MQTT with TLS, debuggers and gRPC.
+ */
 const otherPorts = [
   21, 22, 25, 110, 143, 465, 587, 993, 995, 1025, 53, 3478, 5349, 5222, 5223, 5269, 6667, 6697, 8883, 5005, 9229, 50051,
 ];
@@ -24,9 +26,9 @@ export function isStorePort(port: number | undefined): boolean {
 }
 
 /**
- * Returns the likely HTTP ports of a service, best first. They come from the first source in `sourcesOf` that yields a
- * port, and ports that a second source confirms come first. A TLS port is the last choice, because the client would
- * need the certificate and its domain.
+ * Returns the likely HTTP ports of a service, best first. `sourcesOf` lists the places that may name a port, and the
+ * first place that names any is used. Ports that a second place also names rank higher. A TLS port ranks last, because
+ * the client would need the certificate and its domain.
  */
 export function httpPortsOf(service: ComposeService): readonly number[] {
   // A port that is also published for UDP carries audio, video or DNS. The exception is 443, for HTTP/3.

@@ -44,7 +44,10 @@ const lockFiles = {
 const settingsFiles = { 'pnpm-workspace.yaml': 'pnpm', '.yarnrc.yml': 'yarn' };
 const pnpmForOldLockFile: Readonly<Record<string, string>> = { 5: '7', 6: '8' };
 
-/** The files that actions/setup-node reads, besides `package.json`. */
+/**
+ * The files from which actions/setup-node reads the Node version, besides `package.json`, each with a regex for the
+ * version.
+ */
 const versionFiles = {
   '.nvmrc': /^v?([^\s#]+)/m,
   '.node-version': /^v?([^\s#]+)/m,

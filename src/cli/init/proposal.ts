@@ -136,7 +136,9 @@ function serverConnection(name: string, target: ComposeService, all: Services): 
   const names = targets.map((each) => each.name).join(', ');
   const application = candidatesOf(all).find((service) => serverOf(service) === undefined);
   const bypasses = application !== undefined && application !== target;
-  const task = isKnown ? todo?.(endpointOf(target)) : `check SERVER, since tutti does not know ${names} as ${name}`;
+  const task = isKnown
+    ? todo?.(endpointOf(target))
+    : `check the URL in SERVER, because tutti does not recognize ${names} as a ${name} server`;
   const state = bypasses ? `which bypasses ${application.name}` : isKnown ? 'complete' : 'to check';
   return {
     targets,
@@ -149,7 +151,7 @@ function serverConnection(name: string, target: ComposeService, all: Services): 
     explanation: [
       bypasses
         ? `The client talks to ${names} directly, so no message passes through ${application.name}.`
-        : `The client talks to ${names} as a server of ${name}. No application was found in front of it.`,
+        : `The client talks to ${names} as a ${name} server. No application was found in front of it.`,
     ],
   };
 }
@@ -159,7 +161,8 @@ function skeletonConnection(name: string, target: ComposeService, entry: Compose
   const [port, ...otherPorts] = httpPortsOf(entry);
   const hasTls = port !== undefined && isTlsPort(port);
   const isPage = client === pageSkeleton;
-  // The scripts of a page, its cookies and the server's CORS rules expect the address that a real browser uses.
+  // For a browser client, use the address published on the host. The page's scripts, its cookies and the server's CORS
+  // rules expect that address.
   const published = isPage ? hostAddressesOf(entry).find((each) => each.port === port)?.address : undefined;
   const url = `${hasTls ? 'https' : 'http'}://${published ?? `${entry.name}:${port ?? 80}`}`;
   const behind = all.flatMap((service) => servers[serverOf(service) ?? ''] ?? []);

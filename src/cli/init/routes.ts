@@ -23,7 +23,7 @@ const blockWithPath = /^\s*(?:location|handle|handle_path|route)\s+(?:[=~^*]+\s+
 
 export function forwardsIn(lines: readonly string[]): readonly Forward[] {
   const forwards: Forward[] = [];
-  /** The path of each open block, if it has one. */
+  /** A stack with one element per open `{` block: the URL path that the block handles, if it names one. */
   const paths: (string | undefined)[] = [];
   for (const [index, line] of lines.entries()) {
     for (const _ of line.matchAll(/\{/g)) paths.push(blockWithPath.exec(line)?.[1]);
@@ -36,7 +36,8 @@ export function forwardsIn(lines: readonly string[]): readonly Forward[] {
         lines: [...blockAt(index, lines), ...definitionOf(rest, lines)],
       });
     }
-    // Traefik's files, and a section `listen` of HAProxy, list their servers without such a directive.
+    // Traefik's `loadBalancer` sections and HAProxy's `listen` sections list their servers without a forwarding
+    // directive.
     if (/^\s*(\[.*\.)?loadBalancer\b|^listen\s+[a-z]/i.test(line))
       forwards.push({ isDefault: true, isHttp: true, lines: blockAt(index, lines) });
     for (const _ of line.matchAll(/\}/g)) paths.pop();

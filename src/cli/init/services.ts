@@ -7,11 +7,14 @@ export interface ComposeService extends TranslatedService {
   readonly lines: readonly string[];
   /** The service's build context, or its image without the tag. Services with the same origin run the same code. */
   readonly origin: string;
-  /** The ports inside the container that it publishes for TCP. */
+  /** The container ports that this service publishes for TCP. */
   readonly published: readonly number[];
   /** The ports at which the configurations of other services address this service. */
   readonly mentioned: readonly number[];
-  /** The names of the programs that it depends on or mentions. Compose adds `links` to the dependencies. */
+  /**
+   * The names of the services that this service depends on, or mentions in its configuration. Compose treats `links` as
+   * dependencies too.
+   */
   readonly uses: readonly string[];
   /** The proxy routes to this service. A route from a label has no `proxy`, because any proxy may read the label. */
   readonly routes: readonly (Route & { readonly proxy?: string })[];

@@ -23,7 +23,10 @@ export function shippedText(path: string): string {
 
 const dayMs = 86_400_000;
 
-/** A run begins at 00:00 UTC, so tomorrow is the first date on which a certificate from today is valid. */
+/**
+ * Returns the scenario's `start-date` line, set to tomorrow. A run begins at 00:00 UTC on that date, and a certificate
+ * issued today would not yet be valid at 00:00 today.
+ */
 export function startDateLine(): string {
   const tomorrow = formatDate((Date.now() + dayMs) * 1_000);
   return `start-date: ${tomorrow}  # each run begins on this date; your certificates must be valid then`;

@@ -26,7 +26,7 @@ function toolchainOf(root: string, folder: string, { templates, prepare }: Workf
   const installations = installationsOf(folders, read);
   const managers = [...new Set(installations.flatMap(({ setUp }) => setUp ?? []))];
   const binaryRoots = folders.map((each) => `"$PWD/${portablePath(folder, each)}"`).reverse();
-  // The paths are relative, because the same commands run in the checkout of the base.
+  // Use relative paths, because the workflow runs the same commands in a second checkout, that of the base branch.
   const build = installations.map((each) => {
     const path = portablePath(folder, each.folder);
     return path === '.' ? each.install : `(cd ${path} && ${each.install})`;

@@ -41,7 +41,7 @@ export function execOnMachine(
 function requireCommands({ name, spec }: SimNode): void {
   if (spec.runsCommands) return;
   const kind = spec.program === undefined ? 'a protocol' : 'a program under `run:`';
-  throw InputError.of(flag, `${name} runs ${kind}, so its machine has no commands`, copyRemedy(name));
+  throw InputError.of(flag, `${name} runs ${kind}, so its simulated machine cannot execute commands`, copyRemedy(name));
 }
 
 function copyRemedy(name: string): string {
@@ -57,7 +57,7 @@ function errorOf(outcome: Exclude<ExecOutcome, { type: 'exited' }>, visit: Visit
       const command = JSON.stringify(words[0]);
       if (outcome.errno !== 'ENOENT')
         return InputError.of(flag, `${name} cannot execute ${command} (${outcome.errno})`);
-      const remedy = `check its name, or give its path on that machine; ${copyRemedy(name)}`;
+      const remedy = `check the command's name, or give its path on the simulated machine; ${copyRemedy(name)}`;
       return InputError.of(flag, `${name} has no command ${command}`, remedy);
     }
     case 'timeout': {
@@ -67,7 +67,7 @@ function errorOf(outcome: Exclude<ExecOutcome, { type: 'exited' }>, visit: Visit
       return InputError.of(flag, message, remedy);
     }
     case 'program-ended': {
-      const message = `the program of ${name} has ended before the command: ${outcome.reason}`;
+      const message = `the program of ${name} ended before the command could finish: ${outcome.reason}`;
       return InputError.of(flag, message, `choose another time with --until; ${copyRemedy(name)}`);
     }
     case 'limit':

@@ -21,10 +21,13 @@ import type { Terminal } from '../terminal.ts';
 import { planStopPoint } from './visit.ts';
 
 export const pageOptions = {
-  screens: { value: 'file', help: 'draw the screens of all pages in an SVG file, at the finding or at --until' },
+  screens: {
+    value: 'file',
+    help: 'save screenshots of all browser clients in an SVG file, taken at the finding or at --until',
+  },
   playwright: {
     value: 'folder',
-    help: "write a trace of each page for Playwright's viewer, from the start or from --until",
+    help: "write a trace of each browser client for Playwright's viewer, from the start or from --until",
   },
 } as const;
 
@@ -52,7 +55,8 @@ export function writeScreens(
   terminal.progress(`${given}  taking the screens`);
   const isOfFinding = until === undefined && result.findings.length > 0;
   const picture = drawScreens(options, report, isOfFinding ? undefined : stopPoint);
-  if (picture === undefined) throw InputError.of('--screens', 'the run has no page at that moment', noPageRemedy);
+  if (picture === undefined)
+    throw InputError.of('--screens', 'no browser page is open at that point of the run', noPageRemedy);
   writeAtomically(file, [picture.text]);
   terminal.print(`wrote ${file}`);
   return ExitCode.ok;
@@ -95,5 +99,5 @@ function outcomeText({ findings }: RunResult, key: FindingKey | undefined, { col
   const found = first === undefined ? 'no finding' : `this finding:\n  ${findingHeadline(first, colors).join('\n  ')}`;
   if (key === undefined) return `the traced run has ${found}`;
   if (isSameKey(first?.key, key)) return `the traced run still has ${found}`;
-  return `tracing has changed the timing, so give a later start with --until. The traced run has ${first ? 'only ' : ''}${found}`;
+  return `tracing changed the timing of the run; use --until to start tracing later. The traced run has ${first ? 'only ' : ''}${found}`;
 }

@@ -1,6 +1,6 @@
 /**
- * Finds the run, the node and the stop point for `replay --exec`, `--copy` and `--screens`. It first executes the run
- * to its end, because after a code change the violation and the end may be at other events than recorded.
+ * Finds the run, the node and the point at which to stop the run, for `replay --exec`, `--copy` and `--screens`. The
+ * run is first executed to its end, because a code change may have moved the violation or the end of the run.
  */
 import { InputError } from '../../api/inputs.ts';
 import { defined } from '../../base/assert.ts';
@@ -46,7 +46,7 @@ interface Target {
   readonly name: string;
   /** Where to stop the run. Default: at the violation, or else at the end of the run. */
   readonly until: StopPoint | undefined;
-  /** Called before the first event. @throws InputError */
+  /** Validates the selected node before the run's first event. @throws InputError if the node is unsuitable. */
   readonly checkNode?: (node: SimNode) => void;
 }
 
@@ -95,7 +95,7 @@ export function planStopPoint(
   if (until !== undefined) requireWithinRun(stopPoint, details);
   const isEnd = until === undefined && violation === undefined;
   if (failure && equalEvents(failure, details) < ('event' in stopPoint ? stopPoint.event : eventsUntil)) {
-    const ending = isEnd ? '; it has no violation, so this is its end' : '';
+    const ending = isEnd ? '; the replay has no violation, so it stops at the end of the run' : '';
     terminal.log(`${differenceText(failure, prepared)}${ending}`);
   }
   return { ...finished, stopPoint };
@@ -118,7 +118,7 @@ function findNode({ nodes, participants }: Simulator, { flag, name }: Target): S
 function requireWithinRun(stopPoint: StopPoint, { events, virtualUs }: RunDetails): void {
   if ('event' in stopPoint && stopPoint.event === 0) throw InputError.of('--until', 'events count from 1');
   if ('event' in stopPoint ? stopPoint.event <= events : stopPoint.atUs <= virtualUs) return;
-  const message = `the run ends before that, at ${formatTimestamp(virtualUs)} and event ${events}`;
+  const message = `the run ends before the requested point, at ${formatTimestamp(virtualUs)} and event ${events}`;
   throw InputError.of('--until', message, 'give an earlier time or event, or leave the option out');
 }
 

@@ -55,7 +55,8 @@ export function ActionBar({
 
 function hintOf(frame: Frame, nodes: readonly string[], hasPacket: boolean): string {
   const { links, failures } = frame.scene.model;
-  if (hasPacket) return links === 'fair-loss' ? '' : `The model's links are ${links}, and drop no packet.`;
+  if (hasPacket)
+    return links === 'fair-loss' ? '' : `Packets cannot be dropped, because the fault model has ${links} links.`;
   if (nodes.length === 0) return 'Select a node or a packet.';
   const staysDown = failures === 'crash-stop' && nodes.some((node) => hasOutage(frame, node, 'down'));
   return staysDown ? 'In this model, no node restarts.' : 'Shift+click adds a node.';

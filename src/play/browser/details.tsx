@@ -22,7 +22,7 @@ interface ListProps {
 }
 
 export function ActionList({ runs, actions, onAction }: ListProps) {
-  // A fault that both runs have gets one switch.
+  // If two runs are shown side by side and have the same fault, show only one checkbox for it.
   const switches = new Map(runs.flatMap((run) => run.switches ?? []).map((each) => [each.label, each]));
   const toggle = ({ label, isOn }: FaultSwitch) => {
     const chosen = runs.map((run) => run.switches?.filter((each) => each.label === label) ?? []);

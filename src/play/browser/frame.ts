@@ -3,8 +3,8 @@ import { itemAt } from '../../base/lists.ts';
 import { type Flight, hasHappened, type Instant, type Outage, type Scene } from '../scene.ts';
 
 /**
- * The playback position. All runs share `atUs`. If several diagram rows of a run have that time, `step` selects one of
- * them; the default is the last.
+ * The playback position. `atUs` is the virtual time, which is the same for all runs on the page. If several events of a
+ * run happen at that time, `step` selects the diagram row of one of them; the default is the last.
  */
 export interface Cursor {
   readonly atUs: number;

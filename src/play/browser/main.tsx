@@ -27,7 +27,7 @@ function stateOfLink({ setups }: PageData): PageState {
     };
   const setup = setups.find(({ name }) => name === link.setup);
   if (setup !== undefined) return { setup, actions: link.actions };
-  return { ...start, problem: `The link belongs to another page: this one has no "${link.setup}".` };
+  return { ...start, problem: `The link was made for another page: this page has no protocol "${link.setup}".` };
 }
 
 function Page({ data }: { readonly data: PageData }) {
@@ -36,7 +36,10 @@ function Page({ data }: { readonly data: PageData }) {
   useLayoutEffect(() => addEventListener('hashchange', () => setState(stateOfLink(data))), []);
   const show = (next: PageState) => {
     if (next.actions.length > maxActions)
-      return setState({ ...state, problem: `The limit is ${maxActions} actions. Save the run, and play that file.` });
+      return setState({
+        ...state,
+        problem: `The limit is ${maxActions} actions. To continue, save the run and open the file with tutti play.`,
+      });
     // Choosing another protocol adds a history entry, so that Back restores the previous protocol with its actions.
     const method = next.setup === setup ? 'replaceState' : 'pushState';
     history[method](null, '', fragmentOf({ setup: next.setup.name, actions: [...next.actions] }));

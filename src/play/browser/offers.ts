@@ -104,7 +104,7 @@ export function packetOffers(frames: Frames, flight: Flight): readonly Offer[] {
   const decide = (what: 'loss' | 'latency', value: number): Edit[] => [
     { kind: 'decide', decision: { about: 'packet', ...packet, what }, value },
   ];
-  const crashHelp = 'Goes back to this send. The rest of the fan-out never happens.';
+  const crashHelp = 'Rewinds to this send and crashes the sender, so its remaining packets are never sent.';
   const crash: Edit = { kind: 'crash', atUs, nodes: [packet.from], after: sendName };
   return [
     offer('Drop', 'drop', 'The network loses this packet.', mayDrop ? decide('loss', 1) : []),

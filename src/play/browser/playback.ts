@@ -22,7 +22,7 @@ export const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
 /** The wall time that a packet with the median latency takes to cross the picture. */
 const flightMs = 500;
-/** While only heartbeats travel, time passes this much faster. */
+/** Playback speeds up by this factor while only heartbeat packets are in flight. */
 const idleFactor = 4;
 /** The maximum total wall time for playing idle periods, during the fault-injection phase and during the recovery. */
 const maxIdleMs = { chaos: 15_000, recovery: 3_000 };

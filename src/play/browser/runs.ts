@@ -9,16 +9,22 @@ import type { Action, Edit } from '../actions.ts';
 import type { FaultSwitch, PageData, Picture, Scene, Setup, WorkerReply, WorkerRequest } from '../scene.ts';
 
 export interface RunState {
-  /** `running`: `scene` is still from the previous run. `explaining`: `scene` is new, except for its diagram. */
+  /**
+   * While `running`, `scene` still shows the previous run. While `explaining`, `scene` shows the new run, but its
+   * diagram is not ready yet.
+   */
   readonly stage: 'running' | 'explaining' | 'done';
-  /** Undefined after an error. */
+  /** The data for drawing the run. Undefined after an error. */
   readonly scene?: Scene;
   readonly error?: string;
   readonly saved?: SavedRun;
   readonly switches?: readonly FaultSwitch[];
 }
 
-/** The watchdog counts ticks, so that a suspended machine does not look like an endless handler. */
+/**
+ * The watchdog counts timer ticks instead of elapsed time, so that a suspended machine is not mistaken for a handler
+ * that hangs.
+ */
 const tickMs = 250;
 /** The timeout while no protocol code runs: during the worker's startup, and while it builds the diagram. */
 const ownWorkMs = 60_000;
@@ -77,7 +83,7 @@ class RunWorker {
         const { digest } = this.#request.base;
         if (edits.length === 0 && reply.digest !== digest)
           this.#fail(
-            `This run differs from the one in Node, whose digest is ${digest}. Check the protocol with tutti run`,
+            `The run in this browser differs from the same run in Node (digest ${digest}). Check the protocol with tutti run`,
           );
         break;
       }
@@ -101,7 +107,9 @@ class RunWorker {
   #onTick(): void {
     this.#remainingMs -= tickMs;
     if (this.#remainingMs < 0)
-      this.#fail('A handler or a state() does not return. Save the run, and debug it with tutti replay');
+      this.#fail(
+        'A handler or the state() method of the protocol does not return. Save the run, and debug it with tutti replay',
+      );
   }
 
   #fail(error: string): void {

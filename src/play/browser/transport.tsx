@@ -1,4 +1,4 @@
-/** Play, pause and step, and the time bar of the report. */
+/** The playback controls: buttons to play, pause and step, and the same time bar as in the HTML report. */
 import { useMemo } from 'preact/hooks';
 import type { RowSelection } from '../../report/pictures/browser/selection.ts';
 import { TimeBar } from '../../report/pictures/browser/time-bar.tsx';

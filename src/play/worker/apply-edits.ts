@@ -19,14 +19,18 @@ import type { FaultSwitch } from '../scene.ts';
 type FaultEdit = Extract<Edit, { nodes: unknown }>;
 
 export interface EditedRun {
-  /** The edited run. It has no digest, because it has not been executed yet. */
+  /**
+   * The run with the user's edits applied. It has no digest (the hash of its events), because it has not been executed
+   * yet.
+   */
   readonly saved: SavedRun;
   readonly scenario: Scenario;
   readonly switches: readonly FaultSwitch[];
 }
 
 /**
- * `others` are other protocols whose names the scenario may use. @throws Error if the edits are invalid for the run.
+ * Applies the user's edits to the saved run `base`. `others` are further protocols whose names the scenario may use.
+ * @throws Error if the edits are invalid for the run.
  */
 export function applyEdits(
   base: SavedRun,
@@ -36,7 +40,7 @@ export function applyEdits(
 ): EditedRun {
   const healUs = defined(base.schedule.healAtUs, 'the time of the heal');
   if (edits.some((edit) => 'atUs' in edit && edit.atUs >= healUs))
-    throw new Error(`An action comes after ${formatTime(healUs)}, when all faults end`);
+    throw new Error(`Actions must happen before ${formatTime(healUs)}, when all faults end`);
   const faultEdits = edits.filter((edit) => 'nodes' in edit);
   const data = edits.length === 0 ? base.scenario : withRules(base.scenario, faultEdits, protocol, healUs);
   const names = knownNamesOf([...others, protocol]);

@@ -1,6 +1,6 @@
 /**
- * Matches each packet in a trace with the id that its loss and latency decisions use, so that the user can drop or
- * delay exactly that packet.
+ * Finds the id of each packet in a trace. The simulator's loss and latency decisions are keyed by that id, so the page
+ * needs it to drop or delay exactly the packet that the user selects.
  */
 import { itemAt } from '../../base/lists.ts';
 import { HopGraph } from '../../explain/graph/hop-graph.ts';

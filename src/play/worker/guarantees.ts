@@ -27,8 +27,8 @@ export function guaranteesOf(run: FinishedRun): readonly GuaranteeStatus[] {
 }
 
 /**
- * Returns the first finding that violates the guarantee. That may be a finding listed under another guarantee, because
- * one finding can cover the failed checks of several.
+ * Returns the first finding that violates the guarantee `name`. One finding can violate several guarantees but is filed
+ * under only one, so the result may be filed under another guarantee.
  */
 function firstFindingOf(name: Name, { findings, failedChecks }: RunResult): Finding | undefined {
   const inOrder = findings.toSorted((one, other) => one.event - other.event);
@@ -63,7 +63,7 @@ function gapOf(name: Name, { result, details }: FinishedRun): string | undefined
   if (!details.isFinished || isBroken) return 'inconclusive: unfinished run';
   if (isOpen) return 'inconclusive';
   if (result.outsideModel.length > 0) return 'outside the model';
-  // The checker attributes a lost message to only one of these two guarantees, but the other may be violated too.
+  // The checker attributes a lost message either to `all-or-nothing` or to `persisted`, but the loss may violate both.
   const forbidsLoss = name === 'all-or-nothing' || name === 'persisted';
   if (forbidsLoss && result.findings.some(({ kind }) => kind === 'lost')) return 'inconclusive after a loss';
   if (isSilent) return 'not tested: no delivery';

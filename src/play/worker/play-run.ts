@@ -27,12 +27,13 @@ import { electionsOf, outagesOf, sceneNodesOf } from './nodes.ts';
 
 const diagramLimits = { rows: Number.POSITIVE_INFINITY, nodes: drawingLimits.nodes, payloadLength: 64_000_000 };
 
-/** Twice the limit for the unedited run, because the user's actions add events. */
+/** The event limit for an edited run. It is twice that of the unedited run, because the user's actions add events. */
 const maxEvents = 2 * drawingLimits.events;
 
 /**
- * Executes the run, and reports all replies up to `picture`. Returns a function that does the slower work, and reports
- * the diagram and the explanations. @throws Error with a message for the user.
+ * Executes the edited run, and reports its results up to and including the `picture` reply. Returns a function for the
+ * slower second step, which builds and reports the diagram and the explanations.
+ * @throws Error with a message for the user.
  */
 export function playRun(
   base: SavedRun,

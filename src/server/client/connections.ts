@@ -59,7 +59,7 @@ export class Connections {
   /** The URL of each server. Empty before the first handshake. */
   readonly #urls = new Map<NodeId, string>();
   readonly #connections = new Map<string, Connection>();
-  /** The URLs that were dialled in this tick. Limits reconnects to one per tick. */
+  /** The URLs that were dialled since `#timer` last fired. Each URL is dialled at most once per timer interval. */
   readonly #dialled = new Set<string>();
   readonly #timer = setInterval(() => this.#tick(), tickMs);
   /** The URL of the last send. Its connection stays open even when idle. */

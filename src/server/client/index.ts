@@ -115,7 +115,7 @@ export async function connect(options: ConnectOptions): Promise<ChatClient> {
       },
       onWelcome(welcome) {
         if (welcome.protocol !== (protocol?.name ?? 'rooms'))
-          return fail(`the cluster runs ${welcome.protocol}: pass it as the option protocol`);
+          return fail(`the cluster runs ${welcome.protocol}: pass that protocol to connect() in the option "protocol"`);
         const unknown = Object.keys(options.after ?? {}).find((room) => !welcome.topology.rooms.includes(room));
         if (unknown !== undefined)
           return fail(`after: there is no room "${unknown}"; rooms are ${welcome.topology.rooms.join(', ')}`);
@@ -163,8 +163,8 @@ class Session implements ChatClient {
       observers: [options.observer ?? {}, this.#observer(options)],
     });
     this.#process = boot(this.#host, welcome, options);
-    // A position in `after` that came from another cluster would silently skip messages. So read each room's last
-    // position; `readReturned` closes the client if `after` is beyond it.
+    // If a position in `after` came from another cluster, the client could silently skip messages. So read each room's
+    // last position. The `readReturned` callback closes the client if `after` is beyond that position.
     for (const [readId, [room, from]] of Object.entries(options.after ?? {}).entries()) {
       if (from > 0) this.#process.perform?.({ kind: 'read', read: readId, room, from, limit: 1 });
     }
@@ -234,7 +234,9 @@ class Session implements ChatClient {
         later(() => {
           const [room, position = 0] = [...known][readId] ?? [];
           if (position > lastPosition)
-            this.fail(`${room} ends at position ${lastPosition}, so ${position} is from another cluster`);
+            this.fail(
+              `${room} ends at position ${lastPosition}, so position ${position} in the option "after" must be from another cluster`,
+            );
         }),
       truncated: (room, from, to) => later(() => onGap?.(room, from, to)),
       connected: () => later(() => onStatus?.('online')),

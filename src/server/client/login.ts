@@ -13,7 +13,8 @@ export const keepAliveMs = 3_000;
 export const maxIdBytes = 100;
 
 /**
- * The server's WebSocket close codes. A retry can succeed only after `taken`: another connection is using the token.
+ * The server's WebSocket close codes. `taken` means that another connection is using the token; it is the only code
+ * after which a retry can succeed.
  */
 export const closeCodes = { token: 4001, version: 4002, packet: 4003, taken: 4004 } as const;
 

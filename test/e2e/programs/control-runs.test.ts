@@ -77,5 +77,8 @@ it('each class has a file, parallel accepts make the search pass, and a fix is r
 
   const scenario = join(folder, 'tutti.yaml');
   writeFileSync(scenario, readFileSync(scenario, 'utf8').replace('repeats-after-restart', 'none'));
-  expect(await accept(further)).toMatchObject({ code: 2, err: expect.stringContaining('its finding is gone') });
+  expect(await accept(further)).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('the finding in this file no longer occurs'),
+  });
 });

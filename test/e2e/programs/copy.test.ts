@@ -78,8 +78,8 @@ describe('replay --copy', () => {
     [['--copy', 'main:data/sate', 'out'], /main has no data\/sate at .*data has inner, link, state/s],
     [['--copy', 'mian:data', 'out'], /no node "mian"; did you mean "main"/],
     [['--copy', 'main:data'], /expected NODE:PATH and a destination/],
-    [['--copy', 'main:data', 'out', '--until', '1h'], /the run ends before that/],
-    [['--copy', 'main:data', 'out', '--until', '99999'], /the run ends before that/],
+    [['--copy', 'main:data', 'out', '--until', '1h'], /the run ends before the requested point/],
+    [['--copy', 'main:data', 'out', '--until', '99999'], /the run ends before the requested point/],
     [['--exec', 'main', 'ls'], /under `run:`.*--copy main:/s],
   ])('rejects %j', async (words, message) => {
     expect(await writer().replay(...words)).toEqual({ code: 2, out: '', err: expect.stringMatching(message) });

@@ -45,15 +45,15 @@ it.each([
   ['# more', 'tls: { cert: none, key: none }', 10, 'cannot be read'],
   ['# more', 'tls: { cert: c.yaml, key: c.yaml }', 10, 'certificate or key cannot be used'],
   ['# more', 'tls: { cert: /dev/null, key: /dev/null }', 10, 'is empty'],
-  ['127.0.0.1:1', '127.0.0.1.example.org:1', 5, 'is not loopback'],
-  ['127.0.0.1:3', '0.0.0.0:3', 6, 'is not loopback'],
-  ['127.0.0.1:4', '"[::]:4"', 6, 'is not loopback'],
+  ['127.0.0.1:1', '127.0.0.1.example.org:1', 5, 'is not a loopback address'],
+  ['127.0.0.1:3', '0.0.0.0:3', 6, 'is not a loopback address'],
+  ['127.0.0.1:4', '"[::]:4"', 6, 'is not a loopback address'],
 ])('%s as %s is an error in line %i', async (right, wrong, line, description) => {
   await expect(start(text.replace(right, wrong))).rejects.toThrow(new RegExp(`c.yaml:${line}:\\d+: .*${description}`));
 });
 
 it('--bind goes beyond loopback only with --insecure', async () => {
-  await expect(start(text, { bind: '0.0.0.0' })).rejects.toThrow('--bind: 0.0.0.0 is not loopback');
-  await expect(start(text, { bind: '' })).rejects.toThrow('is not loopback');
+  await expect(start(text, { bind: '0.0.0.0' })).rejects.toThrow('--bind: 0.0.0.0 is not a loopback address');
+  await expect(start(text, { bind: '' })).rejects.toThrow('is not a loopback address');
   await expect(start(text, { bind: '0.0.0.0', isInsecure: true })).rejects.toThrow('is not a tutti data folder');
 });

@@ -248,7 +248,7 @@ describe('a user', () => {
     const { send, ask } = await logInEve(world.cluster);
     await ask(hello, 'page');
     for (let nth = 0; nth < count; nth++) send(packet);
-    await world.cluster.logs('eve is above limits.rate');
+    await world.cluster.logs('eve is throttled for exceeding limits.rate');
     await expectServing(world, ...texts);
   });
 

@@ -152,5 +152,5 @@ it('a protocol that throws while it checks a packet costs only the connection', 
   const statuses: string[] = [];
   await cluster.join('ann', { onStatus: (status) => statuses.push(status) });
   await until(() => expect(statuses).toEqual(['closed']));
-  await cluster.logs('the protocol throws');
+  await cluster.logs('admits() threw an error');
 });

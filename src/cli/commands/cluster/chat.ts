@@ -20,7 +20,11 @@ import { stopSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
 const chatOptions = {
   user: { value: 'name', help: 'a user of the local cluster (default: the first who is not chatting)' },
   room: { value: 'name', help: 'the room to write in (default: the first)' },
-  url: { value: 'url', isList: true, help: 'a gateway of another cluster; the token is in the variable TUTTI_TOKEN' },
+  url: {
+    value: 'url',
+    isList: true,
+    help: 'connect to this gateway instead of the local cluster; set TUTTI_TOKEN to your token',
+  },
   data: {
     value: 'folder',
     help: `the folder of the local cluster, and of the messages that you have seen (default: ${localFolder})`,
@@ -74,7 +78,7 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
     throw InputError.of(
       'tutti cluster chat',
       message,
-      request.url ? undefined : 'does the cluster run? tutti cluster serve --local starts it',
+      request.url ? undefined : 'if the cluster is not running, start it with tutti cluster serve --local',
     );
   });
   stop.signal.addEventListener('abort', () => client.close());
@@ -85,7 +89,9 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
     screen.note(`You are ${client.user}${request.url ? '' : ` (--user ${client.user})`}. ${helpOf(client)}`);
     const unacknowledgedLines = new UnacknowledgedLines(`${file}.unsent`);
     for (const line of unacknowledgedLines.takeEarlier())
-      screen.note(`${line}\n  perhaps not sent before the chat ended; type it again unless it appears`);
+      screen.note(
+        `${line}\n  this line may not have been sent before your last chat ended; type it again if it does not appear in the room`,
+      );
     const exitCode = await sendLines(client, room, { screen, stop, unacknowledgedLines });
     if (stop.signal.reason instanceof Error) throw stop.signal.reason;
     return exitCode;
@@ -176,7 +182,7 @@ async function sendLines(
 /** Prints above the line that the user is typing. */
 class Screen {
   readonly #terminal: Terminal;
-  /** Undefined without a terminal, and after the end of the input. */
+  /** The line editor. Undefined if the chat does not run in a terminal, or if the input has ended. */
   #editor: ReturnType<typeof createInterface> | undefined;
 
   constructor(terminal: Terminal) {
@@ -242,7 +248,10 @@ function readSeen(file: string) {
   return { after, recent };
 }
 
-/** Takes the first user whose folder no other chat has locked. */
+/**
+ * Picks the user for this chat: the first candidate whose folder is not locked by another chat process. Locks that
+ * folder.
+ */
 async function claimUser(request: ChatRequest) {
   const { url, users } = candidatesOf(request);
   for (const [name, token] of users) {
@@ -274,7 +283,7 @@ function candidatesOf({ url, user, data = localFolder }: ChatRequest): {
     if (!token || user !== undefined)
       throw InputError.of(
         '--url',
-        'needs a token, which also says who you are',
+        'this option needs a token, and the token determines the user',
         'set the variable TUTTI_TOKEN, and give no --user',
       );
     return { url, users: [[createHash('sha256').update(token).digest('hex').slice(0, 12), token]] };

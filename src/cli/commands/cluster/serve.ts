@@ -38,13 +38,21 @@ const serveOptions = {
   bind: { value: 'host', help: 'listen on this host instead of the configured hosts' },
   insecure: { help: 'allow addresses beyond loopback without TLS' },
   history: { value: 'file', help: 'log each message that the node applies to this file, for tutti check' },
-  mutant: { value: 'name', help: 'run a variant with a known bug; only for data that you can lose' },
+  mutant: {
+    value: 'name',
+    help: 'run a variant of the protocol with a known bug; use it only with data that you can afford to lose',
+  },
 } as const;
 
 type ServeRequest = OptionValues<typeof serveOptions>;
 
 export const serveCommand = defineCommand({
-  arguments: [{ syntax: '[config]', help: `the YAML file of the cluster; --local writes one to start from` }],
+  arguments: [
+    {
+      syntax: '[config]',
+      help: `the cluster's YAML configuration file; --local writes one that you can use as a template`,
+    },
+  ],
   options: serveOptions,
   example: 'tutti cluster serve --local',
   details: `Exit codes:
@@ -130,7 +138,7 @@ async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: s
   return defined(mutants[chosen], 'the chosen mutant').apply(protocol);
 }
 
-/** The delay before a restart: after a kill, and after an error that may be temporary, such as a full disk. */
+/** The delay before a node is restarted. `failed` applies after an error that may be temporary, such as a full disk. */
 const restartMs = { killed: 1_000, failed: 10_000 };
 
 async function serveLocal(

@@ -52,10 +52,10 @@ it.each([' ', 'a\nb', 'a\u001b[2J'])('rejects the reason %j', async (reason) => 
 });
 
 it.each<[string, Partial<Failure>]>([
-  ['its finding is gone', withKey('twice')],
+  ['the finding in this file no longer occurs', withKey('twice')],
   ['is a regression', { expect: 'passed' }],
-  ['is not one line', withKey('a\nprograms: {}')],
-  ['is not one line', withKey('a\u202eb')],
+  ['is not a single line', withKey('a\nprograms: {}')],
+  ['is not a single line', withKey('a\u202eb')],
   ['is not a file of your project', { scenarioFile: 'gone.yaml' }],
   ['is not a file of your project', { scenarioFile: 'node_modules/other/chat.yaml' }],
   ['is not a valid scenario', { scenarioFile: 'package.json' }],
@@ -72,7 +72,7 @@ it('skips the file of an allowed exit, unless it is the only one', async () => {
   expect([(await accept()).code, text().includes('an exit')]).toEqual([0, false]);
   expect(await project(exit).accept()).toMatchObject({
     code: 2,
-    err: expect.stringContaining('the injected fault allows'),
+    err: expect.stringContaining('allowed after the injected fault'),
   });
 });
 

@@ -263,7 +263,7 @@ describe('tutti run', () => {
   });
 
   it.each([
-    ['a trace of many', { trace: 'x', seeds: '2' }, 'a trace holds one run, and this command makes 2'],
+    ['a trace of many', { trace: 'x', seeds: '2' }, 'a trace can hold only one run, but this command makes 2 runs'],
     ['a trace in the file of a report', { trace: 'failures/junit.xml', reporter: ['junit'] }, '--reporter'],
     ['a trace nowhere', { trace: '/nowhere/x' }, '/nowhere/x: cannot be written: there is no such file or folder'],
     ['no such protocol', { protocol: 'chat-sever' }, 'there is no protocol "chat-sever"; did you mean "chat-server"?'],
