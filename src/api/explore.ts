@@ -33,7 +33,9 @@ export interface ExploreOptions extends LoadOptions {
    * default is the same as for `tutti explore`.
    */
   readonly seeds?: number | readonly (string | number)[] | undefined;
-  /** Runs only these tests of the test plan, like `--test`. The plan's first run is always made. */
+  /**
+   * Runs only these tests of the generated test plan, like `--test`. The first run of the plan is always executed too.
+   */
   readonly tests?: readonly string[] | undefined;
   /**
    * Number of worker threads. Default: 0, which runs everything in this thread and lets timers fire between runs.
@@ -41,7 +43,7 @@ export interface ExploreOptions extends LoadOptions {
    * in a worker thread is dropped.
    */
   readonly workers?: number | undefined;
-  /** Aborting it ends the exploration like Ctrl-C. The results so far are returned. */
+  /** Aborting this signal ends the exploration like Ctrl-C, and `explore()` returns the results so far. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -78,7 +80,7 @@ export interface Exploration extends Judgement {
 /** The test plan of a scenario, with the verdict of each test. */
 export interface ExploredPlan {
   readonly scenario: string;
-  /** An example of a test's name is `crashes/server`. */
+  /** Each test's verdict and name, such as `crashes/server`. */
   readonly tests: readonly (Judgement & { readonly name: string })[];
 }
 
@@ -104,7 +106,7 @@ export async function explore(
   });
   checkWorkers(workers, planned);
   const regressions = regressionsOf(planned, { mutant, chosen: protocol });
-  // Imported here, so that programs which only simulate do not load them.
+  // These modules are imported lazily, so that callers who only use `simulate()` do not load them.
   const driver = await import('../search/explore.ts');
   const { summarize } = await import('../search/summary.ts');
   const seeds = options.seeds === undefined ? driver.defaultOptions.seeds : seedsOf(options.seeds);
@@ -151,8 +153,8 @@ function explorationOf(summary: ExplorationSummary): Exploration {
   const batches = summary.batches.map(({ batch }) => batch);
   const isInterrupted = ended === 'interrupted' || runsCutOff.length + runsNotStarted > 0;
   return {
-    // The user did not choose the test's timeout as a search budget, unlike `--for`. So a search that reaches this
-    // timeout is incomplete.
+    // A search that uses up `--for` counts as complete, because the user chose that budget. A search that is stopped by
+    // vitest's test timeout counts as incomplete.
     ...merge(summary, { questions: ended === 'done' && isInterrupted ? [incomplete] : [] }),
     isInterrupted,
     batches,

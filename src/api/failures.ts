@@ -96,7 +96,8 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
  */
 export function writeFailureFile(failure: Failure, folder: string, preferredName: string): string {
   const file = join(folder, availableFileName(folder, preferredName, failure));
-  // `folder` is set only if the failure tests programs. A test runner's working directory is their project.
+  // `failure.folder` is set only for failures of real programs. Their project is taken to be the test runner's working
+  // directory.
   if (failure.folder !== undefined) markOutputPath(file, [process.cwd()]);
   createFolder(folder);
   writeAtomically(file, [failureText(failure)]);

@@ -123,7 +123,8 @@ interface PrepareOptions extends LoadOptions {
 }
 
 /**
- * The result includes the raw `input`, from which worker threads load the scenario again.
+ * Loads a scenario and its protocol. The result includes the raw `input`, from which worker threads load the scenario
+ * again.
  *
  * @throws InputError for an invalid scenario, protocol or option.
  */

@@ -14,7 +14,7 @@ const colorToken = randomUUID();
 /** Returns colour functions that write the token instead of ESC. Their output must go through `safeOutput`. */
 export function withTokens(colors: Colors): Colors {
   const paint = (color: (text: string) => string) => (text: string) =>
-    // chalk needs the real codes of nested colours.
+    // Turn the tokens back into real escape codes first, because chalk needs these to handle nested colours.
     color(restoreColors(escapeControls(text))).replaceAll(escapeByte, colorToken);
   return {
     good: paint(colors.good),

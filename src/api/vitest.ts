@@ -62,7 +62,7 @@ expect.extend({
     if (verdict === 'passed' && !this.isNot) reportPass(runs);
     const expectation = `expected ${this.isNot ? 'not ' : ''}to pass, but the verdict is ${verdict}`;
     return {
-      // With `not`, vitest fails the test if this is true.
+      // With `.not`, vitest fails the test if `pass` is true. So an inconclusive verdict fails in both forms.
       pass: this.isNot ? verdict !== 'failed' : verdict === 'passed',
       message: () => {
         const text = verdict === 'failed' ? failuresText(received, { shrinkRuns, failureFolder }) : summaryOf(received);

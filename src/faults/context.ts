@@ -16,27 +16,32 @@ export interface FaultContextOptions extends ClusterView {
   readonly simulator: SimulatorControl;
   /** Default: `all`. */
   readonly faulty?: Model['faulty'];
-  /** Default: no bad copy is tolerated. */
+  /** Default: the protocol tolerates no corrupted copy of its data. */
   readonly badCopies?: BadCopyLimit | undefined;
   readonly nodesByRegion?: ReadonlyMap<string, readonly NodeId[]>;
 }
 
 export class FaultContext {
   readonly simulator: SimulatorControl;
-  /** Resolves to machines. */
+  /** Resolves a fault's target to nodes that are machines. */
   readonly targets: TargetResolver;
-  /** Also resolves to the users that share a machine. */
+  /** Like `targets`, but also resolves to individual virtual users, of which several share one machine. */
   readonly userTargets: TargetResolver;
   readonly badCopies: BadCopyLimit;
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
   readonly extensions: Extensions;
-  /** By the name of a rule, the signs that its faults have had an effect. For other rules, the injection is the effect. */
+  /**
+   * For each fault rule, by name: predicates that check whether its faults have had an effect, such as a partition
+   * dropping a packet. A rule without an entry takes effect as soon as its fault is injected.
+   */
   readonly effects = new Map<string, (() => boolean)[]>();
   /** Called when no fault is active any more. */
   onHealed = () => {};
-  /** How often `admitsFailure` has said no. */
+  /** The number of times that `admitsFailure` has returned false. */
   refusalCount = 0;
-  /** The latest time at which a fault ends, or takes its next step. */
+  /**
+   * The latest time for which a fault has scheduled a callback, such as its end or the next step of a rolling deploy.
+   */
   activeUntilUs = 0;
   readonly #faulty: Model['faulty'];
   readonly #votersOf: ClusterView['votersOf'];
@@ -58,26 +63,29 @@ export class FaultContext {
   }
 
   /**
-   * The nodes that have this fault now, each with the incarnation that it hit. A fault that must not overlap with
-   * itself adds and deletes its nodes here.
+   * Returns the mutable map of the nodes that currently have this fault, each with its incarnation at the time of
+   * injection. A fault uses the map to avoid hitting a node that it already affects.
    */
   affectedBy(fault: string): Map<NodeId, number> {
     return getOrCreate(this.#affected, fault, () => new Map());
   }
 
-  /** Whether the model lets all these nodes go down now. If not, the fault must not happen. */
+  /** Whether the fault model allows all these nodes to go down now. If not, the caller must not inject the fault. */
   admitsFailure(nodes: readonly FaultTarget[]): boolean {
     const isAdmitted = mayFail(nodes, this.simulator.participants, this.#faulty, this.#votersOf);
     if (!isAdmitted) this.refusalCount++;
     return isAdmitted;
   }
 
-  /** Whether a fault has yet to end, or to take its next step. */
+  /** Whether any fault still has a callback scheduled, such as its end or the next step of a rolling deploy. */
   get hasActiveFaults(): boolean {
     return this.#pendingCount > 0;
   }
 
-  /** Sets the meaning of `it`: the node of the event that has triggered a fault, or 0. */
+  /**
+   * Sets the node that the target keyword `it` refers to: the node at which the triggering event happened, or 0 for
+   * none.
+   */
   setEventNode(node: NodeId): void {
     this.targets.eventNode = this.simulator.nodes[node]?.runsOn.id ?? node;
     this.userTargets.eventNode = node;
@@ -88,7 +96,7 @@ export class FaultContext {
     this.#isFrozen = true;
   }
 
-  /** Runs `callback` after this time, at least one microsecond. */
+  /** Runs `callback` after `delayUs`, but at least one microsecond from now. */
   runAfter(delayUs: number, callback: () => void): void {
     this.#pendingCount++;
     const atUs = this.simulator.nowUs + Math.max(1, delayUs);

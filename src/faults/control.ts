@@ -1,4 +1,4 @@
-/** The view that faults have of the simulator. Tests replace it. */
+/** The interface through which faults control the simulator. Unit tests replace it with a fake. */
 import type { NodeId, Operation } from '../contract/index.ts';
 import type {
   ClockControl,
@@ -13,7 +13,7 @@ import type {
 } from '../simulator/index.ts';
 import type { Decisions } from '../simulator/random/index.ts';
 
-/** A node, as far as faults need to know it. */
+/** The properties of a node that faults need. */
 export interface FaultTarget {
   readonly id: NodeId;
   readonly name: string;
@@ -23,20 +23,23 @@ export interface FaultTarget {
   readonly retired: boolean;
   readonly isRecovering?: boolean;
   readonly tabFault?: TabFault | undefined;
-  /** For a user in the process of another node, that node. Its state, incarnation and retirement count. */
+  /**
+   * The node whose process runs this virtual user, or else this node itself. Read `state`, `incarnation` and `retired`
+   * from `runsOn`.
+   */
   readonly runsOn: FaultTarget;
 }
 
 /** The parts of the simulator that faults may use. */
 export interface SimulatorControl {
   readonly nowUs: number;
-  /** The number of events so far. */
+  /** The number of events that the simulator has processed so far. */
   readonly events: number;
   readonly decisions: Decisions;
   readonly runningHost: unknown;
   readonly crashPoints: { offer(fault: DueFault): void };
   readonly counters: Counters;
-  /** By id. */
+  /** All nodes, indexed by node id. */
   readonly nodes: readonly (FaultTarget | undefined)[];
   /** The nodes that faults may hit. */
   readonly participants: readonly FaultTarget[];
@@ -50,7 +53,7 @@ export interface SimulatorControl {
   readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end' | 'hasMetTraffic'>;
   readonly tabs: Pick<TabControl, 'begin' | 'end'>;
   readonly disks: Omit<DiskControl, 'heal'>;
-  /** Asks a node to do something, such as disconnect; false if it is down or paused. */
+  /** Makes a node perform an operation, such as disconnecting. Returns false if the node is down or paused. */
   perform(node: NodeId, operation: Operation): boolean;
 }
 

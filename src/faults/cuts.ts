@@ -1,6 +1,6 @@
 /**
- * The links that cross a cut. Sides and ring positions are drawn per node, so they stay the same when another node or
- * fault is removed.
+ * Computes the links that a network partition of a given shape (a cut) affects. Each node draws its own side or ring
+ * position, so that removing another node or fault does not change it.
  */
 import type { NodeId } from '../contract/index.ts';
 import { type CutShape, isSingleNode, type Target } from '../values/targets.ts';
@@ -8,10 +8,13 @@ import { type FaultTarget, idsOf, isRunning } from './control.ts';
 import type { FaultDecisions } from './decisions.ts';
 import type { InjectionContext } from './define.ts';
 
-/** Packets from the first nodes to the second do not pass. */
+/** A set of directed links: from each node in `from` to each node in `to`. */
 type OneWayLinks = readonly [from: readonly NodeId[], to: readonly NodeId[]];
 
-/** `other` picks the second side, `side` the half of a node, `place` its position in a ring, and `zone` any zone. */
+/**
+ * The names of a partition's random decisions. `other` picks the nodes of the second side, `side` the side that a node
+ * is on, `place` a node's position in a ring, and `zone` the region to cut off.
+ */
 export const cutDecisions = ['other', 'side NODE', 'place NODE', 'zone'];
 
 const allNodes: Target = { kind: 'all', role: 'node' };
@@ -19,7 +22,7 @@ const allNodes: Target = { kind: 'all', role: 'node' };
 /** Large enough that two nodes seldom draw the same position. */
 const ringPositions = 65_536;
 
-/** Empty if a side has no nodes. */
+/** Returns the directed links that the partition affects. The list is empty if one side has no nodes. */
 export function linksOf(cut: CutShape, { context, draw }: InjectionContext): readonly OneWayLinks[] {
   switch (cut.kind) {
     case 'isolate':
@@ -42,7 +45,10 @@ export function linksOf(cut: CutShape, { context, draw }: InjectionContext): rea
   }
 }
 
-/** A single node is drawn among running ones. A group includes nodes that are down. */
+/**
+ * A single-node target, such as `leader`, must be a running node. A group, such as `replicas`, also includes nodes that
+ * are down.
+ */
 function canBeCutOff(target: Target, node: FaultTarget): boolean {
   return !isSingleNode(target) || isRunning(node);
 }
@@ -105,7 +111,7 @@ function ring(nodes: readonly FaultTarget[], draw: FaultDecisions): readonly One
   });
 }
 
-/** Each of the nodes draws its side. Other nodes reach both sides. */
+/** Puts each given node on a random side of the partition. All other nodes still reach both sides. */
 function split(nodes: readonly FaultTarget[], draw: FaultDecisions): readonly OneWayLinks[] {
   const sides: readonly [NodeId[], NodeId[]] = [[], []];
   for (const { id, name } of nodes) sides[draw.below(`side ${name}`, 2) === 0 ? 0 : 1].push(id);

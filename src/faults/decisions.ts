@@ -1,4 +1,4 @@
-/** The decisions of one fault, each by its name, such as `lasts`. */
+/** Makes the random decisions of one fault. Each decision has a name, such as `lasts` for the fault's duration. */
 
 import { getOrCreate } from '../base/maps.ts';
 import type { NodeId } from '../contract/index.ts';
@@ -15,7 +15,7 @@ export class FaultDecisions {
   readonly #node: string | undefined;
   #victims: readonly FaultTarget[] | undefined;
 
-  /** With a `node`, each name begins with it. */
+  /** If `node` is given, the name of each decision is prefixed with it. */
   constructor(context: FaultContext, fault: FaultId, node?: string) {
     this.#context = context;
     this.#fault = fault;
@@ -26,38 +26,41 @@ export class FaultDecisions {
     return { about: 'fault', fault: this.#fault, what: this.#node === undefined ? name : `${this.#node} ${name}` };
   }
 
-  /** The eligible nodes that the target means now. */
+  /** Resolves the target to the nodes that currently match it and are eligible. */
   nodes(target: Target, isEligible: IsEligible = () => true, name = 'target'): readonly FaultTarget[] {
     return this.#context.targets.resolve(target, this.#decisionOf(name), isEligible);
   }
 
-  /** Like `nodes`, but only the first call chooses. A replay fixes one choice, even if the leader changes in between. */
+  /**
+   * Like `nodes`, but later calls reuse the choice of the first call. A replay records only one choice, so it must not
+   * change if, for example, another node becomes leader between the calls.
+   */
   victims(target: Target, isEligible: IsEligible): readonly FaultTarget[] {
     this.#victims ??= this.nodes(target, isEligible);
     return this.#victims.filter(isEligible);
   }
 
-  /** Like `nodes`, with each user of a process as a node of its own. */
+  /** Like `nodes`, but treats each virtual user of a client process as a separate node. */
   users(target: Target, isEligible: IsEligible): readonly FaultTarget[] {
     return this.#context.userTargets.resolve(target, this.#decisionOf('target'), isEligible);
   }
 
-  /** `draw` turns a random 32-bit word into the value. */
+  /** Makes the random decision `name`. `draw` converts a random 32-bit word into the decision's value. */
   value(name: string, defaultValue: number, draw: (word: number) => number): number {
     return this.#context.simulator.decisions.decide(this.#decisionOf(name), defaultValue, draw);
   }
 
-  /** Default: 0. */
+  /** Draws an integer from 0 to `bound - 1`. Without a seed or a recorded value, the result is 0. */
   below(name: string, bound: number): number {
     return this.value(name, 0, (word) => uniformBelow(word, bound));
   }
 
-  /** Default: the middle of the range. */
+  /** Draws an integer from the range. Without a seed or a recorded value, the result is the middle of the range. */
   inRange(name: string, { min, max }: Range): number {
     return this.value(name, Math.floor((min + max) / 2), (word) => min + uniformBelow(word, max - min + 1));
   }
 
-  /** Decides the length of the fault, and calls `end` after it. A script may extend it. */
+  /** Draws the fault's duration, and calls `end` when that time has passed. A test script may extend the fault. */
   endAfter(name: string, lengthUs: Range, end: () => void): void {
     const context = this.#context;
     const startUs = context.simulator.nowUs;
@@ -66,25 +69,31 @@ export class FaultDecisions {
     );
   }
 
-  /** The fault has had its effect only when this holds, or another such condition of its rule. */
+  /**
+   * Registers a predicate that checks whether the fault has had an effect. A fault rule has taken effect as soon as one
+   * of its predicates is true.
+   */
   expectEffect(hasHappened: () => boolean): void {
     getOrCreate(this.#context.effects, ruleName(this.#fault), () => []).push(hasHappened);
   }
 
-  /** The effect is a further count of this name at the node. */
+  /** Treats the fault as effective once the node's counter `name`, such as `refused-write`, has increased. */
   expectCount(name: string, node: NodeId): void {
     const { counters } = this.#context.simulator;
     const before = counters.at(name, node);
     this.expectEffect(() => counters.at(name, node) > before);
   }
 
-  /** Separate decisions for each node of a group: `… s1 lasts`. */
+  /** If the target is a group, returns separate decisions for this node, with names such as `s1 lasts`. */
   ofNode(target: Target, { name }: FaultTarget): FaultDecisions {
     return isSingleNode(target) ? this : new FaultDecisions(this.#context, this.#fault, name);
   }
 }
 
-/** The name of a decision that each node of a group makes separately: `lasts`, or `lasts s1`. */
+/**
+ * Appends the node's name to a decision's name (`lasts s1`) if the target is a group, so that each node decides
+ * separately.
+ */
 export function perNode(name: string, target: Target, node: Pick<FaultTarget, 'name'>): string {
   return isSingleNode(target) ? name : `${name} ${node.name}`;
 }

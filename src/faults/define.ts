@@ -1,4 +1,4 @@
-/** The record that defines a kind of fault. Its schema, its type and its entry in the catalogue follow from it. */
+/** Each kind of fault is defined by one record, from which its schema, its type and its catalogue entry are derived. */
 import type { z } from 'zod';
 import { quantityRange } from '../values/fields.ts';
 import type { Restriction } from '../values/system-kind.ts';
@@ -9,7 +9,7 @@ import type { FaultContext } from './context.ts';
 import type { FaultTarget } from './control.ts';
 import type { FaultDecisions } from './decisions.ts';
 
-/** From mild to harsh. */
+/** The fault classes, ordered from mildest to harshest. */
 export const faultClasses = [
   'network',
   'disconnects',
@@ -29,14 +29,17 @@ export const faultCategories = ['network', 'node', 'client', 'disk', 'clock'] as
 export interface FaultDescription {
   readonly summary: string;
   readonly category: (typeof faultCategories)[number];
-  /** The class under which `chaos` may draw the fault, and `known` accepts its findings. */
+  /** The fault class that enables this fault in a scenario's `chaos` key. `known` entries use the same classes. */
   readonly chaosClass?: FaultClass;
   /**
-   * The part of the model that the fault uses: corrupted data on one replica, a lost node, or more
-   * than any model allows. Undefined if every protocol must tolerate it.
+   * The allowance in the fault model that this fault needs. Undefined if every protocol must tolerate the fault.
+   *
+   * - `bad-copy`: corrupted data on one replica.
+   * - `lost-node`: a permanently lost node.
+   * - `beyond`: more than any fault model allows.
    */
   readonly budget?: 'bad-copy' | 'lost-node' | 'beyond';
-  /** A shipped scenario in which it happens with the scenario's own seed. */
+  /** The name of a bundled example scenario in which this fault occurs with the scenario's default seed. */
   readonly scenario: string;
 }
 
@@ -51,28 +54,43 @@ export type PlannedNode = Pick<FaultTarget['spec'], 'stop'> & { readonly name: s
 
 export interface FaultKind<Action extends { readonly verb: string }> extends FaultDescription {
   readonly verb: Action['verb'];
-  /** The value of the verb. Default: a target. */
+  /**
+   * What the verb takes as its value in a scenario: a target (`crash: leader`) or a partition shape. Default: a target.
+   */
   readonly takes?: keyof Subjects;
-  /** Default: it applies to programs and to protocols. */
+  /** Restricts the fault to real programs or to protocols. Default: it applies to both. */
   readonly onlyFor?: Restriction;
-  /** Its keys, beside the verb and those of timing. */
+  /** The schemas of the fault's own scenario keys, excluding its verb and the timing keys that all faults have. */
   readonly keys: z.core.$ZodShape;
-  /** For the catalogue: the names of its decisions, beside `happens`, `gap` and `target`. */
+  /**
+   * The names of the fault's random decisions, for the fault catalogue. Excludes the common decisions `happens`, `gap`
+   * and `target`.
+   */
   readonly decisions: readonly string[];
-  /** Its length is decided when it begins, so no phase can extend it. */
+  /** Set if the fault's duration is fixed at injection, so that a test phase cannot extend it. */
   readonly hasFixedLength?: true;
-  /** It does nothing unless traffic meets it, so a phase extends it until then. `inject` names that effect. */
+  /**
+   * Set if the fault has no effect until a packet or disk operation runs into it. A test phase extends the fault until
+   * then. `inject` must register that effect with `expectEffect` or `expectCount`.
+   */
   readonly needsTraffic?: true;
-  /** A reason to refuse the rule, and the key to blame. */
+  /**
+   * Validates a fault rule. Returns the problem and the key at which to report it, or undefined if the rule is valid.
+   */
   check?(action: Action, scenario: { readonly hasPrograms: boolean }): (Issue & { readonly key: string }) | undefined;
-  /** The longest time until the fault has ended. Default: the largest value of its key `for`, or 0. */
+  /**
+   * Returns the fault's longest possible duration. Default: the upper bound of its `for` key, or 0 without that key.
+   */
   longestUs?(action: Action, nodes: readonly PlannedNode[]): number;
   /**
-   * The nodes whose processes `inject` would end now, if the model admits it. A fault with this method can interrupt
-   * a handler.
+   * Returns the nodes whose processes `inject` would kill now, provided that the fault model allows it. A fault that
+   * has this method can be injected in the middle of an event handler.
    */
   victims?(action: Action, injection: InjectionContext): readonly FaultTarget[];
-  /** Begins the fault, counts it unless the simulator does, and schedules its end. False if no node fits its target. */
+  /**
+   * Starts the fault and schedules its end. Also increments the fault's counter, unless the simulator does that itself.
+   * Returns false if no node matches the target.
+   */
   inject(action: Action, injection: InjectionContext): boolean;
 }
 
@@ -81,7 +99,7 @@ interface Subjects {
   readonly cut: { readonly cut: CutShape };
 }
 
-/** The values of the keys are in microseconds, bytes and parts per million. */
+/** A parsed fault. Its durations are in microseconds, sizes in bytes, and fractions in parts per million. */
 export type ActionOf<Verb, Keys, Takes extends keyof Subjects> = { readonly verb: Verb } & Subjects[Takes] & {
     readonly [Key in keyof Keys]: z.output<Keys[Key]>;
   };

@@ -1,6 +1,7 @@
 /**
- * A script can keep a fault going beyond its own length, until some event. The real length then takes the place of the
- * fault's decision `lasts`. So a schedule repeats it without the script, and shrinking removes a fault with its end.
+ * A test script can extend a fault beyond its drawn duration, until some event happens. The actual duration is then
+ * recorded as the fault's `lasts` decision. So a replay can repeat the fault without the script, and the shrinker can
+ * remove the fault and its end together.
  */
 import { type FaultDecision, ruleName } from '../simulator/random/index.ts';
 import type { SimulatorControl } from './control.ts';
@@ -14,7 +15,7 @@ interface Extension {
 
 export class Extensions {
   readonly #simulator: SimulatorControl;
-  /** By the name of a rule whose faults must go on: their longest length. */
+  /** The maximum fault duration of each rule whose faults are currently being extended, by rule name. */
   readonly #limitsUs = new Map<string, number>();
   readonly #extensions: Extension[] = [];
 
@@ -22,18 +23,24 @@ export class Extensions {
     this.#simulator = simulator;
   }
 
-  /** The length of each extended fault in microseconds. One that goes on has outlasted the run. */
+  /**
+   * The duration of each extended fault in microseconds. A fault that is still active gets a duration that ends just
+   * after the current time.
+   */
   get lengths(): readonly { readonly decision: FaultDecision; readonly value: number }[] {
     const { nowUs } = this.#simulator;
     return this.#extensions.map(({ decision, startUs, endUs = nowUs + 1 }) => ({ decision, value: endUs - startUs }));
   }
 
-  /** Until `release`, the faults of this rule end only at the length `limitUs`. */
+  /** Extends the faults of this rule until `release` is called, or until one of them has lasted for `limitUs`. */
   keep(rule: string, limitUs: number): void {
     this.#limitsUs.set(rule, limitUs);
   }
 
-  /** False after `release`, and once a fault has reached the limit. */
+  /**
+   * Whether the rule's faults are still being extended. False after `release`, or once a fault has reached its maximum
+   * duration.
+   */
   isKept(rule: string): boolean {
     return this.#limitsUs.has(rule);
   }
@@ -47,7 +54,7 @@ export class Extensions {
     }
   }
 
-  /** A fault that began at `startUs` has reached its own length. */
+  /** Called when a fault's drawn duration is over. Ends the fault, unless its rule is being extended. */
   endOrExtend(decision: FaultDecision, startUs: number, end: () => void): void {
     const rule = ruleName(decision.fault);
     const limitUs = this.#limitsUs.get(rule);

@@ -1,15 +1,15 @@
 /**
- * Enforces `faulty` of the model: the limit on servers and peers that are down or recovering at once. Each fault that
- * ends a process asks here first, so neither a search, nor a replay, nor shrinking can exceed the limit.
+ * Enforces `model.faulty`: the maximum number of servers and peers that are down or recovering at once. Each fault that
+ * kills a process checks this limit first, so searches, replays and shrinking all respect it.
  */
 import type { Model } from '../contract/index.ts';
 import type { FaultTarget } from './control.ts';
 import type { ClusterView } from './target-resolver.ts';
 
-/** A node of a run, or one of a layout, which has not failed yet. */
+/** A node of a running simulation, or only a node's specification. A node without run-time state counts as healthy. */
 export type FailingNode = Pick<FaultTarget, 'spec'> & Partial<FaultTarget>;
 
-/** Whether the model allows these nodes to fail now, beside those of `all` that are faulty already. */
+/** Whether `nodes` may fail now without exceeding `limit`, counting the nodes in `all` that are already faulty. */
 export function mayFail(
   nodes: readonly FailingNode[],
   all: readonly FailingNode[],
@@ -32,14 +32,19 @@ export function mayFail(
   });
 }
 
-/** False if the cluster is too small for the limit: a minority of two nodes is no node. */
+/**
+ * Whether the limit allows at least one node to fail. For example, `minority` allows no failure in a cluster of two.
+ */
 export function mayAnyFail(specs: readonly FailingNode['spec'][], limit: Model['faulty']): boolean {
   if (limit !== 'minority') return limit !== 0;
   const counted = specs.map((spec) => ({ spec })).filter(isCounted);
   return counted.some((node) => mayFail([node], counted, limit));
 }
 
-/** Any number of plain clients may fail. A one-off job that has completed is no longer part of the system. */
+/**
+ * Whether the node counts towards the limit on faulty nodes. Clients do not, unless they are peer-to-peer nodes.
+ * Neither does a one-off job that has completed.
+ */
 function isCounted({ spec: { role, isPeer, program } }: FailingNode): boolean {
   return role === 'client' ? isPeer === true : program?.hasCompleted !== true;
 }

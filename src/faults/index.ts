@@ -1,4 +1,4 @@
-/** Every fault that a rule under `faults:` can inject, and the schema and types that follow from the records. */
+/** Lists all faults that a scenario's `faults:` section can inject, and derives their schema and types. */
 
 import type { z } from 'zod';
 import { defined } from '../base/assert.ts';
@@ -37,7 +37,7 @@ const records = [
   ...diskFaults,
 ];
 
-/** A verb, its `target` or `cut`, and the values of its keys. */
+/** What a fault does: its verb (such as `crash`), its target or partition shape, and its options. */
 export type FaultAction = Parameters<(typeof records)[number]['inject']>[0];
 
 /** One entry of `faults:`. */
@@ -46,9 +46,12 @@ export type FaultRule = FaultAction &
     readonly timing: Timing;
     /** The fault lasts at least until the end of this phase. */
     readonly through?: number;
-    /** Minimum number of these faults; below it the run is inconclusive. */
+    /** The minimum number of times that this fault must be injected. With fewer injections, the run is inconclusive. */
     readonly atLeast: AtLeast | undefined;
-    /** A control run injects none of these faults, and no phase waits for them. */
+    /**
+     * Set in a control run (a rerun with fewer faults) to disable this rule. Test phases do not wait for a disabled
+     * rule.
+     */
     readonly isSkipped?: boolean;
   };
 

@@ -1,4 +1,4 @@
-/** Whether an entry of the trace is the event that a fault waits for. */
+/** Decides whether a trace entry is the event that triggers a fault. */
 import type { NodeId } from '../contract/index.ts';
 import { type CrashPoint, type EntryOf, packetOf, type TraceEntry } from '../simulator/index.ts';
 import type { DiskEventKind, EventPattern, Target } from '../values/targets.ts';
@@ -8,7 +8,7 @@ export type MatchesTarget = (target: Target, node: NodeId) => boolean;
 
 export type TriggerEvent = TraceEntry | CrashPoint;
 
-/** The name that each event of a disk has in the trace. */
+/** Maps each disk event that can trigger a fault to its operation name in the trace. */
 export const diskOperationOf: Readonly<Record<DiskEventKind, EntryOf<'disk'>['name']>> = {
   created: 'create',
   wrote: 'write',
@@ -20,8 +20,9 @@ export const diskOperationOf: Readonly<Record<DiskEventKind, EntryOf<'disk'>['na
 };
 
 /**
- * A program sends `data` when it writes to a connection. The segments would be too late to cut a fan-out, because the
- * kernel may hold them until the program has made all its writes.
+ * Whether the pattern is `sent: data`, which matches a program's write to a connection instead of a TCP segment. A
+ * crash triggered by a segment could not interrupt a fan-out, because the kernel may buffer the segments until the
+ * program has written to all receivers.
  */
 export function awaitsWrite(pattern: EventPattern): boolean {
   return pattern.kind === 'sent' && pattern.packet === 'data';

@@ -5,8 +5,8 @@ import type { ClientTarget, Target } from '../values/targets.ts';
 import { type FaultTarget, idsOf, type SimulatorControl } from './control.ts';
 
 /**
- * The observed state of the cluster. A function is undefined if the protocol does not report that state. Then any
- * possible node may be drawn.
+ * The observed state of the cluster, such as its leaders. A function is undefined if the protocol does not report that
+ * state. A target such as `leader` then resolves to a random candidate.
  */
 export interface ClusterView {
   readonly leaderOf: ((shard: number) => NodeId | undefined) | undefined;
@@ -18,8 +18,8 @@ export interface ClusterView {
 export type IsEligible = (node: FaultTarget) => boolean;
 
 /**
- * A node that the state of the cluster selects, such as the leader. `reason` is the part of the decision: `led`
- * for a leader, `connected` for a client's gateway.
+ * A node that is selected by the cluster's state instead of at random. `reason` is appended to the decision's name:
+ * `led` for a leader, `connected` for a client's gateway.
  */
 interface Preferred {
   readonly id: NodeId | undefined;
@@ -36,7 +36,7 @@ export class TargetResolver {
   /** The node of the event that triggered the fault, or 0. Scenarios call it `it`. */
   eventNode: NodeId = 0;
 
-  /** Targets mean only these `nodes`. */
+  /** Targets resolve only to the given `nodes`. */
   constructor(simulator: SimulatorControl, cluster: ClusterView, nodes = simulator.participants) {
     this.#simulator = simulator;
     this.#cluster = cluster;
@@ -45,15 +45,17 @@ export class TargetResolver {
   }
 
   /**
-   * The nodes that the target means now and that are eligible; empty if there are none.
+   * Returns the eligible nodes that currently match the target, or an empty list if there are none.
    *
-   * A node is drawn from all nodes that the target could mean, in any state. If the drawn node is not eligible, the
-   * next one by node id is taken. So a decision keeps its value when another fault is removed. If no leader is known,
-   * `leader` draws a replica of the shard. If no gateway is known, `gateway-of` draws a gateway, or a replica if there
-   * are none.
+   * A random node is drawn from all candidates, whether they are eligible or not. If the drawn node is not eligible,
+   * the next one by node id is taken. This keeps the drawn value stable when shrinking removes another fault.
    *
-   * `decision` picks one node (default 0: the leader, or the first node). Its part `2` picks the second node of a
-   * minority or majority, `shard` the shard, and `client` the client of `gateway-of`.
+   * If no leader is known, `leader` draws a replica of the shard. If the client's gateway is not known, `gateway-of`
+   * draws any gateway, or any server if there are no gateways.
+   *
+   * `decision` picks the first node. Its default is the leader, or else the first candidate. Further decisions have a
+   * suffix: `2` picks the second node of a minority or majority, `shard` the shard, and `client` the client of
+   * `gateway-of`.
    *
    * @throws Error if the target names an unknown node.
    */
@@ -98,8 +100,8 @@ export class TargetResolver {
   }
 
   /**
-   * Whether the target includes this node right now. If leaders or connections are not reported, that is every node
-   * that `resolve` may draw.
+   * Whether the target currently includes this node. If the protocol does not report its leaders or connections, every
+   * candidate for `leader` or `gateway-of` matches.
    */
   matchesTarget(target: Target, id: NodeId): boolean {
     const { leaderOf, gatewayOf } = this.#cluster;
@@ -107,7 +109,7 @@ export class TargetResolver {
     if (node === undefined) return false;
     switch (target.kind) {
       case 'it':
-        // `it` is the node of the event itself, so it cannot select events.
+        // The target `it` refers to the node of the triggering event, so it cannot be used to match that event.
         return false;
       case 'named':
         return target.names.includes(node.name);
@@ -129,7 +131,9 @@ export class TargetResolver {
     }
   }
 
-  /** Up to `count` different eligible nodes of the pool. `preferred` goes first. */
+  /**
+   * Draws up to `count` distinct eligible nodes from `pool`. The `preferred` node is chosen first if it is eligible.
+   */
   #draw(
     pool: readonly FaultTarget[],
     count: number,
@@ -154,7 +158,10 @@ export class TargetResolver {
     return chosen;
   }
 
-  /** The node that the state selects, unless a replay fixes another. */
+  /**
+   * Returns the node recorded for this decision in a replay. Otherwise records and returns `id`, which comes from the
+   * cluster's current state.
+   */
   #fromStateOrReplay(decision: FaultDecision, id: NodeId): NodeId {
     const replayed = this.#simulator.decisions.decideNode(decision, () => 0);
     if (replayed !== 0) return replayed;
@@ -162,7 +169,7 @@ export class TargetResolver {
     return id;
   }
 
-  /** Default: the first shard. */
+  /** Draws a random shard. Without a seed or a recorded value, the result is the first shard. */
   #drawShard(decision: FaultDecision): number {
     const shards = [...new Set(this.#nodesOfRole('replica').map(shardOf))];
     if (shards.length <= 1) return shards[0] ?? 1;
@@ -174,7 +181,7 @@ export class TargetResolver {
     return shards.includes(drawn) ? drawn : (shards[0] as number);
   }
 
-  /** The gateway of the client that the target means. */
+  /** Resolves the target to a connected client, and returns that client's gateway. */
   #gatewayOf(target: ClientTarget, decision: FaultDecision): NodeId | undefined {
     const { gatewayOf } = this.#cluster;
     const isConnected = ({ id, spec }: FaultTarget) => spec.role === 'client' && gatewayOf?.(id) !== undefined;
@@ -227,12 +234,12 @@ function isOfRole({ spec }: FaultTarget, role: RoleName): boolean {
   return role === 'server' ? spec.role !== 'client' : spec.role === role;
 }
 
-/** Any shard if `shard` is undefined. */
+/** Whether the node is a replica of `shard`, or of any shard if `shard` is undefined. */
 function isOfShard(node: FaultTarget, shard: number | undefined): boolean {
   return node.spec.role === 'replica' && (shard ?? shardOf(node)) === shardOf(node);
 }
 
-/** Protocols with one shard need not number it. */
+/** The shard number defaults to 1, so that protocols with a single shard can omit it. */
 function shardOf({ spec }: FaultTarget): number {
   return spec.shard ?? 1;
 }

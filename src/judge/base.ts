@@ -11,7 +11,8 @@ import { isMoreFrequent } from './samples.ts';
 import type { Finding, OpenQuestion } from './verdict.ts';
 
 /**
- * A run of the changed code is worse if it has more than this many times the affected messages of the base revision.
+ * The changed code counts as worse if its run has more than `worseFactor` times as many affected messages as the base
+ * revision's run.
  */
 export const worseFactor = 2;
 
@@ -22,9 +23,8 @@ const minWorseVariations = 8;
 const maxBaseVariations = 30;
 
 /**
- * An old bug may occur in one of many tests by coincidence. So if the base revision has the same finding in another
- * test, the build fails only if more than this many runs of the changed code show the finding, including the original
- * run.
+ * A rare old bug may show up in any test by coincidence. So if the base revision has the same finding in another test,
+ * the changed code may show the finding in this many runs (including the original run) without failing the build.
  */
 const maxRareHits = 2;
 
@@ -76,7 +76,10 @@ export function failsClearly({ result }: BaseComparison): boolean {
   return result === 'new' || result === 'worse';
 }
 
-/** Whether the base revision has no result, or a much better one, so that runs with further seeds must decide. */
+/**
+ * Whether more seeds are needed to compare the revisions. They are if the base revision's first run gave no result, or
+ * was much less affected than the changed code's.
+ */
 export function needsVariations({ change, base }: Experiments['first']): boolean {
   return base === null || isWorse(change, base);
 }
@@ -100,8 +103,8 @@ export function compareWithBase(experiments: Experiments): BaseComparison {
 function vary(experiments: Experiments): { readonly series: readonly Series[]; readonly deciding: Series } {
   const decidedBy = (deciding: Series) => ({ series: [deciding], deciding });
   const alone = new Series(experiments.alone);
-  // If the base revision never does nearly as much damage as the original run, the run's other tests may contribute to
-  // the finding.
+  // The base revision exempts the finding only if it does nearly as much damage as the original run. If it never does
+  // so in the isolated test, the other tests of the original run may contribute to the finding.
   const exempts = ({ base }: Series) => !isWorse(experiments.first.change, countsOf(base).messages);
   if (exempts(alone) && !alone.isClearlyWorse) return decidedBy(alone);
   const atOwnStep = experiments.atOwnStep();

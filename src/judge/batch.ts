@@ -43,8 +43,9 @@ export interface BatchOptions {
 }
 
 /**
- * Merges findings with the same key and waiver, and reasons of the same kind for an inconclusive verdict. Each merged
- * entry names the runs in which it occurred.
+ * Combines the runs of a scenario into one judgement. Findings are merged if they have the same key and the same
+ * waiver. Reasons for an inconclusive verdict are merged if they are of the same kind. Each merged entry names the runs
+ * in which it occurred.
  */
 export function judgeBatch(runs: readonly BatchRun[], options: BatchOptions): Judgement {
   const [first] = runs;
@@ -90,7 +91,8 @@ function coverageGapsOf(all: readonly BatchRun[], { unit }: BatchOptions): reado
     if (first.kind === 'at-least') return tooFewRuns(first, metCount, runs.length, unit);
     if (first.kind === 'change')
       return all.some((run) => acknowledges(run, first.name)) ? [] : [questionOfUnmet(first)];
-    // A run without a restart reports no gap for persistence, but has not tested it either.
+    // A run in which no server restarts does not report persistence as untested, but has not tested it either. So look
+    // for a run that did test it.
     const isMet = first.kind === 'persistence' ? runs.some((run) => run.persistence === 'tested') : metCount > 0;
     return isMet ? [] : [questionOfUnmet(first)];
   });
@@ -143,7 +145,7 @@ function groupsOf<Item>(
 
 const maxLabels = 5;
 
-/** `2 of 20 seeds (4, 9)`, `12 of 20 seeds (1, 2, 3, 4, 5, …)`. */
+/** Formats a subset of the runs, such as `2 of 20 seeds (4, 9)` or `12 of 20 seeds (1, 2, 3, 4, 5, …)`. */
 function describeRuns(runs: readonly BatchRun[], total: number, unit: BatchDimension): string {
   const labels = runs.slice(0, maxLabels).map(({ label }) => label);
   if (runs.length > maxLabels) labels.push('…');

@@ -113,7 +113,7 @@ function doubtsAbout(claim: Claim, run: ClaimRun): readonly OpenQuestion[] {
     (each) => each.causedBy !== undefined && claimsRefutedBy(each).includes(claim),
   );
   if (isConsequence || failedChecksOf(claim, run).length > 0)
-    return [doubt('the check of this guarantee failed, but only after the finding')];
+    return [doubt('the check of this guarantee failed, but that may be a consequence of the finding')];
   // The remaining reasons for an inconclusive verdict concern messages that have not arrived.
   const needsArrival = claim === 'reliable' || claim === 'uniform' || claim === 'persisted';
   return needsArrival ? doubtsOf(run) : [];
@@ -128,7 +128,12 @@ function gapsOf(claim: Claim, runs: readonly ClaimRun[]): readonly OpenQuestion[
   if (runs.every((run) => run.unmet.some(({ kind }) => kind === 'agreement'))) return [untestedAgreement];
   if (claim !== 'persisted') return [];
   if (runs.every(({ persistence }) => persistence !== 'tested'))
-    return [unmet('persistence needs a disk reader, or a crash that could lose a message', 'add a `diskReader`')];
+    return [
+      unmet(
+        'persistence was not tested: no run inspected the disks, or had a crash that could lose a message',
+        'add a `diskReader`',
+      ),
+    ];
   if (runs.some(isHalted))
     return [unmet('the system got stuck, so nothing shows which messages it has kept', 'lower `model.faulty`')];
   return [];

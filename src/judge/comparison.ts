@@ -10,7 +10,7 @@ export interface SideCounts {
   readonly messages: number;
 }
 
-/** From worst to best. */
+/** The possible results of a comparison with the base revision, from worst to best. */
 export const comparisonResults = ['new', 'worse', 'maybe-new', 'unknown', 'rare', 'existing'] as const;
 
 export interface BaseComparison {

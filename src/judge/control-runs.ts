@@ -16,7 +16,10 @@ export type Classes = readonly FaultClass[];
 export interface Control {
   readonly classes: Classes;
   readonly skippedTests: readonly string[];
-  /** 0 reuses the random decisions of the original run. Any other number selects a different seed. */
+  /**
+   * Selects the seed of the control run. 0 reuses the random decisions of the original run, and any other number gives
+   * a different seed.
+   */
   readonly variation: number;
 }
 
@@ -36,8 +39,8 @@ export interface OriginalRun extends ControlResult {
 }
 
 /**
- * Which tests a control run executes. `related` skips tests that have none of the kept fault classes, unless they are
- * involved in a relevant finding (see `#unrelatedTo`).
+ * Which tests a control run executes. `related` skips a test if none of its fault classes is enabled in the control
+ * run, unless the test is involved in a relevant finding (see `#unrelatedTo`).
  */
 type Scope = 'related' | 'all';
 
@@ -101,9 +104,10 @@ export class ControlRuns {
   }
 
   /**
-   * Removing a fault shifts the timing, so a race may hit another message or none. This method therefore runs several
-   * seeds twice: with only these fault classes, and with all. It returns true if the finding recurs with these classes,
-   * and the runs with all classes are not worse significantly more often than they are better.
+   * Whether the given fault classes cause the finding about as often as all fault classes do. One rerun is not enough,
+   * because removing a fault shifts the timing, so a race may hit another message or none. So several seeds each run
+   * twice: with only `classes`, and with all classes. Returns true if the finding recurs with `classes`, and the runs
+   * with all classes are not significantly worse.
    */
   recursAboutAsOften(finding: Finding, classes: Classes): boolean {
     const skipped = this.#unrelatedTo(finding, classes);

@@ -34,7 +34,7 @@ export function mostSevere(codes: readonly ExitCode[]): ExitCode {
 
 const ofVerdicts = { passed: ExitCode.ok, failed: ExitCode.failed, inconclusive: ExitCode.inconclusive } as const;
 
-/** Problems of the command itself. They take precedence over the verdict of its runs. */
+/** Problems of the CLI command itself, such as bad input. For the exit code, they take precedence over the verdict. */
 interface Mishaps {
   readonly isInterrupted?: boolean;
   readonly hasBug?: boolean;

@@ -94,7 +94,7 @@ export const nothingDelivered: OpenQuestion = {
 
 export const untestedAgreement = unmet(
   'agreement was not tested: no room has two correct receivers',
-  'raise `topology.clients`, or let fewer of them crash for good',
+  'raise `topology.clients`, or let fewer clients crash permanently',
 );
 
 export const onlyEchoes: OpenQuestion = {

@@ -66,16 +66,19 @@ function waiverOf(finding: Finding, { key, known, controls, shownBefore }: Recor
 }
 
 /**
- * Treats the sender like any other connected client, because timing decides whether a bug happens to hit the sender.
+ * Makes a finding at the sender equal to the same finding at any other connected client. Only timing decides which of
+ * these clients a bug hits.
  */
 function atAnyMember(key: FindingKey): FindingKey {
   return key.at === 'sender' ? { ...key, at: 'connected-client' } : key;
 }
 
 /**
- * Whether the system stopped working so early that the recorded finding had no opportunity to occur. That is not the
- * case if the recorded run got stuck in the same way and still showed its finding, and if this run got just as far:
- * past the same faults, and past the message of that finding.
+ * Whether the system stopped working so early that the recorded finding could not have occurred. Getting stuck hides
+ * nothing if both of these hold:
+ *
+ * - The recorded run got stuck in the same way, and still showed the finding.
+ * - This run got just as far: it injected the same faults, and tested the message that the finding is about.
  */
 function mayHaltHideFinding(run: RunFacts, otherKeys: readonly FindingKey[], isEarlier = false): boolean {
   if (!isHalted(run) || run.findings.length === 0) return false;
@@ -172,7 +175,7 @@ export interface FixFacts {
 
 const noFixInOtherEnvironment: OpenQuestion = {
   kind: 'undecided',
-  reason: 'no run shows the finding here, but another environment is no fix',
+  reason: 'no run shows the finding, but only the environment has changed, so the bug is not fixed',
   remedy: 'restore the recorded environment, or explore the unfixed code on this machine to record the failure again',
 };
 

@@ -1,9 +1,9 @@
 /**
- * Decides which fault classes a finding needs, by repeating its run with fewer faults, and whether an entry in the
- * scenario's `known` list accepts the finding.
+ * Decides whether an entry in the scenario's `known` list waives a finding. An entry applies only to certain fault
+ * classes, so the run is repeated with fewer faults to find the classes that cause the finding.
  *
- * Invariant: an entry with the classes that `neededFaults` returns waives the finding. So a search passes after `tutti
- * accept`.
+ * Invariant: an entry that lists the classes from `neededFaults` waives the finding. `tutti accept` writes such an
+ * entry, so the finding does not fail the next search.
  */
 import { isSameKey } from '../contract/finding-key.ts';
 import { distinctClasses } from '../scenario/control.ts';
@@ -12,8 +12,8 @@ import { type Classes, type ControlRuns, isSubset } from './control-runs.ts';
 import type { Finding, OpenQuestion, Waiver } from './verdict.ts';
 
 /**
- * Returns the waiver if `known` accepts the finding. Entries with the same finding key pool their fault classes.
- * Without `controls`, only an entry with `faults: any` can waive the finding.
+ * Returns a waiver if the scenario's `known` list covers the finding. If several entries have the finding's key, their
+ * fault classes are combined. Without `controls` (reruns with fewer faults), only an entry with `faults: any` applies.
  */
 export function knownWaiver(known: readonly KnownFinding[], finding: Finding, controls?: ControlRuns): Waiver | null {
   const entries = known.filter((entry) => isSameKey(entry.finding, finding.key));
@@ -92,8 +92,8 @@ function fewestClasses(finding: Finding, controls: ControlRuns): Classes {
 }
 
 /**
- * Runs with further seeds are expensive, so they are tried only if these classes reproduce the finding for different
- * messages.
+ * Whether these fault classes alone cause the finding. Runs with further seeds are expensive, so they are tried only if
+ * the first rerun shows the same finding, but for other messages.
  */
 function areEnough(classes: Classes, finding: Finding, controls: ControlRuns): boolean {
   const similar = controls.similarTo(finding, classes);

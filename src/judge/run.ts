@@ -34,8 +34,8 @@ export interface RunFacts {
   } | null;
   readonly limit: ReachedLimit | null;
   /**
-   * Set if probe messages or reads did not get through, even as the consequence of another finding. Also set, with
-   * `stalledMessage`, if a message arrived only after a later one was sent.
+   * Set if the system failed the liveness check: probe messages or reads did not get through, even if another finding
+   * caused that. `stalledMessage` is set if a message arrived only after a later one was sent.
    */
   readonly stuck: { readonly stalledMessage?: object } | null;
   /** The parts of the run that the checker could not check. */
@@ -98,8 +98,8 @@ export function doubtsOf(run: RunFacts): readonly OpenQuestion[] {
 }
 
 /**
- * Messages that are still in flight when the system stops working belong to that finding, and are not reported
- * separately.
+ * If the system has stopped working, the messages still in flight are part of the finding about that stop, and are not
+ * reported separately.
  */
 function isPartOfFinding({ reason }: LedgerEntry, run: RunFacts): boolean {
   const isUnderWay = reason === 'stuck' || reason === 'unfinished';

@@ -16,7 +16,7 @@ export function isMoreFrequent(one: Sample, other: Sample, errorPercent = 5): bo
   return 100 * waysAsUneven <= errorPercent * binomial(one.runs + other.runs, allHits);
 }
 
-/** 0 if `k` exceeds `n`. */
+/** Returns the binomial coefficient "n choose k", which is 0 if `k` exceeds `n`. */
 function binomial(n: number, k: number): number {
   let ways = 1;
   for (let nth = 1; nth <= k; nth++) ways = (ways * Math.max(0, n - nth + 1)) / nth;

@@ -19,13 +19,13 @@ export function divergence(reason: string): OpenQuestion {
 }
 
 /**
- * Returns the reasons from individual tests that make their scenario inconclusive. Only a test without any delivery
- * does. A test that had no effect, or did not run, does not.
+ * A test in which no message was delivered makes the entire scenario inconclusive. Returns that reason for the first
+ * such test. Tests that had no effect, or did not run, do not change the scenario's verdict.
  */
 export function questionsOfPlan(tests: readonly (Judgement & { readonly name: string })[]): readonly OpenQuestion[] {
   for (const { name, questions } of tests) {
-    // The batch verdict already has the other reasons. It would drop this one as soon as another run delivers a
-    // message, although the system did not work at all in this test.
+    // Only `no-delivery` needs handling here. The combined verdict of all runs drops that reason as soon as any run
+    // delivers a message, although the system did not work at all in this test.
     const silence = questions.find(({ kind }) => kind === 'no-delivery');
     if (silence !== undefined) return [{ ...silence, reason: `${silence.reason} in ${name}` }];
   }
@@ -33,8 +33,8 @@ export function questionsOfPlan(tests: readonly (Judgement & { readonly name: st
 }
 
 /**
- * If the user has selected tests and all of them are inconclusive, the search has tested nothing. `selected` has the
- * selected tests and random runs, without the unselected tests that the first run also executes.
+ * If the user has selected tests with `--test` and all of them are inconclusive, the search has tested nothing and is
+ * inconclusive too. `selected` has the judgements of only the selected tests and random runs.
  */
 export function questionsOfSelection(selected: readonly Judgement[]): readonly OpenQuestion[] {
   if (selected.some(({ verdict }) => verdict !== 'inconclusive')) return [];
@@ -57,7 +57,7 @@ export function questionsOfSmokeTests({
   beyondLimits: [first, ...others],
 }: SmokeFacts): readonly OpenQuestion[] {
   if (first !== undefined) {
-    const reason = `the limits leave no room for ${first}${others.length > 0 ? ` and ${others.length} more` : ''} of the smoke tests`;
+    const reason = `the smoke test ${first}${others.length > 0 ? ` and ${others.length} more` : ''} cannot run within the scenario's limits`;
     return [
       {
         kind: 'no-smoke-tests',
@@ -93,7 +93,7 @@ export function judgeSearch({ batches, runsWithoutResult, isOutOfTime, isIncompl
 export const unreadAfterFinalCrash: OpenQuestion = {
   kind: 'no-effect',
   reason: 'the history was not read after the final crash, so messages may exist only in memory',
-  remedy: 'fix the finding in the row `final crash`, or check less with `final-reads: { crash: false }`',
+  remedy: 'fix the finding in the table row `final crash`, or skip this check with `final-reads: { crash: false }`',
 };
 
 export const outOfTime: OpenQuestion = {
@@ -131,7 +131,7 @@ export function judgeExhaustiveSearch(search: ExhaustiveFacts): Judgement {
   if (failures.length === 0 && search.deliversNothing) questions.push(nothingDelivered);
   if (failures.length === 0 && search.isAgreementUntested) questions.push(untestedAgreement);
   if (failures.length === 0 && expect.kind === 'violated') questions.push(missingFinding(expect.names));
-  // Ignore the coverage gaps of these runs: they have only the faults that the search chose, and none that the scenario
-  // expects.
+  // Keep only the findings of the failed runs, and ignore their coverage gaps. An exhaustive search injects only faults
+  // of its own choice, so the faults that the scenario requires are always missing.
   return merge({ findings: [...failures.flatMap(({ findings }) => findings), ...(search.waived ?? [])], questions });
 }

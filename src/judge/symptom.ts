@@ -21,7 +21,7 @@ export interface Symptom {
   readonly programs: readonly string[];
   /** The exit status, if the symptom is a program exit. */
   readonly status: FindingKey['status'];
-  /** If the system stopped working: the number of deliveries in that run. */
+  /** If the symptom is that the system stopped working: the number of deliveries in the run that first showed it. */
   readonly haltsAfter: number | undefined;
   /** The affected messages in the run that first showed the symptom. */
   readonly messageIds: ReadonlySet<MessageId>;

@@ -11,7 +11,7 @@ export interface TestFacts {
 /** Returns the reason for an inconclusive verdict if the test's script timed out, and otherwise an empty list. */
 export function questionsOfScript({ name, waitedFor }: TestFacts): readonly OpenQuestion[] {
   if (waitedFor === null) return [];
-  const reason = `no effect: it waited in vain for ${waitedFor}`;
+  const reason = `no effect: the test timed out waiting for ${waitedFor}`;
   return [{ kind: 'no-effect', test: name, reason, remedy: 'see what happened instead, with `tutti run --trace`' }];
 }
 
@@ -24,8 +24,8 @@ export function judgeTest(run: Omit<Judgement, 'verdict'>, name: string): Judgem
 }
 
 /**
- * Keeps the tests inconclusive if the system failed to start. Otherwise, waiving that failure would let them pass
- * unrun.
+ * The reason why tests are inconclusive if the system failed to start. Without it, accepting the startup failure as
+ * known would make the tests pass although they never ran.
  */
 export const notStarted: OpenQuestion = {
   kind: 'no-delivery',

@@ -8,7 +8,7 @@ import { type Judgement, keysOf, otherKeysOf } from './verdict.ts';
 
 export interface VariationCounts {
   readonly tried: number;
-  /** The variations that had the recorded finding, or showed that it is absent. */
+  /** The number of conclusive reruns: those that had the recorded finding, or showed that it is absent. */
   readonly counted: number;
   /** The number of variations that had the recorded finding. */
   readonly failed: number;
@@ -42,8 +42,8 @@ export function countOfOther({ others }: VariationCounts, key: FindingKey): numb
 }
 
 /**
- * Whether it could well be a coincidence that `countedNow` reruns lack the recorded finding. With eight reruns before
- * and after the fix, the evidence is weak unless at least four failed before.
+ * Whether `countedNow` passing reruns are too few to show that the bug is fixed, given how rarely it occurred before.
+ * For example, eight passing reruns are weak evidence unless at least four of eight failed before the fix.
  */
 export function isWeakEvidence(before: VariationCounts | undefined, countedNow: number): boolean {
   if (before === undefined) return true;

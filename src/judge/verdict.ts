@@ -39,7 +39,7 @@ export interface Finding extends Violation {
   readonly waiver: Waiver | null;
   /** Set only if the search compares with a base revision. Findings with the same symptom share one comparison. */
   readonly comparison?: BaseComparison;
-  /** Added for reports after the verdict is decided. It affects neither the key, nor the waiver, nor the verdict. */
+  /** Added for reports after the verdict is decided, so it has no effect on the finding's key, waiver or verdict. */
   readonly explanation?: Explanation;
 }
 
@@ -81,7 +81,7 @@ export const questionKinds = [
   'base',
   // Two executions of one run differ.
   'diverged',
-  // The last four are gaps in coverage: the run shows nothing wrong, but has tested too little.
+  // The remaining four kinds are coverage gaps: the run shows nothing wrong, but has tested too little.
   'no-delivery',
   'persistence',
   'no-effect',
@@ -120,7 +120,7 @@ export function isUnwaived({ waiver }: Finding): boolean {
   return waiver === null;
 }
 
-/** Such as `lost`, or `contract/threw`. */
+/** Returns the name of a finding's kind, such as `lost` or `contract/threw`. */
 export function kindOfFinding({ kind, property, check }: Pick<Violation, 'kind' | 'property' | 'check'>): string {
   return kind ?? `${property}/${check}`;
 }
@@ -129,8 +129,8 @@ export function kindOfFinding({ kind, property, check }: Pick<Violation, 'kind' 
 export function findingsToReport({ findings }: Pick<Judgement, 'findings'>): readonly Finding[] {
   const unwaived = findings.filter(isUnwaived);
   const reported = unwaived.filter((finding) => causesAmong(unwaived, finding).length === 0);
-  // Causes are referenced by key, and keys are coarse, so two findings may name each other as their cause. Then report
-  // all.
+  // A finding refers to its cause by key, and keys are not unique. So two findings may name each other as their cause,
+  // which would leave nothing to report. In that case, report all unwaived findings.
   return reported.length > 0 ? reported : unwaived;
 }
 
@@ -179,7 +179,10 @@ export function waive<Judged extends Judgement>(judged: Judged, waiverOf: (findi
   return { ...judged, ...merge({ findings: withInheritedWaivers(findings), questions: judged.questions }) };
 }
 
-/** A cause may itself be a consequence, so this repeats until nothing changes. */
+/**
+ * Gives each finding the waiver of the finding that caused it. Causes can form chains, so this repeats until nothing
+ * changes.
+ */
 function withInheritedWaivers(findings: readonly Finding[]): readonly Finding[] {
   const next = findings.map((finding) => ({
     ...finding,

@@ -1,4 +1,4 @@
-/** The `chaos:` section: the classes of faults from which each seed may pick at random. */
+/** The `chaos:` section: the fault classes that generated tests and random runs may inject. */
 import type { z } from 'zod';
 import { type FaultClass, faultClasses } from '../faults/index.ts';
 import { keyword, list, oneOf } from '../values/fields.ts';
@@ -15,12 +15,15 @@ export const chaosSchema = oneOf([everything, someClasses], (value) =>
   Array.isArray(value) ? someClasses : everything,
 );
 
-/** Each class once, from mild to harsh. */
+/** Returns the fault classes that `chaos` enables, without duplicates, from mildest to harshest. */
 export function allowedClasses(chaos: Chaos): readonly FaultClass[] {
   return faultClasses.filter((name) => chaos === 'everything' || chaos.includes(name));
 }
 
-/** A protocol gets no signals, has no pages, and its disk always keeps only what POSIX guarantees. */
+/**
+ * Three fault classes apply only to real programs. A protocol receives no signals and has no browser tabs, and its
+ * ordinary power loss already keeps only what POSIX guarantees.
+ */
 export function appliesToProtocols(faultClass: FaultClass): boolean {
   return !['deploys', 'tabs', 'posix-power-loss'].includes(faultClass);
 }

@@ -1,10 +1,12 @@
-/** Checks the edits, deletions and kicks among the operations, and the names of their messages. */
+/** Validates the scripted edit, delete and kick operations, and the message names that edits and deletes refer to. */
 import { didYouMean } from '../values/wording.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import type { SourceDocument } from './source.ts';
 import type { PlannedOperation } from './types.ts';
 
-/** A name counts within its test. Invalid entries are undefined. */
+/**
+ * A message's name is visible only within its own test. Operations that failed to parse are undefined in `operations`.
+ */
 export function checkChanges(
   operations: readonly (PlannedOperation | undefined)[],
   source: SourceDocument,

@@ -1,7 +1,7 @@
 /**
- * Checks names that a scenario uses and that are defined elsewhere: the protocol, its mutants, settings and coverage
- * points, properties, and counters of faults. With `--protocol`, names that only the file's own protocol knows are
- * ignored and reported.
+ * Validates the names in a scenario that are defined elsewhere: the protocol, its mutants, settings and coverage
+ * points, checked properties, and fault counters. If `--protocol` replaces the scenario's protocol, names that only the
+ * replaced protocol defines are ignored, and listed as such.
  */
 
 import { commandName, findingKinds, type Protocol } from '../contract/index.ts';
@@ -20,19 +20,21 @@ export interface ParseOptions {
   readonly protocol?: string | undefined;
   /** Overrides such as `network.loss=5%`. */
   readonly set?: readonly string[] | undefined;
-  /** Of the file. It may give the scenario its name. */
+  /** The absolute path of the scenario file, from which the scenario's default name is derived. */
   readonly absolutePath?: string;
-  /** Accept an unknown protocol and its names: to describe a scenario, not to run it. */
+  /**
+   * Accepts an unknown protocol and the names that depend on it. Used when a scenario is only described and not run.
+   */
   readonly allowUnknownProtocol?: boolean;
 }
 
-/** The valid parts of a file that hold names. */
+/** The parsed sections of a scenario file that contain names to validate. */
 export interface NamedParts {
   readonly protocol: string | undefined;
   readonly mutant: string | undefined;
   readonly settings: Readonly<Record<string, number>>;
   readonly sometimes: readonly string[];
-  /** Invalid entries are undefined, also in `faults`. */
+  /** An entry that failed to parse is undefined, both here and in `faults`. */
   readonly operations: readonly (PlannedOperation | undefined)[];
   readonly faults: readonly (FaultRule | undefined)[];
   readonly expect: Expectation | undefined;
@@ -46,12 +48,18 @@ export interface CheckedNames {
   readonly mutant: string | undefined;
   readonly settings: Readonly<Record<string, number>>;
   readonly sometimes: readonly string[];
-  /** `settings.page (rooms only)`: unknown to the protocol of `--protocol`. */
+  /**
+   * The names that are ignored because the protocol given with `--protocol` lacks them, such as `settings.page (rooms
+   * only)`.
+   */
   readonly ignored: readonly string[];
   readonly errors: readonly ScenarioError[];
 }
 
-/** Checks names against the file's own protocol, and separates those that the protocol of `--protocol` lacks. */
+/**
+ * Validates names against the scenario's own protocol. Names that the `--protocol` replacement lacks are returned in
+ * `ignored`.
+ */
 export function checkNames(
   parts: NamedParts,
   source: SourceDocument,
@@ -103,10 +111,13 @@ type NamesOf = (protocol: ProtocolNames) => readonly string[];
 const sometimesName = (name: string) =>
   [({ sometimes = [name] }: ProtocolNames) => sometimes, '"sometimes" name'] as const;
 
-/** A scenario may also name a file. */
+/** Appended to the list of built-in protocols in an error, because a scenario may also name a protocol file. */
 const ownProtocolHint = ', or one of your own: ./my-protocol.ts';
 
-/** Programs may report any `sometimes` name. `checkPrograms` checks their commands. */
+/**
+ * The valid names in a scenario with programs. Any coverage point (`sometimes`) is allowed, and commands are validated
+ * separately by `checkPrograms`.
+ */
 const namesOfPrograms: ProtocolNames = { sometimes: undefined, settings: new Map(), mutants: [] };
 
 class NameChecker {
@@ -115,7 +126,7 @@ class NameChecker {
   readonly #source: SourceDocument;
   readonly #fileProtocolName: string | undefined;
   readonly #fileProtocol: ProtocolNames | undefined;
-  /** The protocol of `--protocol`. */
+  /** The protocol given with `--protocol`, which replaces the scenario's own. */
   readonly #replacement: ProtocolNames | undefined;
 
   constructor(
@@ -149,7 +160,7 @@ class NameChecker {
   /** Whether `words` include the name; adds an error if not. `more` is appended to the error's advice. */
   checkKnown(name: string, path: Path, words: readonly string[], what: string, more = ''): boolean {
     if (words.includes(name)) return true;
-    // Suggestions take time, and further errors are only counted.
+    // Computing a "did you mean" hint is slow, so skip it for errors beyond `maxErrors`, which are not printed.
     const hint = this.errors.length < maxErrors ? didYouMean(name, words) : '';
     const location = path.at(-1) === name ? this.#source.locationOfKey(path) : this.#source.locationOf(path);
     const remedy = words.length === 0 ? `there are no ${what}s` : `${what}s are ${joinShortened(words)}${more}`;
@@ -157,7 +168,10 @@ class NameChecker {
     return false;
   }
 
-  /** Whether the protocol in use has the name. Adds an error if the file's own protocol lacks it too. */
+  /**
+   * Whether the protocol that will run defines the name. Adds an error only if the scenario's own protocol does not
+   * define it either.
+   */
   checkInProtocol(name: string, path: Path, wordsOf: NamesOf, what: string): boolean {
     if (!this.checkInEither(name, path, wordsOf, what)) return false;
     if (this.#replacement === undefined || wordsOf(this.#replacement).includes(name)) return true;
@@ -166,7 +180,10 @@ class NameChecker {
     return false;
   }
 
-  /** Whether the file's own protocol has the name, or that of `--protocol`. Adds an error if neither has. */
+  /**
+   * Whether the scenario's own protocol or the `--protocol` replacement defines the name. Adds an error if neither
+   * does.
+   */
   checkInEither(name: string, path: Path, wordsOf: NamesOf, what: string): boolean {
     if (this.#replacement !== undefined && wordsOf(this.#replacement).includes(name)) return true;
     return this.#fileProtocol === undefined || this.checkKnown(name, path, wordsOf(this.#fileProtocol), what);
@@ -186,7 +203,10 @@ class NameChecker {
     this.checkInProtocol(name, ['operations', nth, 'command'], commandsOf, isClient ? 'client command' : 'command');
   }
 
-  /** The value of a setting, if the protocol in use knows it. */
+  /**
+   * Checks a setting's name and range. Returns its value, or undefined if the protocol that will run has no such
+   * setting.
+   */
   checkSetting(name: string, value: number | undefined): number | undefined {
     const path = ['settings', name];
     if (!this.checkInProtocol(name, path, (protocol) => [...protocol.settings.keys()], 'setting')) return undefined;
@@ -202,9 +222,9 @@ class NameChecker {
 /** Names that a scenario may use. */
 export interface KnownNames {
   readonly protocols: ReadonlyMap<string, ProtocolNames>;
-  /** Every property, including those of protocols. */
+  /** The names of all checked properties, including those that protocols define. */
   readonly properties: readonly string[];
-  /** The checks that the key of a finding may name. */
+  /** The check names that are valid in a `known` entry. */
   readonly checks: readonly string[];
   /** The names under which reports count faults. */
   readonly counters: readonly string[];
@@ -213,9 +233,9 @@ export interface KnownNames {
 export interface ProtocolNames {
   readonly model?: Protocol['model'];
   readonly guarantees?: Protocol['guarantees'];
-  /** Undefined if the protocol accepts any. */
+  /** Undefined if the protocol accepts any command. */
   readonly commands?: Protocol['commands'];
-  /** Undefined if the protocol may report any. */
+  /** The names of the protocol's coverage points. Undefined if it may report any name. */
   readonly sometimes: readonly string[] | undefined;
   readonly settings: ReadonlyMap<string, SettingBounds>;
   readonly mutants: readonly string[];

@@ -1,4 +1,7 @@
-/** Checks that a scenario has one kind of system and only its keys, and that the programs which it names exist. */
+/**
+ * Checks that a scenario runs either programs or a protocol, and uses only the keys that apply to its choice. Also
+ * checks that every program that it refers to exists.
+ */
 
 import { joinShortened } from '../values/fields.ts';
 import { restrictedKeys } from '../values/system-kind.ts';
@@ -18,13 +21,15 @@ export function checkProgramsOrProtocol(source: SourceDocument): readonly Scenar
   const given = source.keysAt([]);
   const alternatives = ['programs', 'protocol'];
   if (alternatives.some((key) => given.includes(key))) return [];
-  // A misspelled key is reported as unknown.
+  // A misspelling of either key is already reported as an unknown key, so do not report the key as missing too.
   if (given.some((key) => !keys.includes(key) && alternatives.includes(nearest(key, keys) ?? ''))) return [];
   const remedy = 'use `programs` to run your services unchanged, or `protocol` for code written against the tutti API';
   return [errorAt(source.locationAt(0), '"programs" or "protocol" is missing', remedy)];
 }
 
-/** Rejects the keys of the other kind of system. `data` is the plain data of `source`. */
+/**
+ * Rejects protocol-only keys in a scenario with programs, and vice versa. `data` is `source` converted to plain data.
+ */
 export function checkKeysOfSystem(data: unknown, source: SourceDocument): readonly ScenarioError[] {
   if (!source.has(['programs']) && !source.has(['protocol'])) return [];
   const own = source.has(['programs']) ? 'programs' : 'protocols';
@@ -95,7 +100,7 @@ function checkAfter({ name, role, after }: ProgramPlan, programs: Programs, sour
     if (awaited.role === 'client' && condition === 'completed')
       return errorAt(location, `the client ${other} never completes`, 'write `ready`, which waits for its logins');
     const chain = dependencyPath(other, name, programs, new Set());
-    // Each cycle is reported once, at its first program.
+    // Report each dependency cycle only once, at the program whose name sorts first.
     if (chain === undefined || chain.some((member) => member < name)) return [];
     return errorAt(location, `${name} can never start: ${[name, ...chain].join(' after ')}`, 'remove one `after`');
   });
@@ -115,7 +120,10 @@ function checkVolumesFrom(program: ProgramPlan, programs: Programs, source: Sour
   });
 }
 
-/** The programs through which `from` waits for `to`, including both. */
+/**
+ * Returns the chain of `after` dependencies that leads from `from` to `to`, including both, or undefined if there is
+ * none.
+ */
 function dependencyPath(from: string, to: string, programs: Programs, seen: Set<string>): string[] | undefined {
   if (from === to) return [to];
   if (seen.has(from)) return undefined;
@@ -137,7 +145,10 @@ function upgradeIssue(target: Target, programs: Programs): Issue | undefined {
   return { problem: `${name} has no next version`, remedy };
 }
 
-/** Programs have no leaders, replicas and gateways. */
+/**
+ * Returns an error message if a fault's target names an unknown program, or a role that only protocols have (leader,
+ * replica, gateway).
+ */
 function targetProblem(target: Target, programs: Programs): string | undefined {
   if (target.kind === 'named') {
     const unknown = target.names.find((name) => !programs.some((each) => name === each.name || hasNode(each, name)));

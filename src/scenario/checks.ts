@@ -20,7 +20,9 @@ import type { StatedTopology } from './topology.ts';
 import type { FaultRule, NetworkPlan, PlannedOperation, ProgramPlan, Scenario, Target } from './types.ts';
 import type { StatedWorkload } from './workload.ts';
 
-/** The valid sections. Invalid entries of lists are undefined. */
+/**
+ * The sections of a scenario before they are cross-checked. A section or list entry that failed to parse is undefined.
+ */
 export interface UncheckedScenario {
   readonly programs: readonly ProgramPlan[] | undefined;
   readonly topology: StatedTopology | undefined;
@@ -98,7 +100,10 @@ class SectionChecker {
       this.#checkClient(itemAt(nodesOfProgram(sender, clientPrograms), 0), ['workload', 'senders', index]);
   }
 
-  /** `straggle-delay` without `straggle` is a mistake, but `straggle: 0%` may turn stragglers off for a while. */
+  /**
+   * Checks the node names in regions, and rejects `straggle-delay` without `straggle`. An explicit `straggle: 0%` is
+   * allowed, so that users can turn late duplicates off temporarily.
+   */
   checkNetwork(): void {
     for (const { name: region, members } of this.#scenario.network?.regions ?? []) {
       for (const [index, member] of members.entries()) {
@@ -133,7 +138,11 @@ class SectionChecker {
     const classes = chaos === undefined ? [] : allowedClasses(chaos);
     const isProtocol = !this.#source.has(['programs']) && !this.#source.has(['compose']);
     if (isProtocol && classes.length > 0 && !classes.some(appliesToProtocols))
-      this.#addError(['chaos'], `a protocol gets no faults of ${classes.join(' or ')}`, 'add crashes or power-loss');
+      this.#addError(
+        ['chaos'],
+        `faults of the class ${classes.join(' or ')} apply only to programs, not to a protocol`,
+        'add crashes or power-loss',
+      );
   }
 
   checkOperation(planned: PlannedOperation, path: Path): void {
@@ -178,7 +187,7 @@ class SectionChecker {
     if ('cut' in rule && rule.cut.kind === 'zone') this.#checkZone(rule.cut.zone, [...path, rule.verb, 'zone']);
   }
 
-  /** Skipped if the list of tests is invalid. */
+  /** Checks that the named test exists. Does nothing if the `tests` section failed to parse. */
   #checkTest(name: string | undefined, path: Path): void {
     const { tests } = this.#scenario;
     if (name === undefined || tests === undefined || tests.includes(name)) return;
@@ -189,7 +198,8 @@ class SectionChecker {
   #checkTarget(target: Target, path: Path): void {
     if (target.kind === 'named') {
       for (const [index, name] of target.names.entries()) {
-        // Other names can be checked only later, when the protocol has listed its nodes.
+        // Only client names can be checked here. Server names are known only later, once the protocol has listed its
+        // nodes.
         if (this.#isClient(name)) this.#checkClient(name, [...path, index]);
       }
       const [name = '', another] = target.names;
@@ -208,13 +218,13 @@ class SectionChecker {
     path: Path,
     { what, words, remedy }: { readonly what: string; readonly words: readonly string[]; readonly remedy: string },
   ): void {
-    // Programs may have any name, and their names are known.
+    // Skip the typo check for programs: they may have any name, and `checkPrograms` validates those names exactly.
     const suggestion = /\d/.test(name) || this.#source.has(['programs']) ? undefined : nearest(name, words);
     if (suggestion !== undefined)
       this.#addError(path, `unknown ${what} "${name}"; did you mean "${suggestion}"?`, remedy);
   }
 
-  /** Skipped if the network section is invalid. */
+  /** Checks that the named region exists. Does nothing if the `network` section failed to parse. */
   #checkZone(zone: string | undefined, path: Path): void {
     const regions = this.#scenario.network?.regions.map(({ name }) => name);
     if (regions === undefined || (zone === undefined ? regions.length > 0 : regions.includes(zone))) return;
@@ -225,7 +235,10 @@ class SectionChecker {
     this.#addError(path, message, remedy);
   }
 
-  /** A room outside the topology is known if a command names it, since the command may create it. */
+  /**
+   * Checks that the room exists. A room that is not in `topology` is accepted if a scripted command mentions it,
+   * because the command may create it.
+   */
   #checkRoom(room: string, path: Path): void {
     if (this.#rooms.includes(room)) return;
     const mayCreate = (other: PlannedOperation | undefined) =>
@@ -239,7 +252,7 @@ class SectionChecker {
     return Number.isFinite(clientNumber(name, this.#scenario.programs));
   }
 
-  /** Skipped if the programs are invalid. */
+  /** Checks that the client exists. Does nothing if the `programs` section failed to parse. */
   #checkClient(name: string, path: Path): void {
     const { programs } = this.#scenario;
     const { clients } = this.#topology;

@@ -1,6 +1,6 @@
 /**
- * The names and numbers of clients. A scenario file names them. Rooms and the workload number them from 1, so that
- * 100,000 clients need no names.
+ * Converts between client names and client numbers. A scenario file uses names. Rooms and the workload use numbers from
+ * 1, so that a run with 100,000 clients need not store a name for each.
  */
 import { itemAt } from '../base/lists.ts';
 import { joinShortened, scalar } from '../values/fields.ts';
@@ -39,25 +39,27 @@ export function clientName(number: number, programs: Programs): string {
   return programs === undefined ? `c${number}` : itemAt(numberingOf(programs).names, number - 1);
 }
 
-/** Infinite if no client has this name. */
+/** Returns the client's number, counted from 1, or Infinity if no client has this name. */
 export function clientNumber(name: string, programs: Programs): number {
   if (programs !== undefined) return numberingOf(programs).numbers.get(name) ?? Number.POSITIVE_INFINITY;
   return clientPattern.test(name) ? Number(name.slice(1)) : Number.POSITIVE_INFINITY;
 }
 
-/** The clients of the user who has this client. The first has the user's name. */
+/**
+ * Returns all clients (devices) that belong to the same user as this client. The user is named after the first of them.
+ */
 export function devicesOf(name: string, programs: Programs): readonly string[] {
   const { clients = [name], devices = 1 } = programs?.find((program) => program.clients.includes(name)) ?? {};
   const first = clients.indexOf(name) - (clients.indexOf(name) % devices);
   return clients.slice(first, first + devices);
 }
 
-/** How many clients there are without the further `users` of programs. */
+/** Counts the instances of all client programs. An instance that hosts several virtual users counts once. */
 export function clientInstancesOf(programs: NonNullable<Programs>): number {
   return programs.reduce((sum, { nodes, clients }) => sum + Math.min(nodes.length, clients.length), 0);
 }
 
-/** The error for a name that none of the first `clients` clients has. */
+/** Builds the error for an unknown client name. `clients` is the value of `topology.clients`. */
 export function unknownClient(name: string, clients: number, programs: Programs) {
   const known = numberingOf(programs ?? []).names.slice(0, clients);
   const names = programs === undefined ? `c1 to c${clients}` : joinShortened(known);
@@ -67,7 +69,10 @@ export function unknownClient(name: string, clients: number, programs: Programs)
   };
 }
 
-/** The instances of all programs come before their further users, so a small `topology.clients` keeps each program. */
+/**
+ * Numbers the clients: first one client for each instance of each program, then the remaining virtual users. With this
+ * order, a small `topology.clients` drops virtual users before it drops a program.
+ */
 function numberingOf(programs: NonNullable<Programs>): Numbering {
   const known = numberings.get(programs);
   if (known !== undefined) return known;

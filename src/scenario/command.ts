@@ -6,7 +6,7 @@ import { quoteValue } from '../values/wording.ts';
 /** The name or path of a binary, and its arguments. */
 export type Command = readonly [string, ...string[]];
 
-/** Of an operator's command. */
+/** The valid names of administrative commands. */
 export const commandNamePattern = /^[a-z][a-z0-9-]*$/;
 
 /** `-e` stops a script at the first command that fails. */
@@ -15,11 +15,16 @@ const hostNameVariable = /\$HOSTNAME\b|\$\{HOSTNAME\}/g;
 const literalInQuotes = /'([^']*)'|"([^"$`\\]*)"/g;
 const shellSyntax = /[|&;<>()$`\\"'*?[#~\n]|^\w+=|^exec\s/;
 const operator = /[|;()\n]|(?<![<>])&/;
-/** The variables before the name of a command that is no builtin of the shell. */
+/**
+ * Matches the variable assignments (`A=1 B=2 `) at the start of a command line, unless the command is a shell builtin.
+ */
 const beforeBinary =
   /^(?:\w+=[\w$./:,-]*\s+)*(?!\w+=|(?:\.|cd|command|echo|eval|exec|exit|kill|printf|read|test|trap)\s)(?=[\w$./"])/;
 
-/** The command of a program. If it is the only one in its line, it replaces the shell, and so gets the signals. */
+/**
+ * The schema of a program's main command. If a shell line has only one command, `exec` is inserted, so that the program
+ * replaces the shell and receives signals directly.
+ */
 export function mainCommand() {
   return command((line) =>
     operator.test(line.replace(literalInQuotes, '-')) ? line : line.replace(beforeBinary, '$&exec '),
@@ -47,14 +52,20 @@ export function withHostName(word: string, hostName: string): string {
   return word.replace(hostNameVariable, hostName);
 }
 
-/** The words of each command in a shell line, roughly: enough to find binaries and scripts. */
+/**
+ * Splits a shell line into its commands, each a list of words. The parsing is approximate, but good enough to find
+ * binaries and scripts.
+ */
 export function simpleCommandsOf(words: readonly string[]): readonly (readonly string[])[] {
   if (words[0] !== shell[0] || !/^-e?c$/.test(words[1] ?? '')) return [words];
   const parts = (words[shell.length] ?? '').replace(literalInQuotes, '').split(/[|&;()\n]/);
   return [shell, ...parts.map((part) => part.replace(/^(?:\s|exec\s|\w+=(?:"[^"]*"|\S)*)*/, '').split(/\s+/))];
 }
 
-/** For a shell line, the name of its first command. */
+/**
+ * Returns the name of the binary that the command runs. For a shell line, that is its first command instead of the
+ * shell.
+ */
 export function commandNameOf(words: Command): string {
   return simpleCommandsOf(words)[1]?.[0] || words[0];
 }

@@ -1,6 +1,7 @@
 /**
- * The scenario of a control run, which has only the faults of some classes. Rules and tests stay in their lists,
- * and the run skips them. So the others keep their names, their random decisions and the ids of their messages.
+ * Builds the scenario of a control run: a rerun that injects only some fault classes. Disabled fault rules and tests
+ * are marked as skipped instead of being removed, so that the remaining ones keep their names, random decisions and
+ * message ids.
  */
 import { type FaultClass, type FaultRule, faultClasses } from '../faults/index.ts';
 import { startupTest } from '../values/timing.ts';
@@ -12,13 +13,16 @@ function classOfRule(rule: FaultRule): FaultClass | undefined {
   return classOfFault(isPosix ? 'posix-power-loss' : rule.verb);
 }
 
-/** Undefined for an operation that is no fault. An operator's command counts as a deploy. */
+/**
+ * Returns the fault class of a scripted operation, or undefined if it is not a fault. An administrative command counts
+ * as a deploy.
+ */
 export function classOfOperation({ kind }: { readonly kind: string }): FaultClass | undefined {
   if (kind === 'disconnect' || kind === 'connect') return 'disconnects';
   return kind === 'command' ? 'deploys' : undefined;
 }
 
-/** Each class once, in the order of `faultClasses`. */
+/** Removes duplicates, and sorts the fault classes from mildest to harshest. */
 export function distinctClasses(classes: readonly (FaultClass | undefined)[]): readonly FaultClass[] {
   return faultClasses.filter((faultClass) => classes.includes(faultClass));
 }
@@ -27,7 +31,10 @@ export function hasWrongClocks({ clocks }: Scenario): boolean {
   return clocks.skewUs > 0 || clocks.driftPpm > 0;
 }
 
-/** The classes that the scenario plans for one test. Without one: those that can be injected at any time. */
+/**
+ * Returns the fault classes that the scenario schedules in `test`. Without `test`, returns the classes that are not
+ * tied to any test.
+ */
 export function plannedClassesOf(scenario: Scenario, test?: string): readonly FaultClass[] {
   const rules = scenario.faults.filter((rule) => testOfRule(rule, scenario) === test);
   const operations = scenario.operations.filter((planned) => planned.test === test);
@@ -49,7 +56,10 @@ export function isKept(faultClass: FaultClass | undefined, kept: readonly FaultC
   return faultClass === undefined || kept.includes(faultClass);
 }
 
-/** The final crash stays, because only the read after it shows the damage of other faults. */
+/**
+ * Returns the scenario with only the `kept` fault classes. The final crash of all servers always stays, because some
+ * damage from other faults shows only when the history is read after that crash.
+ */
 export function controlScenarioOf(
   scenario: Scenario,
   kept: readonly FaultClass[],
@@ -79,7 +89,10 @@ function soundLinkOf({ latency }: LinkPlan): LinkPlan {
   return { latency, lossPpm: 0, duplicatePpm: 0, reorderPpm: 0, stragglePpm: 0, corruptPpm: 0, bandwidth: undefined };
 }
 
-/** A phase may wait for a reconnect that only a skipped fault would cause. The script must go on without it. */
+/**
+ * A test phase may wait for a reconnect that only a disabled fault would cause. So remove that wait, or give it a
+ * timeout.
+ */
 function controlPhaseOf(phase: PhasePlan, scenario: Scenario, kept: readonly FaultClass[]): PhasePlan {
   if (typeof phase.until !== 'object') return phase;
   const planned = [...plannedClassesOf(scenario), ...plannedClassesOf(scenario, phase.test)];

@@ -1,4 +1,7 @@
-/** `network:`, `disk:`, `clocks:` and `limits:`: the environment of a run, without planned faults. */
+/**
+ * The schemas of `network:`, `disk:`, `clocks:` and `limits:`. These sections apply to the entire run, unlike scheduled
+ * faults.
+ */
 import type { z } from 'zod';
 import {
   addIssue,
@@ -28,10 +31,12 @@ export type NetworkPlan = Readonly<z.output<typeof networkSchema>>;
 /** Latency and random faults of the links between two roles. */
 export type LinkPlan = Readonly<NetworkPlan[RolePair]>;
 
-/** Nodes that share a region. For a node without a region the latency of the link's pair of roles applies. */
+/** A network region. Links of a node that is in no region use `network.latency`. */
 export interface RegionPlan {
   readonly name: string;
-  /** In the order of the file. A role means all its nodes that no region lists by name. */
+  /**
+   * The region's nodes, in file order. A group such as `clients` covers only the nodes that no region lists by name.
+   */
   readonly members: readonly RegionMember[];
   /** Latencies to other regions. Default: `wan`. */
   readonly to: readonly { readonly region: string; readonly latency: LatencyPlan }[];
@@ -63,7 +68,7 @@ const quantiles = mapping({
   return { minUs: min, p50Us: input.p50, p90Us: input.p90, p99Us: input.p99, maxUs: input.max };
 });
 
-/** One of these names, or quantiles. */
+/** The schema of a latency: one of the presets in `names`, or a mapping of quantiles. */
 function latencyOf(names: readonly string[]): z.ZodType<LatencyPlan> {
   const preset = keyword(names, ', or { p50, p90, p99, max }');
   return oneOf<LatencyPlan>([preset, quantiles], (value) => (isMapping(value) ? quantiles : preset));
@@ -77,7 +82,7 @@ const nodeGroups: ReadonlyMap<string, RegionMember> = new Map<string, RegionMemb
   ['nodes', { kind: 'all', role: 'node' }],
 ]);
 
-/** Words that stand for several nodes of a region. */
+/** The keywords, such as `clients`, that put a group of nodes into a region. */
 export const nodeGroupKeywords: readonly string[] = [...nodeGroups.keys()];
 
 export const regionRemedy = `nodes of a region are written r1, c1..c20 or ${nodeGroupKeywords.join(', ')} (all such nodes that no other region lists)`;
@@ -145,12 +150,12 @@ function readNodeRange(value: string, prefix: string, first: number, last: numbe
   return { value: { kind: 'named', names } as const };
 }
 
-/** The roles at the ends of a link. The first pair that fits applies. */
+/** The kinds of link, named after the roles of the two endpoints. A link belongs to the first kind that matches. */
 export const rolePairs = ['client-server', 'gateway-replica', 'server-server'] as const;
 
 export type RolePair = (typeof rolePairs)[number];
 
-/** For pairs of roles that a file does not name. */
+/** The settings for each kind of link that the scenario does not configure. */
 const defaultLink = {
   latency: 'zone',
   lossPpm: 0,
@@ -167,8 +172,9 @@ export const linkLatencies: readonly string[] = ['lan', 'zone', 'wan', 'mobile']
 const linkLatency = latencyOf(linkLatencies);
 
 /**
- * One value for all links, or one per pair of roles. Pairs that are not named have the default. A mapping with one
- * of `singleValueKeys` is a single value.
+ * The schema of a network setting: either one value for all links, or a mapping by kind of link, such as
+ * `client-server`. Omitted kinds get `defaultValue`. A mapping that has one of `singleValueKeys`, such as `p50`, is
+ * read as one value for all links.
  */
 function perRolePair<Value>(single: z.ZodType<Value>, defaultValue: Value, singleValueKeys: readonly string[] = []) {
   const forEachPair = (valueFor: (link: RolePair) => Value) => ({
@@ -197,7 +203,10 @@ function faultFraction(description: string) {
     .describe(`${description}, for all links or by pair of roles.`);
 }
 
-/** The limit of each link and direction. The queue holds at most `bufferBytes`, or a single packet. */
+/**
+ * The bandwidth limit of each link, per direction. The queue holds at most `bufferBytes`, but always has room for one
+ * packet.
+ */
 const bandwidth = mapping({
   rate: quantity(rate)
     .refine((bytesPerS) => bytesPerS > 0, 'expected more than 0B/s')
@@ -205,7 +214,7 @@ const bandwidth = mapping({
   buffer: quantity(size).prefault('64KiB').describe('Size of the queue. Packets that do not fit are dropped.'),
 }).transform((input) => ({ bytesPerS: input.rate, bufferBytes: input.buffer }));
 
-/** `network:`, by pair of roles. */
+/** The schema of `network:`. The result has separate settings for each kind of link, such as `client-server`. */
 export const networkSchema = mapping({
   latency: perRolePair(linkLatency, defaultLink.latency, quantileKeys)
     .prefault('zone')

@@ -3,7 +3,10 @@
 import { escapeLineBreaks, escapeOutput } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
 
-/** A position in a file, counted from 1. With `line` 0, `file` names a whole file, a folder or an option. */
+/**
+ * A position in a file, counted from 1. If `line` is 0, there is no position, and `file` may also name a folder or a
+ * command-line option.
+ */
 export interface SourceLocation {
   readonly file: string;
   readonly line: number;
@@ -16,7 +19,7 @@ export interface ScenarioError extends SourceLocation {
   readonly message: string;
   /** One line of advice: the keys that are allowed, how a unit is written. */
   readonly remedy?: string;
-  /** Of the page that does not work: a PNG as base64. */
+  /** If the error is about a web page that does not work: a screenshot of it, as a base64-encoded PNG. */
   readonly screenshot?: string;
 }
 
@@ -27,11 +30,12 @@ export const maxErrors = 20;
 export function formatError(error: ScenarioError): string {
   const location = error.line === 0 ? error.file : `${error.file}:${error.line}:${error.column}`;
   const lines = `${escapeLineBreaks(location)}: ${error.message}${error.remedy === undefined ? '' : `\n  ${error.remedy}`}`;
-  // A quoted name may have line breaks, and must not look like a line of tutti.
+  // Indent every line after the first, so that a quoted name with line breaks cannot pass for a separate line of
+  // tutti's output.
   return lines.replace(/\n(?=\S)/g, '\n  ');
 }
 
-/** A message may quote a name of any length, or the output of tools. */
+/** Error messages are truncated, because they may quote arbitrarily long names or tool output. */
 const maxLineLength = 500;
 const maxLines = 40;
 
@@ -42,7 +46,10 @@ export function errorAt(location: SourceLocation, description: string, remedy?: 
   return remedy === undefined ? { file, line, column, message } : { file, line, column, message, remedy };
 }
 
-/** In the order of the file, without repetitions. After {@link maxErrors}, one last entry counts the rest. */
+/**
+ * Sorts errors by position and removes duplicates. Errors beyond {@link maxErrors} are replaced by one "and N more"
+ * entry.
+ */
 export function sortErrors(errors: readonly ScenarioError[]): readonly ScenarioError[] {
   const sorted = [...errors].sort((one, other) => one.line - other.line || one.column - other.column);
   const distinct = [...new Map(sorted.map((error) => [formatError(error), error])).values()];
@@ -57,11 +64,11 @@ export function sortErrors(errors: readonly ScenarioError[]): readonly ScenarioE
  */
 export class InputError extends Error {
   override readonly name = 'InputError';
-  /** At least one. If `line` is 0, `file` names a whole file, a folder or an option. */
+  /** The individual errors; never empty. If an error's `line` is 0, its `file` may also name a folder or an option. */
   readonly errors: readonly ScenarioError[];
 
   constructor(errors: readonly ScenarioError[]) {
-    // A test runner prints this message as it is.
+    // Escape control characters here, because a test runner prints the message unchanged.
     super(escapeOutput(errors.map(formatError).join('\n')));
     this.errors = errors;
   }

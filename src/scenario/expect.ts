@@ -8,7 +8,7 @@ import { keyword, list, mapOf, mapping, oneOf, text } from '../values/fields.ts'
 import { atLeastSchema } from '../values/timing.ts';
 import { quoteValue } from '../values/wording.ts';
 
-/** The findings that a scenario expects, and so waives. */
+/** The findings that a scenario expects. They do not fail the run. */
 export type Expectation =
   | { readonly kind: 'passed' }
   /** `names` are kinds of findings, such as `lost`, and checked properties, such as `persisted`. */
@@ -35,6 +35,9 @@ const violated: z.ZodType<Expectation> = mapping({
 export const expectSchema = oneOf<Expectation>([verdictWord, violated], (value) => {
   if (typeof value === 'object' && value !== null) return violated;
   return value === 'violated'
-    ? { problem: `expected which properties, found ${quoteValue(value)}`, remedy: 'write { violated: [persisted] }' }
+    ? {
+        problem: `expected the names of the violated properties, found ${quoteValue(value)}`,
+        remedy: 'write { violated: [persisted] }',
+      }
     : verdictWord;
 });

@@ -1,7 +1,7 @@
 /**
- * Every fault that can be simulated. `tutti list faults` prints the catalogue, and scenarios use its names in `at-least`.
- * The faults of rules come from their records in `kinds/`. This file adds those that the simulator draws by itself, and
- * the consequences of other faults.
+ * The catalogue of all faults that can be simulated. `tutti list faults` prints it, and scenarios use its names in
+ * `at-least`. Faults that a scenario can schedule are defined in `faults/kinds/`. This file adds the random faults of
+ * the simulator, such as packet loss, and the consequences of other faults.
  */
 
 import { type FaultClass, type FaultDescription, faultCategories } from '../faults/define.ts';
@@ -20,20 +20,24 @@ import { cutSchema } from '../values/targets.ts';
 export interface CatalogueEntry extends FaultDescription {
   /** The name in the report's `faults` and in a scenario's `at-least`. */
   readonly name: string;
-  /** The paths of the scenario keys that set it, outside `faults`. */
+  /** The scenario keys that enable this fault, such as `network.loss`, apart from the `faults` section. */
   readonly keys?: readonly string[];
   /** For a random fault: its probability per packet or disk operation, in parts per million. */
   readonly rate?: (scenario: Scenario) => number;
-  /** The faults that it follows from. */
+  /** The names of the faults that cause this one as a consequence. */
   readonly causes?: readonly string[];
   /**
-   * Patterns of the IDs of its decisions. `#n` counts occurrences, and `…` repeats the common part of the first ID.
-   * Capitals are placeholders: `KIND` for a packet's type, `KEY` for a protocol's own label for the packet, `BOOT` for an
-   * incarnation, and `FILES` for a file name with its numbers masked, such as `log-#`.
+   * The format of the IDs of this fault's random decisions. `#n` is an occurrence number, and `…` repeats the common
+   * part of the first ID. Words in capitals are placeholders:
+   *
+   * - `KIND`: a packet's type.
+   * - `KEY`: the protocol's own label for the packet.
+   * - `BOOT`: the node's incarnation.
+   * - `FILES`: a file name with its numbers masked, such as `log-#`.
    */
   readonly decisionId?: string;
   readonly onlyFor?: { readonly system: SystemKind };
-  /** Whether runs count it. */
+  /** Whether a run counts how often this fault occurs. */
   readonly isCounted: boolean;
 }
 
@@ -173,7 +177,8 @@ const nodeFaults = entriesOf('node', [
   },
   {
     name: 'retire',
-    summary: 'A node is never restarted (restart: never) or healed. No guarantee applies to it any more.',
+    summary:
+      'A node stays down permanently (restart: never), even after all other faults have ended. No guarantee applies to it any more.',
     keys: ['heal.mode'],
     chaosClass: 'crashes',
     causes: ['crash', 'power-loss'],
@@ -187,7 +192,7 @@ const clientFaults = entriesOf('client', [
   {
     name: 'held-message',
     onlyFor: { system: 'programs' },
-    summary: 'A message reaches a client with a slow handler, and waits there.',
+    summary: 'A client with a slow-handler fault has received a message, and delays handling it.',
     causes: ['slow-handler'],
     scenario: 'slow-job',
   },
@@ -258,7 +263,7 @@ const diskFaults = entriesOf('disk', [
   },
   {
     name: 'failed-sync',
-    summary: 'A sync fails, and the disk forgets that the data still has to be written: a later sync does not help.',
+    summary: 'A sync fails, and the cache marks the unwritten data as clean, so a later sync does not write it either.',
     keys: ['disk.fail-sync'],
     rate: ({ disk }) => disk.failSyncPpm,
     chaosClass: 'disk-errors',
@@ -341,7 +346,10 @@ export const faultCounterNames: readonly string[] = catalogue
   .filter(({ isCounted }) => isCounted)
   .map(({ name }) => name);
 
-/** Undefined for a name that is no fault, or one that only follows from another fault. */
+/**
+ * Returns the fault's class. Returns undefined if the name is not a fault, or if the fault is only a consequence of
+ * another.
+ */
 export function classOfFault(name: string): FaultClass | undefined {
   return catalogue.find((entry) => entry.name === name)?.chaosClass;
 }
@@ -353,7 +361,7 @@ export function randomFaultRates(scenario: Scenario): readonly (readonly [string
 
 type LabeledText = readonly [label: string, text: string];
 
-/** How a scenario causes the fault. The descriptions and defaults of keys come from the schema. */
+/** Describes the scenario keys that cause the fault. Their descriptions and defaults come from the schema. */
 export function usageOf({ name, keys = [], causes }: CatalogueEntry, system?: SystemKind): readonly LabeledText[] {
   const kind = faultKinds.find(({ verb }) => verb === name);
   if (kind !== undefined) {

@@ -1,7 +1,7 @@
 /** Writes the data of a scenario as YAML for a user to edit. */
 import { Document, visit } from 'yaml';
 
-/** Each operation and each fault has one line. Without a final line end. */
+/** Formats a scenario as YAML, with one line for each operation and each fault, and no trailing newline. */
 export function formatScenario(data: unknown): string {
   const document = new Document(data, { aliasDuplicateObjects: false });
   visit(document, {

@@ -39,7 +39,10 @@ export const guaranteesSchema = mapping({
     .meta({ default: 'all' }),
 });
 
-/** `own` are the protocol's claims, which the scenario overrides key by key. */
+/**
+ * Checks that the guarantees do not contradict each other. `own` has the protocol's guarantees, and `stated` has the
+ * scenario's, which override them key by key.
+ */
 export function checkGuarantees(
   stated: StatedGuarantees | undefined,
   own: StatedGuarantees | undefined,
@@ -53,7 +56,9 @@ export function checkGuarantees(
   return [errorAt(source.locationOf(path), reason, remedy)];
 }
 
-/** A protocol claims as much history as `topology.retention` makes it keep. */
+/**
+ * Reduces the guarantee `history: all` to the number of messages that `topology.retention` keeps, if that is limited.
+ */
 export function withRetention(guarantees: Guarantees, retention: number): Guarantees {
   return guarantees.history === 'all' && Number.isFinite(retention)
     ? { ...guarantees, history: retention }

@@ -5,7 +5,10 @@ import { type FindingKey, viewpoints } from '../contract/finding-key.ts';
 import { type FaultClass, faultClasses } from '../faults/index.ts';
 import { count, flag, keyword, list, mapping, oneOf, text, textMatching } from '../values/fields.ts';
 
-/** `any`: under all faults, and without one. */
+/**
+ * The fault classes under which a known finding is accepted. `any` accepts it under every fault, and also without
+ * faults.
+ */
 export type AcceptedFaults = 'any' | readonly FaultClass[];
 
 const anyFaults: z.ZodType<AcceptedFaults> = keyword(['any'] as const, ', or a list of fault classes');
@@ -27,7 +30,9 @@ const keySchema: z.ZodType<FindingKey> = mapping({
     .optional()
     .describe('The exit code of the program, or the signal that ends it.'),
   function: text().optional().describe('The innermost function on the stack of the error.'),
-  file: text().optional().describe('The file of that function, without its folder.'),
+  file: text()
+    .optional()
+    .describe('The name of the file that contains the innermost function on the stack, without its folder.'),
 });
 
 const entrySchema = mapping({
@@ -46,7 +51,7 @@ export type KnownFinding = Readonly<z.output<typeof entrySchema>>;
 
 export const knownSchema = list('known findings', entrySchema);
 
-/** Keeps the order, and has each class once. */
+/** Returns the union of two lists of fault classes, in order of first occurrence. */
 export function joinFaults(one: AcceptedFaults, other: AcceptedFaults): AcceptedFaults {
   return one === 'any' || other === 'any' ? 'any' : [...new Set([...one, ...other])];
 }

@@ -1,4 +1,7 @@
-/** `model.lost` of programs: how many of which servers the system claims to survive losing for good. */
+/**
+ * Parses `model.lost` for programs: the servers that may be lost permanently, and how many such losses the system
+ * claims to survive.
+ */
 
 import type { z } from 'zod';
 import type { Model } from '../contract/index.ts';
@@ -78,6 +81,6 @@ function nameIssue(name: string, programs: readonly ProgramPlan[]): Issue | unde
   if (!program.isReliable) return undefined;
   return {
     problem: `${name} is reliable, so it is never lost`,
-    remedy: 'remove it here, or remove its `reliable` key',
+    remedy: 'remove the server from `lost`, or remove its `reliable` key',
   };
 }

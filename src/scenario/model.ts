@@ -1,6 +1,7 @@
 /**
- * The `model:` section: the faults that the system claims to survive. It overrides the protocol's own model, key by key.
- * This file rejects what contradicts the model in every run. `faults/faulty-nodes.ts` enforces `faulty` during a run.
+ * The `model:` section: the faults that the system claims to survive. It overrides the protocol's own fault model, key
+ * by key. This file rejects settings that would violate the fault model in every run. The limit `model.faulty` depends
+ * on timing, so `faults/faulty-nodes.ts` enforces it during a run.
  */
 import type { z } from 'zod';
 import { defaultModel, type Model, modelValues } from '../contract/model.ts';
@@ -13,7 +14,10 @@ import { checkLossLimits, type LossLimit, lossLimitsSchema, resolveLossLimit } f
 import type { ProgramPlan } from './programs.ts';
 import type { Path, SourceDocument } from './source.ts';
 
-/** A complete model. Programs have no shards, so they name the servers that may be `lost`. */
+/**
+ * A fault model with all defaults filled in. For programs, which have no shards, `lost` lists the servers that may be
+ * lost.
+ */
 export interface ModelPlan extends Omit<Model, 'lost'> {
   readonly lost: Model['lost'] | readonly LossLimit[];
 }
@@ -30,7 +34,7 @@ const lostReplicas = countOr(['minority']);
 export const modelSchema = mapping({
   links: onlyFor(
     'protocols',
-    'remove it; programs keep their real TCP and UDP',
+    'remove this key; programs always use TCP and UDP, with their normal guarantees',
     keyword(modelValues.links)
       .optional()
       .describe(
@@ -66,7 +70,10 @@ export const modelSchema = mapping({
 
 export type StatedModel = z.output<typeof modelSchema>;
 
-/** `own` is the protocol's model. Without failures, its limits for failed nodes have no meaning, and are dropped. */
+/**
+ * Merges the scenario's fault model (`stated`), the protocol's (`own`) and the defaults. With `failures: none`, the
+ * limits `faulty` and `lost` have no meaning, and are reset to their defaults.
+ */
 export function completeModel(
   stated: StatedModel,
   own: StatedModel = {},
@@ -82,7 +89,9 @@ export function completeModel(
   return { links, failures, faulty, lost, damaged };
 }
 
-/** The stated key that contradicts another key of the model. Undefined for a valid model. */
+/**
+ * Returns the key of the scenario's fault model that contradicts another key, or undefined if the model is consistent.
+ */
 export function findModelContradiction(
   stated: StatedModel,
   own?: StatedModel,
@@ -100,7 +109,7 @@ export function findModelContradiction(
   return { key: limitKey, reason, remedy: 'raise `faulty`, or lower `lost`' };
 }
 
-/** The valid sections that the model restricts. Invalid faults are undefined. */
+/** The scenario sections that must agree with the fault model. A section or fault that failed to parse is undefined. */
 interface Sections {
   readonly model: StatedModel | undefined;
   readonly programs: readonly ProgramPlan[] | undefined;
@@ -108,7 +117,10 @@ interface Sections {
   readonly faults: readonly (FaultRule | undefined)[];
 }
 
-/** A value that needs a weaker model. `what` is the subject of the error. */
+/**
+ * A scenario setting that the fault model does not allow. `what` names the setting in the error message, and `needs` is
+ * the value of the model's `key` that would allow it.
+ */
 interface Conflict {
   readonly path: Path;
   readonly what: string;
@@ -116,7 +128,7 @@ interface Conflict {
   readonly needs: Model[Conflict['key']];
 }
 
-/** `own` is the protocol's model. */
+/** Checks that the scenario's faults are allowed by its fault model. `own` is the protocol's default fault model. */
 export function checkModel(
   sections: Sections,
   own: StatedModel | undefined,
@@ -143,7 +155,7 @@ export function checkModel(
   return [...errors, ...checkLossLimits(stated.lost, programs, source)];
 }
 
-/** The random faults of packets, each with the strongest links that have it. */
+/** The random packet faults. `needs` is the strictest value of `model.links` that still allows the fault. */
 const packetFaults = [
   { key: 'loss', rate: 'lossPpm', needs: 'fair-loss' },
   { key: 'duplicate', rate: 'duplicatePpm', needs: 'fair-loss' },
@@ -196,7 +208,10 @@ function endOfRunConflicts(
   return conflicts;
 }
 
-/** The defaults of a fault depend on the model. `checkModel` has rejected stated values that differ from these. */
+/**
+ * Adapts a fault's defaults to the fault model: for example, no restart under `crash-stop`. This overwrites no explicit
+ * value, because `checkModel` has rejected those that conflict.
+ */
 export function withDefaultsOfModel(rule: FaultRule, { links, failures }: ModelPlan): FaultRule {
   if (rule.verb === 'grey' && links !== 'fair-loss') return { ...rule, loss: 0 };
   const isCrash = rule.verb === 'crash' || rule.verb === 'power-loss';

@@ -3,10 +3,10 @@ import { isMapping } from '../values/fields.ts';
 type Data = Readonly<Record<string, unknown>>;
 
 /**
- * The data of a valid scenario without its other tests. Operations and faults outside of tests stay.
+ * Returns a valid scenario's data with only the named tests. Operations and faults that belong to no test are kept.
  *
- * In a run of the plan, only the first test begins with messages that connect the clients. `Plan.scenarioOf` adds
- * them to any test, and this function does not.
+ * In a generated scenario, only the first test begins with the messages that connect the clients. This function does
+ * not add them to another test. Use `Plan.scenarioOf` for that.
  */
 export function onlyTests(data: Data, names: readonly string[]): Data {
   const listOf = (key: string): readonly unknown[] => (Array.isArray(data[key]) ? data[key] : []);

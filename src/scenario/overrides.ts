@@ -1,4 +1,7 @@
-/** `--set network.loss=5%`: changes values of the document before it is checked, so that the same rules apply. */
+/**
+ * Applies overrides such as `--set network.loss=5%`. They change the YAML document before validation, so they are
+ * validated like values in the file.
+ */
 
 import { isAlias, isMap, isNode, isScalar, isSeq, type Node, visit } from 'yaml';
 import { lastOf } from '../base/lists.ts';
@@ -9,8 +12,8 @@ import { fileSchema } from './schema.ts';
 import { type Path, readSource, SourceDocument } from './source.ts';
 
 /**
- * Applies `PATH=VALUE` settings in order: keys with dots between, lists by index from 0
- * (`faults.0.restart=50ms`), values as YAML. Missing mappings are created.
+ * Applies `PATH=VALUE` overrides in order. PATH consists of keys and zero-based list indices, separated by dots, as in
+ * `faults.0.restart=50ms`. VALUE is parsed as YAML. Missing mappings are created.
  */
 export function applyOverrides(source: SourceDocument, settings: readonly string[]): readonly ScenarioError[] {
   return settings.flatMap((setting) => applyOverride(source, setting) ?? []);
@@ -53,14 +56,16 @@ function applyOverride(source: SourceDocument, setting: string): ScenarioError |
   return undefined;
 }
 
-/** An existing path that ends like the unknown one, or resembles it. */
+/**
+ * Suggests a valid key path for an unknown `--set` path: one that ends with it, or else one with a similar spelling.
+ */
 export function suggestSettingPath(path: Path): string | undefined {
   const known = knownPaths(jsonSchemaOf(fileSchema), '');
   const wanted = path.join('.');
   return known.find((candidate) => candidate.endsWith(`.${wanted}`)) ?? nearest(wanted, known);
 }
 
-/** The value as a YAML node without positions. */
+/** Parses the value of a `--set` option into a YAML node that has no source positions. */
 function readValue(text: string, origin: string): Node | ScenarioError {
   const missingValueError = errorAt({ file: origin, line: 0, column: 0 }, 'expected a value after "="');
   if (/^\s*(null|~)?\s*$/i.test(text)) return missingValueError;
@@ -85,7 +90,7 @@ function isEmpty(node: Node | undefined): boolean {
   return node === undefined || (isScalar(node) && node.value === null);
 }
 
-/** Every path of a JSON Schema, without entries of lists. */
+/** Lists the dotted key paths of a JSON Schema, without descending into lists. */
 function knownPaths(schema: JsonSchema, before: string): readonly string[] {
   const variants = [schema, ...(Array.isArray(schema.anyOf) ? (schema.anyOf as readonly JsonSchema[]) : [])];
   const paths: string[] = [];

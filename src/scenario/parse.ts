@@ -24,21 +24,21 @@ import { completeWorkload, operationSchema, resolveSenders } from './workload.ts
 export interface ParsedScenario {
   readonly scenario: Scenario;
   /**
-   * The file as plain data, with the overrides of the command line. Written as JSON it is an equal scenario. Failure
-   * files store it, so it has only the path of a compose file, and none of its values.
+   * The scenario file as plain data, with command-line overrides applied. Writing it as JSON gives an equivalent
+   * scenario. Failure files store this data, so it has only the path of a compose file, whose values may be secret.
    */
   readonly data: Readonly<Record<string, unknown>>;
   readonly services: Translation | undefined;
-  /** Parts of the file that the protocol of `--protocol` does not support. */
+  /** The settings that are ignored because the protocol given with `--protocol` does not support them. */
   readonly ignored: readonly string[];
   /**
-   * An error at the value of a path, such as `['faults', 0, 'crash']`, for later checks that need the protocol's list
-   * of nodes.
+   * Builds an error located at the value of `path`, such as `['faults', 0, 'crash']`. Used by checks that run after
+   * parsing, because they need the protocol's list of nodes.
    */
   errorAt(path: Path, message: string, remedy?: string): ScenarioError;
 }
 
-/** At least one error, in the order of the file. */
+/** The result of a failed parse: at least one error, sorted by position in the file. */
 export interface InvalidScenario {
   readonly errors: readonly ScenarioError[];
 }
@@ -65,7 +65,8 @@ export function parseScenario(
   if (!('data' in plainData)) return { errors: sortErrors(plainData) };
 
   const { data } = plainData;
-  // Errors in the values of these keys would only mislead.
+  // Report keys that do not apply to this kind of system first and stop, because errors about their values would be
+  // misleading.
   const keyErrors = checkKeysOfSystem(data, source);
   if (keyErrors.length > 0) return { errors: sortErrors(keyErrors) };
   const whole = fileSchema.safeParse(data);
@@ -131,7 +132,10 @@ function withCamelCaseKeys(file: z.output<typeof fileSchema>) {
   return { ...rest, atLeast, eventOrder, finalReads, startDateUs };
 }
 
-/** The top-level keys of a scenario file with these `--set` values. Only `known` is checked. */
+/**
+ * Reads the top-level sections of a scenario file, with the `--set` overrides applied. Only the `known` section is
+ * validated.
+ */
 export function readSections(
   text: string,
   file: string,
@@ -152,14 +156,19 @@ export function readSections(
     : { errors: describeIssues(checked.error, source) };
 }
 
-/** A scenario that names no system gets the protocol of `--protocol`. */
+/**
+ * Uses the protocol given with `--protocol` if the scenario has none of the keys `protocol`, `programs` and `compose`.
+ */
 function completeProtocol(source: SourceDocument, protocol: string | undefined): void {
   const hasSystem = ['protocol', 'programs', 'compose'].some((key) => source.has([key]));
   if (protocol === undefined || hasSystem || !isMap(source.nodeAt([]))) return;
   applyOverrides(source, [`protocol=${JSON.stringify(protocol)}`]);
 }
 
-/** Adds the services of `compose:` to the programs. `stated` has the programs without them. */
+/**
+ * Adds the services of the compose file to `programs`. The result's `stated` field has the `programs` section as it was
+ * before.
+ */
 function applyCompose(
   source: SourceDocument,
   readCompose: ComposeReader = () => ({ problem: 'a compose file cannot be read here' }),
@@ -183,7 +192,10 @@ function applyCompose(
   return errors.length > 0 ? { errors } : { services, stated: { programs } };
 }
 
-/** Every section and entry that is valid by itself. */
+/**
+ * Parses each section and list entry separately, so that cross-checks can run even if some are invalid. Invalid ones
+ * are undefined.
+ */
 function readParts(data: unknown) {
   const valueOfKey = (key: string): unknown => (isMapping(data) && Object.hasOwn(data, key) ? data[key] : undefined);
   const read = <Value>(key: string, schema: z.ZodType<Value>): Value | undefined =>
@@ -215,7 +227,10 @@ function readParts(data: unknown) {
   };
 }
 
-/** `seed: 007` is the seed "007": every character matters. So it does in an environment variable. */
+/**
+ * Keeps the seed and environment variables as the exact text in the file. Otherwise YAML would read `seed: 007` as the
+ * number 7.
+ */
 function keepTexts(source: SourceDocument): void {
   const programs = valuesOf(source.nodeAt(['programs'])).filter((program) => isMap(program));
   const environments = programs.flatMap((program) => [program.get('env'), program.getIn(['upgrade', 'env'])]);
@@ -228,7 +243,7 @@ function valuesOf(node: unknown): readonly unknown[] {
   return isMap(node) ? node.items.map(({ value }) => value) : [];
 }
 
-/** A section without entries, because all are commented out, counts as missing. */
+/** Treats an empty section as missing. A section is empty if, for example, all its entries are commented out. */
 function removeEmptySections(source: SourceDocument): void {
   for (const key of fileSchema.keyof().options) {
     const node = source.nodeAt([key]);

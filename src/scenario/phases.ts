@@ -27,7 +27,7 @@ const reconnected: z.ZodType<PhaseEnd> = mapping({
 export const phaseSchema = mapping({
   in: text().describe('The test that this phase belongs to. The phases of a test are numbered from 1, in list order.'),
   lasts: quantity(duration).prefault('0s').describe('Shortest length of the phase.'),
-  trips: tripsKey.describe('Number of round-trip times to add to lasts.'),
+  trips: tripsKey.describe('Number of round-trip times to add to the minimum length of the phase (lasts).'),
   until: oneOf([endWord, reconnected], (value) => (isMapping(value) ? reconnected : endWord))
     .optional()
     .describe(
@@ -48,7 +48,7 @@ export const phaseSchema = mapping({
 
 export type PhasePlan = Readonly<z.output<typeof phaseSchema>>;
 
-/** Invalid sections and entries are undefined. */
+/** The scenario sections that define or refer to phases. A section or entry that failed to parse is undefined. */
 interface ScriptSections {
   readonly phases: readonly PhasePlan[] | undefined;
   readonly operations: readonly (ScriptPlace | undefined)[];

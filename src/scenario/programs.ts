@@ -30,13 +30,15 @@ import { dependencies, readyCheck } from './readiness.ts';
 import { mapTargets } from './rule-targets.ts';
 import { type SourceDocument, setDefault } from './source.ts';
 
-/** Reports show this in place of a protocol's name. */
+/** The placeholder that reports show as the protocol's name if a scenario runs programs. */
 export const programsProtocol = 'programs';
 
 const maxInstances = 100;
 const maxUsers = 1_000_000;
 const maxDevices = 10;
-/** With `users`: enough for a sender, a receiver, and a client that a fault hits. */
+/**
+ * The default instance count of a client program with `users`: a sender, a receiver, and a client for faults to hit.
+ */
 const defaultInstances = 3;
 const minMemoryMb = 64;
 const maxCpus = 64;
@@ -129,7 +131,7 @@ const programSchema = mapping({
   init: flag()
     .optional()
     .describe(
-      'With exec or image. true: an init is process 1, and forwards signals. false: the program is process 1. Default: false with image, and otherwise true.',
+      'With exec or image. true: an init process runs as process 1, and forwards signals. false: the program is process 1. Default: false with image, and otherwise true.',
     ),
   cpus: count(1, maxCpus).prefault(2).describe('Number of processors that the program sees.'),
   memory: quantity(memory)
@@ -146,7 +148,7 @@ const programSchema = mapping({
   count: count(0, maxInstances)
     .optional()
     .describe(
-      'Number of instances, each on a node of its own. 0 leaves the program out. Default: 1, and 3 with users.',
+      'Number of instances, each on a node of its own. 0 leaves the program out. Default: 1, or 3 if users is set.',
     ),
   users: count(1, maxUsers)
     .optional()
@@ -166,7 +168,7 @@ const programSchema = mapping({
   role: keyword(['server', 'client'])
     .prefault('server')
     .describe(
-      'client: the program sends or receives messages, and reports through tutti/user. Its instances are always numbered: worker1, worker2. The name client is shortened: c1, c2.',
+      'client: the program sends or receives messages, and reports through tutti/user. Its instances are always numbered: worker1, worker2. A program named client has the instances c1, c2.',
     ),
   cwd: text()
     .optional()
@@ -218,7 +220,9 @@ const programSchema = mapping({
     ),
   'volumes-from': list('programs', text())
     .prefault([])
-    .describe('Shares the volumes and mounts of these programs, at the same paths. PROGRAM:ro makes them read-only.'),
+    .describe(
+      'Gives this program the volumes and mounts of the listed programs, at the same paths. PROGRAM:ro makes them read-only.',
+    ),
   tmpfs: list('paths', textMatching('an absolute path such as /data', absolutePath))
     .prefault([])
     .describe('With exec or image: folders in memory. They have no disk faults, and are empty after each restart.'),
@@ -243,31 +247,42 @@ const programSchema = mapping({
 type StatedProgram = z.output<typeof programSchema>;
 
 interface ProgramCommand extends Pick<CommandSpec, 'name'> {
-  /** Undefined for a request through `tutti/user`. */
+  /** The command line to execute. Undefined if the command is instead sent to the program through `tutti/user`. */
   readonly words: readonly string[] | undefined;
 }
 
 /** A program that runs on one node, or on several. It has `run`, or else `exec`, `image` or both. */
 export interface ProgramPlan
   extends Readonly<Omit<StatedProgram, 'commands' | 'count' | 'files' | 'restart' | 'reliable'>> {
-  /** Its host name. */
+  /** The program's name, which is also its host name. */
   readonly name: string;
   /** The nodes of its instances: `name`, or `name1`, `name2` and so on. Clients always have a number. */
   readonly nodes: readonly string[];
-  /** The names of its clients, one per device of each user. Those of the instances come first. Empty for a server. */
+  /**
+   * The names of the program's clients, one for each device of each user. The first names are also those of its
+   * instances. Empty for a server program.
+   */
   readonly clients: readonly string[];
-  /** For a client, the names of the further instances that the final reads may start. */
+  /**
+   * For a client program: the names of the extra instances that may be started at the end of a run to read the history.
+   */
   readonly finalReaders: readonly string[];
-  /** The same for a new device of each of its first users, with which the final reads compare their `state`. */
+  /**
+   * For a client program: the names of extra devices, one for each of its first few users. They may be started at the
+   * end of a run, to compare their `state` with that of the user's existing devices.
+   */
   readonly newDevices: readonly string[];
-  /** Paths and contents, in the order of the paths. */
+  /** The program's initial files as pairs of path and content, sorted by path. */
   readonly files: readonly (readonly [string, string])[];
   readonly commands: readonly ProgramCommand[];
   readonly restartUs: number | undefined;
   readonly isReliable: boolean;
 }
 
-/** Each costs a boot. The plan's faults hit the first four clients. */
+/**
+ * The number of users whose state is compared with a new device at the end of a run. Each comparison boots a process,
+ * and generated tests inject faults only into the first four clients.
+ */
 const maxComparedUsers = 4;
 
 export function newDeviceOf(user: string): string {
@@ -317,12 +332,15 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
     });
   });
 
-/** Equal for programs that may be instances of one server. */
+/** Identifies the code that a program runs. Two programs with the same result may be instances of the same server. */
 export function codeOf({ image, run, exec }: Pick<StatedProgram, 'image' | 'run' | 'exec'>): string {
   return JSON.stringify(image ?? run ?? exec?.[0] ?? '');
 }
 
-/** One for each server that may have several instances, an unrestricted one, and one for the read after the final crash. */
+/**
+ * Returns how many fresh clients may be needed to read the history at the end of a run: one for each instance of a
+ * replicated server, one that may connect to any instance, and one for the read after the final crash.
+ */
 function finalReaderCountOf(programs: readonly StatedProgram[]): number {
   const servers = programs.filter(({ role }) => role === 'server');
   const hasSeveralInstances = (server: StatedProgram) =>
@@ -342,7 +360,10 @@ function usersProblem({ role, users, devices = 1 }: StatedProgram): string | und
   return users * devices > maxUsers ? `expected at most ${maxUsers} devices of all users together` : undefined;
 }
 
-/** Both versions use one disk, whose initial files differ between Node modules, Linux commands and images. */
+/**
+ * Checks that a program and its upgrade are of the same kind (`run`, `exec` or `image`). The upgrade keeps the disk,
+ * and each kind needs different initial files on it.
+ */
 function checkUpgrade({ run, image, upgrade }: StatedProgram, report: (issue: Issue, key: string) => void): void {
   const kind = run !== undefined ? 'run' : image !== undefined ? 'image' : 'exec';
   const allowed = kind === 'image' ? ['image', 'exec'] : [kind];
@@ -386,7 +407,7 @@ function commandProblem(
   if (program.ready?.kind === 'command')
     return `a command in ready needs exec; give a port or a URL, or write exec: node ${run}`;
   if (sortedKeys(commands).some((name) => commands[name] !== undefined))
-    return `a line in commands needs exec; write request in its place, or exec: node ${run}`;
+    return `a command line under \`commands\` needs a program with exec; replace the line with the word request, or write exec: node ${run}`;
   const linuxKeys = {
     user: program.user,
     init: program.init,
@@ -426,8 +447,8 @@ export function completePrograms(source: SourceDocument): void {
 }
 
 /**
- * In faults, the name of a program takes precedence over a keyword such as `server`. It means one instance of the program,
- * a random one if there are several.
+ * Resolves program names in a fault's targets. A program's name takes precedence over a keyword such as `server`. It
+ * refers to one instance of the program, chosen at random if there are several.
  */
 export function resolveTargets(rule: FaultRule, programs: readonly ProgramPlan[]): FaultRule {
   return mapTargets(rule, (target) => {
@@ -440,7 +461,9 @@ function targetOf({ name, nodes }: ProgramPlan): Target {
   return nodes[0] === name ? { kind: 'named', names: nodes } : { kind: 'instance', program: name, names: nodes };
 }
 
-/** How a scenario file writes the target, if that is a single word. */
+/**
+ * Returns the single word that denotes the target in a scenario file, such as `leader`, or undefined if there is none.
+ */
 export function wordOf(target: Target): string | undefined {
   switch (target.kind) {
     case 'one':
@@ -459,14 +482,17 @@ export function wordOf(target: Target): string | undefined {
   }
 }
 
-/** The instances of the server with this name, or the clients of such a program. Any other name stands for itself. */
+/**
+ * Expands a program's name to its instances (for a server) or its clients (for a client program). Any other name is
+ * returned unchanged.
+ */
 export function nodesOfProgram(name: string, programs: readonly ProgramPlan[] = []): readonly string[] {
   const program = programs.find((each) => each.name === name);
   if (program === undefined) return [name];
   return program.role === 'client' ? program.clients : program.nodes;
 }
 
-/** In regions, the name of a program means all its instances. */
+/** Replaces each program name in `network.regions` with all instances of that program. */
 export function expandProgramsInRegions(network: NetworkPlan, programs: readonly ProgramPlan[]): NetworkPlan {
   const regions = network.regions.map((region) => ({
     ...region,

@@ -18,7 +18,9 @@ export interface Dependency {
 
 const maxPort = 65_535;
 
-/** Null: no check, not even that of the image. */
+/**
+ * The schema of a program's `ready` key. `ready: false` gives null, which also disables the image's own health check.
+ */
 export function readyCheck() {
   const port = count(1, maxPort).transform((port): ReadyCheck => ({ kind: 'port', port }));
   const url = text().transform((url): ReadyCheck => ({ kind: 'url', url }));
@@ -35,7 +37,7 @@ export function readyCheck() {
     if (value.startsWith('http://') && URL.canParse(withHostName(value, 'host'))) return url;
     return {
       problem: `expected a URL such as http://localhost:8080/health, found ${quoteValue(value)}`,
-      remedy: 'for another protocol, give the port or a command',
+      remedy: 'if the service does not speak plain HTTP, give its port or a command instead',
     };
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Moves a script from one version of a system to another, whose programs may have other names or counts. The base of a
- * comparison needs this, and so does a failure file that is older than a rename.
+ * Adapts a test script to another version of the system, whose programs may have different names or instance counts.
+ * This is needed to run a script on the base revision, and to replay a failure file after a program was renamed.
  */
 import { faultSchema } from '../faults/index.ts';
 import { sortedKeys } from '../values/fields.ts';
@@ -10,7 +10,7 @@ import type { Path } from './source.ts';
 
 type Data = Readonly<Record<string, unknown>>;
 
-/** Both maps have only the names that differ. */
+/** Maps program and node names in one version of the system to those in another. Unchanged names have no entry. */
 export interface Renames {
   readonly programs: ReadonlyMap<string, string>;
   /** Instances correspond by their number. An instance without a counterpart has no entry. */
@@ -19,7 +19,10 @@ export interface Renames {
 
 export type ProgramPair = readonly [from: ProgramPlan, to: ProgramPlan];
 
-/** Pairs programs by name. Among the servers, and among the clients, one leftover on each side is a rename. */
+/**
+ * Pairs the programs of two versions by name. If exactly one server is left unpaired in each version, it is taken to be
+ * renamed. The same goes for client programs.
+ */
 export function matchPrograms(from: readonly ProgramPlan[], to: readonly ProgramPlan[]): readonly ProgramPair[] {
   return from.flatMap((program): ProgramPair[] => {
     const namesake = to.find(({ name }) => name === program.name);
@@ -47,7 +50,7 @@ export function renamesOf(pairs: readonly ProgramPair[]): Renames {
   return { programs, nodes };
 }
 
-/** `*` is each entry of a list or mapping. */
+/** The places in a scenario that hold a node's name. `*` matches every entry of a list or mapping. */
 const pathsOfNodes: readonly Path[] = [
   ...['client', 'connect', 'disconnect', 'kick', 'node'].map((key) => ['operations', '*', key]),
   ['phases', '*', 'until', 'reconnected', '*'],
@@ -55,7 +58,7 @@ const pathsOfNodes: readonly Path[] = [
   ['topology', 'rooms', '*', 'members', '*'],
 ];
 
-/** Here the name of a program means all its instances, however many it has. */
+/** The places in a scenario where a program's name stands for all its instances. */
 const pathsOfGroups: readonly Path[] = [
   ['workload', 'senders', '*'],
   ['network', 'regions', '*', 'nodes', '*'],
@@ -63,12 +66,12 @@ const pathsOfGroups: readonly Path[] = [
   ['model', 'lost', '*', 'of', '*'],
 ];
 
-/** As in `web1..web3`. */
+/** Separates the two ends of a node range, as in `web1..web3`. */
 const rangeSeparator = '..';
 
 /**
- * A copy of a scenario's data whose script has the new names. `programs`, `known` and the names of tests stay.
- * The data need not be valid.
+ * Returns a copy of a scenario's data in which references to programs and nodes use the new names. The sections
+ * `programs` and `known` and the test names are unchanged. The data need not be valid.
  */
 export function renameInScript(data: Data, pairs: readonly ProgramPair[]): Data {
   const { programs, nodes } = renamesOf(pairs);
@@ -77,14 +80,15 @@ export function renameInScript(data: Data, pairs: readonly ProgramPair[]): Data 
     pairs.some(([from]) => from.name === name)
       ? (programs.get(name) ?? name)
       : name.split(rangeSeparator).map(renameNode).join(rangeSeparator);
-  // Unlike `structuredClone`, JSON separates the values that YAML aliases share.
+  // Copy through JSON, because `structuredClone` would keep values shared by YAML aliases, and they would be renamed
+  // twice.
   const copy = JSON.parse(JSON.stringify(data));
   for (const path of [...pathsOfNodes, ...pathsOfTargets(data)]) replaceTexts(copy, path, renameNode);
   for (const path of pathsOfGroups) replaceTexts(copy, path, renameGroup);
   return copy;
 }
 
-/** A target is a name or a list of names. */
+/** Returns the paths of all fault targets. A target may be a name or a list of names, so both forms are included. */
 function pathsOfTargets({ faults }: Data): readonly Path[] {
   return (Array.isArray(faults) ? faults : []).flatMap((entry, index) => {
     const rule = faultSchema.safeParse(entry).data;

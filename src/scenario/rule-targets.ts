@@ -1,6 +1,6 @@
 /**
- * The targets and events of a fault rule: the nodes that it hits, the sides of its cut, and the events that it waits
- * for. Each has its path in the entry, for errors.
+ * Traverses the targets and trigger events of a fault rule, including the sides of a partition. Each comes with its key
+ * path within the rule, so that an error can point at it.
  */
 import type { FaultRule } from '../faults/index.ts';
 import type { CutShape, EventPattern, Target } from '../values/targets.ts';
@@ -18,7 +18,7 @@ export function mapTargets(rule: FaultRule, replace: Replace<Target>): FaultRule
   );
 }
 
-/** Includes the client of `gateway-of`. */
+/** Returns all targets of the rule with their key paths, including the client inside a `gateway-of` target. */
 export function targetsOf(rule: FaultRule): readonly (readonly [Target, keyPath: Path])[] {
   const found: (readonly [Target, Path])[] = [];
   mapTargets(rule, (target, keyPath) => {
@@ -29,7 +29,7 @@ export function targetsOf(rule: FaultRule): readonly (readonly [Target, keyPath:
   return found;
 }
 
-/** The events of `after` and `between`. */
+/** Returns the events in the rule's `after` and `between` keys, with their key paths. */
 export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPattern, keyPath: Path])[] {
   const found: (readonly [EventPattern, Path])[] = [];
   mapEvents(rule, (event, keyPath) => {

@@ -14,7 +14,7 @@ export function describeIssues(error: z.ZodError, source: SourceDocument): reado
     const path = issue.path.map((step) => (typeof step === 'number' ? step : String(step)));
     const { remedy, aboutKey, unknownKeys } = issueDetails(issue);
     for (const key of unknownKeys ?? []) {
-      // Suggestions take time, and further errors are only counted.
+      // Computing a "did you mean" hint is slow, so skip it for errors beyond `maxErrors`, which are not printed.
       const allowed = errors.length < maxErrors ? issue.message.split(', ') : [];
       errors.push(unknownKey([...path, key], allowed, source));
       misspelled.push([...path, nearest(key, allowed) ?? key]);
@@ -24,7 +24,7 @@ export function describeIssues(error: z.ZodError, source: SourceDocument): reado
     else errors.push(errorAt(aboutKey ? source.locationOfKey(path) : source.locationOf(path), issue.message, remedy));
   }
   for (const path of missing) {
-    // A misspelled key was already reported as unknown.
+    // Do not report a key as missing if its misspelling was already reported as an unknown key.
     if (misspelled.some((suggestion) => samePath(suggestion, path))) continue;
     errors.push(errorAt(source.locationOf(path), `"${path.at(-1)}" is missing`));
   }

@@ -34,10 +34,10 @@ import { startDateSchema } from './start-date.ts';
 import { topologySchema } from './topology.ts';
 import { operationSchema, workloadSchema } from './workload.ts';
 
-/** A seed fits on one line of a report and of a shell. */
+/** A seed must fit on one line, because it appears in reports and in shell commands. */
 const seedForm = { noun: 'a seed: any text of one line', pattern: /^[^\n]{1,200}$/ } as const;
 
-/** The error of a seed from the command line or the API, if any. */
+/** Validates a seed from the command line or the API. Returns an error message, or undefined if the seed is valid. */
 export function seedError(seed: string): string | undefined {
   const { noun, pattern } = seedForm;
   return pattern.test(seed) ? undefined : `expected ${noun}, found ${quoteValue(seed)}`;
@@ -53,7 +53,7 @@ function timeLimit(defaultText: string, description: string) {
 const deadlinesSchema = mapping({
   response: onlyFor(
     'protocols',
-    'remove it; heal.within limits the wait for a response',
+    'remove this key; for programs, heal.within sets how long to wait for a response',
     timeLimit('5s', 'Longest time without a response to a broadcast or an earlier request, while no fault interferes.'),
   ),
   delivery: timeLimit(
@@ -69,7 +69,7 @@ const healSchema = mapping({
   ),
   mode: onlyFor(
     'protocols',
-    'remove it; model.lost names the servers that may stay down',
+    'remove this key; for programs, list the servers that may stay down in model.lost',
     keyword(['all', 'quorum'])
       .prefault('all')
       .describe(
@@ -100,7 +100,7 @@ export const sections = {
     .prefault('1')
     .describe('Seed of all random decisions. Read as text.')
     .meta({ type: ['string', 'number'] }),
-  summary: text().optional().describe('One sentence: what happens, and what must hold.'),
+  summary: text().optional().describe('A one-sentence summary of the scenario: what happens, and what must hold.'),
   todo: scalar((task) => ({ problem: `to do: ${task}`, remedy: 'then delete this line' }), { type: 'string' })
     .optional()
     .describe('A note about unfinished work. The scenario does not run until this key is removed.'),
@@ -138,7 +138,7 @@ export const sections = {
   ),
   mutant: onlyFor(
     'protocols',
-    'choose a variant with env or args of the program',
+    'to select a variant of a program, use its `env` or `args`',
     text().optional().describe('Known-bad variant of the protocol to run.'),
   ),
   guarantees: guaranteesSchema
@@ -189,10 +189,10 @@ export const sections = {
   heal: healSchema.prefault({}).describe('Which nodes recover when the faults end, and how long recovery may take.'),
   'final-reads': onlyFor(
     'programs',
-    'remove it, or add a crash to faults',
+    'remove this key; to crash the servers of a protocol, add a crash to `faults`',
     finalReadsSchema.prefault({}).describe('The checks at the end of a run.'),
   ),
-  limits: limitsSchema.prefault({}).describe('Limits that end a run, and limits for chaos.'),
+  limits: limitsSchema.prefault({}).describe('Limits on the length of a run, and on the faults that chaos generates.'),
   sometimes: sometimesSchema
     .prefault([])
     .describe(
@@ -225,19 +225,19 @@ export function scenarioSchema(): JsonSchema {
 }
 
 export interface KeyDescription {
-  /** `network.loss` */
+  /** The key's dotted path, such as `network.loss`. */
   readonly path: string;
   readonly summary: string;
-  /** As written in a file. */
+  /** The default value, in the syntax of a scenario file. */
   readonly defaultValue: string | undefined;
 }
 
-/** The keys of scenario files, without those of single faults and operations. */
+/** Describes all keys of a scenario file, except the keys inside entries of `faults` and `operations`. */
 export function scenarioKeys(system?: SystemKind): readonly KeyDescription[] {
   return describeKeys(sections, system);
 }
 
-/** Without `system`, the keys for both kinds. */
+/** Describes the keys that apply to `system` (programs or protocols), or all keys if `system` is undefined. */
 export function describeKeys(keys: z.core.$ZodShape, system?: SystemKind): readonly KeyDescription[] {
   return keysOf(jsonSchemaWithRestrictions(mapping(keys)), '', system);
 }

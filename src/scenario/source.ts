@@ -26,13 +26,13 @@ import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { errorAt, type ScenarioError, type SourceLocation } from './errors.ts';
 
-/** From the root: keys of mappings, indices of lists. */
+/** The path from the document's root to a value, as mapping keys and list indices. */
 export type Path = readonly (string | number)[];
 
 export class SourceDocument {
   readonly file: string;
   readonly document: Document;
-  /** Offsets of lines. The parser's own count is wrong after syntax errors. */
+  /** The offset at which each line starts. The YAML parser's own line numbers are wrong after a syntax error. */
   readonly #lines: readonly number[];
   /** YAML nodes that came from the command line, with the option that set them. */
   readonly #cliOptions = new Map<unknown, string>();
@@ -78,7 +78,10 @@ export class SourceDocument {
     this.#cliOptions.set(node, option);
   }
 
-  /** Replaces each alias by its node, so that a node with an anchor can be replaced. The aliases must be valid. */
+  /**
+   * Replaces each YAML alias with the node that it refers to, so that anchored nodes can later be replaced without
+   * breaking aliases. All aliases must be valid.
+   */
   inlineAliases(): void {
     visit(this.document, { Alias: (_, alias) => this.#resolveAlias(alias) });
   }
@@ -155,10 +158,10 @@ export class SourceDocument {
   }
 }
 
-/** In characters. A scenario that a person writes has a few thousand. */
+/** The maximum length of a scenario file in characters. A handwritten scenario has a few thousand. */
 const maxLength = 500_000;
 
-/** The parser searches all anchors for each alias. */
+/** YAML aliases are limited because the parser searches all anchors for each alias, which takes quadratic time. */
 const maxAliases = 1_000;
 
 /** Parses a document, or returns all its syntax errors. */
@@ -178,7 +181,7 @@ export function readSource(text: string, file: string): SourceDocument | readonl
   }
   const tokens = tokensOf(content);
   if (tokens === undefined) return [errorAt(start, `more than ${maxDepth} lists or mappings are nested`)];
-  // With unique keys, the composer would compare each key with all keys before it.
+  // `uniqueKeys` is off because the library's check takes quadratic time. `duplicateKeys` finds duplicates instead.
   const options = { prettyErrors: false, logLevel: 'error', resolveKnownTags: false, uniqueKeys: false } as const;
   const [document, another] = new Composer(options).compose(tokens, true, content.length);
   if (document === undefined) throw new Error(`${file}: the parser gives no document`);
@@ -198,14 +201,20 @@ export function readSource(text: string, file: string): SourceDocument | readonl
   return source;
 }
 
-/** For a generated scenario, which has no lines. Parsing it as text took 3% of a search. */
+/**
+ * Builds a document directly from the data of a generated scenario, without line numbers. Going through YAML text took
+ * 3% of a search's time.
+ */
 export function sourceOfData(data: unknown, file: string): SourceDocument {
   return new SourceDocument(file, '', new Document(JSON.parse(JSON.stringify(data)), { aliasDuplicateObjects: false }));
 }
 
 const maxDepth = 100;
 
-/** Undefined for deeper nesting, at which the composer would overflow the stack. */
+/**
+ * Tokenizes YAML. Returns undefined if it is nested deeper than `maxDepth`, because building the document could then
+ * overflow the stack.
+ */
 function tokensOf(text: string): readonly CST.Token[] | undefined {
   const parser = new Parser();
   const tokens: CST.Token[] = [];
@@ -216,7 +225,7 @@ function tokensOf(text: string): readonly CST.Token[] | undefined {
   return [...tokens, ...parser.end()];
 }
 
-/** One mistake often causes several errors of the parser. */
+/** Keeps only the first error of each line, because one mistake often causes several parser errors. */
 function firstOfEachLine(errors: readonly ScenarioError[]): readonly ScenarioError[] {
   const lines = new Set<number>();
   return errors.filter(({ line }) => !lines.has(line) && lines.add(line));
@@ -256,11 +265,11 @@ export function toPlainData(source: SourceDocument): { readonly data: unknown } 
 /** The node that an alias names; undefined if there is none. */
 interface AliasTarget {
   readonly node: Node | undefined;
-  /** Whether the alias is inside that node, which would be a cycle. */
+  /** Whether the alias is inside the node that it refers to, which would be a cycle. */
   readonly isInside: boolean;
 }
 
-/** All aliases of the document. Each names the last anchor of its name before it. */
+/** Maps each YAML alias to its target: the closest preceding node with that anchor. */
 function aliasTargetsOf(document: Document): ReadonlyMap<Alias, AliasTarget> {
   const anchors = new Map<string, Node>();
   const targets = new Map<Alias, AliasTarget>();
@@ -277,7 +286,9 @@ function aliasTargetsOf(document: Document): ReadonlyMap<Alias, AliasTarget> {
   return targets;
 }
 
-/** Indices of keys in long mappings. Stale entries are harmless, because {@link pairOf} checks them. */
+/**
+ * Caches the index of each key in large YAML mappings. Stale entries are harmless, because {@link pairOf} checks them.
+ */
 const keyIndexes = new WeakMap<YAMLMap, ReadonlyMap<string, number>>();
 
 function pairOf(map: YAMLMap, key: string | number): Pair | undefined {
@@ -318,7 +329,7 @@ function syntaxError(error: YAMLParseError | YAMLWarning, text: string, location
         `${quotesRemedy}; entries of {…} need a comma between`,
       );
     case 'MULTILINE_IMPLICIT_KEY':
-      return errorAt(location, 'expected "key: value" on one line', 'a colon that ends a key is followed by a space');
+      return errorAt(location, 'expected "key: value" on one line', 'put a space after the colon that ends a key');
     case 'BAD_SCALAR_START':
       return errorAt(location, `plain text cannot begin with "${text[error.pos[0]] ?? ''}"`, quotesRemedy);
     case 'TAG_RESOLVE_FAILED':

@@ -2,14 +2,18 @@
 import { scalar } from '../values/fields.ts';
 import { quoteValue } from '../values/wording.ts';
 
-/** Within these dates, a wall clock's microseconds stay a positive safe integer, also after a clock step. */
+/**
+ * The range of start dates. It keeps a wall clock's value in microseconds a positive safe integer, even after a clock
+ * jump.
+ */
 const earliest = '1980-01-01';
 const latest = '2199-12-31';
 
 export const startDateSchema = scalar<number>(
   (value) => {
     const us = typeof value === 'string' ? Date.parse(value) * 1_000 : Number.NaN;
-    // `Date.parse` also accepts other formats, and 30 February.
+    // Check that the date formats back to the same text, because `Date.parse` also accepts other formats, and dates
+    // such as 30 February.
     if (Number.isNaN(us) || formatDate(us) !== value)
       return { problem: `expected a date such as 2027-03-31, found ${quoteValue(value)}` };
     if (value < earliest || value > latest)
@@ -19,12 +23,15 @@ export const startDateSchema = scalar<number>(
   { type: 'string' },
 );
 
-/** `us` counts from 1970. */
+/** Formats microseconds since the Unix epoch as YYYY-MM-DD. */
 export function formatDate(us: number): string {
   return new Date(us / 1_000).toISOString().replace(/T.*/, '');
 }
 
-/** For a program that fails at its start. Its own error often does not show that the date is the cause. */
+/**
+ * Returns a hint to show when a program fails to start. The simulated date may be the cause, which the program's own
+ * error often does not reveal.
+ */
 export function startDateHint(startDateUs: number): string {
   return `the simulated date is ${formatDate(startDateUs)}; if a certificate or a program needs another date, set \`start-date\``;
 }

@@ -22,7 +22,7 @@ import type { ProgramPlan } from './programs.ts';
 
 const maxClients = 1_000_000;
 const maxRooms = 10_000;
-/** The total over all rooms, to bound memory. */
+/** The maximum number of members, summed over all rooms. It bounds memory use. */
 const maxMemberships = 10_000_000;
 
 /** A room as the file describes it, before its members are resolved to client numbers. */
@@ -33,14 +33,20 @@ export interface RoomInput {
   readonly path: readonly (string | number)[];
 }
 
-/** All, none, the first few, or these clients. `skewed`: 1/n of all clients in the nth room. */
+/**
+ * The initial members of a room: all clients, none, the first N, or a list of names. With `skewed`, the nth room has
+ * 1/n of all clients.
+ */
 type MembersInput = 'all' | 'none' | 'skewed' | number | readonly string[];
 
 export function roomName() {
   return textMatching('a room name of the form [a-z][a-z0-9-]*', /^[a-z][a-z0-9-]{0,62}$/);
 }
 
-/** A room of the topology, or one that a command creates. The protocol decides the form of such a name. */
+/**
+ * The schema of a room name in an operation. It is permissive because a command may create rooms, whose names the
+ * protocol chooses.
+ */
 export function anyRoomName() {
   return textMatching('a room name', /^[!-~]{1,80}$/);
 }
@@ -139,7 +145,7 @@ export const topologySchema = mapping({
   retention: onlyFor(
     'protocols',
     'use guarantees.history',
-    retention.prefault('all').describe('Messages that the protocol must keep per room; or all.'),
+    retention.prefault('all').describe('Number of messages that the protocol must keep in each room, or all.'),
   ),
 }).transform(({ members: defaultMembers, ...input }, context) => {
   const memberships = input.rooms.reduce(
@@ -166,10 +172,15 @@ export const topologySchema = mapping({
   return { ...input, rooms };
 });
 
-/** The topology as the file states it. `resolveMembers` gives each room the numbers of its members. */
+/**
+ * The topology as written in the scenario file, before `resolveMembers` converts each room's members to client numbers.
+ */
 export type StatedTopology = Readonly<z.output<typeof topologySchema>>;
 
-/** `retention` is `Infinity` for `all`. Settings of the protocol may add nodes. */
+/**
+ * The parsed `topology:` section. `retention: all` becomes `Infinity`. A protocol's settings may add nodes beyond these
+ * counts.
+ */
 export interface TopologyPlan extends Omit<StatedTopology, 'rooms'> {
   readonly rooms: readonly RoomSpec[];
 }
@@ -194,7 +205,10 @@ function countMembers(members: MembersInput, clients: number, nth: number): numb
   return members === 'all' ? clients : members === 'none' ? 0 : members;
 }
 
-/** A hash picks the first member, so that the small rooms do not all share one client. */
+/**
+ * Picks every nth client. The starting offset is a hash of `nth`, so that the small rooms do not all share the same
+ * client.
+ */
 function everyNth(nth: number, allClients: readonly number[]): readonly number[] {
   const first = (Math.imul(nth, 0x9e3779b1) >>> 0) % nth;
   const chosen: number[] = [];

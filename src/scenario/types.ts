@@ -43,8 +43,8 @@ export interface Scenario
   /** For programs, `deliveryUs` is checked only if the file sets it. */
   readonly deadlines: Deadlines & { readonly hasDeliveryDeadline?: true };
   readonly atLeast: Sections['at-least'];
-  /** `chaos` has drawn this scenario from a seed. */
+  /** Set if the scenario was randomly generated from a seed, as the `chaos` key requests. */
   readonly isDrawn?: true;
-  /** A control run leaves out these of its `tests`. */
+  /** The names of the tests that a control run (a rerun with fewer faults) skips. */
   readonly skippedTests?: readonly string[];
 }

@@ -28,10 +28,12 @@ import { nodesOfProgram, type ProgramPlan } from './programs.ts';
 import { type SourceDocument, setDefault } from './source.ts';
 import { anyRoomName } from './topology.ts';
 
-/** A list names clients, or programs of clients. */
+/**
+ * The clients that send messages: a distribution over all clients, or a list of names of clients or client programs.
+ */
 type Senders = 'even' | 'skewed' | readonly string[];
 
-/** The workload as the file states it. `resolveSenders` replaces names by numbers of clients. */
+/** The workload as written in the scenario file, before `resolveSenders` converts sender names to client numbers. */
 export type StatedWorkload = Readonly<z.output<typeof workloadSchema>>;
 
 export interface WorkloadPlan extends Omit<StatedWorkload, 'senders'> {
@@ -45,7 +47,7 @@ export interface PlannedOperation extends ScriptPlace {
   readonly operation:
     | PlannedBroadcasts
     | { readonly kind: 'join' | 'leave'; readonly room: string }
-    /** `name` is that of an earlier broadcast. */
+    /** `name` refers to the message of an earlier broadcast operation. */
     | { readonly kind: 'edit'; readonly name: string; readonly text: string }
     | { readonly kind: 'delete'; readonly name: string }
     | { readonly kind: 'kick'; readonly room: string; readonly member: string }
@@ -68,7 +70,7 @@ export interface PlannedBroadcasts {
   readonly count?: number | undefined;
   readonly everyUs?: number | undefined;
   readonly everyTrips?: number;
-  /** By which an edit or a deletion refers to the message. */
+  /** The name by which a later edit or delete operation refers to this message. */
   readonly name?: string;
 }
 
@@ -125,7 +127,10 @@ export const workloadSchema = mapping({
   rejectedPpm: input.rejected,
 }));
 
-/** Among the senders, the name of a program means all its instances that the topology has. */
+/**
+ * Converts sender names to client numbers. A program's name stands for all its clients, up to the limit
+ * `topology.clients`.
+ */
 export function resolveSenders(
   workload: StatedWorkload,
   programs: readonly ProgramPlan[] | undefined,
@@ -137,7 +142,10 @@ export function resolveSenders(
   return { ...workload, senders: numbers.filter((number) => number <= clients) };
 }
 
-/** A file that scripts its messages gets no generated ones, unless it asks for them. `chaos` draws its own workload. */
+/**
+ * Defaults the number of generated messages to 0 if `operations` has a broadcast. This does not apply if the scenario
+ * sets `workload.every`, or has `chaos`, which generates its own workload.
+ */
 export function completeWorkload(source: SourceDocument): void {
   const operations = source.nodeAt(['operations']);
   const isScripted = isSeq(operations) && operations.items.some((entry) => isMap(entry) && entry.has('broadcast'));
@@ -168,7 +176,7 @@ const broadcast: z.ZodType<PlannedOperation> = mapping({
   alphabet: keyword(alphabets).optional().describe('With size. Default: workload.alphabet.'),
   count: count(1, 100_000).optional().describe('Number of messages. Default: 1.'),
   every: quantity(duration).optional().describe('With count: the time between two messages. Default: 0s.'),
-  'every-trips': tripsKey.describe('With count and phase: number of round-trip times to add to every.'),
+  'every-trips': tripsKey.describe('With count and phase: an additional time between two messages, in round trips.'),
   name: onlyFor(
     'programs',
     changeRemedy,
@@ -176,10 +184,18 @@ const broadcast: z.ZodType<PlannedOperation> = mapping({
   ),
 }).transform((input, context) => {
   if (input.text !== undefined && input.size !== undefined) {
-    addIssue(context, { problem: '"size" beside "text"', remedy: 'remove one of them' }, ['size'], true);
+    addIssue(context, { problem: '"size" cannot be used with "text"', remedy: 'remove one of them' }, ['size'], true);
   }
   if (input.name !== undefined && input.count !== undefined) {
-    addIssue(context, { problem: '"name" beside "count"', remedy: 'a name stands for one message' }, ['name'], true);
+    addIssue(
+      context,
+      {
+        problem: '"name" cannot be used with "count"',
+        remedy: 'remove one of them; a name can refer to only one message',
+      },
+      ['name'],
+      true,
+    );
   }
   const { broadcast: room, text = '', size: sizeBytes, alphabet, count, every: everyUs, name } = input;
   return {
@@ -199,7 +215,7 @@ const broadcast: z.ZodType<PlannedOperation> = mapping({
   };
 });
 
-/** An operation that only names a room. */
+/** Builds the schema of a join or leave operation, whose value is a room name. */
 function roomOperation(kind: 'join' | 'leave', description: string) {
   const schema: z.ZodType<PlannedOperation> = mapping({
     ...timeKeys,

@@ -10,10 +10,10 @@ import { didYouMean, nearest, quoteValue } from './wording.ts';
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
-/** Parts of an issue besides its message. */
+/** Extra data that is attached to a validation error (a zod issue). */
 export interface IssueDetails {
   readonly remedy?: string | undefined;
-  /** The issue is about the last key of the path, not its value. */
+  /** Whether the error should point at the key itself instead of its value. */
   readonly aboutKey?: boolean;
   /** Unknown keys. The message then lists the allowed ones. */
   readonly unknownKeys?: readonly string[];
@@ -25,7 +25,7 @@ export function issueDetails(issue: z.core.$ZodIssue): IssueDetails {
   return issue.code === 'custom' ? (issue.params ?? {}) : {};
 }
 
-/** A single value, read by `read`. `json` is its JSON Schema. */
+/** Builds the schema of a single value. `read` parses and validates the value, and `json` is its JSON Schema. */
 export function scalar<Value>(read: (value: unknown) => ReadResult<Value>, json: JsonSchema) {
   return z
     .unknown()
@@ -38,7 +38,7 @@ export function scalar<Value>(read: (value: unknown) => ReadResult<Value>, json:
     .meta({ ...json });
 }
 
-/** Adds an issue within a transform. */
+/** Reports a validation error from inside a zod transform. */
 export function addIssue(
   context: z.RefinementCtx<unknown>,
   issue: Issue,
@@ -49,7 +49,7 @@ export function addIssue(
   context.addIssue({ code: 'custom', message: issue.problem, path, params: { ...details } });
 }
 
-/** In the order of the schema. */
+/** Returns the keys in the order in which the schema declares them. */
 export function keysOf(shape: z.core.$ZodShape): readonly string[] {
   return Object.keys(shape);
 }
@@ -80,30 +80,37 @@ export function isMapping(value: unknown): value is object {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** The keys in alphabetical order. Their order in the file has no meaning. */
+/** Returns the keys in alphabetical order, so that their order in the scenario file cannot affect a run. */
 export function sortedKeys(value: object): readonly string[] {
   return Object.keys(value).sort();
 }
 
-/** In the order of {@link sortedKeys}. */
+/** Returns the entries, sorted by key. */
 export function sortedEntries<Value>(
   mapping: Readonly<Record<string, Value>> = {},
 ): readonly (readonly [string, Value])[] {
   return Object.entries(mapping).sort(([one], [other]) => (one < other ? -1 : 1));
 }
 
-/** The `pick` of each `oneOf`, by the input of its pipe, which copies of the schema share. */
+/**
+ * The `pick` function of each `oneOf` schema. The key is the input side of the zod pipe, because it stays the same
+ * object when zod copies the schema.
+ */
 const pickers = new WeakMap<z.core.$ZodType, (value: unknown) => z.ZodType | Issue>();
 
-/** The schema that a `oneOf` picks for this value. Undefined if none fits, or for any other pipe. */
+/**
+ * Returns the alternative that a `oneOf` schema picks for this value. Returns undefined if none fits, or if `pipe` is
+ * not from `oneOf`.
+ */
 export function alternativeOf(pipe: z.ZodPipe, value: unknown): z.ZodType | undefined {
   const picked = pickers.get(pipe.in)?.(value);
   return picked === undefined || 'problem' in picked ? undefined : picked;
 }
 
 /**
- * A value that can be written in several ways. `pick` chooses one by the value, and only its issues are reported. If
- * none fits, `pick` returns an issue, in which `key` names the wrong key.
+ * Builds the schema of a value that can be written in several forms. `pick` looks at the value and chooses one of
+ * `schemas`, so that only the errors of that form are reported. If no form fits, `pick` returns an error, whose
+ * optional `key` names the offending key.
  */
 export function oneOf<Value>(
   schemas: readonly z.ZodType<Value>[],
@@ -132,7 +139,7 @@ export function oneOf<Value>(
       return z.NEVER;
     })
     .meta({
-      // Slow, and only needed for the JSON Schema.
+      // Computed lazily, because the conversion is slow and only the JSON Schema needs it.
       get anyOf() {
         anyOf ??= schemas.map(jsonSchemaOf);
         return anyOf;
@@ -164,7 +171,7 @@ export function keyword<Word extends string>(words: readonly Word[], others = ''
   );
 }
 
-/** `expected zone or lan, found "zon"; did you mean "zone"?` */
+/** Builds an error such as `expected zone or lan, found "zon"; did you mean "zone"?`. */
 export function keywordIssue(value: unknown, words: readonly string[], others = ''): Issue {
   const hint = typeof value === 'string' ? didYouMean(value, words) : '';
   return { problem: `expected ${joinWithOr(words)}${others}, found ${quoteValue(value)}${hint}` };
@@ -210,17 +217,17 @@ export function jsonSchemaOf(schema: z.ZodType): JsonSchema {
 }
 
 /**
- * The JSON Schemas of all schemas with an `id`. `oneOf` converts each alternative separately, so they are collected
- * here.
+ * The `$defs` of the JSON Schema: all schemas that have an `id`. They are collected here because `oneOf` converts each
+ * alternative to JSON Schema separately.
  */
 export const definitions: Record<string, JsonSchema> = {};
 
-/** `a, b or c`. */
+/** Joins words as `a, b or c`. */
 function joinWithOr(words: readonly string[]): string {
   return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} or ${words.at(-1)}`;
 }
 
-/** `a, b, c`, shortened to 40 words. */
+/** Joins words with commas. Words after the 40th are replaced by "and N more". */
 export function joinShortened(words: readonly string[]): string {
   return words.length <= 40 ? words.join(', ') : `${words.slice(0, 40).join(', ')} and ${words.length - 40} more`;
 }
@@ -230,7 +237,7 @@ function unitJson(kind: QuantityKind, range: boolean): JsonSchema {
   return { anyOf: [{ const: 0 }, { type: 'string', pattern: range ? `^${one}(\\.\\.${one})?$` : `^${one}$` }] };
 }
 
-/** Schemas of whole list entries, by verb: the key that names the entry's action. */
+/** Maps each verb (the key that names an entry's action, such as `crash`) to the schema of the entire entry. */
 export type VerbSchemas<Entry> = ReadonlyMap<string, z.ZodType<Entry>>;
 
 /**
@@ -249,7 +256,7 @@ export function verbSchema<Entry>(noun: string, verbs: VerbSchemas<Entry>) {
     if (second === undefined) return defined(verbs.get(first), 'the schema of a verb');
     return {
       problem: `two verbs in one entry, "${first}" and "${second}"`,
-      remedy: 'split this entry into two, each with one verb',
+      remedy: 'split this entry into two, each with one action',
       key: second,
     };
   });

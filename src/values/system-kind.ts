@@ -1,6 +1,6 @@
 /**
- * Declares the scenario keys that have an effect on only one kind of system. The errors of the parser, `tutti list keys`
- * and the reference follow from these declarations.
+ * Marks scenario keys that apply only to programs or only to protocols. Parser errors, `tutti list keys` and the
+ * reference manual are derived from these marks.
  */
 import { z } from 'zod';
 import { alternativeOf, isMapping, type JsonSchema, sortedEntries } from './fields.ts';
@@ -11,19 +11,25 @@ export type SystemKind = (typeof systemKinds)[number];
 
 export interface Restriction {
   readonly system: SystemKind;
-  /** Advice for a scenario of the other kind. */
+  /** The advice to print if a scenario uses the key with the wrong kind of system. */
   readonly remedy: string;
 }
 
 const restrictions = new WeakMap<z.core.$ZodType, Restriction>();
 
-/** `schema` is finished, and belongs to one key: a later `.describe()` would make a copy without the restriction. */
+/**
+ * Restricts a key to programs or to protocols. The restriction is attached to the `schema` object, so do not share that
+ * object between keys. Call `.describe()` first, because it returns a copy without the restriction.
+ */
 export function onlyFor<Schema extends z.ZodType>(system: SystemKind, remedy: string, schema: Schema): Schema {
   restrictions.set(schema, { system, remedy });
   return schema;
 }
 
-/** A JSON Schema in which each restricted key has `onlyFor`. Editors do not get it, because the word is no standard. */
+/**
+ * Converts to a JSON Schema in which each restricted key has an `onlyFor` keyword. The schema for editors omits this
+ * keyword, because it is not standard.
+ */
 export function jsonSchemaWithRestrictions(schema: z.ZodType): JsonSchema {
   return z.toJSONSchema(schema, {
     io: 'input',
@@ -33,7 +39,10 @@ export function jsonSchemaWithRestrictions(schema: z.ZodType): JsonSchema {
   });
 }
 
-/** Whether a key or fault that is only for `owner` belongs in a list for `system`. Undefined means both kinds. */
+/**
+ * Whether a key or fault that is restricted to `owner` applies to `system`. Each is `programs`, `protocols`, or
+ * undefined for both.
+ */
 export function appliesTo(system: SystemKind | undefined, owner: unknown): boolean {
   return system === undefined || owner === undefined || owner === system;
 }
@@ -42,7 +51,7 @@ export interface RestrictedKey extends Restriction {
   readonly path: readonly (string | number)[];
 }
 
-/** The keys in `value` that have a restriction. The value need not be valid. */
+/** Returns the keys in `value` that apply only to programs or only to protocols. The value need not be valid. */
 export function restrictedKeys(
   schema: z.core.$ZodType | undefined,
   value: unknown,

@@ -1,6 +1,6 @@
 /**
- * Schemas for the parts of a fault: targets, cuts and trigger events. Node names are checked later, against the nodes
- * of the system under test.
+ * Schemas for the parts of a fault: targets, partition shapes (cuts) and trigger events. Node names are checked later,
+ * against the nodes of the system under test.
  */
 import { z } from 'zod';
 import { defined } from '../base/assert.ts';
@@ -9,11 +9,15 @@ import { count, keyword, list, mapping, oneOf, scalar, text } from './fields.ts'
 import { didYouMean, quoteValue } from './wording.ts';
 
 /**
- * The nodes that a fault hits. One node: a name, `leader`, or a random one of a role (`replica`, `gateway`, `client`,
- * `server` (any non-client), `node`). Several: `replicas`, `gateways`, `clients`, `servers`, `nodes` (all of them),
- * `minority`, `majority` (of a shard's replicas), or a list of names. After an event: `it`, the node where the event
- * happened. `gateway-of`: the gateway that a client is connected to, or any gateway if that one cannot be hit. `instance`:
- * a random one of a program's nodes.
+ * The nodes that a fault hits:
+ *
+ * - `it`: the node at which the triggering event happened.
+ * - `named`: the nodes with these names.
+ * - `instance`: a random instance of a program.
+ * - `leader`: the leader of a shard.
+ * - `one`, `all`: one random node, or all nodes, of a role. The role `server` covers every node that is not a client.
+ * - `minority`, `majority`: that many of a shard's replicas.
+ * - `gateway-of`: the gateway that a client is connected to, or any gateway if that one is not eligible.
  */
 export type Target =
   | { readonly kind: 'it' }
@@ -31,10 +35,15 @@ export type ClientTarget =
   | { readonly kind: 'one'; readonly role: 'client' };
 
 /**
- * `isolate`: the target on one side, all others on the other. `one-way`: packets from the first group do not
- * reach the second. `bridge`: all others form two halves, and only the target reaches both. `ring`: each node of the
- * target reaches a different majority of it. `zone`: one region and the rest; undefined means a random region.
- * `split`: each node of the target is on a random side. `between`: `a` and `b` do not reach each other.
+ * The shape of a network partition:
+ *
+ * - `isolate`: the target is on one side, and all other nodes on the other.
+ * - `between`: `a` and `b` cannot reach each other.
+ * - `one-way`: packets from `from` do not reach `to`.
+ * - `bridge`: the other nodes form two halves, and only the target reaches both.
+ * - `ring`: each node of the target reaches a different majority of the target's nodes.
+ * - `split`: each node of the target is on a random side.
+ * - `zone`: one region is cut off from the rest. If `zone` is undefined, the region is random.
  */
 export type CutShape =
   | { readonly kind: 'bridge' | 'ring' | 'split'; readonly target: Target }
@@ -43,7 +52,7 @@ export type CutShape =
   | { readonly kind: 'between'; readonly a: Target; readonly b: Target }
   | { readonly kind: 'one-way'; readonly from: Target; readonly to: Target };
 
-/** Describes events of a run by kind and nodes. */
+/** A pattern for the events that trigger a fault: the kind of event, and the nodes at which it happens. */
 export type EventPattern =
   | { readonly kind: 'observed' | 'sometimes'; readonly name: string; readonly of: Target | undefined }
   | {
@@ -126,7 +135,8 @@ const oneClient = scalar<ClientTarget>(
     if (value === 'it') return { value: { kind: 'it' } };
     if (value === 'client') return { value: { kind: 'one', role: 'client' } };
     if (typeof value === 'string' && clientPattern.test(value)) return { value: { kind: 'named', names: [value] } };
-    const remedy = 'write c1, c2, …; or client, for any connected client; or it';
+    const remedy =
+      'write a name such as c1, `client` for any connected client, or `it` for the client of the triggering event';
     return { problem: `expected a client, found ${quoteValue(value)}`, remedy };
   },
   { anyOf: [{ enum: ['client', 'it'] }, { type: 'string', pattern: clientPattern.source }] },
@@ -156,7 +166,7 @@ const between: z.ZodType<CutShape> = mapping({
 }).transform((input): CutShape => ({ kind: 'between', a: input.between[0], b: input.between[1] }));
 
 const oneWay: z.ZodType<CutShape> = mapping({
-  from: targetSchema.describe('Packets from these nodes do not reach the others.'),
+  from: targetSchema.describe('Packets from these nodes do not reach the nodes in `to`.'),
   to: targetSchema.describe('The receivers. The other direction works.'),
 }).transform((input): CutShape => ({ kind: 'one-way', from: input.from, to: input.to }));
 
@@ -221,7 +231,7 @@ function isGroup(target: Target): boolean {
   return target.kind === 'named' ? target.names.length >= 3 : !isSingleNode(target);
 }
 
-/** Coverage points have their own schema below. */
+/** The observations that `observed:` accepts. Coverage points (`sometimes`) have their own schema below. */
 const observations = observationNames.filter((name) => name !== 'sometimes' && name !== 'printed');
 
 const observed: z.ZodType<EventPattern> = mapping({

@@ -1,11 +1,11 @@
-/** The keys that every fault has: when it happens, and how often it must. */
+/** The scenario keys that all faults share: when the fault is injected, and the minimum number of injections. */
 import { NEVER, z } from 'zod';
 import { addIssue, count, mapping, oneOf, quantity, quantityRange, scalar, text } from './fields.ts';
 import { type EventPattern, eventSchema } from './targets.ts';
 import { duration, fraction, type Range } from './units.ts';
 import { quoteValue } from './wording.ts';
 
-/** When a fault happens: once, repeatedly until the chaos ends, or after an event. */
+/** When a fault is injected: once, repeatedly until the fault-injection phase ends, or after an event. */
 export type Timing = { readonly kind: 'at'; readonly atUs: number } | RepeatedTiming | TriggeredTiming;
 
 export interface RepeatedTiming {
@@ -20,26 +20,30 @@ export interface RepeatedTiming {
 export interface TriggeredTiming {
   readonly kind: 'after';
   readonly event: EventPattern;
-  /** Earlier events do not count. */
+  /** Events before this time do not trigger the fault. */
   readonly fromUs?: number;
-  /** Nor do later ones. */
+  /** Events after this time do not trigger the fault. */
   readonly untilUs?: number;
-  /** Which of the matching events, from 1. */
+  /** Which matching event triggers the fault, counted from 1. */
   readonly nth: number;
   /** How many consecutive matching events trigger the fault, beginning with the nth. */
   readonly times: number;
-  /** 0: at once, before any process learns of the event. */
+  /**
+   * The delay between the event and the fault. With 0, the fault is injected before any process learns of the event.
+   */
   readonly delayUs: Range;
 }
 
-/** A minimum count, and the fraction of seeds that must reach it. */
+/**
+ * The minimum number of times that a fault must occur in a run, and the fraction of seeds that must reach this number.
+ */
 export interface AtLeast {
   readonly count: number;
   /** In parts per million of the seeds; 1,000,000 means every one. */
   readonly ofPpm: number;
 }
 
-/** `fraction.max` is 100%. */
+/** A plain number must be reached with every seed (`fraction.max` is 100%). */
 const inEverySeed: z.ZodType<AtLeast> = count(0, 1_000_000_000).transform((least) => ({
   count: least,
   ofPpm: fraction.max,
@@ -73,7 +77,7 @@ export const tripsKey = scalar<number>(
 
 const phaseKey = count(1, 10_000).optional();
 
-/** The keys that place an operation or a fault in a script. */
+/** The keys that assign an operation or a fault to a test, and to a phase of that test. */
 export const placeKeys = {
   in: testKey,
   phase: phaseKey.describe(
@@ -85,9 +89,12 @@ export const placeKeys = {
 };
 
 export interface ScriptPlace {
-  /** Times count from the start of the phase, or else of the test, or else of the workload. */
+  /**
+   * The test that the entry belongs to. The entry's times count from the start of its phase, or else of this test, or
+   * else of the workload.
+   */
   readonly test?: string;
-  /** From 1. */
+  /** The phase's number within the test, counted from 1. */
   readonly phase?: number;
   readonly trips?: number;
 }
@@ -98,7 +105,7 @@ export function placeOf({ in: test, phase, trips }: PlaceInput): ScriptPlace {
   return { ...(test !== undefined && { test }), ...(phase && { phase }), ...(trips && { trips }) };
 }
 
-/** The value of `in` for a fault that waits for an event of the first boot. */
+/** A fault with `in: startup` is triggered by an event during the system's first boot, instead of during a test. */
 export const startupTest = 'startup';
 
 export const timingKeys = {
@@ -153,8 +160,8 @@ const allowedWith = {
 
 const remedies = {
   at: 'use only one: `at` (once), `every` (repeatedly) or `after` (after an event)',
-  every: 'every goes with from, until and between',
-  after: 'after goes with from, until, nth, times and wait',
+  every: 'with `every`, the other allowed timing keys are `from`, `until` and `between`',
+  after: 'with `after`, the other allowed timing keys are `from`, `until`, `nth`, `times` and `wait`',
 };
 
 export function timingOf(input: TimingInput, context: z.RefinementCtx<unknown>): Timing {
@@ -168,7 +175,7 @@ export function timingOf(input: TimingInput, context: z.RefinementCtx<unknown>):
   const allowed: readonly string[] = [kind, ...allowedWith[kind]];
   for (const key of new Set(['every', 'after', ...allowedWith.every, ...allowedWith.after] as const)) {
     if (input[key] === undefined || allowed.includes(key)) continue;
-    addIssue(context, { problem: `"${key}" beside "${kind}"`, remedy: remedies[kind] }, [key], true);
+    addIssue(context, { problem: `"${key}" cannot be used with "${kind}"`, remedy: remedies[kind] }, [key], true);
   }
   if (input.at !== undefined) {
     checkCount(input, 1, 'a fault with at: happens once', context);
@@ -194,5 +201,5 @@ function checkCount(
   context: z.RefinementCtx<unknown>,
 ): void {
   if (atLeast === undefined || atLeast.count <= max) return;
-  addIssue(context, { problem: `${why}, not ${atLeast.count} times` }, ['at-least']);
+  addIssue(context, { problem: `${why}, but at-least requires ${atLeast.count}` }, ['at-least']);
 }

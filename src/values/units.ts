@@ -22,9 +22,9 @@ export interface Issue {
 }
 
 export interface QuantityKind {
-  /** With its article: `a duration`. */
+  /** The quantity's name for error messages, with its article, such as `a duration`. */
   readonly noun: string;
-  /** Size of each unit in the smallest one. */
+  /** The size of each unit as a multiple of the smallest unit, such as 1,000 for `ms`. */
   readonly units: ReadonlyMap<string, number>;
   readonly examples: string;
   /** Largest value, in the smallest unit. */
@@ -100,7 +100,7 @@ export const rate: QuantityKind = {
 /** Largest drift of a clock. A fault's drift adds to the clock's own, and a slow clock must still advance. */
 export const maxDriftPpm = 400_000;
 
-/** `20ms` as 20000 microseconds, and so on. A bare 0 needs no unit. */
+/** Parses a quantity into its smallest unit: `20ms` gives 20,000 microseconds. A bare 0 needs no unit. */
 export function readQuantity(kind: QuantityKind, value: unknown): ReadResult<number> {
   if (value === 0) return { value: 0 };
   if (typeof value === 'number') return missingUnit(kind, value);

@@ -15,7 +15,7 @@ export function nearest(word: string, candidates: readonly string[]): string | u
   let fewestEdits = maxEdits + 1;
   for (const candidate of candidates) {
     const edits = distance(word.toLowerCase(), candidate.toLowerCase());
-    // With as many edits as letters, nothing of the word is left.
+    // Reject a candidate that needs as many edits as it has letters, because it has nothing in common with the word.
     if (edits < fewestEdits && edits < Math.max(word.length, candidate.length)) {
       best = candidate;
       fewestEdits = edits;
@@ -24,7 +24,10 @@ export function nearest(word: string, candidates: readonly string[]): string | u
   return best;
 }
 
-/** `; did you mean "loss"?`, or nothing. */
+/**
+ * Returns a suffix for an error message, such as `; did you mean "loss"?`, or an empty string if no candidate is
+ * similar.
+ */
 export function didYouMean(word: string, candidates: readonly string[]): string {
   const best = nearest(word, candidates);
   return best === undefined ? '' : `; did you mean "${best}"?`;

@@ -70,7 +70,9 @@ describeLinux('a replay in another environment', [], () => {
     install('sleep', 'server');
     for (const name of ['replay', 'keep']) {
       const { code, out } = await command(name, 'old.json');
-      expect(out).toMatch(/another environment is no fix.*sudo apt-get install server=1\.2-3/s);
+      expect(out).toMatch(
+        /only the environment has changed, so the bug is not fixed.*sudo apt-get install server=1\.2-3/s,
+      );
       expect(code).toBe(3);
     }
   });

@@ -1,4 +1,7 @@
-/** Faults of clients. A client that restarts while it is disconnected reconnects by itself, and is left alone. */
+/**
+ * Faults that disconnect clients. A client that restarts while it is disconnected reconnects by itself, so the end of
+ * the fault does nothing to it.
+ */
 
 import { bernoulli } from '../../simulator/random/index.ts';
 import { flag, quantity } from '../../values/fields.ts';
@@ -56,7 +59,7 @@ export const clientFaults = [
     decisions: ['joins NODE', 'lasts', 'connect NODE'],
     hasFixedLength: true,
     inject({ target, fraction: fractionPpm, for: durationUs, jitter }, { context, draw }) {
-      // The name of a program means all its clients.
+      // If the target is a program's name, the reconnect storm hits all clients of that program.
       const isMeant = ({ spec }: FaultTarget) => target.kind !== 'instance' || spec.program?.name === target.program;
       const clients = draw
         .users(
@@ -94,7 +97,7 @@ function disconnect({ id, runsOn }: FaultTarget, isSilent: boolean, context: Fau
   context.simulator.perform(id, isSilent ? { kind: 'disconnect', isSilent } : { kind: 'disconnect' });
 }
 
-/** Returns the end of a disconnect that begins now. */
+/** Returns the callback that reconnects the client, unless the client has restarted in the meantime. */
 function reconnectOf(client: FaultTarget, context: FaultContext): () => void {
   const { id, runsOn } = client;
   const { incarnation } = runsOn;

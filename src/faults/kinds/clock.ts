@@ -1,4 +1,4 @@
-/** Faults of clocks. A clock belongs to the machine, so the node's process need not run. */
+/** Clock faults. A clock belongs to the machine, so these faults also work while the node's process is down. */
 import { keyword } from '../../values/fields.ts';
 import type { Target } from '../../values/targets.ts';
 import type { Range } from '../../values/units.ts';
@@ -61,7 +61,7 @@ interface ClockStep {
   readonly direction: 'forward' | 'back' | 'either';
 }
 
-/** Negative if the clock goes back. */
+/** Draws the size of a clock jump in microseconds. It is negative if the clock jumps back. */
 function drawStep({ target, by, direction }: ClockStep, node: FaultTarget, draw: FaultDecisions): number {
   const isNegative =
     direction === 'either' ? draw.below(perNode('direction', target, node), 2) === 0 : direction === 'back';

@@ -112,7 +112,8 @@ export const diskFaults = [
       const nodes = drawDisks(target, (id) => rottableFiles(id, exempt, context).length > 0, injection);
       const rotten = nodes.filter((node) => {
         const draw = injection.draw.ofNode(target, node);
-        // The rot of an earlier node may have used up the budget.
+        // List the files again, because corrupting the previous node may have used up the corruption that the fault
+        // model allows.
         const file = drawFile(rottableFiles(node.id, exempt, context), draw);
         if (file === undefined) return false;
         const part = { file, excludesLastBatch: exempt !== 'nothing' };
@@ -132,7 +133,10 @@ export const diskFaults = [
  */
 export type RotExemption = 'budget' | 'last-batch' | 'nothing';
 
-/** Skips retired nodes, and gateways and plain clients without files. */
+/**
+ * Chooses the nodes for a disk fault. Skips permanently stopped nodes, and gateways and non-peer clients that have no
+ * files.
+ */
 function drawDisks(target: Target, isEligible: (id: NodeId) => boolean, { context, draw }: InjectionContext) {
   const hasDisk = ({ id, spec }: FaultTarget) =>
     storesMessages(spec.role) || spec.isPeer === true || context.simulator.disks.files(id).length > 0;
@@ -152,8 +156,8 @@ function drawFile(files: readonly string[], draw: FaultDecisions): string | unde
 }
 
 /**
- * Records the random choice as a fraction, in units of 2^-32. The bound depends on other faults, and the recorded value
- * must stay the same when shrinking removes one.
+ * Draws an index below `bound`. The decision is recorded as a fraction (in units of 2^-32) instead of an index, because
+ * `bound` depends on other faults, and the recorded value must stay valid when shrinking removes one of them.
  */
 function drawIndex(name: string, bound: number, draw: FaultDecisions): number {
   const word = draw.value(name, 0, (random) => random);

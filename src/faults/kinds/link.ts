@@ -7,7 +7,7 @@ import { duration, formatDuration, fraction, type Range } from '../../values/uni
 import { cutDecisions, linksOf } from '../cuts.ts';
 import { defineFault, durationKey, type InjectionContext } from '../define.ts';
 
-/** Shorter outages would end before any process notices them. */
+/** The minimum duration of a partition or clog. A shorter one would end before any process notices it. */
 const minLinkStateUs = 1_000;
 
 export const linkFaults = [
@@ -87,7 +87,7 @@ function linkDurationKey(defaultText: string, description: string) {
     .describe(description);
 }
 
-/** False if the fault has hit no link. */
+/** Counts a link fault and schedules its end. Returns false if the fault affects no link. */
 function countAndEndLater(
   begun: readonly LinkFault[],
   action: { readonly verb: string; readonly for: Range },

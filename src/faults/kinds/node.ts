@@ -1,4 +1,7 @@
-/** Faults of nodes. When a fault ends, a node that has restarted in the meantime is left alone. */
+/**
+ * Node faults: crash, power loss, pause and wipe. The end of a fault does nothing to a node that has restarted in the
+ * meantime.
+ */
 import { keyword, oneOf, quantityRange } from '../../values/fields.ts';
 import { onlyFor } from '../../values/system-kind.ts';
 import type { Target } from '../../values/targets.ts';
@@ -49,7 +52,8 @@ export const nodeFaults = [
       const { target } = outage;
       const running = victimsOfPowerLoss(outage, injection);
       if (running.length === 0 || !injection.context.admitsFailure(running)) return false;
-      // A role or a list of names includes the nodes that are already down: their disks lose unsynced data too.
+      // If the target is a group or a list of names, also hit its nodes that are already down, because their disks lose
+      // unsynced data too.
       const nodes = target.kind === 'all' || target.kind === 'named' ? injection.draw.nodes(target) : running;
       injection.context.simulator.nodeControl.powerLoss(
         nodes.map(({ id }) => id),

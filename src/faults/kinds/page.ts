@@ -1,4 +1,7 @@
-/** Faults of a client that is a page in a browser. A page has one of them at a time. A crash of the client ends it. */
+/**
+ * Faults for clients that are web pages, such as a reload or a hidden tab. A page has at most one such fault at a time,
+ * and a crash of the client ends the fault.
+ */
 import type { TabFault } from '../../simulator/index.ts';
 import type { Target } from '../../values/targets.ts';
 import type { Range } from '../../values/units.ts';

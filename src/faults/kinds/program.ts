@@ -10,7 +10,10 @@ import { defineFault, durationKey, type InjectionContext, type PlannedNode } fro
 
 const readinessPollUs = 10_000;
 
-/** The time that a deploy allows each new process until it is ready. After the heal, no further instance is stopped. */
+/**
+ * The startup time assumed for each new process when estimating how long a rolling deploy takes. A deploy that outlasts
+ * the fault-injection phase stops no further instances.
+ */
 const deployStartupUs = 2_000_000;
 
 const defaultGraceUs = 10_000_000;
@@ -80,7 +83,7 @@ export const programFaults = [
     ...rollingDeploy,
   }),
 
-  // As a load balancer or a NAT does when it loses its state.
+  // Models a load balancer or NAT that loses its connection state.
   defineFault({
     verb: 'reset',
     takes: 'cut',
@@ -119,7 +122,7 @@ function longestDeployUs({ target, grace, restart }: Deploy, nodes: readonly Pla
 function injectDeploy({ verb, target, grace, restart }: Deploy, { context, draw }: InjectionContext): boolean {
   const { counters, nodeControl } = context.simulator;
   const deploying = context.affectedBy('deploy');
-  // For other faults, the name of a program means one random instance.
+  // A deploy that targets a program hits all its instances. Most other faults hit one random instance.
   const allInstances: Target = target.kind === 'instance' ? { kind: 'named', names: target.names } : target;
   const nodes = draw.nodes(allInstances, (node) => hasProcess(node) && !deploying.has(node.id));
   if (nodes.length === 0 || !context.admitsFailure(nodes.slice(0, 1))) return false;
@@ -152,7 +155,10 @@ function hasProcess(node: FaultTarget): boolean {
   return isRunning(node) && node.spec.program?.isRunning === true;
 }
 
-/** Calls `done` when a new process runs, and is ready if the old one was. */
+/**
+ * Stops the node's process and starts a new one. Calls `done` once the new process runs. If the old process was ready,
+ * also waits until the new one is ready.
+ */
 function replaceProcess(
   node: FaultTarget,
   graceUs: number,

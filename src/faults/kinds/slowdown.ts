@@ -1,4 +1,4 @@
-/** Faults that slow down running processes. A restart ends each of them. */
+/** Faults that slow down running processes. Restarting the process ends the fault. */
 import { quantityRange } from '../../values/fields.ts';
 import type { Target } from '../../values/targets.ts';
 import { duration, type Range } from '../../values/units.ts';
@@ -31,7 +31,7 @@ export const slowdownFaults = [
     category: 'client',
     chaosClass: 'network',
     scenario: 'slow-readers',
-    keys: { for: durationKey('300ms..2s', 'Time until it receives all queued packets at once.') },
+    keys: { for: durationKey('300ms..2s', 'Time until the client receives all queued packets at once.') },
     decisions: ['lasts'],
     inject: (action, injection) => slowDown(action, isRunningClient, injection),
   }),
@@ -41,7 +41,7 @@ export const slowdownFaults = [
     summary:
       'A client that uses defineClient receives messages, but delays reporting and acknowledging them. The rest of the client keeps running.',
     category: 'client',
-    // `chaos` holds messages only before the crash of the client.
+    // Generated tests use this fault only just before crashing the client, so it belongs to the class `crashes`.
     chaosClass: 'crashes',
     scenario: 'slow-job',
     needsTraffic: true,

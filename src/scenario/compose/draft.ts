@@ -1,27 +1,30 @@
-/** The program of one service while its keys are translated, and how a table of rules is applied to keys. */
+/**
+ * Holds the partly built program while a Compose service is translated, and applies a translation rule to each key of
+ * the service.
+ */
 
 import { defined } from '../../base/assert.ts';
 import { sortedKeys } from '../../values/fields.ts';
 import type { Issue } from '../../values/units.ts';
 import type { Project, Service } from './project.ts';
 
-/** A real path, as the translation needs to know it. */
+/** Information about a path on the host's file system. */
 export interface Place {
-  /** From the folder of the scenario. */
+  /** The path relative to the scenario's folder. */
   readonly path: string;
   readonly isInProject: boolean;
-  /** Undefined if nothing is there. */
+  /** Undefined if the path does not exist. */
   readonly kind: 'file' | 'folder' | undefined;
 }
 
 export interface Context {
   readonly project: Project;
   placeOf(absolutePath: string): Place;
-  /** `path` is that of a `Place`. Undefined if it is no readable file. */
+  /** Reads a file, given relative to the scenario's folder. Returns undefined if the path is not a readable file. */
   textOf(path: string): string | undefined;
 }
 
-/** Keys of a program, as a scenario file has them. */
+/** The keys of one program, in the form in which they would appear under `programs:` in a scenario file. */
 export type ProgramKeys = Readonly<Record<string, unknown>>;
 
 export interface Draft extends Context {
@@ -40,16 +43,22 @@ export interface Draft extends Context {
   readonly warnings: string[];
 }
 
-/** `My_db` → `my-db`, and `2fa` → `service-2fa`. In faults, `it` is a keyword. */
+/**
+ * Converts a Compose service name into a valid program name: `My_db` → `my-db`, `2fa` → `service-2fa`. The name `it`
+ * also gets the prefix, because it is a keyword in fault targets.
+ */
 export function programNameOf(service: string): string {
   const name = service.toLowerCase().replace(/[^a-z0-9-]/g, '-');
   return /^[a-z]/.test(name) && name !== 'it' ? name : `service-${name}`;
 }
 
-/** `key` is the whole path of the key in its service, such as `build.ssh`. */
+/** Translates one key of a Compose service. `key` is the full path within the service, such as `build.ssh`. */
 type Rule<Value> = (draft: Draft, value: Value, key: string) => void;
 
-/** Each key of `Section` needs a rule. Other keys may have one, which cannot read their value. */
+/**
+ * The translation rules, by Compose key. Each key declared in `Section` must have a rule. Undeclared keys may have one
+ * too, but such a rule cannot read the key's value.
+ */
 export type Rules<Section> = { readonly [Key in keyof Section]-?: Rule<NonNullable<Section[Key]>> } & {
   readonly [key: string]: Rule<never>;
 };
@@ -68,7 +77,10 @@ export const leaveOut = 'leave the service out: give it `count: 0` under `progra
 
 const unknown = unsupported(`remove the key, or ${leaveOut}`);
 
-/** A key without a rule may change behaviour, so it is an error. */
+/**
+ * Applies the translation rule of each Compose key. A key without a rule is an error, because ignoring it could change
+ * the service's behaviour.
+ */
 export function applyRules<Section extends object>(
   draft: Draft,
   section: Section,

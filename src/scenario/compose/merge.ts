@@ -10,14 +10,16 @@ import type { Translation } from './translate.ts';
 export interface ComposeRequest {
   /** The value of `compose:`. */
   readonly compose: string | readonly string[];
-  /** By program, the values of `count` that the scenario states. 0 leaves the service out. */
+  /** The `count` that the scenario sets for each program, by program name. A count of 0 leaves the service out. */
   readonly counts: ReadonlyMap<string, number>;
 }
 
-/** An issue means that a file cannot be read. */
+/** Reads and translates compose files. Returns an `Issue` if a file cannot be read. */
 export type ComposeReader = (request: ComposeRequest) => Translation | Issue;
 
-/** `source` must have no aliases. */
+/**
+ * Adds the translated Compose services to the scenario's `programs`. YAML aliases in `source` must already be inlined.
+ */
 export function addServices(source: SourceDocument, { programs }: Translation): readonly ScenarioError[] {
   const errors = programs
     .filter(({ name, service }) => name !== service && source.has(['programs', service]))
@@ -36,7 +38,10 @@ export function addServices(source: SourceDocument, { programs }: Translation): 
   return errors;
 }
 
-/** Mappings are merged. Any other stated value replaces that of the service. Nodes may be shared, so none is changed. */
+/**
+ * Merges the scenario's YAML value at `path` with the value from the Compose service. Mappings are merged key by key,
+ * and otherwise the scenario's value wins. YAML nodes may be shared, so the inputs are not modified.
+ */
 function merged(source: SourceDocument, path: Path, ofService: unknown): unknown {
   const stated = source.nodeAt(path);
   if (!isMap(stated) || !isMap(ofService)) return stated ?? ofService;

@@ -1,15 +1,23 @@
-/** Finds the compose file that states a key. Compose merges all files, and its output names none of them. */
+/**
+ * Finds the compose file that sets a given key, for error messages. The output of `docker compose config` merges all
+ * files, and does not say where a key came from.
+ */
 
 import { parse } from 'yaml';
 import { isMapping } from '../../values/fields.ts';
 
-/** A key of a service. `entry` is a part of the text of one entry in a list. */
+/**
+ * Identifies a key of a Compose service. If the key's value is a list, `entry` is a substring that identifies one item.
+ */
 export interface Part {
   readonly key: string;
   readonly entry?: string;
 }
 
-/** Without a part, it returns the files that have the service. Undefined if no file is found. */
+/**
+ * Returns the compose file that sets this key of the service. Without `part`, returns all files that define the
+ * service, separated by commas. Returns undefined if no file is found.
+ */
 export type OriginOf = (service: string, part?: Part) => string | undefined;
 
 interface Definition {
@@ -17,10 +25,13 @@ interface Definition {
   readonly keys: unknown;
 }
 
-/** Compose has rejected cycles of `include` and `extends`, but it may have resolved a path in another way. */
+/**
+ * Limits the recursion through `include` and `extends`. Compose has already rejected cycles, but this code may resolve
+ * a path differently and still run into one.
+ */
 const maxDepth = 8;
 
-/** `files` are in the order of their precedence, the weakest first. */
+/** `files` are the compose files in merge order: a later file overrides an earlier one. */
 export function originsIn(files: readonly string[], textOf: (file: string) => string | undefined): OriginOf {
   const documents = new Map<string, unknown>();
   const documentOf = (file: string) => {
@@ -47,7 +58,8 @@ export function originsIn(files: readonly string[], textOf: (file: string) => st
       .map(({ file, keys }) => ({ file, value: part === undefined ? keys : valueAt(keys, part.key) }))
       .filter(({ value }) => value !== undefined);
     const last = stated.findLast(({ value }) => JSON.stringify(value).includes(part?.entry ?? ''));
-    // Mappings are merged, so each of their files may be the right one.
+    // A scalar or list item comes from the last file that sets it. A mapping is merged from several files, so name them
+    // all.
     if (last !== undefined && !isMapping(last.value)) return last.file;
     return [...new Set(stated.map(({ file }) => file))].join(', ') || undefined;
   };

@@ -3,17 +3,20 @@
 type ByName<Value> = Readonly<Record<string, Value>>;
 
 export interface Project {
-  /** The key `name`, or else that of the folder. It has only lowercase letters, digits, `-` and `_`. */
+  /** The project's `name` key, or else the name of its folder. It has only lowercase letters, digits, `-` and `_`. */
   readonly name?: string;
   readonly services?: ByName<Service>;
   readonly volumes?: ByName<Volume>;
   readonly configs?: ByName<FileSource>;
   readonly secrets?: ByName<FileSource>;
-  /** The values of the variables that configs and secrets name. The reader of the file adds them. */
+  /**
+   * The values of the environment variables that configs and secrets refer to. tutti adds this key when it reads the
+   * file.
+   */
   readonly 'x-variables'?: ByName<string>;
 }
 
-/** Only the keys that the translation reads. */
+/** A Compose service. Only the keys that tutti reads are declared. */
 export interface Service {
   readonly image?: string;
   readonly build?: Build;
@@ -22,7 +25,7 @@ export interface Service {
   readonly entrypoint?: readonly string[] | null;
   /** Includes the variables of `env_file`. Null: the variable is not set. */
   readonly environment?: ByName<string | null>;
-  /** Only with `--no-env-resolution`. */
+  /** Present only if Compose was run with `--no-env-resolution`. */
   readonly env_file?: readonly (string | { readonly path: string })[];
   /** `NAME=ADDRESS`, or `NAME:ADDRESS` in older versions. */
   readonly extra_hosts?: readonly string[];
@@ -84,7 +87,7 @@ export interface Deploy {
 
 export interface Mount {
   readonly type: string;
-  /** A path or the key of a volume. An anonymous volume has none. */
+  /** The host path of a bind mount, or the name of a volume. Undefined for an anonymous volume. */
   readonly source?: string;
   readonly target: string;
   readonly read_only?: boolean;
@@ -108,7 +111,10 @@ export interface FileSource {
   readonly environment?: string;
 }
 
-/** Compose doubles each `$` of its output, in keys too, so that the output is a compose file again. */
+/**
+ * Compose escapes each `$` in its output as `$$`, even in keys, so that the output is itself a valid compose file. This
+ * undoes the escaping.
+ */
 export function parseProject(json: string): Project {
   return JSON.parse(json.replaceAll('$$', () => '$'));
 }

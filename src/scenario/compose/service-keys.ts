@@ -1,4 +1,4 @@
-/** The rule of each key of a service: it is translated, ignored, or an error. */
+/** Defines for each key of a Compose service whether tutti translates it, ignores it, or rejects it. */
 
 import { defined } from '../../base/assert.ts';
 import { sortedEntries } from '../../values/fields.ts';
@@ -22,7 +22,7 @@ const ownMachine = unsupported(`each service has a machine of its own; remove th
 
 export const serviceRules: Rules<Service> = {
   image(draft, image) {
-    // With `build`, this is the tag of the result.
+    // If the service has `build`, then `image` is only the tag for the built image, so it is ignored.
     if (draft.service.build === undefined) draft.keys.image = image;
   },
   build(draft, build) {
@@ -31,7 +31,8 @@ export const serviceRules: Rules<Service> = {
     draft.keys.image = { build: draft.placeOf(context).path, dockerfile, target, args: args && setValuesOf(args) };
     applyRules(draft, build, buildRules, 'build.');
   },
-  // Each image is taken for the real machine's architecture.
+  // tutti always uses the image for the host's architecture, so either supported Linux platform is accepted and
+  // ignored.
   platform(draft, platform) {
     if (/^linux(\/(amd64|x86_64|arm64|aarch64)(\/.*)?)?$/.test(platform)) return;
     unsupported(`use an image for linux/amd64 or linux/arm64, or ${leaveOut}`)(
@@ -59,7 +60,8 @@ export const serviceRules: Rules<Service> = {
       applyRules(draft, attachment ?? {}, attachmentRules, `networks.${name}.`);
   },
   extra_hosts(draft, entries, key) {
-    // Many files name the real machine for a debugger. A lookup of the name fails, and has a warning of its own.
+    // Allow `host-gateway` entries, which many compose files have only for a debugger. If the service does look up such
+    // a name, the lookup fails with a separate warning.
     if (!entries.every((entry) => entry.endsWith('host-gateway'))) useNames(draft, entries, key);
   },
   network_mode(draft, mode) {
@@ -93,15 +95,15 @@ export const serviceRules: Rules<Service> = {
     for (const use of uses) addFile(draft, 'secrets', use);
   },
 
-  // These relate services to each other, so `translate` reads them.
+  // These keys involve several services or instances, so `translate` handles them.
   depends_on: ignore,
   links: ignore,
   scale: ignore,
 
-  // Compose has applied these.
+  // Compose has already applied these keys to its output.
   env_file: ignore,
   ...ignored('extends profiles label_file'),
-  // These concern the real machine and the tools of the engine.
+  // These keys affect only the host machine or the container engine's tooling.
   ports: ignore,
   expose: ignore,
   labels: ignore,
@@ -112,7 +114,8 @@ export const serviceRules: Rules<Service> = {
     mem_reservation mem_swappiness memswap_limit oom_kill_disable oom_score_adj pids_limit shm_size blkio_config ulimits
     cap_drop security_opt`),
 
-  // Most services run without these. A system call that needs them fails, and has a warning of its own.
+  // Most services work without these privileges, so only warn. A system call that needs one fails with a separate
+  // warning.
   cap_add: warn,
   privileged: warn,
   sysctls: warn,
@@ -158,7 +161,10 @@ const deployRules: Rules<Deploy> = {
   ...ignored('resources placement labels update_config rollback_config endpoint_mode'),
 };
 
-/** Docker's own delay starts at 100 ms, and doubles with each exit. The number of attempts is not limited here. */
+/**
+ * Translates a restart policy. tutti restarts after a fixed delay and does not limit the attempts, whereas Docker
+ * starts at 100 ms and doubles the delay after each exit.
+ */
 function setRestart({ keys }: Draft, policy: string, delay = '1s'): void {
   if (['no', 'none', 'false'].includes(policy)) return;
   keys.restart = durationOf(delay);
@@ -182,7 +188,7 @@ const signalNames: Readonly<Record<string, string>> = {
 
 const unitsUs: Readonly<Record<string, number>> = { h: 3.6e9, m: 6e7, s: 1e6, ms: 1e3, µs: 1, ns: 1e-3 };
 
-/** Converts a duration of Go, such as `1m30.5s`. */
+/** Converts a duration in Go's syntax, such as `1m30.5s`, to the syntax of scenario files. */
 function durationOf(text: string): string {
   let us = 0;
   for (const [, number, unit = ''] of text.matchAll(/([\d.]+)([hm]|[mµn]?s)(?!s)/g))

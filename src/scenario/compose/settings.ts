@@ -1,6 +1,6 @@
 /**
- * The settings of a service, and the references to them in `env`, such as `${db.POSTGRES_PASSWORD}`. With references,
- * a client logs in without a secret in the scenario, and so without one in failure files.
+ * Resolves references from a program's `env` to the settings of a Compose service, such as `${db.POSTGRES_PASSWORD}`.
+ * They let a client log in without the secret appearing in the scenario, or in failure files, which copy the scenario.
  */
 
 import { isScalar } from 'yaml';
@@ -11,14 +11,15 @@ import type { Draft } from './draft.ts';
 
 export type Settings = ReadonlyMap<string, string>;
 
-/** `--name value`, `--name=value`, `-n value`, and `-c name=value` as Postgres has it. */
+/** Matches the command-line options `--name value`, `--name=value`, `-n value`, and Postgres's `-c name=value`. */
 const option = /(?<=^|\s)(?:-c (?=[\w.]+=)|--?)([\w.-]+)[ =]+(?!-)("[^"]*"|'[^']*'|\$\([^)]*\)|\S+)/g;
 /** `name value`, `name = value` and `name: value`. */
 const configLine = /^([\w.-]+)[\s:=]+("[^"]*"|'[^']*'|\S+)/;
 
 /**
- * The options of its command, or else its variables, or else the first such line of its mounted configuration files.
- * `NAME_FILE` gives `NAME`, as in Docker's official images.
+ * Collects the settings of a Compose service. In order of precedence, they come from its command-line options, its
+ * environment variables, and the first matching line of its mounted configuration files. As in Docker's official
+ * images, a variable `NAME_FILE` sets `NAME` to the content of that file.
  */
 export function settingsOf({ service, files, mounts, textOf }: Draft): Settings {
   const contentOf = (path: string) => {
@@ -54,7 +55,7 @@ export function settingsOf({ service, files, mounts, textOf }: Draft): Settings 
   ]);
 }
 
-/** A line in a block is named `block.name`. */
+/** Parses a configuration file into names and values. A setting inside `block { … }` gets the name `block.name`. */
 function configPairs(text: string): [string, string][] {
   const blocks: string[] = [];
   const pairs: [string, string][] = [];
@@ -71,7 +72,10 @@ function unquoted(value: string): string {
   return value.replace(/^(["'])(.*)\1$/, '$2');
 }
 
-/** Changes the stated programs. `${x.y}` stays if no service is named `x`. In a URL, values are percent-encoded. */
+/**
+ * Replaces each `${service.setting}` in the `env` of the scenario's programs, in place. A reference stays unchanged if
+ * there is no such service. Inside a URL, the value is percent-encoded.
+ */
 export function resolveReferences(
   source: SourceDocument,
   services: readonly { readonly name: string; settings(): Settings }[],
@@ -94,7 +98,8 @@ export function resolveReferences(
       if (value !== undefined) return encode(value);
       if (settings === undefined) return reference;
       const message = `the service ${name} has no setting ${setting}, or an empty one`;
-      const remedy = 'name one of its variables, an option of its command, or a line of a mounted .conf file';
+      const remedy =
+        'refer to an environment variable of the service, an option of its command, or a setting in a mounted .conf file';
       errors.push(errorAt(source.locationOf(path), message, remedy));
       return reference;
     });

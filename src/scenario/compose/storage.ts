@@ -7,7 +7,7 @@ import { sortedEntries } from '../../values/fields.ts';
 import { type Draft, leaveOut, programNameOf } from './draft.ts';
 import { type FileSource, type FileUse, type Mount, type Project, replicasOf } from './project.ts';
 
-/** Every machine is in UTC. */
+/** Mounts of these files are ignored, because every simulated machine uses UTC. */
 const timeZoneFiles = ['/etc/localtime', '/etc/timezone'];
 
 export function addMount(draft: Draft, mount: Mount): void {
@@ -62,7 +62,10 @@ function addBindMount(draft: Draft, { source = '', target }: Mount): void {
   }
 }
 
-/** The volume is the outermost shared folder that contains the source. */
+/**
+ * Turns a bind mount into a shared volume if containers can see each other's writes through it. The volume's root is
+ * the outermost shared folder that contains `source`.
+ */
 function shareBindMount(draft: Draft, source: string, target: string): void {
   const uses = usesOf(draft.project, 'bind').filter((use) => draft.placeOf(use.source).isInProject);
   const shared = uses.filter((use) => uses.some((other) => seesChangesOf(use, other) || seesChangesOf(other, use)));
@@ -72,7 +75,7 @@ function shareBindMount(draft: Draft, source: string, target: string): void {
     .sort((a, b) => a.length - b.length);
   const { path, kind } = draft.placeOf(root);
   draft.shared[target] = {
-    // The name of a volume cannot start with a dot.
+    // Prefix the path with `./`, so that it cannot collide with a named volume, whose name never starts with a dot.
     volume: /^\.\.?(\/|$)/.test(path) ? path : `./${path}`,
     subpath: source.slice(root.length).replace(/^\//, '') || undefined,
     nocopy: kind === undefined || undefined,
@@ -96,7 +99,7 @@ function usesOf({ services }: Project, type: 'volume' | 'bind'): readonly Use[] 
   );
 }
 
-/** Only from one container to another. */
+/** Whether `reader` sees the writes of `writer`: their paths overlap, and they are mounted in different containers. */
 function seesChangesOf(reader: Use, writer: Use): boolean {
   const overlaps = isWithin(reader.source, writer.source) || isWithin(writer.source, reader.source);
   return writer.mayWrite && overlaps && (reader.service !== writer.service || writer.replicas > 1);
@@ -114,7 +117,8 @@ export function addFile(draft: Draft, kind: 'configs' | 'secrets', { source, tar
   const text = environment === undefined ? content : draft.project['x-variables']?.[environment];
   const reject = (problem: string, remedy: string) =>
     void draft.issues.push({ problem: `${kind}.${source} ${problem}`, remedy });
-  // Compose mounts a file, but copies a text into the container.
+  // Compose mounts a config or secret read-only if it comes from a file. Inline content is copied into the container
+  // instead, and stays writable.
   if (text === undefined) draft.readOnly.push(path);
   if (text !== undefined) draft.files[path] = text;
   else if (file === undefined) reject('is external', 'give it a file in the project');

@@ -11,10 +11,10 @@ import { serviceRules } from './service-keys.ts';
 import { type Settings, settingsOf } from './settings.ts';
 
 export interface TranslatedService {
-  /** The name of its program. */
+  /** The name of the program that runs this Compose service. */
   readonly name: string;
   readonly service: string;
-  /** The compose files that have the service, for messages. */
+  /** The compose files that define the service, for use in error messages. */
   readonly file: string;
   readonly definition: Service;
   readonly keys: ProgramKeys;
@@ -23,11 +23,11 @@ export interface TranslatedService {
 
 export interface Translation {
   readonly projectName: string;
-  /** All that were merged, as absolute paths. */
+  /** The absolute paths of all compose files that were merged. */
   readonly composeFiles: readonly string[];
-  /** They may hold secrets, so they are never saved. */
+  /** The translated services. They may contain secrets, so they are never written to a file. */
   readonly programs: readonly TranslatedService[];
-  /** The secrets and environment files that exist, from the folder of the scenario. */
+  /** The paths of the existing secret files and environment files, relative to the scenario's folder. */
   readonly secretFiles: readonly string[];
   /** The content of each entry of `secrets`. */
   secretTexts(): readonly string[];
@@ -36,9 +36,9 @@ export interface Translation {
 }
 
 interface Input extends Context {
-  /** By program, in place of the replicas of its service. */
+  /** The instance counts that the scenario sets, by program name. They override the replica counts of the services. */
   readonly counts: ReadonlyMap<string, number>;
-  /** Absolute paths. */
+  /** The absolute paths of the project's environment files. */
   readonly envFiles: readonly string[];
   readonly composeFiles?: readonly string[];
   readonly unsetVariables: readonly string[];
@@ -52,7 +52,10 @@ interface Remark<Content> {
   readonly content: Content;
 }
 
-/** `file` stands in the messages that belong to no particular file. */
+/**
+ * Translates a compose project. `file` is the file name to show in errors and warnings whose exact source file is
+ * unknown.
+ */
 export function translate(file: string, input: Input): Translation {
   const { project: whole, placeOf, textOf, counts, envFiles, unsetVariables } = input;
   const services = sortedEntries(whole.services)
@@ -105,8 +108,8 @@ function secretTextsOf({ project, placeOf, textOf }: Context): readonly string[]
 }
 
 /**
- * A service may name the image that another one builds. It gets that build, because the engine's image with this tag
- * may be stale, or come from another checkout.
+ * If a service uses an image that another service builds, gives it the same `build` section. The container engine's
+ * image with that tag may be stale, or come from another checkout.
  */
 function withBuildOfImage(service: Service, project: Project): Service {
   if (service.build !== undefined || service.image === undefined) return service;
@@ -162,13 +165,16 @@ function applyServiceRules(draft: Draft): { issues: Remark<Issue>[]; warnings: R
     (other) => other < service && programNameOf(other) === programNameOf(service),
   );
   if (twin !== undefined) {
-    const problem = `its program would have the same name as that of ${twin}, ${programNameOf(service)}`;
+    const problem = `this service and the service ${twin} would both get the program name ${programNameOf(service)}`;
     issues.push({ service, content: { problem, remedy: 'rename one of the services' } });
   }
   return { issues, warnings };
 }
 
-/** The pieces of a service that may come from different files. */
+/**
+ * Splits a service into its keys, and into single mounts, configs and secrets, so that an error can name the compose
+ * file that each came from.
+ */
 function partsOf(service: Service): readonly (Part & { readonly section: Service })[] {
   return sortedKeys(service).flatMap<Part & { section: Service }>((key) => {
     if (key === 'volumes')
@@ -187,7 +193,7 @@ const conditions = {
 
 function keysOf({ name, service, project, keys, files, mounts, volumes, tmpfs, ...draft }: Draft): ProgramKeys {
   const count = replicasOf(service);
-  // A dependency may be left out, by its profile or by the scenario.
+  // Drop dependencies on services that do not run, because a Compose profile or the scenario leaves them out.
   const dependencies = sortedEntries(service.depends_on).filter(([other]) => project.services?.[other] !== undefined);
   const after = Object.fromEntries(
     dependencies.map(([other, { condition }]) => [programNameOf(other), conditions[condition]]),
@@ -212,7 +218,7 @@ function keysOf({ name, service, project, keys, files, mounts, volumes, tmpfs, .
   };
 }
 
-/** The aliases that the `links` of other services give to this one. */
+/** Returns the host aliases that other services give to the service `name` in their `links`. */
 function linksTo(name: string, { services }: Project): readonly string[] {
   const links = sortedEntries(services).flatMap(([, service]) => service.links ?? []);
   return links.filter((link) => link.startsWith(`${name}:`)).map((link) => link.slice(name.length + 1));

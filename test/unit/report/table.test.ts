@@ -184,7 +184,9 @@ describe('the table', () => {
   it('is no pass if the limits leave out some smoke tests', () => {
     const limited = { plans: [{ ...planWith(calm), smokeBeyondLimits: ['is-away/client'] }] };
     expect(summaryOf(calm, [], limited).verdict).toBe('inconclusive');
-    expect(textOf(calm, [], limited)).toContain('the limits leave no room for is-away/client of the smoke tests');
+    expect(textOf(calm, [], limited)).toContain(
+      "the smoke test is-away/client cannot run within the scenario's limits",
+    );
   });
 
   it('counts every finding of a random run, also after the crash of a program', () => {

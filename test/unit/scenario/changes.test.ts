@@ -9,7 +9,7 @@ it.each([
   [{ at: '2s', client: 'c2', delete: 'hello' }, 'only c1 can change its message "hello"'],
   [{ at: '0s', client: 'c1', delete: 'hello' }, 'the message "hello" is not sent yet'],
   [hello, 'two messages have the name "hello"'],
-  [{ ...hello, name: 'many', count: 2 }, '"name" beside "count"'],
+  [{ ...hello, name: 'many', count: 2 }, '"name" cannot be used with "count"'],
   [{ at: '2s', client: 'c1', kick: 'c1', room: 'general' }, 'c1 cannot kick itself'],
   [{ at: '2s', client: 'c1', kick: 'c9', room: 'general' }, 'there is no client c9'],
 ] as const)('rejects the operation %j', (operation, message) => {
