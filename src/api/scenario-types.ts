@@ -5,15 +5,15 @@ export interface ScenarioKeys {
   readonly name?: string;
   /** Seed of all random decisions. Read as text. Default: 1. */
   readonly seed?: string | number;
-  /** One sentence: what happens, and what must hold. */
+  /** A one-sentence summary of the scenario: what happens, and what must hold. */
   readonly summary?: string;
-  /** A task that is still open. A scenario with one does not run. */
+  /** A note about unfinished work. The scenario does not run until this key is removed. */
   readonly todo?: string;
-  /** true: a long scenario, which runs only if its file is named, not with its folder. */
+  /** true: the scenario takes long. It runs only if you name its file, and is skipped if you name its folder. */
   readonly large?: boolean;
-  /** A compose file or a list of them, relative to the folder of this scenario. Each service is a program, and programs adds keys to it. */
+  /** A compose file or a list of them, relative to the folder of this scenario. Each service becomes a program. Use programs to add keys to a service. */
   readonly compose?: string | readonly string[];
-  /** Services that run as they are. Their names are host names. */
+  /** Services and clients that run unchanged. The name of a program is its host name. */
   readonly programs?: {
     readonly [name: string]: {
       /** The file to run, relative to the folder of this scenario: JavaScript or TypeScript. */
@@ -37,37 +37,37 @@ export interface ScenarioKeys {
       readonly setup?: string | readonly string[];
       /** With exec or image: the user, as USER or USER:GROUP, by name or number. Default: app (1000), or the image's. */
       readonly user?: string | number;
-      /** With exec or image. true: an init is process 1, and forwards signals. false: the program is process 1. Default: false with image, and otherwise true. */
+      /** With exec or image. true: an init process runs as process 1, and forwards signals. false: the program is process 1. Default: false with image, and otherwise true. */
       readonly init?: boolean;
       /** Number of processors that the program sees. Default: 2. */
       readonly cpus?: number;
-      /** Memory of each instance. More ends the run. Default: 512MB of heap with run, and otherwise 2GB. */
+      /** Memory limit of each instance. Exceeding it ends the run. Default: 512MB of heap with run, and otherwise 2GB. */
       readonly memory?: Memory;
-      /** Events per second that each instance handles: new connections, arrivals of data, and closes. The others wait. Default: no limit. */
+      /** Events per second that each instance handles: new connections, arrivals of data, and closes. Further events wait in a queue. Default: no limit. */
       readonly capacity?: number;
-      /** Number of instances, each on a node of its own. 0 leaves the program out. Default: 1, and 3 with users. */
+      /** Number of instances, each on a node of its own. 0 leaves the program out. Default: 1, or 3 if users is set. */
       readonly count?: number;
-      /** For a client of defineClient: number of users, spread over its instances. Default: one per instance. */
+      /** For a client program that uses defineClient: number of virtual users, spread over its instances. Default: one per instance. */
       readonly users?: number;
-      /** With users: number of clients of each user. They log in with the name of the first. Default: 1. */
+      /** With users: number of devices per user. Each device is a client, and all log in with the name of the first device. Default: 1. */
       readonly devices?: number;
-      /** With count. sticky: a client keeps its instance while that listens. round-robin: each connection gets the next. dns: the name resolves to all instances. Default: sticky. */
+      /** With count: how connections are spread over the instances. sticky: a client stays with one instance while that instance listens. round-robin: each connection goes to the next instance. dns: the name resolves to all instances. Default: sticky. */
       readonly balance?: 'sticky' | 'round-robin' | 'dns';
-      /** client: it sends or receives messages, and reports through tutti/user. Its instances are always numbered: worker1, worker2. The name client is shortened: c1, c2. Default: server. */
+      /** client: the program sends or receives messages, and reports through tutti/user. Its instances are always numbered: worker1, worker2. A program named client has the instances c1, c2. Default: server. */
       readonly role?: 'server' | 'client';
       /** Working directory, relative to the folder of this scenario. Default: this folder with exec, the root of the file's package with run. With image, a path in the image. */
       readonly cwd?: string;
-      /** The program starts once these programs are ready. A client can also wait for the logins of another one. As a mapping, each has its condition: started, ready or completed. */
+      /** The program starts once these programs are ready. A client can also wait until another client has logged in. A mapping gives a condition for each program: started, ready or completed. */
       readonly after?: readonly string[] | { readonly [name: string]: 'started' | 'ready' | 'completed' };
-      /** A port, an http URL, or with exec a command, that shows when it is ready. Default: any port. Exit code 0 always counts. */
+      /** A port, an http URL, or with exec a command, that shows when the program is ready. Default: any open port. A program that exits with code 0 also counts as ready. */
       readonly ready?: number | string | string | readonly string[] | false;
-      /** Commands of operators, by name, for operations and chaos. Each is a line to execute on the program's machine, or the word request. */
+      /** Administrative commands, by name, that operations and chaos can run. Each is a command line to execute on the program's machine, or the word request to pass the command to the program through tutti/user. */
       readonly commands?: { readonly [name: string]: string | readonly string[] | 'request' };
-      /** The name that the program sees for its machine, and one more alias. Default: the name of its node. */
+      /** The host name that the program sees. It is also a DNS alias. Default: the name of its node. */
       readonly hostname?: string;
       /** More names for the program in DNS. */
       readonly aliases?: readonly string[];
-      /** The signal with which a deploy stops it. Default: SIGTERM. */
+      /** The signal with which a deploy stops the program. Default: SIGTERM. */
       readonly 'stop-signal'?:
         | 'SIGTERM'
         | 'SIGINT'
@@ -77,7 +77,7 @@ export interface ScenarioKeys {
         | 'SIGUSR2'
         | 'SIGWINCH'
         | 'SIGKILL';
-      /** Time from that signal to SIGKILL. Default: 10s. */
+      /** Time from the stop signal to SIGKILL. Default: 10s. */
       readonly 'stop-grace'?: Duration;
       /** Arguments of the command line. */
       readonly args?: readonly string[];
@@ -87,9 +87,9 @@ export interface ScenarioKeys {
       readonly files?: { readonly [name: string]: string };
       /** With exec or image: files and folders of the project, as { /path/in/machine: ./path }. Writes go to the simulated disk. */
       readonly mounts?: { readonly [name: string]: string };
-      /** With image: folders that exist at the start, and keep the image's files also inside one of the mounts. */
+      /** With image: folders that exist at the start. They keep the image's files, even if they are inside a path of mounts. */
       readonly volumes?: readonly string[];
-      /** Volumes that programs and their instances share, as { /path/in/machine: NAME }. Each begins with the files of the first program that has any at its path. */
+      /** Volumes that programs and their instances share, as { /path/in/machine: NAME }. A volume starts with the files of the first program that has files at the mount path. */
       readonly shared?: {
         readonly [name: string]:
           | string
@@ -98,11 +98,11 @@ export interface ScenarioKeys {
               readonly volume: string;
               /** The folder of the volume to mount. Default: all of it. */
               readonly subpath?: string;
-              /** true: the volume does not begin with this program's files. */
+              /** true: this program's files at the mount path are not copied into the volume. */
               readonly nocopy?: boolean;
             };
       };
-      /** Shares the volumes and mounts of these programs, at the same paths. PROGRAM:ro makes them read-only. */
+      /** Gives this program the volumes and mounts of the listed programs, at the same paths. PROGRAM:ro makes them read-only. */
       readonly 'volumes-from'?: readonly string[];
       /** With exec or image: folders in memory. They have no disk faults, and are empty after each restart. */
       readonly tmpfs?: readonly string[];
@@ -110,9 +110,9 @@ export interface ScenarioKeys {
       readonly 'read-only'?: readonly string[];
       /** Delay before a supervisor restarts the program after it has exited by itself. Default: never. */
       readonly restart?: Duration;
-      /** With restart. failure: exit code 0 ends the program. Default: exit. */
+      /** With restart: which exits cause a restart. exit: all. failure: all but exit code 0. Default: exit. */
       readonly 'restart-on'?: 'exit' | 'failure';
-      /** The next version of the program, which the fault upgrade deploys. */
+      /** The next version of the program, which an upgrade fault deploys. */
       readonly upgrade?: {
         /** Replaces the program's run. The working directory stays. */
         readonly run?: string;
@@ -136,9 +136,9 @@ export interface ScenarioKeys {
         /** Merged over the program's env. */
         readonly env?: { readonly [name: string]: string };
       };
-      /** true: chaos draws no faults for this program, and its disk has no errors. Default: false. */
+      /** true: chaos injects no faults into this program, and its disk has no errors. Default: false. */
       readonly reliable?: boolean;
-      /** Packages with native code that may be loaded, because it only computes. */
+      /** Packages whose native addons the program may load. List only addons that compute and do no I/O. */
       readonly addons?: readonly string[];
     };
   };
@@ -158,13 +158,13 @@ export interface ScenarioKeys {
       | 'causal'
       | 'real-time'
       | readonly ('total' | 'per-sender' | 'causal' | 'real-time')[];
-    /** false exempts the deliveries of clients that crash and never return, from all-or-nothing and order. */
+    /** false: the all-or-nothing and order checks ignore deliveries at clients that crash and never restart. */
     readonly uniform?: boolean;
     /** Receivers of a message: members (all of them), subscribed (durable subscriptions), connected (pub/sub) or one (a work queue). */
     readonly to?: 'members' | 'subscribed' | 'connected' | 'one';
     /** Messages survive restarts of servers. With at-most-once or `to: connected` the default is false. */
     readonly persisted?: boolean;
-    /** Messages that a fresh client gets: all, the newest (100), the recent (1d) or none. The default is none unless a room of members is persisted. For a protocol, set topology.retention. */
+    /** The old messages that a client without stored state must get: all, a number of the newest (100), those of a recent period (1d), or none. The default is none, unless messages go to members and are persisted. For a protocol, set topology.retention. */
     readonly history?: 'all' | 'none' | number | (string & {});
   };
   /** The faults that the system claims to survive. Default: the protocol's own. */
@@ -175,7 +175,7 @@ export interface ScenarioKeys {
     readonly failures?: 'crash-recovery' | 'crash-stop' | 'none';
     /** How many servers and peers may be down or recovering at once: all, minority or a number. */
     readonly faulty?: 'all' | 'minority' | number;
-    /** How many servers may be lost for good, with their disks. For a protocol: a number or minority, of each shard. For programs: { count: 1, of: [primary, standby] }, or a list of these. */
+    /** How many servers may be lost permanently, with their disks. For a protocol: a number or minority, of each shard. For programs: { count: 1, of: [primary, standby] }, or a list of these. */
     readonly lost?:
       | 'minority'
       | number
@@ -191,7 +191,7 @@ export interface ScenarioKeys {
           /** Server programs, or their instances. */
           readonly of: readonly string[];
         }[];
-    /** On how many of a shard's voters stored data may be corrupted. */
+    /** How many voting replicas of a shard may have corrupted data on disk. */
     readonly damaged?: number;
   };
   /** Nodes, rooms and members. */
@@ -202,7 +202,7 @@ export interface ScenarioKeys {
     readonly replicas?: 1 | 3 | 5 | 7;
     /** Number of gateways: nodes between clients and replicas. Default: 2. */
     readonly gateways?: number;
-    /** Number of clients. Those of a protocol are c1, c2, … Default with programs: all instances or users of the clients. Default: 12. */
+    /** Number of clients. The clients of a protocol are named c1, c2, … Default with programs: all instances or virtual users of the client programs. Default: 12. */
     readonly clients?: number;
     /** Rooms: a number (they are named general, random, room-3, …), a list of names, or names with { members }. Default: 3. */
     readonly rooms?:
@@ -216,7 +216,7 @@ export interface ScenarioKeys {
         };
     /** Initial members of each room: all, none, skewed (1/n of all clients in the nth room), a number (the first clients), or a list of clients. Default: all. */
     readonly members?: 'all' | 'none' | 'skewed' | number | readonly string[];
-    /** Messages that the protocol must keep per room; or all. Default: all. */
+    /** Number of messages that the protocol must keep in each room, or all. Default: all. */
     readonly retention?: 'all' | number;
   };
   /** Settings of the protocol, by name. */
@@ -330,7 +330,7 @@ export interface ScenarioKeys {
           /** All other links: between replicas, or between server programs. */
           readonly 'server-server'?: Fraction;
         };
-    /** Fraction of packets of which a duplicate arrives much later, for all links or by pair of roles. Default: 0%. */
+    /** Fraction of packets that arrive a second time, much later, for all links or by pair of roles. Default: 0%. */
     readonly straggle?:
       | Fraction
       | {
@@ -341,7 +341,7 @@ export interface ScenarioKeys {
           /** All other links: between replicas, or between server programs. */
           readonly 'server-server'?: Fraction;
         };
-    /** How much later such a duplicate arrives. Default: 10s..10m. */
+    /** Delay of the late duplicates that straggle causes. Default: 10s..10m. */
     readonly 'straggle-delay'?: DurationRange;
     /** encoded: every packet is encoded to bytes and decoded. plain: packets stay objects. Default: plain. */
     readonly wire?: 'plain' | 'encoded';
@@ -437,7 +437,7 @@ export interface ScenarioKeys {
     readonly sector?: Size;
     /** Fraction of reads that fail. Default: 0%. */
     readonly 'fail-read'?: Fraction;
-    /** Fraction of writes, truncations, renames and removals that fail. A failed one may have been done. Default: 0%. */
+    /** Fraction of writes, truncations, renames and removals that fail. A failed operation may still have taken effect. Default: 0%. */
     readonly 'fail-write'?: Fraction;
     /** Fraction of syncs that fail. The cache marks the data as clean, and may evict it. Default: 0%. */
     readonly 'fail-sync'?: Fraction;
@@ -465,45 +465,45 @@ export interface ScenarioKeys {
     readonly senders?: 'even' | 'skewed' | readonly string[];
     /** Size of a message's body. Default: 16B..200B. */
     readonly size?: SizeRange;
-    /** A larger message need not get an answer. `chaos` sets this when it tries sizes that you have not stated. */
+    /** The largest message that the system must acknowledge or reject; it may ignore larger ones. `chaos` sets this when it tries sizes that you have not configured. */
     readonly 'guaranteed-size'?: Size;
-    /** Of generated bodies. Each adds to the one before: ascii, unicode (up to four bytes in UTF-8), punctuation (quotes, backslashes, equal bodies), multiline. Default: ascii. */
+    /** The characters in generated message bodies. Each value includes the previous ones: ascii, unicode (up to four bytes in UTF-8), punctuation (quotes, backslashes, equal bodies), multiline. Default: ascii. */
     readonly alphabet?: 'ascii' | 'unicode' | 'punctuation' | 'multiline';
-    /** Number of history reads, spread over the same time. Default: 0. */
+    /** Number of history reads, spread over the same period as the broadcasts. Default: 0. */
     readonly reads?: number;
-    /** Largest fraction of broadcasts that the system may reject. Beyond it the run is inconclusive. Default: 10%. */
+    /** Largest fraction of broadcasts that the system may reject. If it rejects more, the run is inconclusive. Default: 10%. */
     readonly rejected?: Fraction;
-    /** Number of joins and leaves, spread over the same time. Default: 0. */
+    /** Number of joins and leaves, spread over the same period as the broadcasts. Default: 0. */
     readonly membership?: number;
   };
-  /** Parts of the run, one after another. Operations and faults name theirs with `in`. Each begins when the system has recovered from the one before. */
+  /** Names of tests that run one after another in the same run. Operations and faults name their test with `in`. Each test begins when the system has recovered from the previous one. */
   readonly tests?: readonly string[];
-  /** Parts of a test. Each ends on an event, and only after its faults have met traffic. */
+  /** The consecutive phases of a test. A phase ends when its event has happened and its faults have affected traffic. */
   readonly phases?: readonly {
-    /** The test. Its phases count from 1, in the order of this list. */
+    /** The test that this phase belongs to. The phases of a test are numbered from 1, in list order. */
     readonly in: string;
     /** Shortest length of the phase. Default: 0s. */
     readonly lasts?: Duration;
-    /** Round trips that add to lasts. */
+    /** Number of round-trip times to add to the minimum length of the phase (lasts). */
     readonly trips?: number;
-    /** The event that ends it: first-acknowledged, acknowledged, delivered, healed, or { reconnected: [NODE] }. */
+    /** The event that ends the phase: first-acknowledged, acknowledged, delivered, healed, or { reconnected: [NODE] }. */
     readonly until?:
       | 'first-acknowledged'
       | 'acknowledged'
       | 'delivered'
       | 'healed'
       | {
-          /** Each of these nodes has opened or accepted a connection. */
+          /** The phase ends when each of these nodes has opened or accepted a connection. */
           readonly reconnected: readonly string[];
         };
-    /** After this time without progress, the script goes on without the event. Default: it ends after heal.within, and is inconclusive. */
+    /** After this time without progress, the test continues without the event. By default, the test stops after heal.within without progress, and is inconclusive. */
     readonly patience?: Duration;
   }[];
   /** Scripted operations. Scripted broadcasts replace the default of workload.broadcasts. */
   readonly operations?: readonly ScenarioOperation[];
   /** Planned faults. See tutti list faults. */
   readonly faults?: readonly ScenarioFault[];
-  /** The faults that the plan and random runs may use: everything, or a list of network, disconnects, tabs, deploys, crashes, power-loss, posix-power-loss, disk-errors, clocks. */
+  /** The fault classes that generated tests and random runs may inject: everything, or a list of network, disconnects, tabs, deploys, crashes, power-loss, posix-power-loss, disk-errors, clocks. */
   readonly chaos?:
     | 'everything'
     | readonly (
@@ -517,13 +517,13 @@ export interface ScenarioKeys {
         | 'disk-errors'
         | 'clocks'
       )[];
-  /** Accepted findings: { finding, faults, reason }. They fail no run. tutti accept writes them. */
+  /** Accepted findings: { finding, faults, reason }. They do not fail a run. tutti accept writes them. */
   readonly known?: readonly {
-    /** The key of the finding, as `tutti accept` writes it. All fields must be equal. */
+    /** The fields that identify the finding, as `tutti accept` writes them. All fields must match. */
     readonly finding: {
       /** The check that fails, such as undelivered, lost or threw. */
       readonly check: string;
-      /** The client that shows the violation. */
+      /** The kind of client at which the violation is observed. */
       readonly at?: 'sender' | 'connected-client' | 'reconnected-client' | 'fresh-client' | 'one-instance';
       /** For a message that no client got: whether it was acknowledged. */
       readonly acknowledged?: boolean;
@@ -533,10 +533,10 @@ export interface ScenarioKeys {
       readonly status?: number | string;
       /** The innermost function on the stack of the error. */
       readonly function?: string;
-      /** The file of that function, without its folder. */
+      /** The name of the file that contains the innermost function on the stack, without its folder. */
       readonly file?: string;
     };
-    /** The classes of faults under which the finding is accepted, or any. */
+    /** The fault classes under which the finding is accepted, or any. */
     readonly faults:
       | 'any'
       | readonly (
@@ -555,18 +555,18 @@ export interface ScenarioKeys {
   }[];
   /** Order of events in the same microsecond: fifo or random. Default: fifo. */
   readonly 'event-order'?: 'fifo' | 'random';
-  /** Time limits of liveness and bounded-latency. */
+  /** Time limits for the liveness and bounded-latency checks. */
   readonly deadlines?: {
     /** Longest time without a response to a broadcast or an earlier request, while no fault interferes. Default: 5s. */
     readonly response?: Duration;
-    /** Longest time until a connected client has its next message, and until a client is connected. For programs, only a stated limit is checked. Default: 5s. */
+    /** Maximum time for a connected client to get its next message, and for a client to connect. For programs, it is checked only if the scenario sets it. Default: 5s. */
     readonly delivery?: Duration;
   };
-  /** What is healed after the chaos, and how long recovery may take. */
+  /** Which nodes recover when the faults end, and how long recovery may take. */
   readonly heal?: {
-    /** Longest wait without progress for a missing delivery or response, after the chaos. Default: 10s. */
+    /** After the faults have ended: how long to wait without progress for a missing delivery or response. Default: 10s. */
     readonly within?: Duration;
-    /** all: everything is healed, except nodes that never return. quorum: only clients, gateways and a quorum of each shard are healed; all other replicas stay broken or crash, and must not be needed. Default: all. */
+    /** Which nodes recover when the faults end. all: every node, except nodes that never return. quorum: only clients, gateways and a quorum of each shard; the other replicas stay faulty or crash, and the system must work without them. Default: all. */
     readonly mode?: 'all' | 'quorum';
   };
   /** The checks at the end of a run. */
@@ -574,22 +574,22 @@ export interface ScenarioKeys {
     /** true: at the end of a run, all servers crash, and a fresh client reads the history again. chaos sets it if persistence is claimed and crashes are allowed. Default: false. */
     readonly crash?: boolean;
   };
-  /** Limits that end a run, and limits for chaos. */
+  /** Limits on the length of a run, and on the faults that chaos generates. */
   readonly limits?: {
-    /** Largest number of events. Default: 20000000. */
+    /** Maximum number of simulator events in a run. Default: 20000000. */
     readonly events?: number;
-    /** Longest virtual time. Unless it is stated, chaos raises it. Default: 30m. */
+    /** Maximum virtual time of a run. With chaos, tutti raises the default as needed. Default: 30m. */
     readonly virtual?: Duration;
-    /** For the plan and for variations: longest fault, such as the absence of a client, and longest silence. Default: 14d. */
+    /** Maximum length of a fault (such as a client being offline) or of an idle period, in generated tests and in variations of a failure. Default: 14d. */
     readonly absence?: Duration;
-    /** For chaos: largest step of a wall clock. Default: 14d. */
+    /** Largest jump of a wall clock that chaos may inject. Default: 14d. */
     readonly 'clock-step'?: Duration;
-    /** Longest CPU time for one event, such as a packet or a timer. Default: 10s. */
+    /** Maximum CPU time for handling one event, such as a packet or a timer. Default: 10s. */
     readonly handler?: Duration;
   };
-  /** Rare events of the tested code that must happen, by name. Else the run is inconclusive. */
+  /** Names of rare events that the code under test must report. If one never happens, the run is inconclusive. */
   readonly sometimes?: readonly string[];
-  /** Minimum counts of faults, by name. Below them the run is inconclusive. 0: the fault need not happen. */
+  /** Minimum number of times that each named fault must happen. With fewer, the run is inconclusive. 0: the fault need not happen. */
   readonly 'at-least'?: { readonly [name: string]: ScenarioAtLeast };
   /** Expected result: passed, stuck, a kind of finding such as lost, or { violated: [duplicated, persisted] }. Default: passed. */
   readonly expect?:
@@ -607,7 +607,7 @@ export interface ScenarioKeys {
     | 'diverged'
     | 'reverted'
     | {
-        /** Kinds of findings, or properties. At least one must be found, and no other. */
+        /** The kinds of findings, or the violated properties, to expect. The run must show at least one of them, and no others. */
         readonly violated: readonly string[];
       };
 }
@@ -682,7 +682,7 @@ export type ScenarioEvent =
       readonly to?: ScenarioTarget;
     }
   | {
-      /** A packet of this kind arrives. The fault comes before the process handles it. */
+      /** A packet of this kind arrives. The fault is injected before the process handles the packet. */
       readonly received: string;
       /** Its senders. Default: any. */
       readonly from?: ScenarioTarget;
@@ -690,35 +690,35 @@ export type ScenarioEvent =
       readonly to?: ScenarioTarget;
     }
   | {
-      /** One of these nodes has created a file or a directory (programs only). The fault comes before the process gets the result. */
+      /** One of these nodes has created a file or a directory (programs only). The fault is injected before the process gets the result. */
       readonly created: ScenarioTarget;
     }
   | {
-      /** One of these nodes has written to a file. The fault comes before the process gets the result. */
+      /** One of these nodes has written to a file. The fault is injected before the process gets the result. */
       readonly wrote: ScenarioTarget;
     }
   | {
-      /** One of these nodes has truncated a file. The fault comes before the process gets the result. */
+      /** One of these nodes has truncated a file. The fault is injected before the process gets the result. */
       readonly truncated: ScenarioTarget;
     }
   | {
-      /** One of these nodes has synced a file. The fault comes before the process gets the result. */
+      /** One of these nodes has synced a file. The fault is injected before the process gets the result. */
       readonly synced: ScenarioTarget;
     }
   | {
-      /** One of these nodes has renamed a file. The fault comes before the process gets the result. */
+      /** One of these nodes has renamed a file. The fault is injected before the process gets the result. */
       readonly renamed: ScenarioTarget;
     }
   | {
-      /** One of these nodes has removed a file. The fault comes before the process gets the result. */
+      /** One of these nodes has removed a file. The fault is injected before the process gets the result. */
       readonly removed: ScenarioTarget;
     }
   | {
-      /** One of these nodes has synced a directory. The fault comes before the process gets the result. */
+      /** One of these nodes has synced a directory. The fault is injected before the process gets the result. */
       readonly 'synced-directory': ScenarioTarget;
     }
   | {
-      /** One of these nodes is about to send, or to call its disk. A crash comes before that call. */
+      /** One of these nodes is about to send, or to call its disk. A crash is injected before that call. */
       readonly 'crash-point': ScenarioTarget;
     };
 
@@ -741,7 +741,7 @@ export type ScenarioCut =
       readonly between: readonly [ScenarioTarget, ScenarioTarget];
     }
   | {
-      /** Packets from these nodes do not reach the others. */
+      /** Packets from these nodes do not reach the nodes in `to`. */
       readonly from: ScenarioTarget;
       /** The receivers. The other direction works. */
       readonly to: ScenarioTarget;
@@ -751,11 +751,11 @@ export type ScenarioCut =
       readonly bridge: ScenarioTarget;
     }
   | {
-      /** Each of these nodes reaches a different majority of them. */
+      /** Each of these nodes can reach a majority of them, but no two reach the same majority. */
       readonly ring: ScenarioTarget;
     }
   | {
-      /** Each of these nodes is on a random side. */
+      /** Each of these nodes is put on a random side of the partition. */
       readonly split: ScenarioTarget;
     }
   | {
@@ -764,11 +764,11 @@ export type ScenarioCut =
     };
 
 export type ScenarioFault = {
-  /** One of the tests, or startup with after. Times and events then count from its start. */
+  /** The test that this fault belongs to; times and events then count from the start of the test. With after, the value startup means the first boot. */
   readonly in?: string;
-  /** One of the test's phases. Times then count from its start. */
+  /** The number of the test's phase that this entry belongs to. Times then count from the start of the phase. */
   readonly phase?: number;
-  /** With phase: a further delay, in round trips. One is the run's fastest acknowledgement. */
+  /** With phase: an additional delay, in round trips. One round trip is the run's shortest time from a send to its acknowledgement. */
   readonly trips?: number;
   /** With phase: the fault lasts at least until the end of this phase. */
   readonly through?: number;
@@ -778,31 +778,31 @@ export type ScenarioFault = {
   readonly every?: DurationRange;
   /** With every or after: not before this time. Default: 0s. */
   readonly from?: Duration;
-  /** With every or after: not after this time. Default: the end of the chaos. */
+  /** With every or after: not after this time. Default: the end of the fault-injection phase. */
   readonly until?: Duration;
-  /** With every: only after the first event, until the second. */
+  /** With every: two events. The fault is injected only between the first event and the second. */
   readonly between?: readonly [ScenarioEvent, ScenarioEvent];
-  /** After an event of the run: a report, a packet or a sync. */
+  /** Injects the fault after an event, such as a report of a process, a packet or a sync. */
   readonly after?: ScenarioEvent;
-  /** With after: which of these events. Default: the first. */
+  /** With after: which occurrence of the event triggers the fault. Default: the first. */
   readonly nth?: number;
-  /** With after: after how many of these events. Default: 1. */
+  /** With after: how many occurrences of the event each trigger the fault. Default: 1. */
   readonly times?: number;
-  /** With after: the delay. Default: none, so a crash comes before the next send or disk call. */
+  /** With after: the delay between the event and the fault. Default: none, so a crash happens before the next send or disk call. */
   readonly wait?: DurationRange;
   /** Minimum number of these faults in a run; below it the run is inconclusive. Default: 1. */
   readonly 'at-least'?: ScenarioAtLeast;
 } & (
   | {
-      /** The process is gone. Its written data is kept, synced or not. */
+      /** The process is killed. All data that it wrote is kept, synced or not. */
       readonly crash: ScenarioTarget;
-      /** Time until a new process boots. never: it stays down, also after the chaos. Default: 50ms..500ms. */
+      /** Time until a new process boots. never: the node stays down, even after all other faults have ended. Default: 50ms..500ms. */
       readonly restart?: DurationRange | 'never';
     }
   | {
-      /** Nodes lose power at the same time. Their processes are gone, and any part of their unsynced data. */
+      /** Nodes lose power at the same time. Their processes are killed, and any part of their unsynced data may be lost. */
       readonly 'power-loss': ScenarioTarget;
-      /** Time until power returns. never: it stays down, also after the chaos. Default: 50ms..500ms. */
+      /** Time until power returns. never: the node stays down, even after all other faults have ended. Default: 50ms..500ms. */
       readonly restart?: DurationRange | 'never';
       /** posix keeps only what fsync guarantees. Default: ext4. */
       readonly 'file-system'?: 'ext4' | 'posix';
@@ -810,7 +810,7 @@ export type ScenarioFault = {
   | {
       /** The process is paused: packets queue, timers fire late. */
       readonly pause: ScenarioTarget;
-      /** Time until it continues. Default: 100ms..1s. */
+      /** Time until the process resumes. Default: 100ms..1s. */
       readonly for?: DurationRange;
     }
   | {
@@ -826,7 +826,7 @@ export type ScenarioFault = {
       readonly restart?: DurationRange;
     }
   | {
-      /** Each instance of a program in turn is stopped and restarts. The next follows once it is ready. */
+      /** A rolling restart: the instances of a program are stopped and restarted one by one, each after the previous one is ready. */
       readonly deploy: ScenarioTarget;
       /** Time from the stop signal to SIGKILL. Default: the program's stop-grace. */
       readonly grace?: DurationRange;
@@ -834,7 +834,7 @@ export type ScenarioFault = {
       readonly restart?: DurationRange;
     }
   | {
-      /** A deploy after which each instance runs the version in the program's key upgrade. Its disk stays. */
+      /** A rolling deploy of the version in the program's upgrade key. Each instance keeps its disk. */
       readonly upgrade: ScenarioTarget;
       /** Time from the stop signal to SIGKILL. Default: the program's stop-grace. */
       readonly grace?: DurationRange;
@@ -842,7 +842,7 @@ export type ScenarioFault = {
       readonly restart?: DurationRange;
     }
   | {
-      /** One TCP connection is reset at both ends, or with from and to only at the second. The first learns when it sends. Where: { isolate: a }, { between: [a, b] }, { from: a, to: b }, { bridge: a }, { ring: several }, { split: several } or { zone: eu }. */
+      /** One TCP connection is reset at both ends. With { from, to }, only the `to` end is reset, and the `from` end notices when it next sends. Where: { isolate: a }, { between: [a, b] }, { from: a, to: b }, { bridge: a }, { ring: several }, { split: several } or { zone: eu }. */
       readonly reset: ScenarioCut;
     }
   | {
@@ -864,7 +864,7 @@ export type ScenarioFault = {
       readonly jitter?: DurationRange;
     }
   | {
-      /** Each handler of a process takes time, and events queue behind it. */
+      /** A process takes extra time to handle each event, so events queue up. */
       readonly slow: ScenarioTarget;
       /** Time per handler. Default: 1ms..5ms. */
       readonly cost?: DurationRange;
@@ -874,35 +874,35 @@ export type ScenarioFault = {
   | {
       /** A client receives no packets; its timers and requests continue. */
       readonly 'stop-reading': ScenarioTarget;
-      /** Time until it receives all queued packets at once. Default: 300ms..2s. */
+      /** Time until the client receives all queued packets at once. Default: 300ms..2s. */
       readonly for?: DurationRange;
     }
   | {
-      /** A client of defineClient holds each message before it reports and acknowledges it; all else continues. */
+      /** A client that uses defineClient receives messages, but delays reporting and acknowledging them. The rest of the client keeps running. */
       readonly 'slow-handler': ScenarioTarget;
-      /** Time until it reports the held messages, in order. Default: 1s..15s. */
+      /** Time until the client reports the delayed messages, in order. Default: 1s..15s. */
       readonly for?: DurationRange;
     }
   | {
-      /** The user of definePage reloads the page. */
+      /** The simulated user of a web page (definePage) reloads the page. */
       readonly reload: ScenarioTarget;
     }
   | {
-      /** The user of definePage opens a second tab, and works in it. The first is hidden. */
+      /** The simulated user of a web page (definePage) opens a second tab and works in it. The first tab is hidden. */
       readonly 'second-tab': ScenarioTarget;
-      /** Time until the user closes it, and returns to the first. Default: 1s..5s. */
+      /** Time until the user closes the second tab and returns to the first. Default: 1s..5s. */
       readonly for?: DurationRange;
     }
   | {
-      /** The user of definePage leaves the tab in the background, and types nothing. */
+      /** The simulated user of a web page (definePage) leaves the tab in the background, and types nothing. */
       readonly 'hide-tab': ScenarioTarget;
       /** Time until the user returns. Default: 1s..15s. */
       readonly for?: DurationRange;
     }
   | {
-      /** The user of definePage quits the browser. Its profile stays on the disk. */
+      /** The simulated user of a web page (definePage) quits the browser. The browser profile stays on the disk. */
       readonly 'restart-browser': ScenarioTarget;
-      /** Time until the user starts it again. Default: 1s..5s. */
+      /** Time until the user starts the browser again. Default: 1s..5s. */
       readonly for?: DurationRange;
     }
   | {
@@ -916,9 +916,9 @@ export type ScenarioFault = {
   | {
       /** One clock of a node stops for a while. */
       readonly 'clock-freeze': ScenarioTarget;
-      /** Which clock. While the monotonic clock is stopped, no timer fires. Default: wall. */
+      /** The clock that stops. While the monotonic clock is stopped, no timer fires. Default: wall. */
       readonly clock?: 'wall' | 'monotonic';
-      /** Time until it continues from where it stopped. Default: 200ms..2s. */
+      /** Time until the clock resumes from where it stopped. Default: 200ms..2s. */
       readonly for?: DurationRange;
     }
   | {
@@ -938,7 +938,7 @@ export type ScenarioFault = {
       readonly packets?: string;
     }
   | {
-      /** The links of nodes are slow and lossy, not dead. */
+      /** The links of these nodes become slow and lossy, but still work. */
       readonly grey: ScenarioTarget;
       /** Additional fraction of packets lost. Default: 20%. */
       readonly loss?: Fraction;
@@ -964,29 +964,29 @@ export type ScenarioFault = {
       readonly 'disk-fail': ScenarioTarget;
       /** The kind of operation. It fails as with disk.fail-sync, disk.fail-write or disk.fail-read. Default: sync. */
       readonly operation?: 'sync' | 'write' | 'read';
-      /** If no such operation completes within this time, none fails. Default: 100ms..1s. */
+      /** If no operation of this kind completes within this time, the fault has no effect. Default: 100ms..1s. */
       readonly for?: DurationRange;
     }
   | {
       /** Bits of one stored byte flip, in any file. */
       readonly rot: ScenarioTarget;
-      /** Data that does not rot: what model.damaged protects, the last synced batch, or nothing. Default: budget. */
+      /** Data that is never corrupted. last-batch: the data of the last sync. budget: also data whose corruption would exceed model.damaged. nothing: any data may be corrupted. Default: budget. */
       readonly exempt?: 'budget' | 'last-batch' | 'nothing';
     }
 );
 
 export type ScenarioOperation = {
-  /** One of the tests. Times then count from its start. */
+  /** The test that this entry belongs to. Times then count from the start of the test. */
   readonly in?: string;
-  /** One of the test's phases. Times then count from its start. */
+  /** The number of the test's phase that this entry belongs to. Times then count from the start of the phase. */
   readonly phase?: number;
-  /** With phase: a further delay, in round trips. One is the run's fastest acknowledgement. */
+  /** With phase: an additional delay, in round trips. One round trip is the run's shortest time from a send to its acknowledgement. */
   readonly trips?: number;
   /** Virtual time of the operation. */
   readonly at: Duration;
 } & (
   | {
-      /** The client that does it. */
+      /** The client that performs the operation. */
       readonly client: string;
       /** The room to broadcast in. */
       readonly broadcast: string;
@@ -1000,25 +1000,25 @@ export type ScenarioOperation = {
       readonly count?: number;
       /** With count: the time between two messages. Default: 0s. */
       readonly every?: Duration;
-      /** With count and phase: round trips that add to every. */
+      /** With count and phase: an additional time between two messages, in round trips. */
       readonly 'every-trips'?: number;
       /** Lets a later edit or delete refer to this message. */
       readonly name?: string;
     }
   | {
-      /** The client that does it. */
+      /** The client that performs the operation. */
       readonly client: string;
       /** The room to join. */
       readonly join: string;
     }
   | {
-      /** The client that does it. */
+      /** The client that performs the operation. */
       readonly client: string;
       /** The room to leave. */
       readonly leave: string;
     }
   | {
-      /** The client that does it. */
+      /** The client that performs the operation. */
       readonly client: string;
       /** The name of the client's own message. */
       readonly edit: string;
@@ -1026,17 +1026,17 @@ export type ScenarioOperation = {
       readonly text?: string;
     }
   | {
-      /** The client that does it. */
+      /** The client that performs the operation. */
       readonly client: string;
       /** The name of the client's own message. */
       readonly delete: string;
     }
   | {
-      /** The client that does it. */
+      /** The client that performs the operation. */
       readonly client: string;
       /** The member that the client removes, with all its devices. */
       readonly kick: string;
-      /** The room from which it is removed. */
+      /** The room from which the member is removed. */
       readonly room: string;
     }
   | {
@@ -1048,7 +1048,7 @@ export type ScenarioOperation = {
       readonly disconnect: string;
     }
   | {
-      /** The client that does it. */
+      /** The client that performs the operation. */
       readonly client: string;
       /** The room whose first ten messages are read. */
       readonly read: string;
