@@ -116,8 +116,8 @@ interface Timed {
 const maxTimers = 4;
 
 /**
- * Returns the durations of the system's timers that cost at most `maxEvents` simulator events to wait for, in the order
- * of `Profile.timersUs`.
+ * Returns the durations of the system's timers, from half a second to `limits.absence`, that cost at most `maxEvents`
+ * simulator events to wait for, in the order of `Profile.timersUs`.
  */
 function timersWithin(maxEvents: number, { profile, scenario }: Timed): readonly number[] {
   const isAffordable = (us: number) => (us / secondUs) * profile.events.idleSecond <= maxEvents;

@@ -357,8 +357,8 @@ interface OpenGroup {
 }
 
 /**
- * A test may be added only to one of the most recent runs, this many at most. Otherwise it could run much earlier than
- * its priority says.
+ * Except as `fillsEnds` allows, a test may be added only to one of the most recent runs, this many at most. Otherwise
+ * it could run much earlier than its priority says.
  */
 const maxOvertakenGroups = 2;
 

@@ -116,7 +116,8 @@ export interface Series {
   readonly sizeBytes?: number;
   readonly alphabet?: Alphabet | undefined;
   /**
-   * The test depends on the number of messages, so the series is not shortened even if all senders are browser clients.
+   * The test depends on the number of messages, so the series is not shortened if all senders are browser clients. If
+   * other clients send too, a browser client still sends at most `maxSeriesOfPage.besidePlain` messages.
    */
   readonly isLoad?: true;
 }

@@ -65,8 +65,9 @@ export function sparesSender(injection: Injection, senders: readonly Sender[]): 
 }
 
 /**
- * Starts the fault and calls `send`. If the fault hits only clients and leaves a sender unaffected, it lasts at least
- * until a message is acknowledged. The affected clients then have a message to catch up on.
+ * Starts the fault and calls `send`. If the fault is repeatable, hits only clients and leaves a sender unaffected, it
+ * lasts until a message is acknowledged, or `blockedPatienceUs` passes without progress. The affected clients then have
+ * a message to catch up on.
  */
 export function beginInTraffic(context: Context, injection: Injection, lengthUs: number, send: () => void): void {
   const { script, system } = context;

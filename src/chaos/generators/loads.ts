@@ -114,7 +114,7 @@ export const withABacklog = defineLoad(
 export const withMegabytes = defineLoad(
   { name: 'with-megabytes', seededBug: 'at startup, the server reads only the first megabytes of its log' },
   (injection, { hasPrograms }) => takesLoad(injection) && (hasPrograms || isOfClients(injection.subject)),
-  // Send more than the socket buffers of a busy connection can hold, which is 3 MB.
+  // Send more than the receive buffer of a busy connection can hold, which is 3 MB.
   (context) => ({ ...loadOfBytes(3_600_000, context), lengthUs: briefStallUs(context) }),
 );
 

@@ -297,7 +297,8 @@ export function isUnacknowledged({ message }: Pick<Path, 'message'>): boolean {
 
 /**
  * Whether the message must be delivered even without an acknowledgement (the validity property of reliable broadcast).
- * That is so if its sender is a peer-to-peer node that has neither crashed nor reported the outcome as unknown.
+ * That is so if the guarantees allow no missed messages, and its sender is a peer-to-peer node that has neither crashed
+ * since sending it nor reported the outcome as unknown.
  */
 function isExpectedByValidity(message: MessageRecord, { clients, guarantees }: Facts): boolean {
   if (message.wasUnknown || allowsMissedMessages(guarantees)) return false;

@@ -214,7 +214,7 @@ function preparationOf(client: string | undefined, folder: string): string | und
 function writeTemplates(files: readonly Template[], { colors, print }: Terminal): void {
   const existing = files.filter(({ path }) => exists(path));
   if (existing.length > 0) {
-    const remedy = 'delete the file, or write a new scenario to another folder: tutti init FOLDER';
+    const remedy = 'delete the file, or repeat the command with the name of a new folder as its last argument';
     throw new InputError(
       existing.map(({ path }) =>
         usageError(path, 'this file exists already, and init does not overwrite files', remedy),

@@ -32,8 +32,8 @@ export function acknowledgementOf(graph: HopGraph, path: MessagePath): ReadHop |
 
 /**
  * Follows the message backwards from the hop `last` to its sender, and returns the hops in forward order. If a node
- * received the message several times, the chain uses the latest one. The chain visits a node at most twice, as in
- * client, server, db, server, client.
+ * received the message several times, the chain uses the latest one, or the earliest when it returns to that node. The
+ * chain visits a node at most twice, as in client, server, db, server, client.
  */
 export function chainTo(graph: HopGraph, path: MessagePath, last: Transfer): readonly Transfer[] {
   const chain = [last];
