@@ -275,7 +275,7 @@ it.each([
   ['there is no file v3.cjs', { programs: { a: { ...late, upgrade: { run: 'v3.cjs' } } } }],
   ['its next version cannot have exec', { programs: { a: { ...late, upgrade: { exec: 'true' } } } }],
   ['a command in ready needs exec', { programs: { a: { ...late, ready: 'true' } } }],
-  ['give the port or a command', { programs: { a: { ...late, ready: 'redis://a' } } }],
+  ['give its port or a command', { programs: { a: { ...late, ready: 'redis://a' } } }],
   ['a can never start: a after b after a', { programs: { a: idleAfter('b'), b: idleAfter('a') } }],
   ['there is no server "redsi"; did you mean "redis"?', { programs: { a: idleAfter('redsi'), redis: late } }],
   ['there is no folder web', { programs: { a: { ...late, cwd: 'web' } } }],
