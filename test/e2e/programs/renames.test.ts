@@ -91,11 +91,14 @@ it('a renamed function is no fix, even if its error is known', () => {
 });
 
 it('`accept` writes the new names', async () => {
-  const { folder, yaml, file, edit, moveFile } = project();
+  // The command runs in the project, so the recorded paths must start there, and not at this checkout.
+  const asIfRunInProject = (failure: Failure) => ({ ...failure, folder: '.', scenarioFile: 'tutti.yaml' });
+  const { folder, yaml, file, edit, moveFile } = project(asIfRunInProject);
   edit('web', 'edge');
   edit("BUG: ''", 'BUG: 1');
   moveFile();
-  expect((await tutti(folder, ['accept', file, '--reason', 'later'])).code).toBe(0);
+  const { code, err } = await tutti(folder, ['accept', file, '--reason', 'later']);
+  expect(code, err).toBe(0);
   expect(readFileSync(yaml, 'utf8')).toMatch(/known:.*program: edge.*file: new.cjs/s);
 });
 
