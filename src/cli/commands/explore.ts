@@ -148,8 +148,7 @@ export async function exploreScenarios(
         ...watchFailures(output, terminal, json),
         onPlan: (results) => {
           const { entries, jobCount } = results;
-          // A search with only a time limit has no fixed number of runs. Its progress bar then counts only the smoke
-          // tests.
+          // With only a time limit, the number of runs is open, so the progress bar counts only the smoke tests.
           const due = entries.filter(({ job, stage }) => (jobCount === undefined ? stage === 'smoke' : job < jobCount));
           progress.setPlan({ ...results, entries: due.filter(({ job }) => job === 0 || isInShard(job, shard)) });
         },

@@ -150,8 +150,8 @@ describe('bad input', () => {
     ['a missing tag', () => craftedImage([tar]).replace(/v1$/, 'v2'), /tag "v2"/],
     ['a missing folder', () => 'oci:nowhere:v1', /no folder/],
     ['a missing archive', () => 'docker-archive:nowhere.tar', /no file/],
-    ['an option as name', () => '--help', /no name/],
-    ['a transport as name', () => 'dir:/etc', /no name/],
+    ['an option as name', () => '--help', /not a valid image name/],
+    ['a transport as name', () => 'dir:/etc', /not a valid image name/],
   ])('%s is one error, and leaves nothing in the cache', (_, reference, message) =>
     expectRefusal(reference(), message),
   );

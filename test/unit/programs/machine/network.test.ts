@@ -70,7 +70,7 @@ describe('connecting', () => {
     const c1 = network.boot(3);
     const sockets = Array.from({ length: ephemeralPorts.count }, () => connect(c1));
     expect(() => connect(c1)).toThrow('EADDRNOTAVAIL');
-    expect([...network.warnings]).toEqual([expect.stringMatching(/all 28232 ports .* to web1:80; `count`/)]);
+    expect([...network.warnings]).toEqual([expect.stringMatching(/all 28232 ports .* to web1:80; raise `count`/)]);
     connect(c1, 'web2');
     const released = c1.calls.localAddress(sockets[100]!);
     c1.calls.close(sockets[100]!);
