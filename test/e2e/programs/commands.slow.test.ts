@@ -40,5 +40,5 @@ it('a test in which each command fails gets no tick', async () => {
 });
 
 it('a line needs exec', () => {
-  expect(() => simulate(scenarioOf('compacts', {}, { compact: 'sync' }))).toThrow('needs exec');
+  expect(() => simulate(scenarioOf('compacts', {}, { compact: 'sync' }))).toThrow('needs a program with exec');
 });
