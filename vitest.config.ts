@@ -29,6 +29,8 @@ const quick = [
   'test/e2e/programs/{public-bug,replay}.test.ts',
 ];
 const slow = 'test/**/*.slow.test.ts';
+/** Whole searches and large tables of runs. They do not fit into one serial CI run with the other tests. */
+const long = 'test/**/*.long.test.ts';
 /** These tests mock modules, install the guard or send signals. They always run the source, where mocks work. */
 const isolated = 'test/**/*.isolated.test.ts';
 
@@ -42,7 +44,7 @@ const linuxOnly = [
 
 /** These short files run whole tables of scenarios, mutants or pages. */
 const longTests =
-  /\/(?:digests|examples|large-scenarios|manual|manual-pages|mutants|planted-bugs|public-bug|sabotage|servers|systems|tour|transcripts|seeded-bugs)\.(?:slow\.)?test\.ts$/;
+  /\/(?:digests|examples|large-scenarios|manual|manual-pages|mutants|planted-bugs|public-bug|sabotage|servers|systems|tour|transcripts|seeded-bugs)\.(?:slow\.|long\.)?test\.ts$/;
 
 /** Without times from an earlier run, vitest starts short files last. A long test then leaves the other cores idle. */
 class LongTestsFirst extends BaseSequencer {
@@ -62,7 +64,7 @@ export default defineConfig(({ mode }) => {
   const plugins = mode === 'build' ? [built] : [];
   const setupFiles = process.env.NODE_V8_COVERAGE ? ['test/support/save-coverage.ts'] : [];
   const inSharedProcess = (name: string, include: string[], others: string[]) => {
-    const exclude = [...others, slow, isolated, ...(process.platform === 'linux' ? [] : linuxOnly)];
+    const exclude = [...others, slow, long, isolated, ...(process.platform === 'linux' ? [] : linuxOnly)];
     return { extends: true as const, plugins, test: { name, include, exclude, setupFiles, isolate: false } };
   };
   return {
@@ -81,6 +83,7 @@ export default defineConfig(({ mode }) => {
       projects: [
         { extends: true, test: { name: 'isolated', include: [isolated], setupFiles } },
         { extends: true, plugins, test: { name: 'slow', include: [slow], setupFiles } },
+        { extends: true, plugins, test: { name: 'long', include: [long], setupFiles } },
         inSharedProcess('quick', quick, []),
         inSharedProcess('integration', ['test/**/*.test.ts'], quick),
       ],

@@ -26,7 +26,7 @@ jobs:
   linux:
     strategy:
       fail-fast: false
-      matrix: { part: [test, slow, versions] }
+      matrix: { part: [test, slow, long, versions] }
     runs-on: ubuntu-24.04
     # The tests use Debian's packages: Ubuntu has Chromium only as a snap. .ci/run fetches the newer versions of Node.
     container: { image: "node:20-bookworm", options: --privileged --init }

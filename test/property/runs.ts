@@ -1,7 +1,7 @@
-/** `npm run test:slow` sets TUTTI_THOROUGH=1, and repeats the tests of this folder with more cases. */
+/** `npm run test:long` sets TUTTI_THOROUGH=1, and repeats the tests of this folder with more cases. */
 export const isThorough = process.env.TUTTI_THOROUGH === '1';
 
-/** The number of cases: `count` under `npm run test:slow`, and `few` under `npm test`. */
+/** The number of cases: `count` under `npm run test:long`, and `few` under `npm test`. */
 export function runs(count: number, few = Math.ceil(count / 20)): number {
   return isThorough ? count : few;
 }
