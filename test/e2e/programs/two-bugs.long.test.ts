@@ -102,7 +102,10 @@ it('a fix of one bug is proved beside the other, and kept once the other is know
   expect(existsSync(join(folder, 'regressions'))).toBe(false);
 
   await tuttiHere('accept', altered, '--reason', 'ticket 2');
-  expect(await tuttiHere('keep', dropped)).toMatchObject({ code: 0, out: expect.stringContaining('remove this finding from `known`') });
+  expect(await tuttiHere('keep', dropped)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('remove this finding from `known`'),
+  });
   const regression = join(folder, 'regressions', readdirSync(join(folder, 'regressions'))[0]!);
   setBugs('drops alters');
   expect((await tuttiHere('replay', regression)).code).toBe(1);
