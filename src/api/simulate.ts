@@ -23,8 +23,8 @@ export interface SimulateOptions extends LoadOptions {
   /** The name of a mutant to run: a variant of the protocol with a known bug. */
   readonly mutant?: string | undefined;
   /**
-   * Whether the run continues after a violation to collect all of them. Default: true for mutants and for scenarios
-   * that expect a violation.
+   * Whether the run continues after a violation to collect all of them. Default: true if the scenario expects a
+   * violation, if a protocol's scenario lists `known` findings, or if a mutant runs in a scenario that is not `large`.
    */
   readonly keepGoing?: boolean | undefined;
 }

@@ -35,8 +35,8 @@ export class Chaos {
   }
 
   /**
-   * Returns a test plan that contains only the first run, which measures the system profile. The plan assumes that
-   * every client can send messages, unless the profile of an `earlier` run shows which clients can.
+   * Returns a test plan that contains only profiling runs. Its first run measures the system profile. The plan assumes
+   * that every client can send messages, unless the profile of an `earlier` run shows which clients can.
    *
    * @throws SetupError if the scenario does not fit its protocol, or its limits allow no test.
    */

@@ -207,7 +207,7 @@ function profileOfNode(node: RunNode, trace: Trace, messages: Trace): Omit<Profi
   };
 }
 
-/** Returns one slice of the trace for each test whose name begins with `kind`. */
+/** Returns one slice of the trace for each test whose name, up to its first slash, is `kind`. */
 function tracesOf(kind: string, { trace, details }: TracedRun): readonly Trace[] {
   const { tests } = details;
   const { recoveryEndUs = Number.POSITIVE_INFINITY } = details.times;

@@ -34,7 +34,7 @@ export interface PlanEntry {
   readonly name: string;
   /** The test's row in the report's result table. */
   readonly row: string;
-  /** The program that the test targets, which is its column in the result table. Null if it targets several. */
+  /** The program that the test targets, and its column in the result table. Null if it targets none or several. */
   readonly program: string | null;
   readonly stage: Stage;
   readonly hasFaults: boolean;
@@ -395,8 +395,8 @@ function groupsOf(
     group.virtualUs += script.endUs;
     group.hasEnd ||= script.placeInRun !== 'any';
   }
-  // Within a run, put the tests without faults first. Once a fault has happened, the checker would no longer report a
-  // program that exits.
+  // Within a run, put the tests without faults first. A program that exits soon after a fault does not fail the run, so
+  // an earlier test's fault could hide such an exit.
   const placeOf = (test: Test) => {
     const { placeInRun, faults } = builder.scriptOf(test);
     return placeInRun === 'last' ? 2 : Number(faults.length > 0);

@@ -50,8 +50,8 @@ export interface Step {
 
 export interface Profile {
   /**
-   * Servers come first, ordered by their work per message, and then clients. Excludes finished one-off jobs, and the
-   * fresh clients that only read the history at the end of a run.
+   * Servers come first, ordered by their work per message, and then clients. Excludes finished one-off jobs, most
+   * virtual users, and the fresh clients that only read the history at the end of a run.
    */
   readonly nodes: readonly ProfiledNode[];
   /** The pairs of nodes that have exchanged data. */
@@ -59,7 +59,7 @@ export interface Profile {
   readonly messageSteps: readonly Step[];
   /** The steps of a reconnect, at one client of each program. */
   readonly reconnectSteps: readonly Step[];
-  /** A sample of the disk calls that each server program makes during its first boot. */
+  /** A sample of the disk calls that each program makes during its first boot. */
   readonly bootSteps: readonly Step[];
   /**
    * How many sends, receives and disk calls the profiling run saw. `messageSteps`, `reconnectSteps` and `bootSteps`
@@ -71,8 +71,8 @@ export interface Profile {
    */
   readonly restartUs: number;
   /**
-   * The durations of the timers that the system under test sets, except in browser clients. Durations with fewer
-   * significant digits come first, so 30 s precedes 2.5 s.
+   * The durations of the timers that the programs set, except in browser clients, or of a protocol's longest timer.
+   * Only multiples of 50 ms are kept. Durations with fewer significant digits come first, so 30 s precedes 2.5 s.
    */
   readonly timersUs: readonly number[];
   /** The largest message body that was delivered, capped if the system has browser clients. */

@@ -216,7 +216,8 @@ export class ScenarioBuilder {
 
   /**
    * Returns the script for a test that is first in its run. It starts with warm-up messages, so that the clients are
-   * connected when the test begins.
+   * connected when the test begins. `single-messages`, tests with their own rooms, and tests with a fault in the first
+   * boot get no warm-up.
    */
   firstScriptOf(test: Test): Script {
     const { senders } = this.system;

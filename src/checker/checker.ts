@@ -55,7 +55,7 @@ export class Checker implements Events {
    * The checks that cannot run because the protocol does not report the events they need, each as "property: reason".
    */
   readonly skippedChecks: string[] = [];
-  /** Undefined if no node is a replica, and so no invariant applies. */
+  /** Undefined if no node is a replica and there are no custom properties. No invariant is checked then. */
   readonly cluster: Cluster | undefined;
   readonly history: RunHistory;
   readonly faults: RunFaults;

@@ -1,5 +1,6 @@
 /**
- * Describes the deduplication key of a finding in plain words. The phrases are only for display: no code parses them.
+ * Describes the deduplication key of a finding in plain words. The phrases are only for display, but `describeKey` and
+ * `describeKeyUnder` replace words in them, such as "a client" and "message".
  */
 import type { ErrorOrigin, FindingKey } from '../contract/finding-key.ts';
 import type { ContractViolation, Guarantees, PropertyFactory } from '../contract/index.ts';

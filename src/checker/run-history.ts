@@ -215,7 +215,10 @@ export class RunHistory implements Property {
     this.add({ type: 'outcome', message, outcome });
   }
 
-  /** Every replica reports each message. Repeated reports are ignored unless their content or position differs. */
+  /**
+   * Every replica reports each message. Repeated reports are ignored unless their content or position differs, or the
+   * replicas may have lost the message in a crash (`persisted: false`).
+   */
   applied(node: NodeId, room: RoomId, position: number, applied: Message): void {
     const { message, content } = this.#bytes.identify(applied);
     const record = this.checker.messages.get(message);

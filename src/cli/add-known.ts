@@ -1,6 +1,7 @@
 /**
  * Adds a known finding to the text of a scenario file. The `yaml` package keeps comments but reformats what it prints.
- * So only the section `known` is printed again, and the other sections stay byte for byte the same.
+ * So only the section `known` is printed again, and the other sections stay byte for byte the same. The exception is a
+ * file that is one `{ … }` mapping, such as JSON: it is printed again as a whole.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isMap, isNode, isScalar, isSeq, parseDocument, visit, YAMLSeq } from 'yaml';

@@ -9,7 +9,7 @@ import type { Terminal } from './terminal.ts';
 export function historyLines(options: RunOptions): Iterable<string> {
   const events: HistoryEvent[] = [];
   const onHistoryEvent = (event: HistoryEvent) => {
-    // A run restarts from its first event if the real machine was suspended. Drop the events of the earlier attempt.
+    // A run restarts if the real machine was overloaded or suspended. Drop the events of the earlier attempt.
     events.length = event.seq;
     events.push(event);
   };

@@ -5,7 +5,10 @@ import { basename, dirname, join, resolve, sep } from 'node:path';
 /** The folders in which a project keeps tutti's files. */
 const ownFolders = ['tutti', 'scenarios', 'regressions'];
 
-/** Returns the name of the npm package that contains the scenario's folder. Falls back to a folder name. */
+/**
+ * Returns the npm package name of the project folder, or else of the current folder if it contains the project folder.
+ * Falls back to the project folder's name. The project folder is `scenarioFolder` without trailing `ownFolders`.
+ */
 export function projectNameOf(scenarioFolder: string): string {
   // A scenario that comes with tutti belongs to the project that has installed it.
   let [folder = ''] = resolve(scenarioFolder).split(`${sep}node_modules${sep}`);

@@ -58,9 +58,7 @@ export function writeScreensOfFailures(
   return written;
 }
 
-/**
- * Saves the screenshot attached to an error, and adds the file's path to the error's advice for the user (`remedy`).
- */
+/** Saves the screenshot attached to an error, and sets the error's `remedy` to a line with the file's path. */
 export function withSavedScreenshot({ screenshot, ...error }: ScenarioError, output: OutputFolder): ScenarioError {
   if (screenshot === undefined) return error;
   const name = `error-${createHash('sha256').update(screenshot).digest('hex').slice(0, 6)}.png`;

@@ -29,7 +29,10 @@ export interface Terminal {
    * and for a pipe, which may lead to a terminal.
    */
   fileWriter(stream: StreamName): ((bytes: Uint8Array) => void) | undefined;
-  /** Shows a progress line on stderr. The next output replaces it. Without a terminal it is printed once a minute. */
+  /**
+   * Shows a progress line on stderr, which the next output replaces. In CI or without a terminal, prints an ordinary
+   * line instead, at most once a minute.
+   */
   progress(text: string): void;
   /** Returns the line that the user types. This method is absent if the terminal is not interactive. */
   ask?(question: string): Promise<string>;
@@ -143,7 +146,7 @@ export function awaitDuplicateSignal(): Promise<void> {
   return setTimeout(duplicateSignalMs);
 }
 
-/** The first signal calls `onInterrupt`. A second one ends the process. */
+/** The first signal calls `onInterrupt`. Another one ends the process, unless it comes within `duplicateSignalMs`. */
 export function watchInterrupts(
   signals: readonly NodeJS.Signals[],
   onInterrupt: () => void = () => undefined,

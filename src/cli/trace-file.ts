@@ -1,7 +1,7 @@
 /**
- * Writes the files of `--trace` and `--pcap`. Entries are written during the run, so they survive a crash of this
- * process. The exception is a run with secrets: masking needs complete streams, so its entries are written when the run
- * ends or is interrupted.
+ * Writes the files of `--trace` and `--pcap`. Entries are written during the run, so a crash of this process loses at
+ * most the last `maxPendingBytes` of each file. The exception is a run with secrets: masking needs complete streams, so
+ * its entries are written when the run ends or is interrupted.
  */
 
 import type { Secrets } from '../base/secrets.ts';

@@ -23,7 +23,9 @@ export interface Model {
    * be lost.
    */
   readonly links: (typeof modelValues.links)[number];
-  /** `crash-recovery`: a crashed node restarts with its disk. `crash-stop`: it never returns. `none`: no node crashes. */
+  /**
+   * `crash-recovery`: a crashed node restarts with its disk. `crash-stop`: it never returns. `none`: no node crashes.
+   */
   readonly failures: (typeof modelValues.failures)[number];
   /**
    * The number of servers and peers that may be down at the same time. `minority` means less than half of each of these

@@ -30,7 +30,7 @@ export interface ListChange {
 
 /**
  * The methods with which a process reports events to the checker, as they happen. A report takes no virtual time and
- * has no effect on the run. The table `observations` says which role may make each report.
+ * sends no packet. The table `observations` says which role may make each report.
  *
  * A report fails the run as a misuse, and does not reach the checker, if the node has the wrong role, if the protocol
  * does not declare the report in `observes`, or if an argument is invalid, such as the position NaN.
@@ -40,7 +40,7 @@ export interface Observer {
   broadcast(room: RoomId, messageId: MessageId): void;
   /** The result of a broadcast or a change, as far as the client can know. */
   outcome(room: RoomId, messageId: MessageId, outcome: Outcome, reason?: string): void;
-  /** The application receives the message. Positions count from 1. */
+  /** The application receives the message. Positions count from 1. With `positions: 'sparse'`, 0 means no position. */
   delivered(room: RoomId, position: number, message: Message): void;
   /**
    * The application's list of the room changes. The list is oldest first, and is empty after each boot. If a client

@@ -36,7 +36,7 @@ export interface Failure {
   readonly format: number;
   /** Name and version of tutti. */
   readonly toolVersion: string;
-  /** The parsed content of the scenario file. */
+  /** The parsed content of the scenario file, or the scenario that `chaos` or shrinking has derived from it. */
   readonly scenario: Readonly<Record<string, unknown>>;
   /** The file that the scenario came from, if any. Relative to the folder where tutti ran. */
   readonly scenarioFile?: string;
@@ -45,7 +45,7 @@ export interface Failure {
   /** For programs: the scenario's folder, which is the base of their paths. Relative to the folder where tutti ran. */
   readonly folder?: string;
   readonly mutant?: string;
-  /** A hash of the protocol's code. Empty if the protocol was passed as an object instead of a file. */
+  /** A hash of the protocol's code or the programs' entry files. Empty if the protocol was passed as an object. */
   readonly fingerprint: string;
   /** For programs: the hash of each of the user's files that the run read. Paths are relative to `folder`. */
   readonly files?: Readonly<Record<string, string>>;
@@ -53,7 +53,7 @@ export interface Failure {
    * For each of the user's folders that the run listed, its entries joined by slashes. Paths are relative to `folder`.
    */
   readonly folders?: Readonly<Record<string, string>>;
-  /** For programs, by name: the first 16 hex digits of each binary's SHA-256, and the version of `Node.js`. */
+  /** For programs, by name: the hash of each binary, the digest of each image, and the version of `Node.js`. */
   readonly binaries?: Readonly<Record<string, string>>;
   /** The release of each of the `binaries`, if known: a Node version, a pullable image digest, or a Debian package. */
   readonly releases?: Readonly<Record<string, string>>;
@@ -86,7 +86,7 @@ export interface Failure {
   readonly keepGoing?: true;
   /** The total number of events, if the run continued after the violating event. */
   readonly events?: number;
-  /** The hash that identifies the run. Undefined if a wall-time limit ended the run. */
+  /** The hash that identifies the run. Undefined for a `limit-exceeded` finding, which may depend on wall time. */
   readonly digest?: string;
   /** How often the failure recurred with other seeds in the unfixed code. This is the baseline for verifying a fix. */
   readonly variations?: VariationCounts;
@@ -279,7 +279,7 @@ export interface Counterexample {
   readonly sizeBeforeShrinking: number;
   /** Number of runs that shrinking took. */
   readonly runs: number;
-  /** Whether the failure needs every element. False if shrinking was interrupted. */
+  /** Whether the failure is known to need every element. False if shrinking ended before it could show that. */
   readonly isMinimal: boolean;
 }
 

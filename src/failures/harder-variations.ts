@@ -29,7 +29,7 @@ const maxMovedRules = 3;
 const minFactor = 2;
 const maxFactor = 10;
 
-/** The scale factor is chosen so that a scaled-up run has at most about this many events. */
+/** A scaled-up run has at most about this many events, unless even `minFactor` takes it beyond that. */
 const maxEvents = 60_000;
 
 const maxUnstatedBytes = 5_000_000;

@@ -193,8 +193,9 @@ function currentLimitsOf(stored: Failure['scenario'], current: Failure['scenario
 }
 
 /**
- * Converts a failure to a regression test. Drops the hashes and checkpoints, which describe the code with the bug. If
- * shrinking is unfinished, uses the original run, because a partly shrunk schedule lists thousands of decisions.
+ * Converts a failure to a regression test. Drops the checkpoints and the records of files, binaries and machine, which
+ * describe the code with the bug. If shrinking is unfinished, uses the original run, because a partly shrunk schedule
+ * lists thousands of decisions.
  */
 export function asRegression(given: Failure): Failure {
   const { files, folders, binaries, releases, machine, architecture, checkpoints, ...failure } = given.counterexample

@@ -92,7 +92,10 @@ export interface Replay extends Changes, Judgement {
   readonly otherFindings: readonly RunResult[];
   /** The violation of the new run. */
   readonly violation: Finding | undefined;
-  /** The events between which the runs first differ. Undefined if they are the same, or the file has no checkpoints. */
+  /**
+   * The events between which the runs first differ. Undefined if they are the same, if the file has no checkpoints,
+   * with `--set`, or on another CPU architecture.
+   */
   readonly divergence: ReplayDivergence | undefined;
   /** The results of reruns with other seeds. Set only if the replay passes after a change to the code or its setup. */
   readonly variations: Variations | undefined;
@@ -176,7 +179,7 @@ export function replay(
   const checkpoints = compressCheckpoints(details.checkpoints);
   const isSameRun =
     failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;
-  // Locate the first difference only if the run was expected to be identical to the recorded one.
+  // With `--set` or on another CPU architecture, the runs are expected to differ, so do not locate the difference.
   const changes = changesSinceRecording(failure, prepared, details.filesRead);
   const divergenceRange =
     isSameRun || sets.length > 0 || changes.isOtherArchitecture
@@ -330,8 +333,8 @@ export function withVariations(replayed: Replay, tried: readonly TriedVariation[
 }
 
 /**
- * Compares two runs by their violations. This is for runs that have no digest because a handler never returned. The
- * violation's description identifies the node and the packet.
+ * Compares two runs by their violations. This is for runs that have no digest because they exceeded a limit. If a
+ * handler never returned, the violation's description identifies the node and the packet.
  */
 function isSameViolation(found: Replay['violation'], { key, description }: Finding): boolean {
   return found !== undefined && isSameKey(found.key, key) && isSameExceptMasks(found.description, description);

@@ -35,8 +35,8 @@ export function shrinkAndSave(
     ...limits,
     deadline,
     progress(smaller) {
-      // A failure without a digest is a handler that never returns. Shrinking gives that handler a shorter time limit
-      // than a replay does, so an intermediate result would not replay identically. Do not save it.
+      // A failure without a digest has exceeded a limit, e.g. in a handler that never returns. Shrinking gives handlers
+      // a shorter time limit than a replay does, so an intermediate result may not replay identically. Do not save it.
       if (failure.digest === undefined) return;
       unsaved = smaller;
       saveIfDue();

@@ -157,7 +157,7 @@ export function withVariationCounts(
   prepared: PreparedScenario,
   { deadline, onProgress }: { readonly deadline?: Deadline | undefined; readonly onProgress?: (nth: number) => void },
 ): Failure {
-  // A missing digest means that the run hit a wall-time limit. Each variation would take that long too.
+  // A missing digest means that the run exceeded a limit, such as on wall time. Each variation could take as long.
   if (hasBaseline(failure) || failure.digest === undefined) return failure;
   const all: Judgement[] = [];
   const harder: Judgement[] = [];

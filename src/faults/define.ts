@@ -71,7 +71,7 @@ export interface FaultKind<Action extends { readonly verb: string }> extends Fau
   readonly hasFixedLength?: true;
   /**
    * Set if the fault has no effect until a packet or disk operation runs into it. A test phase extends the fault until
-   * then. `inject` must register that effect with `expectEffect` or `expectCount`.
+   * then, unless its rule has `at-least: 0`. `inject` must register that effect with `expectEffect` or `expectCount`.
    */
   readonly needsTraffic?: true;
   /**
@@ -89,7 +89,7 @@ export interface FaultKind<Action extends { readonly verb: string }> extends Fau
   victims?(action: Action, injection: InjectionContext): readonly FaultTarget[];
   /**
    * Starts the fault and schedules its end. Also increments the fault's counter, unless the simulator does that itself.
-   * Returns false if no node matches the target.
+   * Returns false if it injects nothing, because the target matches nothing or `model.faulty` forbids the failure.
    */
   inject(action: Action, injection: InjectionContext): boolean;
 }

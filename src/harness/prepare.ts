@@ -87,7 +87,7 @@ export interface PreparedScenario extends ParsedScenario {
   readonly file: string;
   /** The file that the user has written. Undefined for a scenario that was given as text or data. */
   readonly scenarioFile: string | undefined;
-  /** The base folder of the paths in the scenario. Undefined if it runs without files. */
+  /** The base folder of the paths in the scenario. Undefined if the scenario runs a protocol. */
   readonly folder: string | undefined;
   /** Returns each binary and container image that the scenario runs, by name. Reads the files to hash them. */
   binaries(): ReadonlyMap<string, Build>;
@@ -102,7 +102,7 @@ export interface PreparedScenario extends ParsedScenario {
   readonly sets: readonly string[];
   /** The value of `--protocol`. */
   readonly protocolSpecifier: string | undefined;
-  /** A hash of the protocol's code: 16 hex digits, or empty if the code is unknown. */
+  /** A hash of the protocol's code or the programs' entry files: 16 hex digits, or empty if the code is unknown. */
   readonly fingerprint: string;
   /** A shorter time limit for handlers than the scenario's. It speeds up shrinking when a handler never returns. */
   readonly handlerMs?: number;
@@ -435,7 +435,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   );
   const { result, details } = finished;
   // Check for mistakes in the user's browser steps. Generated scenarios skip this, because the test plan begins with a
-  // run without faults, which would show them.
+  // test without faults, which would show them.
   if (!prepared.isGenerated) rejectBrokenSteps(options, details);
   if (result.verdict !== 'passed')
     rejectBrokenOpen(prepared.system, details, (script) => controlOptionsOf(prepared, script));

@@ -55,8 +55,8 @@ function accessesOf(program: ProgramPlan, folder: string): readonly Access[] {
 }
 
 /**
- * Returns the mounts, binaries, addons and images that a program names. A binary's symlink target and interpreter are
- * not listed: the user's own files determine them, so a failure file cannot choose them.
+ * Returns the mounts, binaries, addons and images that a program names. A binary's symlink target and interpreter need
+ * no check: the user's own files determine them, so a failure file cannot choose them.
  */
 function namedBy(program: ProgramPlan, folder: string): readonly Access[] {
   const versions = versionsOf(program);

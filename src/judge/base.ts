@@ -62,7 +62,7 @@ export interface Experiments {
   atOwnStep(): Experiment | undefined;
   /** Whether an entry in the scenario's `known` list accepts the finding. */
   isKnown(): boolean;
-  /** Whether the base revision's runs so far have shown findings with the same keys, in any test. */
+  /** Whether the base revision's runs so far have shown each key of the compared findings, in any test. */
   hasBaseItsKeys(): boolean;
   /** Whether another finding of the run already fails the build. If so, the expensive experiments are skipped. */
   readonly failsAnyway: boolean;

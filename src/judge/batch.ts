@@ -43,9 +43,9 @@ export interface BatchOptions {
 }
 
 /**
- * Combines the runs of a scenario into one judgement. Findings are merged if they have the same key and the same
- * waiver. Reasons for an inconclusive verdict are merged if they are of the same kind. Each merged entry names the runs
- * in which it occurred.
+ * Combines the runs of a scenario into one judgement. Findings are merged if they have the same key, the same cause and
+ * the same kind of waiver. Reasons for an inconclusive verdict are merged if they are of the same kind. Each merged
+ * entry names the runs in which it occurred.
  */
 export function judgeBatch(runs: readonly BatchRun[], options: BatchOptions): Judgement {
   const [first] = runs;

@@ -141,8 +141,9 @@ export function awaitsVariations({ verdict, questions }: Judgement): boolean {
 
 /**
  * Selects the runs that decide whether a bug is fixed. `runs` has the replay first, and then its variations with other
- * seeds. An inconclusive variation has not tested the fix, and is dropped. If no run remains, the replay is returned,
- * because it has the reason for the inconclusive verdict.
+ * seeds. An inconclusive variation has not tested the fix, and is dropped. So is the replay, if it is inconclusive only
+ * because of coverage gaps. If no run remains, the replay is returned, because it has the reason for the inconclusive
+ * verdict.
  */
 export function conclusiveRuns<Run extends Judgement>(runs: readonly Run[]): readonly Run[] {
   const isInDoubt = (run: Run) => !awaitsVariations(run);

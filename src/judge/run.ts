@@ -120,7 +120,8 @@ export function isCutShort(run: RunFacts): boolean {
 }
 
 /**
- * Reports test scripts that timed out, except if the system had stopped working, which already explains the timeout.
+ * Reports test scripts that timed out. If the run was cut short, by a limit or because the system stopped working, that
+ * already explains the timeout of a test that has not recovered, so such a test is left out.
  */
 function gapsOfScripts(run: RunFacts): readonly OpenQuestion[] {
   return run.tests.filter(({ hasRecovered }) => hasRecovered || !isCutShort(run)).flatMap(questionsOfScript);

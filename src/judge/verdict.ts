@@ -180,8 +180,8 @@ export function waive<Judged extends Judgement>(judged: Judged, waiverOf: (findi
 }
 
 /**
- * Gives each finding the waiver of the finding that caused it. Causes can form chains, so this repeats until nothing
- * changes.
+ * Gives each finding the waiver of the finding that caused it. If the cause is not certain, only an `expect` waiver is
+ * inherited. Causes can form chains, so this repeats until nothing changes.
  */
 function withInheritedWaivers(findings: readonly Finding[]): readonly Finding[] {
   const next = findings.map((finding) => ({

@@ -51,7 +51,8 @@ export function* eventsOf(
 
 /**
  * Yields a `sent` event for each message with an unknown send time. The log may begin after the send, lack the sender's
- * lines, or have the `broadcast` line after a delivery.
+ * lines, or have the `broadcast` line after a delivery. In a complete log, a message without a `broadcast` line gets no
+ * such event, because nobody sent it.
  */
 function* earlierMessages(recording: Recording, isComplete: boolean): Iterable<HistoryEvent> {
   for (const [number, message] of recording.messages.texts.entries()) {

@@ -15,8 +15,8 @@ const maxFaultLines = 3;
 
 /**
  * Returns the indices of the events that show a finding, in recording order: those of its messages, and the faults
- * between the first of them and the violation. Deliveries are shown only for the nodes of the finding, and for one
- * other node to compare with.
+ * between the first of them and the violation. Deliveries are shown only for the nodes of the finding. If the finding
+ * names fewer than two nodes, other receivers are added until there are two to compare.
  */
 export function findEvidence(
   recording: Recording,

@@ -238,8 +238,8 @@ export class Recording {
   }
 
   /**
-   * Returns the message's `broadcast` event, if it shows when the message was sent. Returns undefined if that line
-   * comes after a delivery, or if the message was sent before the log begins.
+   * Returns the message's `broadcast` event, if it shows when the message was sent. Returns undefined if there is no
+   * such line, or if the log is one file and that line comes after the message's delivery or acknowledgement.
    */
   sentSeq(message: number): number | undefined {
     const seq = this.broadcastOf(message);

@@ -16,8 +16,8 @@ const editSchema = z.discriminatedUnion('kind', [
     room: name,
     text: z.string().max(maxTextLength),
   }),
-  // Injects a fault that lasts until the end of the fault-injection phase. The fault begins at `atUs`, or, if `after`
-  // is set, after the event with that name.
+  // Injects a fault that lasts until the end of the fault-injection phase. A crashed node restarts then only if the
+  // fault model is `crash-recovery`. The fault begins at `atUs`, or, if `after` is set, after the event with that name.
   z.strictObject({
     kind: z.enum(['crash', 'power-loss', 'partition']),
     atUs: timeUs,

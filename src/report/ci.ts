@@ -158,8 +158,9 @@ interface JUnitCase {
 
 /**
  * JUnit XML with a test case for each scenario over all its runs, and for each test of its plan. A scenario that has
- * `failed` is a `failure`, and one that is `inconclusive` an `error`. A test that is `inconclusive` is `skipped`, because
- * its scenario says whether that matters. `out` is the folder of failure files.
+ * `failed` is a `failure`, and one that is `inconclusive` an `error`. A test that is `inconclusive` is `skipped`,
+ * because its scenario says whether that matters. A test that passed with waived findings is also `skipped`. `out` is
+ * the folder of failure files.
  */
 export function junitText(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
   const { batches, results } = exploration;

@@ -322,8 +322,8 @@ const runSchema = z.strictObject({
       ),
     isLowerBound: z.literal(true).optional().describe('counting stopped after a million missing deliveries'),
   }),
-  // `not-exercised`: no server restarted after an acknowledgement or delivery. `untestable`: a server restarted, but
-  // nothing could show whether messages survived.
+  // `not-exercised`: no server restarted while it had to keep a message. `untestable`: a server restarted, but nothing
+  // could show whether messages survived.
   persistence: z.enum(['not-claimed', 'not-exercised', 'tested', 'untestable']),
   finalReads: z
     .strictObject({

@@ -212,7 +212,10 @@ function nextStepLines(replay: Replay, file: string): string[] {
   return [sets.length > 0 ? `copy the --set values into your scenario, and ${keep}` : keep];
 }
 
-/** Describes the violation recorded in the failure file. Returns no lines if the replay reproduced it exactly. */
+/**
+ * Describes the violation recorded in the failure file. Returns no lines if the replay reproduced it exactly, unless
+ * the file is a regression test or `--set` was given.
+ */
 function recordedLines(replay: Replay): string[] {
   const { failure, violation, sets, variations } = replay;
   const isRegression = failure.expect === 'passed';

@@ -11,9 +11,9 @@ import { slownessLines } from './slowness.ts';
 import { crashGroups, sumCounts, sumOf, uniqueTexts, unreachedPoints, worstOf } from './totals.ts';
 
 /**
- * Lists what the runs did, the coverage points that they never reached, and skipped checks. Counts are summed over the
- * runs, and latencies are those of the slowest run. With `isComplete`, also lists the checks that were skipped because
- * the protocol does not report the necessary events.
+ * Lists what the runs did, and the coverage points that they never reached. Counts are summed over the runs, and
+ * latencies are those of the slowest run. With `isComplete`, also lists the skipped checks, such as those that need
+ * events that the protocol does not report.
  */
 export function exercisedSections(runs: readonly RunResult[], colors: Colors, isComplete: boolean): string[] {
   const deliveries = sumOf(runs, (run) => run.deliveries);
@@ -45,7 +45,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
   ];
 }
 
-/** The short form of `exercisedSections`. It still lists every coverage gap. */
+/** The short form of `exercisedSections`. It still lists the coverage gaps, except for the skipped checks. */
 export function briefSections(runs: readonly RunResult[], colors: Colors): string[] {
   return [
     ...section('checked', checkedLines(runs, false), colors.strong),

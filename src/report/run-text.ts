@@ -37,8 +37,8 @@ export interface BatchTextOptions {
   /**
    * How much to print:
    * - `title`: only the facts that the result table lacks.
-   * - `headline`: the result.
-   * - `line`: also the violations that are not waived.
+   * - `headline`: the result, with a short description of the findings.
+   * - `line`: for a batch that did not pass, also the timelines of its violations, and `full` if it has only one run.
    * - `full`: also what the runs exercised.
    */
   readonly detail: 'title' | 'headline' | 'line' | 'full';

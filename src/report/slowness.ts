@@ -1,5 +1,5 @@
 /**
- * Explains why runs of programs are slow: a timer that causes most of the events, and the CPU time of tutti and of each
+ * Explains why runs of programs are slow: timers that cause most of the events, and the CPU time of tutti and of each
  * program.
  */
 import type { RunUsage } from '../run/index.ts';
@@ -7,7 +7,7 @@ import { formatCount, pluralize, shortDuration } from './format.ts';
 
 const slowRunMs = 5_000;
 
-/** Timers with fewer events are not reported, because they cost less than a second. */
+/** A program's timers are not reported if they cause fewer events in total, because those cost less than a second. */
 const minTimerEvents = 10_000;
 
 const maxPrograms = 3;

@@ -166,8 +166,8 @@ function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCe
 
 /**
  * Says how much of the test plan has run, such as `smoke 58 of 58, steps 40 of 310, pairs 21 of 420, 3 random runs; the
- * rest of the plan would take about 12m`. A test that had no effect counts as run; the report's `plan` line counts it
- * as inconclusive.
+ * rest of the plan would take about 12 minutes`. A test that had no effect counts as run; the report's `plan` line
+ * counts it as inconclusive.
  */
 export function extentText(table: PlanTable): string {
   const { tests, totals, randomRuns, selection } = table;
@@ -289,7 +289,10 @@ function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: 
   return advice.filter((each) => each !== false);
 }
 
-/** Whether all runs with a power loss have passed, and none of them lost or tore unsynced data. */
+/**
+ * Whether some runs had a power loss, and none of them has a finding or lost or tore unsynced data. Inconclusive runs
+ * are ignored.
+ */
 function isPowerLossHarmless(runs: readonly RunResult[]): boolean {
   const hasPowerLoss = ({ faults }: RunResult) => faults.has('power-loss') || faults.has('posix-power-loss');
   const own = runs.filter((run) => hasPowerLoss(run) && run.verdict !== 'inconclusive');

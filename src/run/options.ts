@@ -29,8 +29,8 @@ export interface RunOptions {
   readonly schedule: Schedule;
   /**
    * Whether the run continues after a violation of an invariant or of tutti's API contract. Defaults to true if
-   * violations are anticipated: the run has a seeded bug (mutant), the scenario has `expect`, or a protocol's scenario
-   * lists `known` findings.
+   * violations are anticipated: the run has a seeded bug (mutant) and the scenario is not `large`, the scenario expects
+   * a finding, or a protocol's scenario lists `known` findings.
    */
   readonly keepGoing?: boolean | undefined;
   /** Receives every event. */

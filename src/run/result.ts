@@ -61,8 +61,8 @@ export function leadsWithStuck({ findings: [first], stuck }: Pick<RunResult, 'fi
 }
 
 /**
- * Returns one copy of the result for each distinct finding key, with that key's first finding in front. Findings that
- * were caused by another finding get no copy.
+ * Returns one copy of the result for each distinct finding key, with that key's first finding in front. A finding that
+ * was caused by another finding gets a copy only if `findingsToReport` lists it, as when its cause is waived.
  */
 export function withEachKeyFirst(result: RunResult): readonly RunResult[] {
   const { findings } = result;
@@ -137,8 +137,8 @@ export interface FinalReads {
   /** How long the run waited for late duplicates. */
   readonly quietUs: number;
   /**
-   * Whether the system guarantees a message history, but the run could not check all of it. Either no client could read
-   * any message, or the clients showed only the newest ones.
+   * Whether the system guarantees a message history, but the run could not check all of it. Either a room with messages
+   * could not be read, before or after the final crash, or a client showed only the newest messages.
    */
   readonly isHistoryUnchecked: boolean;
   /**

@@ -183,7 +183,7 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
     latencyUs: quantilesOf(latenciesUs),
     reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },
     skippedChecks: checker.skippedChecks,
-    // The caller fills this in if the scenario was generated at random.
+    // The caller fills this in if `chaos` generated the scenario.
     generatedScenario: null,
     notes: [],
     timeline: [],

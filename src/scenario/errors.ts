@@ -15,7 +15,7 @@ export interface SourceLocation {
 
 /** A mistake of the user: where, what was found, what was expected, and what to do. */
 export interface ScenarioError extends SourceLocation {
-  /** One line, without the position. */
+  /** The problem, without the position. Usually one line, but it may quote several lines of a tool's output. */
   readonly message: string;
   /** One line of advice: the keys that are allowed, how a unit is written. */
   readonly remedy?: string;

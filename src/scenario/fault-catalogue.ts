@@ -347,8 +347,8 @@ export const faultCounterNames: readonly string[] = catalogue
   .map(({ name }) => name);
 
 /**
- * Returns the fault's class. Returns undefined if the name is not a fault, or if the fault is only a consequence of
- * another.
+ * Returns the fault's class. Returns undefined if the name is not a fault, or if the fault has no class, like `latency`
+ * and most consequences of other faults.
  */
 export function classOfFault(name: string): FaultClass | undefined {
   return catalogue.find((entry) => entry.name === name)?.chaosClass;

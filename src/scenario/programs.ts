@@ -30,7 +30,7 @@ import { dependencies, readyCheck } from './readiness.ts';
 import { mapTargets } from './rule-targets.ts';
 import { type SourceDocument, setDefault } from './source.ts';
 
-/** The placeholder that reports show as the protocol's name if a scenario runs programs. */
+/** The placeholder that stands for the protocol's name if a scenario runs programs. */
 export const programsProtocol = 'programs';
 
 const maxInstances = 100;
@@ -281,7 +281,7 @@ export interface ProgramPlan
 
 /**
  * The number of users whose state is compared with a new device at the end of a run. Each comparison boots a process,
- * and generated tests inject faults only into the first four clients.
+ * and a generated test that targets a single client takes one of the first four of its program.
  */
 const maxComparedUsers = 4;
 

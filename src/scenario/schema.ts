@@ -232,7 +232,10 @@ export interface KeyDescription {
   readonly defaultValue: string | undefined;
 }
 
-/** Describes all keys of a scenario file, except the keys inside entries of `faults` and `operations`. */
+/**
+ * Describes the keys of a scenario file. Leaves out the keys inside list entries, such as those of `faults`, and inside
+ * values that have several forms, such as `network.latency`.
+ */
 export function scenarioKeys(system?: SystemKind): readonly KeyDescription[] {
   return describeKeys(sections, system);
 }

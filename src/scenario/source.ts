@@ -34,7 +34,7 @@ export class SourceDocument {
   readonly document: Document;
   /** The offset at which each line starts. The YAML parser's own line numbers are wrong after a syntax error. */
   readonly #lines: readonly number[];
-  /** YAML nodes that came from the command line, with the option that set them. */
+  /** YAML nodes that are not from the file, with their origin: a command-line option or a Compose service. */
   readonly #cliOptions = new Map<unknown, string>();
   readonly #aliases: ReadonlyMap<Alias, AliasTarget>;
 
@@ -56,7 +56,7 @@ export class SourceDocument {
     return { file: this.file, line, column: offset - itemAt(this.#lines, line - 1) + 1 };
   }
 
-  /** Errors of aliases without an anchor, and of aliases inside their own anchor. */
+  /** Errors for too many aliases, for an alias without an anchor, and for an alias inside its own anchor. */
   get aliasErrors(): readonly ScenarioError[] {
     const [surplus] = [...this.#aliases.keys()].slice(maxAliases);
     if (surplus !== undefined) {
@@ -73,7 +73,7 @@ export class SourceDocument {
     });
   }
 
-  /** Records the command-line option that set a node. Errors name the option in place of a file and line. */
+  /** Records the command-line option or Compose service that set a node. Errors name it in place of a file and line. */
   setOrigin(node: unknown, option: string): void {
     this.#cliOptions.set(node, option);
   }

@@ -79,12 +79,12 @@ export const defaultOptions = {
 /** Even a very short time limit allows each scenario one run of this length. */
 const firstRunMs = 5_000;
 
-/** Shrinking gets as much wall time as the search took, but at least this much. */
+/** Shrinking gets as much wall time as the search took, but at least this much. `--for` may leave it less. */
 const minShrinkMs = 10_000;
 
 /**
  * The time for rerunning failures with other seeds, which gives the baseline for verifying a fix. These reruns get as
- * much time as the search took, but at least this much.
+ * much time as the search took, but at least this much. `--for` may leave them less.
  */
 const minVariationsMs = 30_000;
 

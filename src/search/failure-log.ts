@@ -12,7 +12,10 @@ import type { FilePurpose, JobId, RecordedFailure, Suite } from './results.ts';
 import type { RanReply, RunRequest } from './workers/seed-tasks.ts';
 
 export interface FailureListener {
-  /** Called when a failure needs a new file, and when a failure has been shrunk. */
+  /**
+   * Called for the first failure of each finding key, and again whenever shrinking or another rerun updates it. Not
+   * called for the further failure files of that key.
+   */
   onFailure?(recorded: RecordedFailure, suite: Suite): void;
 }
 
@@ -60,7 +63,7 @@ export class FailureLog {
     this.#listener.onFailure?.(found, itemAt(this.#suites, found.suite));
   }
 
-  /** Replaces a recorded failure with its smaller version, which has the same `purpose` object. */
+  /** Replaces a recorded failure with a smaller or updated version, which has the same `purpose` object. */
   replace(smaller: RecordedFailure): void {
     this.#recorded = this.#recorded.map((known) => {
       if (known.purpose !== smaller.purpose) return known;

@@ -24,7 +24,10 @@ export const defaultSeeds = 100;
 export interface JobOptions {
   readonly hasBase?: boolean;
   readonly seeds: JobBudget;
-  /** Default: 1 for random runs, and the scenario's own seed for the runs of the test plan. */
+  /**
+   * Default: 1 for random runs, and the scenario's own seed for the runs of the test plan. The runs that measure the
+   * system profile always use the scenario's own seed.
+   */
   readonly firstSeed?: number | undefined;
   /** Restricts the test plan to these tests or stages. The tests of the plan's first job always run. */
   readonly tests?: readonly string[] | undefined;

@@ -28,7 +28,7 @@ export interface Suite {
   readonly protocolSpecifier: string | null;
   /** The values of `--set`. */
   readonly sets: readonly string[];
-  /** A hash of the scenario's data and the protocol's file. Distinguishes suites of the same name. */
+  /** A hash of the scenario's data and the protocol's name or path. Distinguishes suites of the same name. */
   readonly inputHash: string;
   /** The coverage points that the scenario expects some seed to reach. */
   readonly sometimes: readonly string[];
@@ -36,7 +36,7 @@ export interface Suite {
   readonly reachable: readonly string[];
   readonly to: Guarantees['to'];
   readonly hasChaos: boolean;
-  /** Set if its findings are compared with a base. */
+  /** Set if the suite's findings are compared with the base version (`--base`). */
   readonly hasBase?: true;
   readonly known: readonly KnownFinding[];
   readonly hasPrograms: boolean;
@@ -89,7 +89,7 @@ export interface RunRecord extends JobId {
 
 /** A run without a result, because its worker died or it ran out of wall time. */
 export interface RunWithoutResult extends JobId, RunIdentity {
-  /** Such as `out of memory, with 512 MB of heap`. */
+  /** Such as `out of memory`. */
   readonly why: string;
   /** The last lines that its programs printed. */
   readonly output?: Stuck['output'];
@@ -181,7 +181,7 @@ export interface ExplorationResults {
   readonly plans: readonly PlanResults[];
   /** Undefined unless these are the results of a single shard. */
   readonly shard: Shard | undefined;
-  /** In order of suite and seed index. */
+  /** Sorted by suite and job. */
   readonly runs: readonly RunRecord[];
   /** Runs whose worker died or that reached `--timeout`. If there are any, the search cannot pass. */
   readonly runsWithoutResult: readonly RunWithoutResult[];
@@ -189,7 +189,7 @@ export interface ExplorationResults {
   readonly runsCutOff: readonly RunWithoutResult[];
   /** The number of jobs that `--seeds` requested but that did not start because the `--for` budget ran out. */
   readonly runsNotStarted: number;
-  /** The failures that have files, in order of suite and seed index. */
+  /** The failures that have files, sorted by suite and job. */
   readonly recorded: readonly RecordedFailure[];
   readonly errors: readonly ScenarioError[];
   /** The indexes of the suites that were aborted by one of the `errors`. */

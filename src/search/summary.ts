@@ -114,8 +114,8 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
 }
 
 /**
- * With `--test`, only the selected smoke tests are required. The tests of the first run are required too, so that a
- * search cannot pass without running any test.
+ * With `--test`, only the selected smoke tests are required. The tests of job 1, which follows the profiling job, are
+ * then required too, so that a search cannot pass without running any selected test.
  */
 function smokeFactsOf({ entries, outcomes, selection, smokeBeyondLimits }: PlanResults): SmokeFacts {
   const required = entries.filter(({ stage, job }) => stage === 'smoke' || (selection !== undefined && job === 1));

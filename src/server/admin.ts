@@ -71,8 +71,8 @@ function isOwnHost(header: string | undefined, { admin, address }: Server): bool
 }
 
 /**
- * A replica must reach a majority of its own shard, and a gateway a majority of every shard. All replicas count as
- * voters, even spare ones, because only the protocol knows the current voters.
+ * A replica must reach a majority of its own shard, and a gateway a majority of every shard. The size of a majority
+ * ignores spare replicas. But a reachable spare counts toward it, because only the protocol knows the current voters.
  */
 function reachesMajorities({ servers, topology }: Cluster, self: Server, unreachable: readonly string[]): boolean {
   const replicas = servers.map(({ spec }) => spec).filter(({ role }) => role === 'replica');

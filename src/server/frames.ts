@@ -13,7 +13,7 @@ export class FrameReader {
     this.maxBytes = maxBytes;
   }
 
-  /** Calls `onFrame` for each complete payload. Returns an error message if the stream is corrupt. Never throws. */
+  /** Calls `onFrame` for each complete payload. For a corrupt stream, returns an error message instead of throwing. */
   push(chunk: Buffer, onFrame: (payload: Uint8Array) => void): string | undefined {
     this.#chunks.push(chunk);
     this.#length += chunk.length;

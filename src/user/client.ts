@@ -13,9 +13,9 @@ import { hasMethod, isList, reportOfList, reportOfMessage } from './validation.t
 const disconnectedText = 'the client is disconnected';
 const defaultTimeoutMs = 5000;
 /**
- * The bounds of the delay before a reconnect. The delay doubles after each connection. It returns to the minimum when
- * the service answers, or when a connection lasts for `maxDelayMs`. Jitter makes each wait up to twice as long, so that
- * many users do not reconnect at the same time.
+ * The bounds of the wait before a reconnect. The delay doubles after each connection attempt, up to half of
+ * `maxDelayMs`. It returns to the minimum when the service answers, or when a connection lasts for `maxDelayMs`. Jitter
+ * makes each wait up to twice as long as the delay, so that many users do not reconnect at the same time.
  */
 const minDelayMs = 200;
 const maxDelayMs = 3200;
@@ -159,7 +159,7 @@ export class Client<Connection, Cursor> {
     return connection;
   }
 
-  /** Subscribes to tutti's requests, once. tutti takes the first subscription as the sign of a successful login. */
+  /** Listens for tutti's requests, once. tutti takes the user's first `listens` report as the sign of a login. */
   #listen(): void {
     if (this.#isListening) return;
     this.#isListening = true;

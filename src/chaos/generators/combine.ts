@@ -27,7 +27,7 @@ export interface Test {
    * with two faults.
    */
   readonly row: string;
-  /** The program that the test targets, which is its column in the result table. Undefined if it targets several. */
+  /** The test's target program, and its column in the result table. Undefined if it targets none or several. */
   readonly program: string | undefined;
   readonly generators: readonly PlanGenerator[];
   /** Whether the test repeats another test on a different instance of the same program. */

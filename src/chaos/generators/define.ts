@@ -3,7 +3,7 @@
  * - traffic without faults;
  * - one fault, either lasting (a condition) or one-time (an event), at an injection point such as "when idle";
  * - a condition and an event that overlap.
- * No generator is specific to a product or a known bug, or depends on another generator.
+ * No generator is specific to a product or a known bug.
  */
 import type { FaultClass } from '../../scenario/index.ts';
 import type { Parameters } from '../parameters.ts';

@@ -51,7 +51,8 @@ function connections(links: readonly Subject[], system: System): readonly Subjec
 
 /**
  * Forces failovers by partitioning each instance in turn, so that each may become the leader. It avoids restarts,
- * because a restart would hide a hung process.
+ * because a restart would hide a hung process. Does nothing unless the program is replicated and network faults are
+ * allowed.
  */
 export function forceFailovers(context: Context, program: string | undefined): void {
   const { script, system, parameters } = context;
@@ -72,7 +73,7 @@ export function failoversUs(context: Context, program: string | undefined): numb
 
 /**
  * Returns the groups of servers to kill permanently, according to `model.lost`. Each group is as large as the model
- * allows, and each candidate server is the first member of one group.
+ * allows, except that `lost: minority` gives groups of one replica. Each candidate server is first in one group.
  */
 function losses(system: System): readonly Subject[] {
   const all = lossLimitsOf(system).flatMap(({ count, nodes }) => {
@@ -200,8 +201,8 @@ const kicks = defineEvent({
 });
 
 /**
- * Makes the page send a message after it has reloaded. The page must resume with its previous read position and message
- * counter.
+ * Makes the page send a message after a tab fault, such as a reload. The page must resume with its previous read
+ * position and message counter.
  */
 function talkAfterwards({ script, system, parameters }: Context, { nodes }: Subject): void {
   script.wait(parameters.outageUs);

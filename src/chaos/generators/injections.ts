@@ -51,7 +51,7 @@ export const reconnectPatienceUs = 5_000_000;
  */
 export const blockedPatienceUs = 35_000_000;
 
-/** Makes the script wait until the fault has ended and the affected nodes have reconnected. */
+/** Makes the script wait until the fault has ended and, unless it hits a link, the affected nodes have reconnected. */
 export function awaitReturn({ script }: Context, { subject }: Injection): void {
   const nodes = subject.peer === undefined ? subject.nodes : [];
   if (nodes.length > 0) script.until({ reconnected: nodes }, reconnectPatienceUs);

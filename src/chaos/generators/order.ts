@@ -79,7 +79,7 @@ function placeOf(cause: Cause): number {
 }
 
 /**
- * Whether a test kind gets a variant in which messages are edited and deleted. Two groups do not:
+ * Whether a kind with at most one fault gets a variant in which messages are edited and deleted. Two groups do not:
  * - tests of requests such as a leave or a kick, because those may remove the sender from its room;
  * - the test with similar room names, because each room would need its own messages to edit.
  */

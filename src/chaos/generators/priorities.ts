@@ -20,7 +20,7 @@ export interface Priority {
   /**
    * Selects which tests of this kind are smoke tests:
    * - a number N: the first N tests;
-   * - `all`: every test;
+   * - `all`: every test, except repeats on another instance of a program (`isRepeat`);
    * - `each-program`: the first test for each program;
    * - `basic-steps`: the tests whose fault is triggered by a program's most important sends and disk calls
    *   (`Step.isBasic`).

@@ -64,8 +64,8 @@ function leaderOf(instances: readonly string[]): Trigger {
 }
 
 /**
- * Returns the first few instances of each server program as fault targets. A replicated program also gets a target for
- * its current leader, labelled with the program's name.
+ * Returns the first few instances of each server program as fault targets. A replicated program that syncs files while
+ * it handles messages also gets a target for its current leader, labelled with the program's name.
  */
 export function servers(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
   return programsOf([...system.servers, ...system.peers].filter(applies)).flatMap((instances) => {
@@ -106,7 +106,7 @@ export function mostServers({ servers, peers, failures }: System): readonly Subj
   });
 }
 
-/** The servers that no client talks to. */
+/** Returns one target for the servers whose program no client talks to, if there are at least two such servers. */
 export function backEnds(system: System): readonly Subject[] {
   const clients = system.profile.nodes.filter(({ isClient }) => isClient);
   const isFront = ({ program }: ProfiledNode) =>
@@ -144,7 +144,7 @@ export function clients(system: System, applies: (node: ProfiledNode) => boolean
   return victimsOf(system, applies).map(clientSubject);
 }
 
-/** Targets the last client of each program. If the program has three clients, that client only receives. */
+/** Targets the last of each program's `victimsOf`. If the program has three clients, that client only receives. */
 export function oneClient(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
   return victimsOf(system, applies).map((nodes) => clientSubject(nodes.slice(-1)));
 }

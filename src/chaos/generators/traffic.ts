@@ -151,8 +151,8 @@ export const traffic = [
     seededBug: 'a message that arrives while the server closes an idle connection is lost',
     variants: (system) => affordableTimers(system).map((timerUs) => ({ label: formatDuration(timerUs), timerUs })),
     write({ script, system: { oneSender } }, { timerUs }) {
-      // Vary the pause between messages slightly around `timerUs`, because the system may start its timer at any stage
-      // of a message's delivery.
+      // Pause for `timerUs` plus up to about one round trip, because the system may start its timer at any stage of a
+      // message's delivery.
       for (let eighths = 0; eighths <= 9; eighths++) {
         script.send(oneSender);
         script.wait(timerUs);

@@ -15,7 +15,7 @@ export interface Outage {
   readonly clients: Outage['target'];
   /** The duration, as scenario files write it. */
   readonly length: string;
-  /** The duration of a timer of the system, such as a heartbeat or a timeout. */
+  /** A random guess at the duration of one of the protocol's timers, such as a heartbeat or a timeout. */
   readonly timerUs: number;
   readonly maxStepUs: number;
 }

@@ -1,6 +1,6 @@
 /**
- * Measures the timing of a protocol in a short profiling run: a few broadcasts, one that a replica misses, and one crash
- * of a server. `chaos` scales all times by the result, so it needs no knowledge of the protocol.
+ * Measures the timing of a protocol in a short profiling run: a few broadcasts, one that a replica misses, and one
+ * crash of a server. `chaos` scales all times by the result, so it needs no knowledge of the protocol.
  */
 import { defined } from '../../base/assert.ts';
 import type { MessageId, NodeId, Role } from '../../contract/index.ts';

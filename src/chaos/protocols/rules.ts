@@ -329,7 +329,7 @@ export class RuleGenerator {
   #cut(target: string): ScenarioFragment {
     if (this.#aimsAtPeers) return this.#cutAmongPeers(target);
     const replicated = this.#isReplicated ? 1 : 0;
-    // These partitions keep a replica connected to its clients.
+    // The partitions below that name `replica` cut it off only from other replicas, so its clients still reach it.
     const replica = ['it', 'replica', 'minority'].includes(target) ? target : 'leader';
     return this.#random.weighted<ScenarioFragment>([
       [4, { split: 'nodes' }],

@@ -73,7 +73,7 @@ export class ClusterStatus {
     return this.#cluster.quorums.isQuorum(replicas, this.#voterSetsOfLogs(shard));
   }
 
-  /** Returns the voter sets at the end of the shard's most up-to-date log, or all replicas if no disk shows them. */
+  /** Returns the voter sets at the end of the shard's most up-to-date log, or the initial voters without any log. */
   voterSetsOf(shard: number): readonly (readonly NodeId[])[] {
     const [first, ...others] = this.#logsOf(shard);
     if (first === undefined) return this.#initialVoterSets(shard);

@@ -129,6 +129,7 @@ class Available implements Property {
     const { cluster, nameOf } = this.#context;
     // Joins and leaves need no answer if the room is closed or was never created, because no invariant requires an
     // operator command to create a room. Broadcasts always need an answer: a closed room must reject them.
+    // Without the `persisted` guarantee, joins and leaves also need no answer once a replica has crashed.
     const isOpen = (room: RoomId) => cluster.log(room).exists && !cluster.log(room).isClosed;
     const isServed = (room: RoomId) => isOpen(room) && !cluster.mayHaveForgotten;
     for (const [messageId, { kind, client, room }] of this.#open) {

@@ -144,7 +144,7 @@ export class Anomalies {
       const cause = this.#causeOf(anomaly);
       if (cause === undefined) return violation;
       const { key, kind, nodes } = defined(violations.get(cause), 'the cause');
-      // A lost message affects all clients. Any other violation is only certain to be the cause at the same client.
+      // A lost message or update affects all clients. Any other violation is a certain cause only at the same client.
       const isCertain = kind === 'lost' || kind === 'lost-update' || nodes[0] === violation.nodes[0];
       return { ...violation, causedBy: { key, isCertain } };
     });

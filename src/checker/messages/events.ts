@@ -36,7 +36,7 @@ export type HistoryFact =
    * event refers to.
    */
   | { readonly type: 'removing'; readonly node: NodeId; readonly room: RoomId; readonly change: MessageId }
-  /** `peer` is another device of the client's user. Both have had time to catch up, so their states must be equal now. */
+  /** `peer` is another device of the client's user. Both have had time to catch up, so their states must be equal. */
   | { readonly type: 'compared'; readonly node: NodeId; readonly room: RoomId; readonly peer: NodeId }
   | { readonly type: 'outcome'; readonly message: MessageId; readonly outcome: Outcome }
   /** A replica appends the message to the room's log. Exactly the clients that are members now must receive it. */

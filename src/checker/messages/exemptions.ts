@@ -183,7 +183,7 @@ const rows = {
     remedy: 'state `workload.size`',
     applies: followsFromSize,
   },
-  // 1. c2 subscribes. 2. m1 is acknowledged to c1. 3. No fault happens, but c2's connection ends instead of bringing m1.
+  // 1. c2 subscribes. 2. m1 is acknowledged to c1. 3. No fault happens, but c2's connection ends before m1 arrives.
   'connection-ended': {
     state: 'undecided',
     text: 'the subscription ended without a fault while the message was in flight',
@@ -220,9 +220,9 @@ const rows = {
   },
 
   // The next two exemptions replace one of those above if it is uncertain whether the fault that explains the loss
-  // should count. In this one, the "fault" is a program exit that tutti did not cause:
-  // 1. m1 is acknowledged to c1, and not persisted. 2. No fault happens, but a server exits. 3. c2 never gets m1.
+  // should count.
 
+  // The "fault" is a program exit that no injected fault explains:
   // 1. m1 is acknowledged to c1, and not persisted. 2. No fault happens, but a server exits. 3. c2 never gets m1.
   'own-exit': { state: 'undecided', text: 'a program exited without a fault', remedy: 'keep it running' },
   // Without timestamps, it is unknown whether a fault was recent enough to explain a loss:
@@ -379,9 +379,9 @@ function isReceiverRetrying(miss: Miss, facts: Facts): boolean {
 }
 
 /**
- * Whether the message may be missing because another, oversized message broke the receiver's subscription. The
- * oversized message must have been sent during the subscription, and never delivered. The subscription must have ended
- * before the delivery deadlines of both messages.
+ * Whether the message may be missing because an oversized message (this one or another) broke the receiver's
+ * subscription. The oversized message must have been sent during the subscription, and never delivered to this
+ * receiver. The subscription must have ended before the delivery deadlines of both messages.
  */
 function isReaderDropped(miss: Miss, facts: Facts): boolean {
   const isMissing = (large: MessageRecord) => miss.receivers.every(({ deliveries }) => !deliveries.has(large));
@@ -490,9 +490,9 @@ function findSubscriptionFault(miss: Miss, facts: Facts): Fault | undefined {
 }
 
 /**
- * Under `to: connected`, finds a fault that justifies the missing message. If the client reports its subscriptions, only
- * a server fault or a fault that ended the subscription counts. If it does not, any fault that can lose the message
- * counts.
+ * Under `to: connected`, finds a fault that justifies the missing message. If the client reports its subscriptions,
+ * only a server fault or a fault that ended the subscription counts. If it does not, any fault that can lose the
+ * message counts.
  */
 function findBrokenConnection(miss: Miss, facts: Facts): Fault | undefined {
   const deadlineUs = deadlineOf(miss, facts);

@@ -76,7 +76,10 @@ export class FaultLog {
     this.#clockSteps = new ClockSteps(this.contacts);
   }
 
-  /** The time at which the last fault ended, ignoring instantaneous faults. `never` while a fault is active. */
+  /**
+   * The time at which the last fault ended, or `never` while a fault is active. Program exits and instantaneous faults
+   * do not count.
+   */
   get faultFreeSinceUs(): number {
     return this.#activeCount > 0 ? never : this.#latestEndUs;
   }
@@ -273,7 +276,7 @@ export class FaultLog {
   /**
    * Whether the message is still undelivered at `untilUs` although the system has had enough time to recover. Faults
    * extend that time, and so do deliveries of messages queued ahead of this one. Finding those deliveries is expensive,
-   * so the first call considers only faults.
+   * so they are looked for only if the faults alone do not explain the delay.
    */
   isOverdue(path: Path, fromUs: number | undefined, untilUs: number | undefined): boolean {
     return (

@@ -1,4 +1,4 @@
-/** Tracks whether a history has tested persistence: whether it shows that servers or peers kept a message through a crash. */
+/** Tracks whether a history has tested persistence, by showing that servers or peers kept a message through a crash. */
 import { defined } from '../../base/assert.ts';
 import type { Guarantees, NodeId, RoomId } from '../../contract/index.ts';
 import type { Clients } from './clients.ts';
@@ -41,6 +41,7 @@ export class PersistenceEvidence {
   delivered(message: MessageRecord, receiver: Receiver, seq: number): void {
     if (this.#clients.peers.size > 0) this.#isTestedAtPeers ||= this.#hasOutlivedAllPeers(message);
     // Only an acknowledged message proves persistence, because the sender may have resent any other after the crash.
+    // If the history has no acknowledgements at all, a delivery counts instead.
     const storedSeq = this.hasAcknowledgements ? message.acknowledgedSeq : message.committedSeq;
     if (this.#isTested || storedSeq > this.#lastCrashSeq) return;
     for (const crash of this.#faults.crashes) {

@@ -107,7 +107,10 @@ export class MessageRecord {
   firstReplica: NodeId | undefined;
   /** The event at which the run stopped waiting for the message. No later fault justifies its loss. */
   declaredLostSeq: number;
-  /** Whether a read has returned the message. That proves that the system has it, whatever outcome its sender got. */
+  /**
+   * Whether a read has returned the message before the final crash of all servers. That proves that the system has it,
+   * whatever outcome its sender got. Always false for a probe message.
+   */
   wasRead = false;
   /** The first client that received the message. The sender's local echo does not count. */
   firstReceiver: NodeId | undefined;
@@ -198,7 +201,10 @@ export interface Interval {
 }
 
 export interface Subscription extends Interval {
-  /** Whether the client ended the subscription itself: it restarted, or reconnected to join or leave some room. */
+  /**
+   * Whether the client ended the subscription itself: it restarted, left this room, or reconnected to join or leave
+   * some room.
+   */
   isEndedByClient?: boolean;
 }
 
@@ -289,7 +295,7 @@ export class Room {
   readonly messages: MessageRecord[] = [];
   /** Invariant: sorted by `appliedSeq`. */
   readonly applied: MessageRecord[] = [];
-  /** Messages in the order in which any node first applied or delivered them. No finding depends on this order. */
+  /** Messages in the order in which any node first applied or delivered them. Clients need not follow this order. */
   readonly order: MessageRecord[] = [];
   /** The messages with an edit or a deletion, in the order in which they were first changed. */
   readonly changed: MessageRecord[] = [];

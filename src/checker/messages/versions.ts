@@ -230,8 +230,8 @@ export class VersionCheck {
 
   /**
    * Returns a lookup for the version of each message that the receiver displays at the end of the history. Returns
-   * undefined if the receiver is not a member. If a message's deletion was requested and the message is absent from the
-   * displayed range, its version is the deletion.
+   * undefined if the receiver is not a member, or reports no list. If a message's deletion was requested and the
+   * message is absent from the displayed range, its version is the deletion.
    */
   #sightingsOf(room: Room, receiver: Receiver): ((message: MessageRecord) => Version | undefined) | undefined {
     const list = this.#lists.find(room, receiver.node);

@@ -75,8 +75,8 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
     const kept = isInRegressionFolder(file)
       ? file
       : join(folder, availableFileName(folder, basename(file).replace(/(\.json)?$/, '.json'), regression));
-    // Do not mark this path as tutti's output, as is done for `failures`: a regression file is part of the project's
-    // source.
+    // Unlike the files in `failures`, a regression file is part of the project's source. So do not mark its path as
+    // tutti's output.
     createFolder(dirname(kept));
     writeAtomically(kept, [failureText(regression)]);
     next = `kept as ${kept}: commit it; it runs with ${commandLine({ command: 'explore', file: scenarioFile ?? 'scenarios' })}`;

@@ -76,7 +76,7 @@ function openSetup(given: string, request: PlayRequest): { prepared: PreparedSce
 
 /**
  * Opens the run that an argument `SCENARIO:SEED` names. `openRun` is not used, for two reasons:
- * - It would start the scenario's programs to generate the run.
+ * - For a scenario with programs and `chaos`, it would start the programs before `requireProtocol` can reject them.
  * - It would stop at the first finding, even where `tutti run` continues.
  */
 function openSeed(given: string, request: PlayRequest) {

@@ -123,7 +123,7 @@ function reportUnchanged(file: string, { json }: ShrinkRequest, terminal: Termin
 
 interface ShrinkContext {
   readonly runs: number | undefined;
-  /** The file that is overwritten each time a smaller failure is found. */
+  /** The file for the result. During shrinking, it is overwritten with each intermediate result that is saved. */
   readonly target: string;
   readonly interrupts: InterruptibleRuns;
   readonly terminal: Terminal;
@@ -131,7 +131,7 @@ interface ShrinkContext {
 
 /**
  * Returns the smallest failure found. Returns undefined if the run no longer fails, or if an interrupt comes before the
- * first reduction.
+ * first intermediate result is saved.
  */
 function shrinkUntilInterrupted(
   { file, failure, prepared }: PreparedFailure,

@@ -27,8 +27,8 @@ export function isStorePort(port: number | undefined): boolean {
 
 /**
  * Returns the likely HTTP ports of a service, best first. `sourcesOf` lists the places that may name a port, and the
- * first place that names any is used. Ports that a second place also names rank higher. A TLS port ranks last, because
- * the client would need the certificate and its domain.
+ * first place that names any is used. Ports that a second place also names rank higher. TLS ports are returned only if
+ * no place names a plain port, because the client would need the certificate and its domain.
  */
 export function httpPortsOf(service: ComposeService): readonly number[] {
   // A port that is also published for UDP carries audio, video or DNS. The exception is 443, for HTTP/3.

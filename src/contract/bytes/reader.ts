@@ -4,7 +4,7 @@ import { copyOf, newBytes } from './slab.ts';
 import { utf8Text } from './text.ts';
 
 /**
- * A cursor over bytes. Never throws: a read past the end, invalid UTF-8 or a number above 2^53 sets `failed`.
+ * A cursor over bytes. Never throws: a read past the end, invalid UTF-8 or a number of 2^53 or more sets `failed`.
  * From then on all numbers are 0, and all texts and bytes are empty.
  *
  * @example

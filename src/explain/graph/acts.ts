@@ -11,7 +11,7 @@ import type { HopGraph } from './hop-graph.ts';
 export interface Act {
   readonly index: number;
   readonly text: string;
-  /** The text with numbers, random ids and message texts masked, so that similar acts can be compared. */
+  /** A key for comparing similar acts: the text with numbers and ids masked, or for a packet, the packet's kind. */
   readonly pattern: string;
 }
 
@@ -49,7 +49,10 @@ export function actsIn(graph: HopGraph, transfer: Transfer): readonly Act[] {
 }
 
 export interface Reaction {
-  /** The receiver's response to a transfer: its next write on the same connection, or its next packet to the sender. */
+  /**
+   * The receiver's response to a transfer: its next write on the same connection, or its next packet to the sender.
+   * Heartbeats and transfers about other messages are skipped.
+   */
   readonly answer: Transfer | undefined;
   readonly output: readonly Act[];
 }

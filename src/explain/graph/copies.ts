@@ -19,7 +19,7 @@ export interface Copy {
   /** The first sync that covers the write. It may have failed. */
   syncIndex?: number;
   readonly renames: number[];
-  /** The trace index of the first power loss that damaged this file but left this copy intact. */
+  /** The first `data-loss` entry that damaged this file but left this copy intact. */
   damageIndex?: number;
   /** The trace entry that destroyed this copy. If the write itself failed, this equals `writeIndex`. */
   endIndex?: number;

@@ -89,8 +89,8 @@ function overlaps(spans: readonly Span[], from: number, to = from): boolean {
 }
 
 /**
- * Returns the candidate events that are nearest in time to the events of the affected message, at most one of each
- * kind. Candidates outside the `suspect` periods are ignored.
+ * Returns up to `maxPerRule` candidate events that are nearest in time to the events of the affected message, at most
+ * one of each kind. Candidates outside the `suspect` periods are ignored.
  */
 function nearest<Item extends { readonly index: number; readonly endIndex?: number | undefined }>(
   { graph, anchors, suspect }: Context,
@@ -218,7 +218,8 @@ function startupEndOf({ entries }: HopGraph): number {
 
 /**
  * Selects unusual log lines and commands of the nodes that handled the message (rule 4). Unusual means that they occur
- * neither earlier in the run, nor while another message is delivered normally.
+ * neither earlier in the run, nor while another message is delivered normally. Also selects log lines that name the
+ * message.
  */
 export function unusualLines(context: Context): readonly Line[] {
   const { graph, nodes, healthy, path } = context;

@@ -86,8 +86,8 @@ function endTestOf(fault: TraceEntry): ((entry: TraceEntry) => boolean) | undefi
     return orHealed(
       (entry) => isAtNode(entry, 'boot') || (isAtNode(entry, 'resume', 'slowdown-end') && entry.name === name),
     );
-  // A browser tab has one fault at a time, so the tab's next trace entry ends this fault. The trace also has such an
-  // entry when the fault-injection phase ends.
+  // A page has one tab fault at a time, so the node's next `tab` or `boot` entry ends this fault. `heal` needs no test
+  // here, because it records a `tab` entry for each fault that it ends.
   if (what === 'tab' && name !== 'reload') return (entry) => entry !== fault && isAtNode(entry, 'boot', 'tab');
   if (what === 'disk-fault' && (name === 'stall' || name === 'full'))
     return orHealed((entry) => entry.node === node && entry.name === `${name}-end`);

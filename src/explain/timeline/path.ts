@@ -47,8 +47,8 @@ export function pathLines(subject: MessageSubject, title: Title): readonly Line[
 }
 
 /**
- * Returns the next fault at the node after the message's last hop. It may come much later, because a node can hold one
- * message while others get through.
+ * Returns the first fault that hits the title's node after the message's last hop. The fault may come much later,
+ * because a node can hold one message while others get through.
  */
 function nextFaultOf({ graph, endIndex }: Subject, { node, hops: [hop] }: Title): number | undefined {
   const later = graph.indicesOf(graph.processOf(node), hop?.index ?? endIndex, endIndex);
@@ -72,8 +72,9 @@ export function hopLines(graph: HopGraph, path: MessagePath, last: Transfer): re
 }
 
 /**
- * Returns lines for the node's first copy of the message on disk, and for its last copy if all are gone. Later copies,
- * such as those in snapshots, explain nothing.
+ * Returns lines for the node's first copy of the message on disk, and for its last copy if all are gone or the finding
+ * is a duplicate. Other copies, such as those in snapshots, explain nothing. Also returns lines for the erasure of a
+ * copy from the disk or from the node's state.
  */
 function storageLines(subject: MessageSubject, node: NodeId, hasDetails: boolean): readonly Line[] {
   const { graph, path, endIndex } = subject;

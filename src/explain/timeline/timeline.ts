@@ -73,8 +73,8 @@ function failureLines({ graph, finding, path, target }: Subject, violatingIndex:
 }
 
 /**
- * Returns each node's first exit that no signal caused. The first exit matters, because the cause of a crash loop
- * precedes it.
+ * Of the exits in `lines` that no signal caused, returns each node's first one. The first exit matters, because the
+ * cause of a crash loop precedes it.
  */
 function firstExitsIn(graph: HopGraph, lines: readonly Line[]): readonly number[] {
   const isSignalled = (index: number) => {

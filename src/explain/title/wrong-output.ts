@@ -1,4 +1,7 @@
-/** Walks upstream from a client, to the first node whose output has a duplicate, a wrong order, an altered text or a delay. */
+/**
+ * Walks upstream from a client, to the first node whose output has a duplicate, a wrong order, an altered text or a
+ * delay.
+ */
 import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
 import type { Message, NodeId } from '../../contract/index.ts';
 import { writesOf } from '../graph/acts.ts';

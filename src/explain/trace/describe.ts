@@ -34,7 +34,7 @@ const linkPhrases = {
   grey: 'links are slow and lossy',
 };
 
-/** Describes one trace entry, without its time. `other` is the node at the other end of a packet. */
+/** Describes one trace entry, without its time. */
 export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
   const node = nameOf(entry.node);
   const other = nameOf(entry.other);

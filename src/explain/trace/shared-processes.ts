@@ -4,8 +4,9 @@
  * other client.
  *
  * A connection belongs to a user if that user reports something during an event in which the process read only that
- * connection. Other connections, such as pooled ones, stay with the process, and so do the machine's faults. The
- * process gets the negated machine id, because the machine id itself also identifies the machine's first user.
+ * connection, and no other user ever does. Other connections, such as pooled ones, stay with the process, and so do the
+ * machine's faults. The process gets the negated machine id, because the machine id itself also identifies the
+ * machine's first user.
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';

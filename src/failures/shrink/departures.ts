@@ -1,7 +1,7 @@
 /**
  * Finds out when each message left its client. A client with a send queue transmits a message long after it was asked
- * to. If shrinking removes the messages ahead of it, the message leaves earlier and misses its race with another message
- * or a fault.
+ * to. If shrinking removes the messages ahead of it, the message leaves earlier and misses its race with another
+ * message or a fault.
  */
 
 import { getOrCreate } from '../../base/maps.ts';

@@ -15,7 +15,7 @@ import type { Candidate, FailingRun, Trials } from './trials.ts';
 /** A pass ends after this many trials in a row that remove nothing. */
 const maxMisses = 30;
 
-/** After every this many consecutive trials that remove nothing, the shrinker tries a new seed. */
+/** The pass `removeElements` tries a new seed each time that this many more trials in a row have removed nothing. */
 const missesPerSeed = 2;
 
 /** The final passes take about one trial per element, so they run only if at most this many elements are left. */

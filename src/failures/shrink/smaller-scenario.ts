@@ -36,8 +36,9 @@ function edit(name: string, prior: number, change: (draft: Draft) => Partial<Dra
 }
 
 /**
- * Proposes edits that remove the clients and rooms that neither the operations nor the finding use. A remaining client
- * is never removed from a room, because a client program subscribes regardless of the topology.
+ * Proposes edits that remove the clients after the last one with an operation, and the rooms that neither an operation
+ * nor the finding names. A remaining client is never removed from a room, because a client program subscribes
+ * regardless of the topology.
  */
 function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violation, details }: FailingRun) {
   const { rooms, clients } = prepared.scenario.topology;

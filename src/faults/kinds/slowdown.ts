@@ -41,7 +41,7 @@ export const slowdownFaults = [
     summary:
       'A client that uses defineClient receives messages, but delays reporting and acknowledging them. The rest of the client keeps running.',
     category: 'client',
-    // Generated tests use this fault only just before crashing the client, so it belongs to the class `crashes`.
+    // The same class as the condition `holds-a-message`, through which generated tests use this fault.
     chaosClass: 'crashes',
     scenario: 'slow-job',
     needsTraffic: true,

@@ -68,7 +68,10 @@ interface StateField {
 
 /** A fault with a duration. */
 export interface Span {
-  /** `slow`: the node is paused, slowed down or offline, or its disk is stalled or full. */
+  /**
+   * `slow`: the node is paused, slowed down or offline, its disk is stalled or full, its tab is hidden, or its browser
+   * has quit.
+   */
   readonly kind: 'down' | 'slow' | 'link';
   /** The affected nodes. For a link fault between two groups of nodes, this is the smaller group. */
   readonly nodes: readonly number[];

@@ -36,8 +36,8 @@ export class Narrator {
   }
 
   /**
-   * Whether a trace entry gets a row. A TCP segment gets one only where it arrives or is lost. States get none, because
-   * they have their own pane.
+   * Whether a trace entry gets a row. The `send` of a TCP segment gets none, because the socket write is the arrow.
+   * States get none, because they have their own pane.
    */
   hasRow(index: number): boolean {
     const { what } = itemAt(this.#graph.entries, index);

@@ -55,9 +55,9 @@ function timeOfDamage({ check, kind, atUs }: Violation, message: Readonly<Messag
 }
 
 /**
- * Returns the time of the end-of-run crash of all servers, or the current time if there was none. Room members receive
- * nothing after that crash. So a later violation at a member is only an old timeout that expired, and was not caused by
- * the crash.
+ * Returns the time of the crash of all servers that precedes the last history read, or the current time if there was
+ * none. Room members receive nothing after that crash. So a later violation at a member is only an old timeout that
+ * expired, and was not caused by the crash.
  */
 function membersEndUs({ checker, simulator }: Execution): number {
   const { finalCrashSeq } = checker.messages.faults;

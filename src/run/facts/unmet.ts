@@ -54,8 +54,8 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
     const counts = { found: runCounts.rejected, wanted: rejectedAtMost };
     unmet.push({ kind: 'rejected', name: 'rejected', ...counts, ofPpm: allRunsPpm });
   }
-  // A randomly generated scenario uses only some of the faults and features. So the coverage requirements below need to
-  // be met by only one run of the batch, and not by every run.
+  // A scenario that `chaos` generated uses only some of the faults and features. So the coverage requirements below
+  // need to be met by only one run of the batch, and not by every run.
   const sometimesPpm = scenario.isDrawn ? anyRunPpm : allRunsPpm;
   for (const kind of runCounts.requestedChanges)
     require('change', kind, runCounts.acknowledgedChanges[kind], 1, sometimesPpm);

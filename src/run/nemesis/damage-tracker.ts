@@ -107,8 +107,9 @@ export class DamageTracker implements Property {
   }
 
   /**
-   * A permanently removed replica counts as lost, because a later reconfiguration may need it for a majority. It does
-   * not count if its removal alone leaves the voters without a majority: such a run is reported as stuck.
+   * With `lost: minority`, a permanently removed replica counts as lost, because a later reconfiguration may need it
+   * for a majority. It does not count if its removal leaves the voters without a majority: such a run is reported as
+   * stuck.
    */
   retired(node: NodeId): void {
     const shard = this.#shardOf(node);

@@ -133,8 +133,8 @@ export class Nemesis {
   }
 
   /**
-   * Schedules the first fault of every rule outside tests. Call it once. The times of rules and of `scheduledFaults` count from
-   * `workloadStartUs`.
+   * Schedules the first fault of every rule outside tests. Call it once. The times of rules and of `scheduledFaults`
+   * count from `workloadStartUs`.
    */
   start(workloadStartUs = 0): void {
     this.#workloadStartUs = workloadStartUs;
@@ -284,7 +284,7 @@ export class Nemesis {
   }
 
   /**
-   * Injects a fault whose trigger event has just occurred. The exact point depends on what is running:
+   * Injects a fault whose trigger event has just occurred. Without a delay, the exact point depends on what is running:
    * - If no event handler is running, the fault is injected at once, before the process handles the event.
    * - If the fault kills the process whose handler is running, it is injected before the next send or disk call.
    * - Otherwise, the fault is injected when the handler has returned.

@@ -17,7 +17,10 @@ import {
 import type { Probes } from './probes.ts';
 import { briefDrainUs } from './stalled-messages.ts';
 
-/** A wait without progress is abandoned only after it has taken both this much virtual time and this many events. */
+/**
+ * A wait without progress is abandoned once it has taken both this much virtual time and this many events, or at the
+ * latest after `heal.within`.
+ */
 const patience = { us: 10_000_000, events: 4_000 };
 
 /**

@@ -4,7 +4,7 @@
  *
  * 1. Programs start and become ready.
  * 2. Each pending message arrives, is skipped by its receiver, or times out. No new message is sent meanwhile, because
- *    new traffic could release a stalled message.
+ *    new traffic could release a stalled message. `mayProbeEarly` and `skipsDrain` can cut this step short.
  * 3. Probe messages get through. Each further round of probes first waits for the earlier ones, as in step 2.
  * 4. All deliveries and answers that are still expected arrive.
  */
@@ -139,8 +139,8 @@ function hasDrained(options: RecoveryOptions, rules: RecoveryRules): boolean {
 function skipsDrain({ simulator, checker, nemesis, replicas, maxVirtualUs, stall }: RecoveryOptions): boolean {
   // Reserve the last tenth of the virtual time limit for the probe messages.
   if (simulator.nowUs * 10 > maxVirtualUs * 9 || replicas?.damage.isExceeded) return true;
-  // If clients report their connections, a separate deadline already catches stalled messages. So the first probe
-  // messages need not wait for pending messages to arrive, which saves seconds in a large room.
+  // If clients report their connections, a separate deadline already catches stalled messages. So after all faults have
+  // ended, the first probes need not wait for pending messages, which saves seconds in a large room.
   return nemesis.isFrozen && stall.probes === undefined && checker.history.reportsConnections;
 }
 

@@ -10,8 +10,8 @@ import type { RecoveryContext } from './context.ts';
 import type { FinalRead } from './final-read.ts';
 
 /**
- * How long the client keeps waiting after the last new message. `duplicatesWaitUs` applies if it has the whole history.
- * `gapsWaitUs` applies if it has no message at all, or lacks only older ones.
+ * How long the client keeps waiting after the last new message. `duplicatesWaitUs` applies if it has the whole history
+ * and does not handle `read`. `gapsWaitUs` applies if messages are missing, unless `Patience` allows a longer wait.
  */
 const duplicatesWaitUs = 2_000_000;
 const gapsWaitUs = 30_000_000;

@@ -14,7 +14,7 @@ const minPollIntervalUs = 100_000;
 const eventsDivisor = 10;
 const minEvents = 2_000;
 
-/** Waits for twice the longest timer of any program, and returns the time that has passed. */
+/** Waits for twice the longest timer of any program, within the limits above. Returns the time that has passed. */
 export function* awaitQuietTime(simulator: Simulator, maxVirtualUs: number): Steps<number> {
   const startUs = simulator.nowUs;
   const timersUs = simulator.participants.flatMap(({ spec }) => [...(spec.program?.timersUs ?? [])]);

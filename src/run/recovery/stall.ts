@@ -74,8 +74,8 @@ export class Stall {
 
   #pollFaults(): void {
     const { simulator, checker, nemesis } = this.#context;
-    // Restart the timeout while a fault with a duration is active, because it ends by itself. Random faults and faults
-    // without a duration do not restart it, because they may last for the whole fault-injection phase.
+    // Restart `us` while a fault with a duration is active, because it ends by itself. Random faults and faults without
+    // a duration restart only `faultFreeUs`, because they may go on for the whole fault-injection phase.
     if (nemesis.hasActiveFaults) this.restart();
     const count = [...simulator.counters.all.values()].reduce((sum, each) => sum + each, 0);
     const hasFault = count > this.#lastFault.count || checker.messages.faults.faultFreeSinceUs > simulator.nowUs;

@@ -18,8 +18,9 @@ import type { RecoveryContext } from './context.ts';
 import type { LoopWatch } from './loops.ts';
 
 /**
- * How long a run of real programs waits without progress before it sends probe messages. Most retries arrive within
- * this time. A message that arrives only after the probes costs a rerun, to check whether they triggered its delivery.
+ * How long a run of real programs waits without progress before it may send probe messages early (see `endWaitFor`).
+ * Most retries arrive within this time. A message that arrives only after the probes costs a rerun, to check whether
+ * they triggered its delivery.
  */
 export const briefDrainUs = 5_000_000;
 

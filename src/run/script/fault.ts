@@ -1,6 +1,7 @@
 /**
- * A fault in one phase of a test script. The fault is kept active beyond its duration until it has affected some
- * traffic. If it has the key `through`, it is also kept active until that later phase has ended.
+ * A fault in one phase of a test script. A required fault whose kind has `needsTraffic` is kept active beyond its
+ * duration until it has affected some traffic. A fault with the key `through` is kept active until that later phase has
+ * ended.
  */
 import { itemAt } from '../../base/lists.ts';
 import { kindOf } from '../../faults/index.ts';

@@ -15,7 +15,7 @@ import { backoff, Traffic, type TrafficRecord } from './traffic.ts';
  */
 const deliveryPatienceUs = 10_000_000;
 
-/** How often the phase sends further messages if a fault has not affected any traffic yet. */
+/** How many times the phase repeats its messages if a fault has not been injected, or has not affected any traffic. */
 const maxRepeats = 3;
 
 export type PhaseState =
@@ -118,8 +118,8 @@ export class Phase {
   }
 
   /**
-   * If an injected fault has not affected any traffic yet, sends more messages for it to hit, once the earlier requests
-   * are answered. Returns false if waiting longer is pointless.
+   * Called while a fault has not been injected, or has not affected any traffic. Once the earlier requests are
+   * answered, re-arms the fault and sends more messages for it to hit. Returns false if waiting longer is pointless.
    */
   #helpFaults(): boolean {
     const { nowUs } = this.#context.simulator;

@@ -131,10 +131,10 @@ export function checkMembership({ workload, operations }: Scenario, { name, hasF
 }
 
 /**
- * Returns the node names that the scenario's faults and regions refer to. Simulated users normally share machines, but
- * a user named here gets its own, so that `stop-reading: c500` hits only c500. The targets of a `storm` are left out,
- * because there are too many. A client named in a `disconnect` also gets its own machine, because tutti cannot see
- * which of an SDK's sockets belongs to which user.
+ * Returns the node names that the scenario's faults and regions refer to. Virtual users normally share machines, but a
+ * user named here gets its own, so that `stop-reading: c500` hits only c500. The targets of a `storm` are left out,
+ * because there are too many. A client named in a `disconnect` that is not `silent` is `alone`: no other user runs on
+ * its machine, because tutti cannot see which of an SDK's sockets belongs to which user.
  */
 export function namedMachinesOf({ faults, network }: Scenario): NeededMachines {
   const namesOf = (targets: readonly Target[]) => targets.flatMap((each) => (each.kind === 'named' ? each.names : []));

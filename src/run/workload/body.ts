@@ -43,8 +43,8 @@ export const usualBodyBytes = 40;
 export function messageBody(number: number, sizeBytes: number, alphabet: WorkloadPlan['alphabet'] = 'ascii'): string {
   const words = vocabularies[alphabet];
   const isHarsh = alphabet === 'punctuation' || alphabet === 'multiline';
-  // With the alphabets `punctuation` and `multiline`, every body starts with a quote or a line break, so that even
-  // short ones test escaping. Every third body also has the same text as the others of its size.
+  // With the alphabets `punctuation` and `multiline`, the first word has a quote or a line break, so that even short
+  // bodies test escaping. A third of the bodies of each size also have the same text.
   let hash = mix32(isHarsh && number % 3 === 0 ? 0 : number);
   let word = itemAt(words, isHarsh ? 0 : (hash >>> 0) % words.length);
   let body = '';

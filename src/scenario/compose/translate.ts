@@ -1,4 +1,7 @@
-/** Translates the services of a compose project into the keys of programs. It runs nothing, and reads files only through its context. */
+/**
+ * Translates the services of a compose project into the keys of programs. It runs nothing, and reads files only through
+ * its context.
+ */
 
 import { getOrCreate } from '../../base/maps.ts';
 import { sortedEntries, sortedKeys } from '../../values/fields.ts';

@@ -1,4 +1,6 @@
-/** The scenarios of a comparison. All protocols get the same nodes, workload, models and claims, whatever they declare. */
+/**
+ * The scenarios of a comparison. All protocols get the same nodes, workload, models and claims, whatever they declare.
+ */
 import { guaranteeValues, type Model, type StatedGuarantees } from '../../contract/index.ts';
 import { type ChosenProtocol, prepare } from '../../harness/prepare.ts';
 import type { Claim } from '../../judge/claims.ts';

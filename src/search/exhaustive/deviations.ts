@@ -116,7 +116,7 @@ interface SentPacket {
 interface NodeActivity {
   /** The number of packets that the node has sent, plus the observations that it has reported to the checker. */
   outputs: number;
-  /** The node's output count and disk state at the last point where a crash was added, as a string. */
+  /** The node's output count, disk state and restart time at the last point where a crash was added, as a string. */
   lastCrashState: string;
   /** The node's unsynced data after its latest event, as the decisions that a power loss would make about that data. */
   atRisk: PowerLossDecisions;
@@ -140,7 +140,7 @@ const restartIntervalUs = 5_000;
 /**
  * Collects the possible deviations of a run. Each packet can be lost or arrive one event later. A node can crash after
  * each event and before each send or disk call, if it has sent, reported or stored something since its last possible
- * crash. Otherwise the two crashes would be equivalent.
+ * crash, or would now restart later. Otherwise the two crashes would be equivalent.
  * A node can lose power just before a sync completes, or just after that and before its process is notified. All
  * unsynced data is then lost.
  *

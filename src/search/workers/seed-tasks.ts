@@ -115,7 +115,10 @@ interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
 
 interface RunHooks extends TaskHooks {
   onControlRun(): void;
-  /** Aborts if the task's deadline has passed. Ignores an interrupt and the timeout of a single run. */
+  /**
+   * Aborts if the task's deadline has passed, unless `finishesIfHealed` has lifted that deadline. Ignores an interrupt
+   * and the timeout of a single run.
+   */
   abortIfTimeIsOver(): void;
   /** Aborts `action` at the task's deadline, even with `finishesIfHealed`. Used for runs that affect no verdict. */
   withinDeadline<Value>(action: () => Value): Value;

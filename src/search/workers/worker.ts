@@ -1,6 +1,6 @@
 /**
- * A worker thread of `tutti explore`. Loads its scenarios, reports that it is ready, and runs tasks, such as running
- * seeds or shrinking a failure.
+ * A worker thread of `tutti explore`. Reports that it is ready, and runs tasks, such as running seeds or shrinking a
+ * failure. It loads each scenario when a task first needs it.
  */
 
 import { parentPort, workerData } from 'node:worker_threads';
