@@ -142,11 +142,6 @@ export class RunHistory implements Property {
     return this.pendingMessages().first;
   }
 
-  /** Stops waiting for these pending messages. A receiver must have skipped each, or it must be past its deadline. */
-  declareLost(ids: readonly MessageId[]): void {
-    this.checker.declareLost(new Set(ids), this.#nextSeq());
-  }
-
   pending(): string | undefined {
     return this.pendingFinding()?.description;
   }

@@ -138,6 +138,8 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
       const { scope, peer } = recording.detailsOf<typeof type>(seq);
       return { type, scope, node, peer: recording.nodes.numberOf(peer), seq, atUs };
     }
+    case 'declared-lost':
+      return { type, messages: recording.detailsOf<typeof type>(seq).messages.map(String), seq, atUs };
     case 'exempt': // The node need not get the message.
     case 'stored': // The node's disk has the message at the end.
       return { type, node, message: message(), seq, atUs };

@@ -84,6 +84,8 @@ function describeEvent(recording: Recording, seq: number): string {
       return `the states of ${node} and ${recording.detailsOf<'compared'>(seq).peer} are compared`;
     case 'listed':
       return `the list of ${node} changes`;
+    case 'declared-lost':
+      return 'the test stops waiting for missing messages';
     case 'read':
       return `${node} reads the history`;
     case 'fault': {

@@ -103,6 +103,8 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
       };
     case 'contact':
       return { event: event.type, scope: event.scope, node: nameOf(event.node), peer: nameOf(event.peer) };
+    case 'declared-lost':
+      return { event: event.type, messages: [...event.messages] };
     case 'exempt': // The node need not get the message.
     case 'stored':
       return { event: event.type, node: nameOf(event.node), message: event.message };

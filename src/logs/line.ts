@@ -141,6 +141,9 @@ const lineSchema = z.discriminatedUnion('event', [
     },
   ),
   line('exempt', 'the message is not expected at the node, for example because it has expired', { node, message }),
+  line('declared-lost', 'the test stops waiting for these messages, so no later fault can explain their loss', {
+    messages: z.array(message),
+  }),
   line('stored', 'the message is on the disk of a server when the log ends', { node: name, message }),
   line('read', "the node has read the room's history", {
     node,

@@ -74,6 +74,7 @@ const detailedKinds = [
   'delete',
   'removing',
   'compared',
+  'declared-lost',
 ] as const;
 
 export interface RecordedFile {

@@ -98,6 +98,11 @@ export type HistoryFact =
   | { readonly type: 'contact'; readonly scope: 'client' | 'server'; readonly node: NodeId; readonly peer: NodeId }
   /** The client need not receive the message, for a reason that only the system knows, such as retention. */
   | { readonly type: 'exempt'; readonly node: NodeId; readonly message: MessageId }
+  /**
+   * The run stops waiting for these pending messages, so no later fault can exempt their loss. A receiver must have
+   * skipped each, or it must be past its deadline.
+   */
+  | { readonly type: 'declared-lost'; readonly messages: readonly MessageId[] }
   /** The message is on a server's disk at the end of the run. */
   | { readonly type: 'stored'; readonly node: NodeId; readonly message: MessageId }
   /**

@@ -192,6 +192,9 @@ export class MessageChecker {
       case 'contact':
         this.faults.contacts.add(event);
         break;
+      case 'declared-lost':
+        this.#declareLost(event);
+        break;
       case 'exempt':
       case 'stored': {
         const message = this.#store.messages.get(event.message);
@@ -225,8 +228,8 @@ export class MessageChecker {
     return pending.asPending();
   }
 
-  /** Stops waiting for these pending messages. A receiver must have skipped each, or it must be past its deadline. */
-  declareLost(ids: ReadonlySet<MessageId>, seq: number): void {
+  #declareLost({ messages, seq }: EventOf<'declared-lost'>): void {
+    const ids = new Set(messages);
     const pending = new Anomalies();
     this.#account('pending', pending);
     for (const anomaly of pending.causes.filter(({ message }) => ids.has(message.id))) {

@@ -79,7 +79,7 @@ function* recover(options: AfterTestOptions, rules: RecoveryRules): Steps<Outcom
   let { outcome } = yield* awaitRecovery(options, rules);
   while (outcome === 'overdue') {
     stalledMessages.reset();
-    checker.history.declareLost([...checker.history.pendingMessages().messageIds]);
+    checker.history.add({ type: 'declared-lost', messages: [...checker.history.pendingMessages().messageIds] });
     // Wait again, because in a large room the list of pending messages above may have been incomplete.
     ({ outcome } = yield* awaitPending(options, rules));
   }

@@ -2,6 +2,10 @@
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { runOptionsOf } from '../../../src/harness/prepare.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { expectSameFindings } from '../../support/exported-history.ts';
 import { type Simulated, withNeededFaults } from '../../support/needed-faults.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -9,22 +13,30 @@ const fixture = (name: string) => resolve(`test/fixtures/programs/${name}.mjs`);
 const tests = ['a', 'b', 'c'];
 
 /** c1 sends three messages in each test: c1-s1-1-1 to c1-s1-1-3 in `a`, and c1-s3-1-1 to c1-s3-1-3 in `c`. */
-function run(programs: object, keys: object = {}): Simulated {
+function scenarioFile(programs: object, keys: object): string {
   const operations = tests.flatMap((name) =>
     ['1s', '3s', '5s'].map((at) => ({ in: name, at, client: 'c1', broadcast: 'general', text: 'hi' })),
   );
   const scenario = { programs, topology: { rooms: ['general'] }, tests, operations, heal: { within: '30s' } };
-  return simulate(resolve(temporaryFolder({ 'tutti.yaml': JSON.stringify({ ...scenario, ...keys }) }), 'tutti.yaml'));
+  return resolve(temporaryFolder({ 'tutti.yaml': JSON.stringify({ ...scenario, ...keys }) }), 'tutti.yaml');
 }
 
-function runFeed(mistakes: object, keys: object = {}, env: object = {}): Simulated {
+function run(programs: object, keys: object = {}): Simulated {
+  return simulate(scenarioFile(programs, keys));
+}
+
+function feedPrograms(mistakes: object, env: object = {}): object {
   const server = {
     run: fixture('feed/mistakes'),
     restart: '100ms',
     env: { MISTAKES: JSON.stringify(mistakes), ...env },
   };
   const client = { run: fixture('feed/client'), role: 'client', count: 2, after: ['server'] };
-  return run({ server, client }, { guarantees: { to: 'connected' }, ...keys });
+  return { server, client };
+}
+
+function runFeed(mistakes: object, keys: object = {}, env: object = {}): Simulated {
+  return run(feedPrograms(mistakes, env), { guarantees: { to: 'connected' }, ...keys });
 }
 
 function runChat(bugs: string, faults: readonly object[], keys: object = {}): Simulated {
@@ -85,10 +97,19 @@ describe('a run goes on', () => {
 });
 
 describe('a later test', () => {
+  const crashInNextTest = {
+    faults: [{ in: 'b', at: '0s', crash: 'server', restart: '100ms' }],
+    guarantees: { persisted: false, history: 'none' },
+  };
+
   it('does not exempt an earlier loss', () => {
-    const faults = [{ in: 'b', at: '0s', crash: 'server', restart: '100ms' }];
-    const result = runFeed({ '^c1-s1-1-3 ': 'drops' }, { faults, guarantees: { persisted: false, history: 'none' } });
+    const result = runFeed({ '^c1-s1-1-3 ': 'drops' }, crashInNextTest);
     expect(result.findings[0]).toMatchObject({ test: 'a', affectedMessageIds: ['c1-s1-1-3'], faults: [] });
+  });
+
+  it('does not exempt an earlier loss in the exported history either', () => {
+    const file = scenarioFile(feedPrograms({ '^c1-s1-1-3 ': 'drops' }), crashInNextTest);
+    expectSameFindings(runOptionsOf(prepareScenario(file, {}), scheduleOfSeed('1')));
   });
 
   it('does not disguise an earlier miss by repairing it', () => {
