@@ -218,7 +218,8 @@ export class PossibleDeviations {
   #addCrashIfNew(id: NodeId, atUs: number, crashPoint?: string): void {
     const { state, disk } = this.#simulator.node(id);
     const activity = this.#activityOf(id);
-    const crashState = JSON.stringify([activity.outputs, disk.powerLossDecisions().inFlight, restartUs(atUs)]);
+    const restartsAtUs = restartUs(atUs - this.#workloadStartUs);
+    const crashState = JSON.stringify([activity.outputs, disk.powerLossDecisions().inFlight, restartsAtUs]);
     if (state === 'down' || crashState === activity.lastCrashState) return;
     activity.lastCrashState = crashState;
     this.#addOutage('crash', id, atUs, [], crashPoint);
@@ -290,7 +291,7 @@ export class PossibleDeviations {
   }
 }
 
-/** When a node that goes down at `atUs` restarts. */
+/** When a node that goes down at `atUs` restarts. Both times count from the start of the workload. */
 function restartUs(atUs: number): number {
   return (Math.floor(atUs / restartIntervalUs) + 1) * restartIntervalUs;
 }
