@@ -59,7 +59,7 @@ export interface ScenarioKeys {
       readonly cwd?: string;
       /** The program starts once these programs are ready. A client can also wait until another client has logged in. A mapping gives a condition for each program: started, ready or completed. */
       readonly after?: readonly string[] | { readonly [name: string]: 'started' | 'ready' | 'completed' };
-      /** A port, an http URL, or with exec a command, that shows when the program is ready. Default: any open port. A program that exits with code 0 also counts as ready. */
+      /** A port, an http URL, or with exec or image a command, that shows when the program is ready. Default: the health check of the image, or any open port. false ignores that health check. A program that exits with code 0 also counts as ready. */
       readonly ready?: number | string | string | readonly string[] | false;
       /** Administrative commands, by name, that operations and chaos can run. Each is a command line to execute on the program's machine, or the word request to pass the command to the program through tutti/user. */
       readonly commands?: { readonly [name: string]: string | readonly string[] | 'request' };
@@ -67,7 +67,7 @@ export interface ScenarioKeys {
       readonly hostname?: string;
       /** More names for the program in DNS. */
       readonly aliases?: readonly string[];
-      /** The signal with which a deploy stops the program. Default: SIGTERM. */
+      /** The signal with which a deploy stops the program. Default: the STOPSIGNAL of the image, or SIGTERM. */
       readonly 'stop-signal'?:
         | 'SIGTERM'
         | 'SIGINT'
@@ -81,7 +81,7 @@ export interface ScenarioKeys {
       readonly 'stop-grace'?: Duration;
       /** Arguments of the command line. */
       readonly args?: readonly string[];
-      /** Environment variables. The program sees no others. */
+      /** Environment variables. The program also gets HOME, HOSTNAME, PATH and the variables of its image, but none from the real machine. */
       readonly env?: { readonly [name: string]: string };
       /** Files on its disk at the start, by path from cwd. A path that ends with / is an empty folder. */
       readonly files?: { readonly [name: string]: string };
@@ -345,7 +345,7 @@ export interface ScenarioKeys {
     readonly 'straggle-delay'?: DurationRange;
     /** encoded: every packet is encoded to bytes and decoded. plain: packets stay objects. Default: plain. */
     readonly wire?: 'plain' | 'encoded';
-    /** Fraction of packets in which one to three bits flip; needs wire: encoded, for all links or by pair of roles. Default: 0%. */
+    /** Fraction of packets in which one to three bits flip (needs wire: encoded), for all links or by pair of roles. Default: 0%. */
     readonly corrupt?:
       | Fraction
       | {
@@ -496,7 +496,7 @@ export interface ScenarioKeys {
           /** The phase ends when each of these nodes has opened or accepted a connection. */
           readonly reconnected: readonly string[];
         };
-    /** After this time without progress, the test continues without the event. By default, the test stops after heal.within without progress, and is inconclusive. */
+    /** After this time without progress (at most heal.within), the test continues without the event. By default, the test stops after heal.within without progress, and is inconclusive. */
     readonly patience?: Duration;
   }[];
   /** Scripted operations. Scripted broadcasts replace the default of workload.broadcasts. */
@@ -531,9 +531,9 @@ export interface ScenarioKeys {
       readonly program?: string;
       /** The exit code of the program, or the signal that ends it. */
       readonly status?: number | string;
-      /** The innermost function on the stack of the error. */
+      /** The innermost function of your code on the stack of the error. */
       readonly function?: string;
-      /** The name of the file that contains the innermost function on the stack, without its folder. */
+      /** The name of the file that contains the innermost function of your code, without its folder. */
       readonly file?: string;
     };
     /** The fault classes under which the finding is accepted, or any. */
@@ -571,7 +571,7 @@ export interface ScenarioKeys {
   };
   /** The checks at the end of a run. */
   readonly 'final-reads'?: {
-    /** true: at the end of a run, all servers crash, and a fresh client reads the history again. chaos sets it if persistence is claimed and crashes are allowed. Default: false. */
+    /** true: at the end of a run, all servers that are not reliable crash, and a fresh client reads the history again. chaos sets it if persistence is claimed and crashes are allowed. Default: false. */
     readonly crash?: boolean;
   };
   /** Limits on the length of a run, and on the faults that chaos generates. */

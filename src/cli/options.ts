@@ -204,13 +204,17 @@ export const runAndExploreOptions = {
     seeds: {
       short: 'n',
       value: 'count',
-      help: 'number of runs for each scenario (default: 1 for run, 100 for explore); for explore, this includes the runs of the test plan',
+      help: 'number of runs for each scenario (default: 1 for run; 100 for explore without a test plan or --for); for explore, this includes the runs of the test plan',
     },
-    seed: { short: 's', value: 'seed', help: "the first seed (default: 1; for a single run, the scenario's own)" },
+    seed: {
+      short: 's',
+      value: 'seed',
+      help: "the first seed (default: 1; the scenario's own for run without --seeds, and for a test plan)",
+    },
     test: {
       value: 'name',
       isList: true,
-      help: 'run only the test NAME, the tests that begin with NAME/, or one stage of the test plan (smoke, steps, pairs or random); explore always makes its profiling run too (repeatable)',
+      help: 'run only the test NAME, the tests that begin with NAME/, or one stage of the test plan (smoke, steps, pairs, or for explore also random); explore always makes its profiling run too (repeatable)',
     },
   }),
   ...scenarioOptions,

@@ -62,7 +62,11 @@ export const failureSchema = z.strictObject({
     .optional()
     .describe('for programs: the folder of the scenario, relative to the folder where tutti ran'),
   mutant: z.string().optional(),
-  fingerprint: z.string().describe("hash of the protocol's code: 16 hex digits; empty if the protocol was not a file"),
+  fingerprint: z
+    .string()
+    .describe(
+      "hash of the protocol's code or of the programs' entry files: 16 hex digits; empty if the protocol was passed as an object",
+    ),
   files: z.record(z.string(), z.string()).optional().describe('hash of each file of the project that the run has read'),
   folders: z
     .record(z.string(), z.string())

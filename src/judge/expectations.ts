@@ -78,7 +78,7 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
     case 'fault-setting':
       return unmet(`fault "${name}" never happened`, `to allow this, write \`at-least: { ${name}: 0 }\``);
     case 'at-least':
-      return tooRare(`"${name}" happened ${found} times, at least ${wanted} required`);
+      return tooRare(`occurrences of "${name}": ${found}, at least ${wanted} required`);
   }
 }
 

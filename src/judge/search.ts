@@ -126,7 +126,7 @@ export function judgeExhaustiveSearch(search: ExhaustiveFacts): Judgement {
   const questions = search.workerDeaths.map(noResult);
   if (search.isInterrupted) questions.push(incomplete);
   if (runsAtLimit > 0) {
-    questions.push(limitQuestion({ key: 'events', description: `${runsAtLimit} runs have reached a limit` }));
+    questions.push(limitQuestion({ key: 'events', description: `runs that reached a limit: ${runsAtLimit}` }));
   }
   if (failures.length === 0 && search.deliversNothing) questions.push(nothingDelivered);
   if (failures.length === 0 && search.isAgreementUntested) questions.push(untestedAgreement);

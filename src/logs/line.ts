@@ -266,6 +266,7 @@ const typeNames: Readonly<Record<string, string>> = { string: 'text', boolean: '
 function expectedBy(issue: z.core.$ZodIssue): string {
   if (issue.code === 'invalid_value') return `one of ${issue.values.join(', ')}`;
   if (issue.code === 'invalid_type') return typeNames[issue.expected] ?? 'a number';
-  if (issue.code === 'too_small' && issue.origin === 'number') return 'a positive number';
+  if (issue.code === 'too_small' && issue.origin === 'number')
+    return issue.inclusive ? 'a number that is not negative' : 'a positive number';
   return issue.path.length > 1 ? 'a list of names' : 'a name';
 }

@@ -177,7 +177,8 @@ export function persistenceText(all: readonly RunResult['persistence'][]): strin
   const tested = all.filter((each) => each === 'tested').length;
   const inRuns = tested === all.length ? '' : ` in ${formatCount(tested)} of ${formatCount(all.length)} runs`;
   if (tested > 0) return `persistence was tested${inRuns}`;
-  if (all.includes('untestable')) return 'persistence could not be tested: nothing was read back after a restart';
+  if (all.includes('untestable'))
+    return 'persistence could not be tested: no read after a restart could show whether messages survived';
   return all.includes('not-exercised')
     ? 'persistence was not exercised: no server restarted while it had to keep a message'
     : '';

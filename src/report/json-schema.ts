@@ -95,10 +95,7 @@ const failureSchema = z.strictObject({
     .array(findingKeySchema)
     .readonly()
     .describe('the keys of findings that occurred only when the test ran alone'),
-  file: z
-    .string()
-    .nullable()
-    .describe('the path of the failure file; null if the failure did not recur when its run was repeated'),
+  file: z.string().nullable().describe('the path of the failure file; null if the file was not written'),
   furtherFiles: z
     .array(z.string())
     .describe(
@@ -204,7 +201,7 @@ const explorationFields = {
     .strictObject({ index: countSchema, of: countSchema })
     .nullable()
     .optional()
-    .describe('null if all seeds were run'),
+    .describe('null if the search was not split into shards'),
   search: z
     .strictObject({
       ...scenarioFields,

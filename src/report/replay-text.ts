@@ -168,7 +168,7 @@ export function variationLines({ variations, failure }: Replay): string[] {
   if (variations === undefined) return [];
   const { whyNotCounted, tried, counted } = variations;
   const before = failure.variations === undefined ? '' : `${countsText(failure.variations)} failed before, `;
-  if (counted === 0) return [`none of ${tried} counts: ${whyNotCounted}`];
+  if (counted === 0) return [`none of the ${tried} counted: ${whyNotCounted}`];
   return [
     `${before}${countsText(variations)} ${before === '' ? 'fail now' : 'now'} (the same faults, with other timing)`,
     ...(counted < tried ? [`${tried - counted} more did not count: ${whyNotCounted}`] : []),

@@ -29,7 +29,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     ...capacityLines(runs.flatMap(({ backlogs }) => backlogs)),
     ...(reconnectCount === 0
       ? []
-      : [`${pluralize(reconnectCount, 'client')} caught up after a disconnect, ${latencySummary(reconnects)}`]),
+      : [`clients caught up after ${pluralize(reconnectCount, 'disconnect')}, ${latencySummary(reconnects)}`]),
     `${shortDuration(virtualUs)} of virtual time, ${pluralize(events, 'event')}`,
   ];
   const sometimes = sumCounts(runs.map((run) => run.sometimes));

@@ -26,7 +26,7 @@ function timerLine(runs: readonly RunUsage[]): string | undefined {
   if (busiest === undefined || busiest.timers.events < minTimerEvents) return undefined;
   const { program, timers, events } = busiest;
   const share = `${percent(timers.events, events)} of a run's ${formatCount(events)} events`;
-  return `timers of ${program} make ${share}${timers.place === undefined ? '' : `; the busiest is set at ${timers.place}`}`;
+  return `timers of ${program} cause ${share}${timers.place === undefined ? '' : `; the busiest is set at ${timers.place}`}`;
 }
 
 function wallTimeLine(runs: readonly RunUsage[]): string | undefined {

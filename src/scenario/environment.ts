@@ -232,7 +232,7 @@ export const networkSchema = mapping({
   wire: keyword(['plain', 'encoded'] as const)
     .prefault('plain')
     .describe('encoded: every packet is encoded to bytes and decoded. plain: packets stay objects.'),
-  corrupt: faultFraction('Fraction of packets in which one to three bits flip; needs wire: encoded'),
+  corrupt: faultFraction('Fraction of packets in which one to three bits flip (needs wire: encoded)'),
   bandwidth: perRolePair<z.output<typeof bandwidth> | undefined>(bandwidth, undefined, ['rate', 'buffer'])
     .optional()
     .describe('Bandwidth of each link and direction: { rate, buffer }, for all links or by pair of roles.'),

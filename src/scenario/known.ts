@@ -29,10 +29,10 @@ const keySchema: z.ZodType<FindingKey> = mapping({
   status: oneOf([exitCode, signal], (value) => (typeof value === 'number' ? exitCode : signal))
     .optional()
     .describe('The exit code of the program, or the signal that ends it.'),
-  function: text().optional().describe('The innermost function on the stack of the error.'),
+  function: text().optional().describe('The innermost function of your code on the stack of the error.'),
   file: text()
     .optional()
-    .describe('The name of the file that contains the innermost function on the stack, without its folder.'),
+    .describe('The name of the file that contains the innermost function of your code, without its folder.'),
 });
 
 const entrySchema = mapping({

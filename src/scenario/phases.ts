@@ -36,7 +36,7 @@ export const phaseSchema = mapping({
   patience: quantity(duration)
     .optional()
     .describe(
-      'After this time without progress, the test continues without the event. By default, the test stops after heal.within without progress, and is inconclusive.',
+      'After this time without progress (at most heal.within), the test continues without the event. By default, the test stops after heal.within without progress, and is inconclusive.',
     ),
 }).transform((input) => ({
   test: input.in,

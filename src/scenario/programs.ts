@@ -183,7 +183,7 @@ const programSchema = mapping({
   ready: readyCheck()
     .optional()
     .describe(
-      'A port, an http URL, or with exec a command, that shows when the program is ready. Default: any open port. A program that exits with code 0 also counts as ready.',
+      'A port, an http URL, or with exec or image a command, that shows when the program is ready. Default: the health check of the image, or any open port. false ignores that health check. A program that exits with code 0 also counts as ready.',
     ),
   commands: mapOf('commands', lineOrRequest)
     .prefault({})
@@ -196,10 +196,14 @@ const programSchema = mapping({
   aliases: list('host names', hostName(maxDnsNameLength)).prefault([]).describe('More names for the program in DNS.'),
   'stop-signal': keyword(stopSignals)
     .optional()
-    .describe('The signal with which a deploy stops the program. Default: SIGTERM.'),
+    .describe('The signal with which a deploy stops the program. Default: the STOPSIGNAL of the image, or SIGTERM.'),
   'stop-grace': quantity(duration).optional().describe('Time from the stop signal to SIGKILL. Default: 10s.'),
   args: list('texts', text()).prefault([]).describe('Arguments of the command line.'),
-  env: mapOf('texts', text()).prefault({}).describe('Environment variables. The program sees no others.'),
+  env: mapOf('texts', text())
+    .prefault({})
+    .describe(
+      'Environment variables. The program also gets HOME, HOSTNAME, PATH and the variables of its image, but none from the real machine.',
+    ),
   files: mapOf('texts', text())
     .prefault({})
     .describe('Files on its disk at the start, by path from cwd. A path that ends with / is an empty folder.'),
@@ -416,7 +420,7 @@ function commandProblem(
     tmpfs: tmpfs[0],
     'read-only': program['read-only'][0],
   };
-  const key = (['user', 'setup', 'mounts', 'tmpfs', 'read-only'] as const).find(
+  const key = (['user', 'init', 'setup', 'mounts', 'tmpfs', 'read-only'] as const).find(
     (each) => linuxKeys[each] !== undefined,
   );
   return key && `${key} needs exec; write exec: node ${run}`;

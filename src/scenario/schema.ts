@@ -82,7 +82,7 @@ const finalReadsSchema = mapping({
   crash: flag()
     .prefault(false)
     .describe(
-      'true: at the end of a run, all servers crash, and a fresh client reads the history again. chaos sets it if persistence is claimed and crashes are allowed.',
+      'true: at the end of a run, all servers that are not reliable crash, and a fresh client reads the history again. chaos sets it if persistence is claimed and crashes are allowed.',
     ),
 });
 

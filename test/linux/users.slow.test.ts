@@ -56,6 +56,7 @@ describeLinux('user', [], () => {
   it.each([
     [{ exec: 'true', user: 'a b' }, /expected a user/],
     [{ run: 'main.js', user: 'root' }, /user needs exec/],
+    [{ run: 'main.js', init: true }, /init needs exec/],
   ])('refuses %j', (program, message) => {
     expect(() => runAlone(temporaryFolder({ 'main.js': '' }), '', { scenario: { programs: { program } } })).toThrow(
       message,

@@ -47,7 +47,10 @@ const statements: readonly Statement[] = [
   },
   { words: /(?<node>\w+) sent (?<id>\S+) to (?<to>\w+)/, lines: [sends] },
   { words: /(?<node>\w+) sent (?:it|(?<id>\S+)) again/, lines: [`({node} sends .*${id}[^]*){2}`] },
-  { words: /(?<node>\w+) read both attempts/, lines: [`({node} receives .*${id}[^]*){2}`] },
+  {
+    words: /(?<node>\w+) read (both attempts|the first and the last attempt)/,
+    lines: [`({node} receives .*${id}[^]*){2}`],
+  },
   { words: /again on (?:the same|another) connection/, lines: [`(${sends}[^]*){2}`] },
   { words: /gave it to its user twice/, lines: [`({node} delivers ${id}[^]*){2}`] },
   { words: /did not send it to (?<to>\w+) until \S+/, lines: [sends, comparison] },

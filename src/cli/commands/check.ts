@@ -26,7 +26,7 @@ const checkOptions = {
   },
   latency: {
     value: 'duration',
-    help: 'the longest allowed time from sending to delivery; the log lines need a `time` field',
+    help: 'the longest allowed time from sending to delivery; needs a single file whose lines have a `time` field',
   },
   healWithin: { value: 'duration', help: 'the time to recover from each fault (default: 3m)' },
   complete: { help: 'assume that the log records every broadcast, join and fault' },

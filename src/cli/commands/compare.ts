@@ -51,7 +51,8 @@ export const compareCommand = defineCommand({
   options: compareOptions,
   example: 'tutti compare ./my-protocol.ts skeen rooms',
   details: `Each protocol is tested for all guarantees under the same three fault models, whatever it claims and assumes.
-The exit code is 0 even if a guarantee is violated. It is 3 if a cell of the table is inconclusive.`,
+The exit code is 0 even if a guarantee is violated. It is 2 for wrong options, 3 if a cell of the table is
+inconclusive, and 130 after an interrupt.`,
   action: compareProtocols,
 });
 

@@ -10,7 +10,7 @@ import { firstRunReporter } from '../../run/milestones.ts';
 import { formatScenario } from '../../scenario/format.ts';
 import { stages } from '../../search/plan-table.ts';
 import { planScenarios } from '../inputs.ts';
-import { defineCommand, jsonOption, scenarioOptions } from '../options.ts';
+import { conflictError, defineCommand, jsonOption, scenarioOptions } from '../options.ts';
 import { measurePlan } from '../run-plan.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 
@@ -29,6 +29,8 @@ export const planCommand = defineCommand({
   details:
     'The test plan is built from a first run that profiles the system. This command makes that run, but does not check it.',
   action(file, options, terminal) {
+    const [output, other] = (['list', 'print', 'json'] as const).filter((name) => options[name]);
+    if (other !== undefined) throw conflictError(`--${output}`, `--${other}`);
     const { scenarios } = planScenarios([file], options);
     if (scenarios.length !== 1)
       throw InputError.of(file, `has ${pluralize(scenarios.length, 'scenario')}`, 'give one file');

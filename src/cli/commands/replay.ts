@@ -95,6 +95,7 @@ Exit codes:
   3   inconclusive: the runs do not show whether the finding is gone
   4   there is a new finding that is not listed as known, or the run differs although the code has not changed
   70  a bug in tutti
+  130 interrupted
 
 With --exec, 0 and 1 say whether the command has succeeded.`,
   action: replayFailures,

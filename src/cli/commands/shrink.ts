@@ -40,8 +40,8 @@ export const shrinkCommand = defineCommand({
   arguments: [{ syntax: '<file>', help: `a failure file, or ${scenarioRunSyntax}` }],
   options: shrinkOptions,
   example: 'tutti shrink failures/FILE.json',
-  details: `The given file stays as it is, and no other failure file is overwritten. Each smaller failure is saved
-when it is found, so Ctrl-C or SIGTERM loses nothing, and shrinking the result continues the work.
+  details: `The given file stays as it is. Without --out, no other file is overwritten. Smaller failures are saved
+while shrinking goes on, unless the run exceeds a limit. After Ctrl-C or SIGTERM, shrink the result to continue.
 
 Exit codes:
   0    done

@@ -121,9 +121,10 @@ function retryTitle({ graph, path, endIndex }: MessageSubject, hops: readonly Tr
   const { from, to } = lastOf(attempts);
   const shown = endsOf(attempts);
   const readers = [...new Set(shown.map((hop) => nameOf(hop.to)))].join(' and ');
+  const which = attempts.length === 2 ? 'both attempts' : 'the first and the last attempt';
   const clauses = [
     clause(`${nameOf(from)} sent ${path.id} again`, ...shown.map(({ index }) => index)),
-    clause(`${readers} read both attempts`, ...shown.map(({ readIndex }) => readIndex)),
+    clause(`${readers} read ${which}`, ...shown.map(({ readIndex }) => readIndex)),
   ];
   return { step: 'retried', node: to, peer: from, hops: [...shown, ...hops], clauses };
 }

@@ -281,8 +281,12 @@ function describeValue(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(describeValue).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return String(value);
   if (isMessage(value)) return value.id;
-  const text = Object.entries(value).map(([name, inner]) => `${name} ${describeValue(inner)}`);
-  return `{${text.join(', ')}}`;
+  return `{${Object.entries(value).map(describeField).join(', ')}}`;
+}
+
+function describeField([name, value]: [string, unknown]): string {
+  const repeatsName = name === 'bytes' && value instanceof Uint8Array;
+  return repeatsName ? describeValue(value) : `${name} ${describeValue(value)}`;
 }
 
 function isMessage(value: object): value is Message {

@@ -138,7 +138,7 @@ export class QuiescenceWatch {
       this.#lastHopUs = simulator.nowUs;
       return;
     }
-    const why = this.#areTimersStopped ? 'although no timer fires' : 'which is none of the `heartbeats`';
+    const why = this.#areTimersStopped ? 'although no timer fires' : 'which is not listed in `heartbeats`';
     const description = `${simulator.node(from).name} still sends ${simulator.node(to).name} ${kind}, ${why}`;
     const remedy = heartbeats?.includes(kind)
       ? 'remove `heartbeatsNeedTimers` from the protocol'

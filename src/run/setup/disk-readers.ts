@@ -164,7 +164,7 @@ function firstMismatch(
     const voters = incremental.votersAt(slot);
     const rebuiltVoters = rebuilt.votersAt(slot);
     if (!areSameSets(voters, rebuiltVoters)) {
-      return describeMismatch(`who votes at ${slotText(slot)}`, votersText(voters), votersText(rebuiltVoters));
+      return describeMismatch(`the voter set at ${slotText(slot)}`, votersText(voters), votersText(rebuiltVoters));
     }
   }
   const extra: DurableMessage | undefined = rebuiltContents.next().value;

@@ -181,7 +181,7 @@ export function checkCommands({ operations }: Scenario, layout: Layout, { comman
     if (operation.kind !== 'command' || role === undefined) continue;
     const fitting = rolesWith(operation.name);
     if (fitting.length === 0 || fitting.some((each) => each === role)) continue;
-    const message = `${node} is a ${role}, and "${operation.name}" is a command to a ${fitting.join(' or ')}`;
+    const message = `${node} is a ${role}, but only a ${fitting.join(' or ')} accepts the command "${operation.name}"`;
     throw new SetupError(message, ['operations', index, 'command']);
   }
 }

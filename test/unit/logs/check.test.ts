@@ -96,7 +96,7 @@ describe('a recorded history', () => {
     [
       'a message for somebody who has left',
       ['a broadcast 1', 'a delivered 1', 'a left', 'a broadcast 2', 'a delivered 2'],
-      ['unexpected: a got 2 in general, but is no member'],
+      ['unexpected: a got 2 in general, but is not a member'],
     ],
     [
       'a member that is shown nothing',

@@ -250,7 +250,7 @@ describe('tutti replay', () => {
     const scenario = { ...failure.scenario, faults: [pause, powerLoss] };
     const { code, printed } = await replayed({ ...repaired, scenario });
     expect(code).toBe(3);
-    expect(printed).toMatch(/none of 8 counts: fault "power-loss.*" did not happen/);
+    expect(printed).toMatch(/none of the 8 counted: fault "power-loss.*" did not happen/);
   });
 
   it('replays several files, and exits with the most severe code', async () => {

@@ -140,7 +140,7 @@ describe('unmet expectations', () => {
     expect(told({})).toEqual([]);
     // An explicit count must be reached by the named fault itself.
     expect(told({ queued: { count: 1, ofPpm: 1_000_000 } })).toEqual([
-      '"queued" happened 0 times, at least 1 required',
+      'occurrences of "queued": 0, at least 1 required',
     ]);
   });
 });

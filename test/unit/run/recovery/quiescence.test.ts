@@ -49,7 +49,7 @@ describe.each([1_000, 500_000])('work every %d µs', (gapUs) => {
   it('may send heartbeats, and no other packets', () => {
     expect(violationsWith(every(gapUs, ping))).toBe('');
     expect(violationsWith(every(gapUs, ping), { heartbeats: [] })).toMatch(
-      /^not-quiescent: .* none of the `heartbeats`/,
+      /^not-quiescent: .* not listed in `heartbeats`/,
     );
   });
 });

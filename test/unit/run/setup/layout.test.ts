@@ -143,7 +143,9 @@ describe('checkCommands', () => {
   };
 
   it('rejects a command to a node of the wrong role', () => {
-    expect(given('serve', { gateway: ['serve'] })).toThrow('s1 is a replica, and "serve" is a command to a gateway');
+    expect(given('serve', { gateway: ['serve'] })).toThrow(
+      's1 is a replica, but only a gateway accepts the command "serve"',
+    );
     expect(given('serve', { gateway: ['serve'], replica: ['serve'] })).not.toThrow();
   });
 
