@@ -11,7 +11,9 @@ import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const powerLoss = (node: string, at = '300ms') => `faults=[{ at: ${at}, power-loss: ${node}, restart: 100ms }]`;
-const short = ['workload={ broadcasts: 6, every: 100ms }', 'heal.within=15s', 'limits.handler=300s'];
+/** Under emulation, the boot of a program can exceed the default limit of CPU time for one event. */
+const slowHandlers = 'limits.handler=300s';
+const short = ['workload={ broadcasts: 6, every: 100ms }', 'heal.within=15s', slowHandlers];
 
 const servers = {
   Redis: ['test/linux/systems/redis/redis.yaml', powerLoss('redis')],
@@ -33,7 +35,8 @@ describe.runIf(process.arch === 'arm64')('on arm64', () => {
     }
 
     it('Redis loses a message with `everysec`, and the failure replays', () => {
-      const failure = simulate('scenarios/examples/linux/redis/redis-everysec.yaml').failure()!;
+      const result = simulate('scenarios/examples/linux/redis/redis-everysec.yaml', { set: [slowHandlers] });
+      const failure = result.failure()!;
       expect(failure).toMatchObject({ architecture: 'arm64', violation: { kind: 'lost' } });
       expect(replay(failure)).toMatchObject({ isReproduced: true, result: { digest: failure.digest } });
     });
