@@ -92,15 +92,7 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
       return { event: event.type, node: nameOf(event.node), durable: event.isDurable };
     case 'fault': // `scope` is what the fault hits, such as a server or the network.
     case 'recovered':
-      return {
-        event: event.type,
-        scope: event.scope,
-        node: event.node === undefined ? undefined : nameOf(event.node),
-        peers: event.peers?.map(nameOf),
-        name: event.name,
-        onlyDelays: event.onlyDelays,
-        stepMs: event.stepUs === undefined ? undefined : event.stepUs / 1_000,
-      };
+      return faultLineOf(event, nameOf);
     case 'contact':
       return { event: event.type, scope: event.scope, node: nameOf(event.node), peer: nameOf(event.peer) };
     case 'declared-lost':
@@ -121,6 +113,21 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
     default:
       return { event: event.type, node: nameOf(event.node), room: event.room };
   }
+}
+
+function faultLineOf(
+  event: HistoryEvent & { type: 'fault' | 'recovered' },
+  nameOf: ExportedRun['nameOf'],
+): WrittenLine {
+  return {
+    event: event.type,
+    scope: event.scope,
+    node: event.node === undefined ? undefined : nameOf(event.node),
+    peers: event.peers?.map(nameOf),
+    name: event.name,
+    onlyDelays: event.onlyDelays,
+    stepMs: event.stepUs === undefined ? undefined : event.stepUs / 1_000,
+  };
 }
 
 /** A client may deliver bytes without a message id, but the log format requires a non-empty id. */

@@ -3,7 +3,7 @@ import type { ModelPlan } from '../../../src/scenario/model.ts';
 import { PossibleDeviations } from '../../../src/search/exhaustive/deviations.ts';
 import { testSimulator } from '../../support/test-simulator.ts';
 
-const model: ModelPlan = { failures: 'crash-recovery', faulty: 'all', links: 'fair-loss', lost: 0 };
+const model: ModelPlan = { failures: 'crash-recovery', faulty: 'all', links: 'fair-loss', lost: 0, damaged: 0 };
 
 /** The restart times of the crashes that the search tries for a node that has an event without output every 1 ms. */
 function restartTimesUs(workloadStartUs: number): readonly number[] {

@@ -68,7 +68,7 @@ describe('a disk reader', () => {
       }).filter((violation) => violation.startsWith('contract/misread'));
     };
     expect(withVoters([1, 2], [2, 1])).toEqual([]);
-    expect(withVoters([1, 1], [1, 2])).toEqual([expect.stringContaining('who votes')]);
+    expect(withVoters([1, 1], [1, 2])).toEqual([expect.stringContaining('the voter set')]);
   });
 
   /** Says after some syncs that it has nothing. */
