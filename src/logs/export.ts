@@ -1,7 +1,7 @@
 /** Writes the history of a simulated run as a log for `tutti check`. */
 
 import { defined } from '../base/assert.ts';
-import type { HistoryEvent, MessageCopy } from '../checker/index.ts';
+import type { EventOf, HistoryEvent, MessageCopy } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { formatHistory } from '../values/history.ts';
@@ -115,10 +115,7 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
   }
 }
 
-function faultLineOf(
-  event: HistoryEvent & { type: 'fault' | 'recovered' },
-  nameOf: ExportedRun['nameOf'],
-): WrittenLine {
+function faultLineOf(event: EventOf<'fault' | 'recovered'>, nameOf: ExportedRun['nameOf']): WrittenLine {
   return {
     event: event.type,
     scope: event.scope,

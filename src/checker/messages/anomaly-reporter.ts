@@ -38,7 +38,7 @@ export class AnomalyReporter {
   }
 
   reportNonMember(message: MessageRecord, receipt: Receipt): void {
-    const lack = message.appliedSeq === never ? 'is not a member' : 'was not a member when it was appended';
+    const lack = message.appliedSeq === never ? 'is not a member' : 'was not a member when the message was appended';
     const text = (name: string, who: string) => `${who} got ${name} in ${receipt.room}, but ${lack}`;
     this.report('delivered-to-non-member', message, receipt, text);
   }
