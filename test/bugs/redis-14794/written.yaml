@@ -2,7 +2,8 @@ programs:
   redis:
     exec: >
       exec installed/$VERSION/bin/redis-server --protected-mode no --dir /data
-      --appendonly yes --appendfsync always --aof-use-rdb-preamble no --stream-idmp-duration 86400
+      --appendonly yes --appendfsync always --aof-use-rdb-preamble no
+      --stream-idmp-duration 86400 --stream-idmp-maxsize 10000
     files: { /data/: "" }
     restart: 1s
     commands: { rewrite: redis-cli -e bgrewriteaof }
