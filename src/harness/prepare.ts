@@ -246,6 +246,7 @@ function programErrors(
 
 /**
  * Returns a copy with different scenario data and these `--set` values, or undefined if that is not a valid scenario.
+ * The copy has no `leadingPlace`, because another scenario has other tests and events.
  */
 export function prepareWith(
   prepared: PreparedScenario,

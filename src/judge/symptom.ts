@@ -17,7 +17,10 @@ interface ComparedRun {
 export interface Symptom {
   readonly test: string | null;
   readonly kind: string;
-  /** For a program failure, such as an exit or a crash loop: the program's names in both revisions. Otherwise empty. */
+  /**
+   * For a program failure, such as an exit or a crash loop: the program's name in the changed code, and its name in the
+   * base, which may differ. Otherwise empty.
+   */
   readonly programs: readonly string[];
   /** The exit status, if the symptom is a program exit. */
   readonly status: FindingKey['status'];

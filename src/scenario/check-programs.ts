@@ -141,7 +141,7 @@ function upgradeIssue(target: Target, programs: Programs): Issue | undefined {
   const isHit = (program: ProgramPlan) => target.names.some((each) => each === program.name || hasNode(program, each));
   const name = programs.find((program) => isHit(program) && program.upgrade === undefined)?.name;
   if (name === undefined) return undefined;
-  const remedy = `add programs.${name}.upgrade with its run, exec, image, args or env; or use deploy`;
+  const remedy = `add programs.${name}.upgrade with its run, exec, image, args or env; to restart the same version, use a deploy fault`;
   return { problem: `${name} has no next version`, remedy };
 }
 
