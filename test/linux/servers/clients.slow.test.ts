@@ -31,6 +31,12 @@ const clients: readonly Client[] = [
 ];
 const options = { timeout: 3_600_000 };
 
+async function findsLoss(file: string, set: readonly string[], test: string): Promise<boolean> {
+  const { batches } = await explore(file, { set, tests: [test] });
+  const findings = batches.flatMap(({ runs }) => runs.flatMap((run) => run.findings));
+  return findings.some(({ kind }) => kind === 'lost' || kind === 'not-delivered');
+}
+
 describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
   for (const { name, binary, seeds: count, unsafe } of clients) {
     const file = join(import.meta.dirname, 'clients', `${name}.yaml`);
@@ -45,10 +51,11 @@ describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
       it('catches a loss under unsafe settings', options, async () => {
         const [setting, faultClass] = unsafe;
         const set = [`programs.${setting}`, `chaos=[${faultClass}, disconnects]`];
-        const tests = [`is-away+${faultClass === 'deploys' ? 'is-deployed' : 'loses-power'}`];
-        const { batches } = await explore(file, { set, tests });
-        const findings = batches.flatMap(({ runs }) => runs.flatMap((run) => run.findings));
-        expect(findings.some(({ kind }) => kind === 'lost' || kind === 'not-delivered')).toBe(true);
+        const fault = faultClass === 'deploys' ? 'is-deployed' : 'loses-power';
+        // Some losses show only while a reader is away. Others need a fault right after an acknowledgement, and the
+        // pair hits that moment only with some seeds.
+        const isCaught = (await findsLoss(file, set, `is-away+${fault}`)) || (await findsLoss(file, set, fault));
+        expect(isCaught).toBe(true);
       });
     });
   }
