@@ -57,16 +57,18 @@ export class RunDispatcher {
     const timeoutMs = this.timeoutMsOf(request);
     const reportsMilestones = explored.hasPrograms && this.#isFirstRun(request);
     listener.onRunStart?.(request, explored);
+    let provisional: TaskResult | undefined;
     const reply = await this.#pool.run(
       { kind: 'run', ...request, buildsTimeline, timeoutMs, recording, reportsMilestones, asksBase },
       worker,
       (status) => {
         if (status.kind === 'notice') this.#notify(status.text, explored);
+        if (status.kind === 'provisional') provisional = status.reply;
       },
     );
     listener.onRunEnd?.(request, explored);
     if (reply.kind === 'bug') this.bug = reply;
-    return reply;
+    return reply.kind === 'given-up' ? (provisional ?? reply) : reply;
   }
 
   /** Repeats a run, to check that it is deterministic. */

@@ -122,6 +122,7 @@ class WorkerThread {
         if (
           message.kind === 'alive' ||
           message.kind === 'notice' ||
+          message.kind === 'provisional' ||
           message.kind === 'shrink-run' ||
           message.kind === 'smaller'
         )

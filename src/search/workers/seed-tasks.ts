@@ -111,6 +111,8 @@ export type LoadedSuite = (Regression | { readonly prepared: PreparedScenario })
 
 interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
   onProgress(progress: Progress): void;
+  /** Reports a run with new findings, before control runs show which fault classes they need. */
+  onProvisional?(reply: RanReply): void;
 }
 
 interface RunHooks extends TaskHooks {
@@ -197,21 +199,27 @@ function run(task: RunTask, suite: LoadedSuite, hooks: RunHooks): SeedReply {
   if (recording === undefined) return { kind: 'ran', result, failures: [], filesRead };
   const profile = measuresProfile ? ran.profile() : undefined;
   const { seen, testsFaults } = recording;
-  const ofFindings = hooks
-    .withinDeadline(() => findingsToRecord(result, seen, testsFaults ? ran.controls : undefined))
-    .map(({ finding, purpose }) => ({ failed: withFindingFirst(result, finding), purpose }));
-  const ofExits: typeof ofFindings = resultsOfAllowedExits({ ...ran, result })
-    .map((failed) => ({ failed, purpose: { key: itemAt(failed.findings, 0).key } }))
-    .filter(({ purpose }) => !seen.some(({ key }) => isSameKey(key, purpose.key)));
-  const failures = [...ofFindings, ...ofExits].map(({ failed, purpose }) => {
-    const hasTimeline = buildsTimeline && failed.findings[0] === result.findings[0];
-    const explained = hasTimeline ? failed : ran.withTimeline(failed);
-    const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: explained });
-    assert(failure !== undefined, 'a result with a finding has a failure');
-    return { purpose, failure: withFaults(failure, purpose.needs), report: failureReportOf(explained) };
-  });
-  return { kind: 'ran', result, failures, filesRead, profile };
+  const replyWith = (findings: FindingsToRecord): RanReply => {
+    const ofFindings = findings.map(({ finding, purpose }) => ({ failed: withFindingFirst(result, finding), purpose }));
+    const ofExits: typeof ofFindings = resultsOfAllowedExits({ ...ran, result })
+      .map((failed) => ({ failed, purpose: { key: itemAt(failed.findings, 0).key } }))
+      .filter(({ purpose }) => !seen.some(({ key }) => isSameKey(key, purpose.key)));
+    const failures = [...ofFindings, ...ofExits].map(({ failed, purpose }) => {
+      const hasTimeline = buildsTimeline && failed.findings[0] === result.findings[0];
+      const explained = hasTimeline ? failed : ran.withTimeline(failed);
+      const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: explained });
+      assert(failure !== undefined, 'a result with a finding has a failure');
+      return { purpose, failure: withFaults(failure, purpose.needs), report: failureReportOf(explained) };
+    });
+    return { kind: 'ran', result, failures, filesRead, profile };
+  };
+  // The control runs for the fault classes may take minutes, and an interrupt abandons the whole task.
+  const untested = testsFaults ? findingsToRecord(result, seen, undefined) : [];
+  if (untested.length > 0) hooks.onProvisional?.(replyWith(untested));
+  return replyWith(hooks.withinDeadline(() => findingsToRecord(result, seen, testsFaults ? ran.controls : undefined)));
 }
+
+type FindingsToRecord = ReturnType<typeof findingsToRecord>;
 
 /** Makes the extra runs that decide whether the base version has the findings too, or whether `known` accepts them. */
 function judgeFindings(task: RunTask, { base }: LoadedSuite, ran: ExecutedRun, hooks: RunHooks): RunResult {

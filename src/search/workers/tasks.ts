@@ -23,7 +23,14 @@ import {
 import { SetupError } from '../../run/index.ts';
 import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
-import { type LoadedSuite, runSeedTask, type SeedReply, type SeedTask, type TaskWrapper } from './seed-tasks.ts';
+import {
+  type LoadedSuite,
+  type RanReply,
+  runSeedTask,
+  type SeedReply,
+  type SeedTask,
+  type TaskWrapper,
+} from './seed-tasks.ts';
 
 /** Describes how to load a suite. Already loaded suites and protocols can be used only in the main thread. */
 export type SuiteSource =
@@ -73,10 +80,12 @@ export type TaskResult =
 /**
  * A status message during a task, which also serves as a heartbeat. `shrink-run`: shrinking has made another run.
  * `smaller`: shrinking has an intermediate result. `notice`: a text for the user, e.g. that a program failed to start.
+ * `provisional`: the result to use if an interrupt abandons the task.
  */
 export type TaskStatus =
   | { readonly kind: 'alive' }
   | { readonly kind: 'notice'; readonly text: string }
+  | { readonly kind: 'provisional'; readonly reply: RanReply }
   | { readonly kind: 'shrink-run' }
   | { readonly kind: 'smaller'; readonly failure: Failure };
 
@@ -132,7 +141,8 @@ function runTask(
   if (task.kind === 'expand')
     return { kind: 'expanded', expansion: expandBranch(suite.prepared, task.branch, task.options) };
   const onNotice = (text: string) => report({ kind: 'notice', text });
-  return wrapTask(task, (hooks) => runSeedTask(task, suite, { onNotice, ...hooks }));
+  const onProvisional = (reply: RanReply) => report({ kind: 'provisional', reply });
+  return wrapTask(task, (hooks) => runSeedTask(task, suite, { onNotice, onProvisional, ...hooks }));
 }
 
 function shrink(task: ShrinkTask, { prepared }: LoadedSuite, report: (status: TaskStatus) => void): TaskResult {

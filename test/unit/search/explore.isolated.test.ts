@@ -146,6 +146,22 @@ describe('an exploration', () => {
     );
   });
 
+  it('keeps the findings of a finished run if an interrupt abandons its task', async () => {
+    const deadline = new Deadline();
+    stand.around = (_, run) => {
+      run();
+      deadline.interrupt();
+      return { kind: 'given-up' };
+    };
+    onTestFinished(() => {
+      stand.around = undefined;
+    });
+    const results = await runExploration(planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' }), { deadline });
+    expect(results.ended).toBe('interrupted');
+    expect(seedsRun(results)).toEqual(['0:1']);
+    expect(summarize(results).failures.length).toBeGreaterThan(0);
+  });
+
   it('records failures and does not shrink them if the time is over', async () => {
     const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
     const { failures } = summarize(await runExploration(plan, { seeds: undefined, forMs: 1, shrinkRuns: 100 }));
