@@ -94,6 +94,7 @@ const playBundle = (input, file) => ({
   platform: 'browser',
   tsconfig: 'src/play/browser/tsconfig.json',
   plugins: [webPlatform],
+  checks: { bundlerTimings: false },
   output: {
     file,
     format: 'iife',
@@ -148,8 +149,8 @@ export default defineConfig([
   {
     input: [...entries, ...libraries],
     platform: 'node',
-    // `ws` and `prom-client` listen on the network, so users must get their updates. Few commands load them.
-    external: ['ws', 'prom-client', ...peers],
+    // These are ordinary dependencies. `ws` and `prom-client` listen on the network, so users must get their updates.
+    external: ['seedrandom', 'commander', 'chalk', 'ws', 'prom-client', ...peers],
     // The `main` of jsonc-parser hides its imports from a bundler.
     resolve: { mainFields: ['module', 'main'] },
     plugins: [layout, licenses],

@@ -22,16 +22,17 @@ const built: Plugin = {
   },
 };
 
-/** `npm test`: the unit tests, and one end-to-end test of each main use. */
+/** `npm test`: the unit tests, and one end-to-end test of each main use. They need no package of the fixtures. */
 const quick = [
   'test/unit/**/*.test.ts',
-  'test/e2e/{gate,mutants,textbook}.test.ts',
-  'test/e2e/programs/{public-bug,replay}.test.ts',
+  'test/e2e/{gate,mutant-sample,textbook}.test.ts',
+  'test/e2e/programs/replay.test.ts',
 ];
-const slow = 'test/**/*.slow.test.ts';
-/** Whole searches and large tables of runs. They do not fit into one serial CI run with the other tests. */
-const long = 'test/**/*.long.test.ts';
-/** These tests mock modules, install the guard or send signals. They always run the source, where mocks work. */
+/** Whole searches and large tables of runs. All files that are neither quick nor nightly form the commit set. */
+const nightly = 'test/**/*.nightly.test.ts';
+/** The nightly set repeats these files of the commit set with more cases: see `test/support/thorough.ts`. */
+const thorough = ['test/property/**/*.test.ts', 'test/e2e/play.test.ts'];
+/** These tests of the commit set mock modules, install the guard or send signals. Mocks work only on the source. */
 const isolated = 'test/**/*.isolated.test.ts';
 
 /** These tests compare the simulated Linux with the real machine, or test images, servers and workflows for Linux. */
@@ -44,7 +45,7 @@ const linuxOnly = [
 
 /** These short files run whole tables of scenarios, mutants or pages. */
 const longTests =
-  /\/(?:digests|examples|large-scenarios|manual|manual-pages|mutants|planted-bugs|public-bug|sabotage|servers|systems|tour|transcripts|seeded-bugs)\.(?:slow\.|long\.)?test\.ts$/;
+  /\/(?:digests|examples|large-scenarios|manual|manual-pages|mutants|planted-bugs|public-bug|sabotage|servers|systems|tour|transcripts|seeded-bugs)\.(?:nightly\.)?test\.ts$/;
 
 /** Without times from an earlier run, vitest starts short files last. A long test then leaves the other cores idle. */
 class LongTestsFirst extends BaseSequencer {
@@ -64,7 +65,7 @@ export default defineConfig(({ mode }) => {
   const plugins = mode === 'build' ? [built] : [];
   const setupFiles = process.env.NODE_V8_COVERAGE ? ['test/support/save-coverage.ts'] : [];
   const inSharedProcess = (name: string, include: string[], others: string[]) => {
-    const exclude = [...others, slow, long, isolated, ...(process.platform === 'linux' ? [] : linuxOnly)];
+    const exclude = [...others, nightly, isolated];
     return { extends: true as const, plugins, test: { name, include, exclude, setupFiles, isolate: false } };
   };
   return {
@@ -81,13 +82,16 @@ export default defineConfig(({ mode }) => {
       ...(report && { reporters: ['default', 'json'], outputFile: report }),
       sequence: { sequencer: LongTestsFirst },
       projects: [
-        { extends: true, test: { name: 'isolated', include: [isolated], setupFiles } },
-        { extends: true, plugins, test: { name: 'slow', include: [slow], setupFiles } },
-        { extends: true, plugins, test: { name: 'long', include: [long], setupFiles } },
         inSharedProcess('quick', quick, []),
-        inSharedProcess('integration', ['test/**/*.test.ts'], quick),
+        inSharedProcess('commit', ['test/**/*.test.ts'], quick),
+        { extends: true, test: { name: 'isolated', include: [isolated], setupFiles } },
+        {
+          extends: true,
+          plugins,
+          test: { name: 'nightly', include: [nightly, ...thorough], setupFiles, env: { TUTTI_THOROUGH: '1' } },
+        },
       ],
-      exclude: ['**/node_modules/**'],
+      exclude: ['**/node_modules/**', ...(process.platform === 'linux' ? [] : linuxOnly)],
       server: { deps: { external: [/\/dist\//] } },
       // Ends tests that hang. No test waits for time to pass.
       testTimeout: 900_000,

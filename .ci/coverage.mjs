@@ -1,5 +1,5 @@
 // Runs tests on the build, prints the line coverage of each folder of src, and writes coverage/lcov.info.
-// Arguments go to vitest: `npm run coverage -- --project '*'` includes the slow and the long tests.
+// Arguments go to vitest: `npm run coverage -- --project '*'` includes the nightly set.
 // V8 measures every process and worker thread; vitest's own coverage would miss the command and its workers.
 // The figures are lower bounds, because *.isolated.test.ts run the source and do not count.
 import { spawnSync } from 'node:child_process';
@@ -19,7 +19,7 @@ mkdirSync(rawFolder, { recursive: true });
 const status = runTests(
   process.argv.length > 2
     ? process.argv.slice(2)
-    : ['--project', 'quick', '--project', 'integration', '--project', 'isolated'],
+    : ['--project', 'quick', '--project', 'commit', '--project', 'isolated'],
 );
 const scripts = readScripts();
 rmSync(rawFolder, { recursive: true });

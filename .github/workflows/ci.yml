@@ -13,20 +13,7 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  lint:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 10
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with: { node-version: 20, cache: npm }
-      - run: npm ci
-      - run: npm run lint
-
   linux:
-    strategy:
-      fail-fast: false
-      matrix: { part: [test, slow, long, versions] }
     runs-on: ubuntu-24.04
     # The tests use Debian's packages: Ubuntu has Chromium only as a snap. .ci/run fetches the newer versions of Node.
     container: { image: "node:20-bookworm", options: --privileged --init }
@@ -40,7 +27,7 @@ jobs:
         run: |
           curl -fsSLo /usr/local/bin/micromamba https://github.com/mamba-org/micromamba-releases/releases/latest/download/micromamba-linux-64
           chmod +x /usr/local/bin/micromamba
-      - run: .ci/run ${{ matrix.part }}
+      - run: .ci/run
 
   mac-and-windows:
     strategy:
@@ -88,6 +75,6 @@ jobs:
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update && sudo apt-get install -y bubblewrap busybox-static gosu redis-server postgresql nats-server
       - run: npm ci
-      - run: xargs npx vitest run --mode build < test/arm64/tests.txt
+      - run: xargs npm run test:commit -- < test/arm64/tests.txt
         env:
           TUTTI_REQUIRE_LINUX: 1

@@ -18,7 +18,7 @@ const found: Record<string, unknown> = {};
 /** Faults that happened in the scenario that the catalogue names. */
 const shown = new Set<string>();
 
-/** The faults of pages need a browser. See linux/examples.slow.test.ts. */
+/** The faults of pages need a browser. See linux/examples.nightly.test.ts. */
 const counted = catalogue.filter(({ isCounted, chaosClass }) => isCounted && chaosClass !== 'tabs');
 
 const shipped = readdirSync('scenarios', { recursive: true, encoding: 'utf8' })
@@ -40,7 +40,7 @@ describe('the scenario', () => {
     it(`${scenario.name} ends as it expects, with the pinned digest and the faults of the catalogue`, () => {
       const { digest, ...result } = simulate(path);
       expect(result).toMatchObject({ verdict: 'passed', unmet: [] });
-      // What programs send also depends on Node and their packages. See programs/examples.slow.test.ts.
+      // What programs send also depends on Node and their packages. See programs/examples.test.ts.
       if (scenario.programs === undefined) check(scenario.name, digest);
       for (const fault of faults) {
         expect(result.faults.get(fault.name) ?? 0, fault.name).toBeGreaterThan(0);

@@ -8,7 +8,8 @@ it('`npm start` shows the table of a plan, a lost message, its replay, a fix tha
   // The folder has no source, so a second build would fail.
   const folder = temporaryFolder({ 'package.json': readFileSync('package.json', 'utf8') });
   symlinkSync(resolve('dist'), join(folder, 'dist'), 'junction');
-  const env = { PATH: process.env.PATH, HOME: process.env.HOME, TMPDIR: folder, TEMP: folder, NO_COLOR: '1' };
+  const temp = temporaryFolder();
+  const env = { PATH: process.env.PATH, HOME: process.env.HOME, TMPDIR: temp, TEMP: temp, NO_COLOR: '1' };
   const out = execSync('npm start', { cwd: folder, env, encoding: 'utf8' });
 
   expect(out).toMatch(/atomic broadcast.*newsfeed +✗ +failed.*rooms +✓ +passed/s);

@@ -7,14 +7,30 @@ import { whyLinuxIsUnavailable } from '../../src/programs/index.ts';
 import { type LoneOptions, linesOf, runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
+/** The name of a binary, or a function that returns the reason why this machine cannot run the tests. */
+export type Requirement = string | (() => string | undefined);
+
 /**
- * Skips the tests, with the reason, if this machine cannot run them. With `TUTTI_REQUIRE_LINUX=1` they fail instead.
+ * Skips the tests, with the reason, if this machine cannot run them. `.ci/run` installs each requirement and sets
+ * `TUTTI_REQUIRE_LINUX=1`, so there they fail instead.
  */
-export function describeLinux(name: string, binaries: readonly string[], tests: () => void): void {
-  const missing = binaries.find((binary) => findBinary(binary, '.') === undefined);
-  const reason = whyLinuxIsUnavailable()?.message ?? (missing && `${missing} is not installed`);
+export function describeLinux(name: string, requirements: readonly Requirement[], tests: () => void): void {
+  const reason = whyLinuxIsUnavailable()?.message ?? whyUnmet(requirements);
   if (reason === undefined) describe(name, tests);
   else it.runIf(process.env.TUTTI_REQUIRE_LINUX === '1')(`${name}: ${reason}`, () => expect.fail(reason));
+}
+
+/** Stops at the first unmet requirement, so a later one may rely on the earlier ones. */
+function whyUnmet(requirements: readonly Requirement[]): string | undefined {
+  for (const requirement of requirements) {
+    const reason = typeof requirement === 'string' ? whyMissing(requirement) : requirement();
+    if (reason !== undefined) return reason;
+  }
+  return undefined;
+}
+
+function whyMissing(binary: string): string | undefined {
+  return findBinary(binary, '.') === undefined ? `${binary} is not installed` : undefined;
 }
 
 interface CompileOptions {

@@ -11,7 +11,7 @@ import { faultOf, overrideOf } from '../support/decisions.ts';
 import { prepareText } from '../support/failures.ts';
 import { materialize } from '../support/schedules.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
-import { isThorough } from './runs.ts';
+import { isThorough } from '../support/thorough.ts';
 
 /**
  * Explicit schedules do not depend on the protocol. So programs do not run, and of `rooms` only `everything`, which has

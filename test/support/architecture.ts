@@ -201,7 +201,7 @@ export const topLevel: readonly string[] = [
   // What tools insist on.
   'LICENSE',
   'biome.json',
-  'knip.json',
+  'knip.config.js',
   'package-lock.json',
   'rolldown.config.mjs',
   'tsconfig.build.json',

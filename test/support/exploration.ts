@@ -1,5 +1,8 @@
 /** Explorations for tests: in this thread and with few seeds. */
+import { expect } from 'vitest';
+import { prepareScenario } from '../../src/api/inputs.ts';
 import { Deadline } from '../../src/harness/deadline.ts';
+import type { Finding } from '../../src/judge/index.ts';
 import { defaultOptions, type ExplorationOptions, type ExplorePlan, explore } from '../../src/search/explore.ts';
 import type { ExplorationResults } from '../../src/search/results.ts';
 import { type PrepareOptions, prepareText } from './failures.ts';
@@ -29,6 +32,19 @@ export function runExploration(
   given: Partial<ExplorationOptions> = {},
 ): Promise<ExplorationResults> {
   return explore(plan, optionsWith(given));
+}
+
+/** The findings of these planned tests, without the runs that would only classify or shrink them. */
+export async function findingsOfTests(
+  file: string,
+  tests: readonly string[],
+  set: readonly string[] = [],
+): Promise<readonly Finding[]> {
+  const prepared = prepareScenario(file, { set });
+  const plan = { regressions: [], scenarios: [{ input: prepared.input, prepared }] };
+  const { runs, errors, bug } = await runExploration(plan, { seeds: 'default', tests, testsFaults: false });
+  expect({ errors, bug }).toEqual({ errors: [] });
+  return runs.flatMap(({ result }) => result.findings);
 }
 
 const small = `

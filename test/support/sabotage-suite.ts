@@ -20,7 +20,7 @@ interface Sabotage {
   readonly hasShortList?: true;
   /** The other clients cannot send probes. */
   readonly hasOneSender?: true;
-  /** It runs in `npm test`. */
+  /** It runs in the commit set. The others run nightly. */
   readonly isInSample?: true;
 }
 

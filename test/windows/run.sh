@@ -41,7 +41,7 @@ install_system() {
   echo 'EXPORTS ProcessPrng = advapi32.SystemFunction036' >random.def
   [ -f "$library" ] || ld -m i386pep --shared -e 0 random.def -o "$library"
   cd "$drive/tutti"
-  cp "$checkout"/package{,-lock}.json .
+  (cd "$checkout" && cp --parents .npmrc package{,-lock}.json test/packages/package.json "$drive/tutti")
   npm ci --os win32 --cpu x64 --ignore-scripts --no-bin-links --no-audit --no-fund
   # This writes the `.cmd` files of node_modules/.bin.
   windows 0 npm rebuild --ignore-scripts

@@ -4,7 +4,8 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { isThorough, runs } from '../runs.ts';
+import { isThorough } from '../../support/thorough.ts';
+import { runs } from '../runs.ts';
 import { type Damage, damagesOf } from './damages.ts';
 import { damagesOfLists, kindsOfListDamage, withWholeLists } from './list-damages.ts';
 import { examples, exampleWithLists, judge, type Recording, record } from './recordings.ts';

@@ -68,9 +68,7 @@ if [ ! -f "$prefix/installed" ]; then
   install
   mkdir -p "$prefix" && touch "$prefix/installed"
 fi
-# The shipped client imports this package, and each `npm ci` removes it.
-if [ "$name" = kafka ] && [ ! -d ../../../node_modules/@platformatic/kafka ]; then
-  npm install --no-save --prefix ../../.. @platformatic/kafka@1.35.0
-fi
+# The clients import these packages, and each `npm ci` removes them.
+(cd ../../.. && npm run -s fixtures -- @platformatic/kafka@1.35.0)
 
 PATH=$prefix/bin:$prefix/sbin:$PATH exec node ../../../dist/cli/main.js explore "$name/tutti.yaml" --workers 1 --no-shrink "$@"

@@ -76,7 +76,7 @@ describe('toPass()', () => {
     const run = simulate(forgets, { seed: 1, set: ['expect=passed'] });
     const complaint = complaintOf(() => expect(run).toPass({ shrinkRuns: 0, failureFolder: false }));
     expect(complaint).toContain('failed  forgets  chat-server+ack-before-sync  seed 1');
-    expect(complaint).not.toContain('  schedule');
+    expect(complaint).not.toContain('  shrunk');
     expect(complaint).not.toContain('  repeat ');
   });
 

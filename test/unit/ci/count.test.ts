@@ -40,6 +40,24 @@ describe('the count of a check', () => {
     expect(counted([good, 0], [report({ passed: 1, failed: 2 }), 1])).toBe('4 passed, 2 failed, exit 1');
   });
 
+  it('lists the slowest files first, and each skipped test', () => {
+    const skipped = { status: 'skipped', fullName: 'redis-server is not installed' };
+    const testResults = [
+      { name: 'fast.ts', startTime: 0, endTime: 1_000, assertionResults: [skipped] },
+      { name: 'slow.ts', startTime: 1_000, endTime: 61_000, assertionResults: [{ status: 'passed' }] },
+    ];
+    expect(counted([JSON.stringify({ numPassedTests: 1, numFailedTests: 0, testResults }), 0]).split('\n')).toEqual([
+      'Slowest files:',
+      '   60 s  slow.ts (0)',
+      '    1 s  fast.ts (0)',
+      '',
+      'Skipped:',
+      '  fast.ts (0): redis-server is not installed',
+      '',
+      '1 passed, 0 failed, exit 0',
+    ]);
+  });
+
   it('counts a file that fails without a failed test, and one with failed tests by these', () => {
     const files = report({ passed: 0, failed: 0, broken: true }, { passed: 1, failed: 2 });
     expect(counted([files, 1])).toBe('1 passed, 3 failed, exit 1');

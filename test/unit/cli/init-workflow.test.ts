@@ -120,5 +120,7 @@ describeLinux('actionlint', ['actionlint'], () => {
     expectValid(/```yaml\n(.*?)```/s.exec(readFileSync('scenarios/manual/ci.md', 'utf8'))?.[1]);
   });
 
-  it('accepts our own workflow', () => expectValid(readFileSync('.github/workflows/ci.yml', 'utf8')));
+  it.each(['ci', 'nightly'])('accepts our own workflow %s', (name) =>
+    expectValid(readFileSync(`.github/workflows/${name}.yml`, 'utf8')),
+  );
 });

@@ -36,9 +36,10 @@ it.each(['--version', '--help'])('tutti %s loads no command, and none of the lar
   expect(sources.filter((file) => /^src\/cli\/commands\/|^node_modules\/(?!commander|chalk)/.test(file))).toEqual([]);
 });
 
-it('tutti run loads only the bundle, the contract and the protocols', () => {
+it('tutti run loads only the bundle, the contract, the protocols and three packages', () => {
   const files = loadedFiles(temporaryFolder(), 'dist/cli/main.js', 'run', 'scenarios/protocols/tiny.yaml');
-  expect(files.filter((file) => !/^dist\/(base|bundle|contract|protocols)\//.test(file))).toEqual(['dist/cli/main.js']);
+  const expected = /^(dist\/(base|bundle|contract|protocols)|node_modules\/(seedrandom|commander|chalk))\//;
+  expect(files.filter((file) => !expected.test(file))).toEqual(['dist/cli/main.js']);
   expect(files).toContain('dist/protocols/rooms/replica/leader.js');
   expect(files).toContain('dist/contract/index.js');
 });

@@ -11,6 +11,7 @@ import { chromiumPath } from '../support/executables.ts';
 import { openPlayPage } from '../support/play-page.ts';
 import { shippedFile, shippedFiles } from '../support/shipped.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
+import { isThorough } from '../support/thorough.ts';
 
 const ownProtocol = `import { relay } from './relay.ts';
 export default relay('own', (_host, { message }) => {
@@ -111,26 +112,23 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     expect(await texts('.is-sent span')).toContain('Hello');
   });
 
-  it.each(process.env.TUTTI_ALL_SCENARIOS ? smallScenarios : ['tiny', 'rot-of-last-batch'])(
-    '%s has the digest of Node',
-    async (name) => {
-      const prepared = prepareScenario(shippedFile(name), {});
-      const schedule = scheduleOfSeed(prepared.scenario.seed);
-      const base = baseRunOf(
-        prepared,
-        { schedule },
-        { nodes: Number.POSITIVE_INFINITY, events: Number.POSITIVE_INFINITY },
-      );
-      const page = await browser.newPage();
-      onTestFinished(() => page.close());
-      // Without the page, because drawing takes longer than the run.
-      const reply = await page.evaluate(`new Promise((resolve) => {
+  it.each(isThorough ? smallScenarios : ['tiny', 'rot-of-last-batch'])('%s has the digest of Node', async (name) => {
+    const prepared = prepareScenario(shippedFile(name), {});
+    const schedule = scheduleOfSeed(prepared.scenario.seed);
+    const base = baseRunOf(
+      prepared,
+      { schedule },
+      { nodes: Number.POSITIVE_INFINITY, events: Number.POSITIVE_INFINITY },
+    );
+    const page = await browser.newPage();
+    onTestFinished(() => page.close());
+    // Without the page, because drawing takes longer than the run.
+    const reply = await page.evaluate(`new Promise((resolve) => {
         const worker = new Worker(URL.createObjectURL(new Blob([${JSON.stringify(workerCode)}])));
         worker.onerror = ({ message }) => resolve(message);
         worker.onmessage = ({ data }) => ['finished', 'error'].includes(data.kind) && resolve(data);
         worker.postMessage(${JSON.stringify({ id: 1, base, edits: [], modules: [] })});
       })`);
-      expect(reply).toEqual({ id: 1, kind: 'finished', digest: base.digest });
-    },
-  );
+    expect(reply).toEqual({ id: 1, kind: 'finished', digest: base.digest });
+  });
 });

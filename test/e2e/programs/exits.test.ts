@@ -87,7 +87,7 @@ it.each([
   expect(run.findings.some(({ description }) => description.startsWith(`${fragile} crashes`))).toBe(!isAllowed);
 });
 
-it.each([['run'], ['explore', '--seeds', '1', '--workers', '1']])(
+it.each([['run'], ['explore', '--seeds', '1', '--workers', '1', '--no-shrink']])(
   '%s saves an allowed exit, and replay shows its timeline',
   async (command, ...options) => {
     const folder = chaosChat('throw-offline', {

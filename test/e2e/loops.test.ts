@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { simulate } from '../../../../src/api/index.ts';
-import type { Host, Process, Protocol } from '../../../../src/contract/index.ts';
-import { type Packet, relay } from '../../../fixtures/protocols/relay.ts';
+import { simulate } from '../../src/api/index.ts';
+import type { Host, Process, Protocol } from '../../src/contract/index.ts';
+import { type Packet, relay } from '../fixtures/protocols/relay.ts';
 
 interface Traffic {
   /** While it holds the third message, the server sends so many packets to g1, with this gap. */

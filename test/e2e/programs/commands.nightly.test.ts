@@ -1,7 +1,10 @@
 /** A planted bug that needs a command and a fault: a compaction that rewrites the log in place. */
-import { join, resolve } from 'node:path';
+
+import { dirname, join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { explore, simulate } from '../../../src/api/index.ts';
+import { reportSchema } from '../../../src/report/index.ts';
+import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const program = (name: string, traits: string) => ({
@@ -20,8 +23,9 @@ function scenarioOf(traits: string, keys: object = {}, commands: object = { comp
 
 it('the plan finds a compaction that a crash must interrupt', async () => {
   const verdictOf = async (traits: string) => {
-    const { plans } = await explore(scenarioOf(traits), { tests: ['crashes-during-a-command'] });
-    return plans[0]?.tests.at(-1)?.verdict;
+    const options = ['--test', 'crashes-during-a-command', '--workers', '0', '--no-shrink', '--json'];
+    const { out } = await tutti(dirname(scenarioOf(traits)), ['explore', ...options]);
+    return reportSchema.parse(JSON.parse(out)).plans?.[0]?.tests.at(-1)?.verdict;
   };
   expect([await verdictOf('compacts in-place'), await verdictOf('compacts')]).toEqual(['failed', 'passed']);
 });

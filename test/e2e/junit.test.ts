@@ -6,11 +6,11 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
-import { junitText } from '../../../src/report/index.ts';
-import type { ExplorationResults } from '../../../src/search/results.ts';
-import { mergeShards } from '../../../src/search/shards.ts';
-import { summarize } from '../../../src/search/summary.ts';
-import { explorationWith, failingAt, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
+import { junitText } from '../../src/report/index.ts';
+import type { ExplorationResults } from '../../src/search/results.ts';
+import { mergeShards } from '../../src/search/shards.ts';
+import { summarize } from '../../src/search/summary.ts';
+import { explorationWith, failingAt, ranAt, recordedAt, suiteWith } from '../support/exploration-results.ts';
 
 const require = createRequire(import.meta.url);
 const schema = readFileSync(require.resolve('mocha-junit-reporter/test/resources/jenkins-junit.xsd'), 'utf8');

@@ -1,10 +1,10 @@
-/** The shipped clients for the web, against a small chat. `TUTTI_SEEDS=20` adds a search with all classes of faults. */
+/** The shipped clients for the web, against a small chat. `TUTTI_SEEDS=20` makes the search longer. */
 import { describe, expect, it } from 'vitest';
 import { explore, simulate } from '../../../src/api/index.ts';
 import '../../../src/api/vitest.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
 
-const seeds = Number(process.env.TUTTI_SEEDS ?? 0);
+const seeds = Number(process.env.TUTTI_SEEDS ?? 2);
 
 const faults = [
   { at: '300ms', disconnect: 'c2', for: '400ms' },
@@ -43,7 +43,7 @@ describe.each(['sse', 'polling', 'websocket', 'socketio'])('the client %s', (PRO
     expect(outcomeOf(simulate({ ...chat('none'), ...outages, guarantees }))).toBe('passed');
   });
 
-  it.runIf(seeds > 0)('passes under all classes of faults', { timeout: seeds * 30_000 }, async () => {
+  it('passes under all classes of faults', { timeout: seeds * 300_000 }, async () => {
     expect(await explore({ ...chat('synced'), chaos: 'everything' }, { seeds, tests: ['random'] })).toPass();
   });
 });

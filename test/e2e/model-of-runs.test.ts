@@ -1,10 +1,10 @@
 /** The engine keeps written scenarios within their model. */
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../src/api/index.ts';
-import { defineProtocol, type Model } from '../../../src/contract/index.ts';
-import uniformReliable from '../../../src/protocols/textbook/uniform-reliable.ts';
-import { runText } from '../../../src/report/index.ts';
-import loggedBroadcast from '../../fixtures/logged-broadcast.ts';
+import { simulate } from '../../src/api/index.ts';
+import { defineProtocol, type Model } from '../../src/contract/index.ts';
+import uniformReliable from '../../src/protocols/textbook/uniform-reliable.ts';
+import { runText } from '../../src/report/index.ts';
+import loggedBroadcast from '../fixtures/logged-broadcast.ts';
 
 const sent = Array.from({ length: 30 }, (_, index) => index);
 const sorted = (numbers: readonly number[]) => numbers.toSorted((one, other) => one - other);

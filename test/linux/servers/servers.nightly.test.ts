@@ -1,16 +1,15 @@
-/** Common servers, started as in a real deployment. `npm run test:servers` runs all, and the slow tests the cheap ones. */
+/** Common servers, started as in a real deployment. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { runOptionsOf } from '../../../src/harness/prepare.ts';
-import { findBinary } from '../../../src/programs/binaries.ts';
 import { run } from '../../../src/run/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { describeLinux } from '../compare.ts';
-import { folderOf, isInstalled, servers } from './catalogue.ts';
+import { folderOf, servers, whyNotInstalled } from './catalogue.ts';
 
 /** Also counts the messages that were first delivered before the first restart, and after the last one. */
 function runScenario(folder: string) {
@@ -25,13 +24,15 @@ function runScenario(folder: string) {
   return { ...result, before: countsAtCrashes[0] ?? 0, after: delivered.size - (countsAtCrashes.at(-1) ?? 0) };
 }
 
-describeLinux('servers', [], () => {
-  for (const server of servers.filter(({ isCheap }) => isCheap || process.env.TUTTI_ALL_SERVERS)) {
-    it(`${server.name} delivers messages, survives a restart, and repeats its digest`, { timeout: 3_600_000 }, ({
-      skip,
-    }) => {
+for (const server of servers) {
+  const reason = whyNotInstalled(server.name);
+  if (reason !== undefined && !server.isInstalledByCi) {
+    it.skip(`${server.name}: ${reason}`, () => {});
+    continue;
+  }
+  describeLinux(server.name, [() => reason], () => {
+    it('delivers messages, survives a restart, and repeats its digest', { timeout: 3_600_000 }, () => {
       const folder = folderOf(server);
-      skip(!isInstalled(server), `not installed: ${server.install}`);
       const { verdict, questions, findings, crashes, before, after, persistence, digest } = runScenario(folder);
       expect({ verdict, questions, findings, crashes }).toEqual({
         verdict: 'passed',
@@ -44,17 +45,13 @@ describeLinux('servers', [], () => {
       expect(['tested', 'not-claimed']).toContain(persistence);
       expect(runScenario(folder).digest).toBe(digest);
     });
-  }
-});
 
-describeLinux('ejabberd', [], () => {
-  it.runIf(process.env.TUTTI_ALL_SERVERS && findBinary('ejabberdctl', '.'))(
-    'gets no private file of the real machine',
-    () => {
-      const exec =
-        'true || ejabberdctl; cd /etc/ejabberd; cmp ejabberd.yml /usr/share/ejabberd/ejabberd.yml.example; ls';
-      const { lines } = runAlone(temporaryFolder({ 'package.json': '{}' }), '', { key: 'exec', program: { exec } });
-      expect(lines).toEqual(['ejabberd.yml', 'ejabberdctl.cfg', 'inetrc', 'modules.d']);
-    },
-  );
-});
+    if (server.name === 'ejabberd')
+      it('gets no private file of the real machine', () => {
+        const exec =
+          'true || ejabberdctl; cd /etc/ejabberd; cmp ejabberd.yml /usr/share/ejabberd/ejabberd.yml.example; ls';
+        const { lines } = runAlone(temporaryFolder({ 'package.json': '{}' }), '', { key: 'exec', program: { exec } });
+        expect(lines).toEqual(['ejabberd.yml', 'ejabberdctl.cfg', 'inetrc', 'modules.d']);
+      });
+  });
+}

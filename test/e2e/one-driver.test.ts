@@ -5,7 +5,6 @@ import { expect, it } from 'vitest';
 import { explore, loadFailure } from '../../src/api/index.ts';
 import { type Report, reportSchema } from '../../src/report/index.ts';
 import { tutti } from '../support/command.ts';
-import { chaosChat } from '../support/fixture-chat.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 async function reportOf(folder: string, ...words: readonly string[]): Promise<Report> {
@@ -17,13 +16,13 @@ function seedsAndDigests(runs: readonly { seed: string; digest: string }[] = [])
 }
 
 it('explore() has the runs, the plan and the failures of the command', async () => {
-  const folder = chaosChat('double no-dedupe', { chaos: [], workload: { size: '40B' } });
-  const report = await reportOf(folder, 'explore', 'chat.yaml', '--test', 'long-silence', '--workers', '1');
-  const options = { tests: ['long-silence'] };
+  const folder = temporaryFolder({ 'chat.yaml': 'protocol: best-effort\nguarantees: { order: total }\nchaos: []\n' });
+  const report = await reportOf(folder, 'explore', 'chat.yaml', '--test', 'steady-traffic', '--workers', '1');
+  const options = { tests: ['steady-traffic'] };
   const { verdict, batches, plans, failures } = await explore(join(folder, 'chat.yaml'), options);
 
   expect(seedsAndDigests(batches[0]?.runs)).toEqual(seedsAndDigests(report.runs));
-  expect(plans[0]?.tests.map(({ name }) => name)).toContain('long-silence');
+  expect(plans[0]?.tests.map(({ name }) => name)).toContain('steady-traffic');
   expect(report.plans).toMatchObject(plans);
   expect([verdict, report.verdict]).toEqual(['failed', 'failed']);
   const saved = report.failures?.map(({ file }) => loadFailure(join(folder, file ?? ''))) ?? [];

@@ -87,7 +87,8 @@ it('a regression is kept with one command, and runs with the current programs wh
   // The folder gives the scenario its name. Only the regression has the crash now.
   const checkout = join(temporaryFolder(), 'checkout');
   cpSync(folder, checkout, { recursive: true });
-  const explore = (scenario: string) => tutti(checkout, ['explore', scenario, '--seeds', '1', '--workers', '1']);
+  const explore = (scenario: string) =>
+    tutti(checkout, ['explore', scenario, '--seeds', '1', '--workers', '1', '--no-shrink']);
   writeFileSync(join(checkout, 'tutti.yaml'), `${programs('on')}workload: { broadcasts: 2 }`);
   expect(await explore('tutti.yaml')).toMatchObject({ code: 0, out: expect.stringContaining(' 9 runs ') });
   writeFileSync(join(checkout, 'other.yaml'), `${programs('off')}workload: { broadcasts: 2 }`);

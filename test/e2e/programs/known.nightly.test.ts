@@ -74,34 +74,3 @@ it('a known finding passes in random runs', async () => {
   expect([first.exitCode, second.exitCode]).toEqual([1, 0]);
   expect(digestsOf(second)).toEqual(digestsOf(first));
 });
-
-it('the entries do not depend on workers and shards', async () => {
-  const folder = projectWith('repeats-after-restart skips-one-in-catch-up');
-  const whole = await explore(folder, ...search, '--workers', '1');
-  expect(whole.failures?.length).toBeGreaterThan(1);
-  expect((await explore(folder, ...search, '--workers', '2')).failures).toEqual(whole.failures);
-  for (const shard of ['2/2', '1/2']) await explore(folder, ...search, '--shard', shard, '--reporter', 'blob');
-  const { out } = await tutti(folder, ['merge', 'failures', '--json']);
-  expect(reportSchema.parse(JSON.parse(out)).failures).toEqual(whole.failures);
-});
-
-const withKnown = (entry: string) =>
-  temporaryFolder({ 'tutti.yaml': `protocol: chat-server\nchaos: []\nknown: [{ ${entry} }]` });
-
-it('a stale entry only warns', async () => {
-  const folder = withKnown('finding: { check: late }, faults: any, reason: old');
-  const { code, out } = await tutti(folder, ['explore', '--workers', '0']);
-  expect([code, out]).toEqual([0, expect.stringMatching(/k1 {2}.* deadline\n +warning: stale/)]);
-});
-
-it.each([
-  ['finding: { check: late }, faults: [crash], reason: x', 'did you mean "crashes"?'],
-  ['finding: { check: late }, faults: [], reason: x', 'expected at least one fault class, or any'],
-  ['finding: { check: late }, faults: crashes, reason: x', 'expected any, or a list of fault classes'],
-  ['finding: { check: late }, reason: x', 'faults'],
-  ['finding: { check: late }, faults: any', 'reason'],
-])('known rejects { %s }', async (entry, message) => {
-  const { code, err } = await tutti(withKnown(entry), ['explore']);
-  expect(err).toMatch(/^tutti\.yaml:3:/);
-  expect([code, err]).toEqual([2, expect.stringContaining(message)]);
-});

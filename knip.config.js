@@ -1,0 +1,55 @@
+import { readFileSync } from 'node:fs';
+
+/** The files that import these packages lie outside the workspace that lists them. */
+const fixturePackages = Object.keys(JSON.parse(readFileSync('test/packages/package.json', 'utf8')).devDependencies);
+
+export default {
+  workspaces: {
+    '.': {
+      entry: [
+        'src/api/index.ts',
+        'src/api/vitest.ts',
+        'src/browser/{index,dom/watcher}.ts',
+        'src/server/client/index.ts',
+        'src/programs/node/thread/{start,main}.ts',
+        'src/platform/web-worker.ts',
+        'src/play/{browser/main.tsx,worker/main.ts}',
+        'src/api/fast-check.ts',
+        'src/cli/{main,inspect-thread}.ts',
+        'src/search/workers/worker.ts',
+        'test/**/*.test.ts',
+        'test/support/save-coverage.ts',
+        'test/bench/main.ts',
+        'test/bugs/main.ts',
+        'test/differential/conformance/main.ts',
+        'test/fixtures/**',
+        'scenarios/{examples/linux,clients}/**/*.mjs',
+        '.ci/*.mjs',
+      ],
+      project: [
+        'test/fixtures/chats/**/*.js',
+        'scenarios/{examples/linux,clients}/**/*.mjs',
+        'src/**/*.{ts,tsx}',
+        'test/**/*.ts',
+        '.ci/*.mjs',
+      ],
+    },
+  },
+  ignoreDependencies: ['@platformatic/kafka', ...fixturePackages],
+  ignoreBinaries: [
+    'actionlint',
+    'buildah',
+    'bwrap',
+    'docker-registry',
+    'gcc',
+    'go',
+    'ldd',
+    'mkfifo',
+    'nats-server',
+    'openssl',
+    'perf',
+    'tshark',
+  ],
+  exclude: ['types'],
+  ignoreExportsUsedInFile: true,
+};

@@ -1,0 +1,41 @@
+/** `tutti explore` on programs: shrinking, and a failed start. `../explore-findings.test.ts` tests the reports. */
+
+import { expect, it } from 'vitest';
+import { isSameKey } from '../../../src/contract/finding-key.ts';
+import { reportSchema } from '../../../src/report/index.ts';
+import { tutti } from '../../support/command.ts';
+import { chaosChat } from '../../support/fixture-chat.ts';
+import { causesOf } from '../../support/results.ts';
+
+/** Without large messages, the first run of a plan without faults has one test. */
+const small = { workload: { size: '40B' }, heal: { within: '20s' } };
+
+it('a run with two kinds of findings has two shrunk failures that replay', async () => {
+  const folder = chaosChat('double no-dedupe skip', { ...small, chaos: [] });
+  const { out } = await tutti(folder, ['explore', 'chat.yaml', '--test', 'single-messages', '--json']);
+  const { plans, failures = [] } = reportSchema.parse(JSON.parse(out));
+  const { findings = [] } = plans?.[0]?.tests[0] ?? {};
+  expect(
+    causesOf(findings)
+      .map(({ kind }) => kind)
+      .toSorted(),
+  ).toEqual(['duplicated', 'not-delivered']);
+  for (const { counterexample } of failures) {
+    expect(counterexample?.elements.length).toBeLessThan(10);
+    // The random decisions count as one element.
+    expect(counterexample?.sizeBeforeShrinking).toBeLessThan(100);
+  }
+  for (const { kind = '', key } of causesOf(findings)) {
+    const file = failures.find((failure) => isSameKey(failure.key, key))?.file ?? '';
+    expect((await tutti(folder, ['replay', file])).out).toMatch(
+      new RegExp(`reproduced.*✗ ${kind.replace('-', ' ')} `, 's'),
+    );
+  }
+});
+
+it('a server that fails at its start is shown with its error, after one run', async () => {
+  const folder = chaosChat('boot-error', { heal: { within: '1s' } });
+  const { code, out, err } = await tutti(folder, ['explore', 'chat.yaml', '--workers', '1', '--no-shrink']);
+  expect(err).toContain('server failed at its start: Error: no configuration');
+  expect([code, out]).toEqual([1, expect.stringContaining('not run, in 1 run\n')]);
+});
