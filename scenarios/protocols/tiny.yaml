@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../scenario.schema.json
 name: tiny
-summary: One client sends two messages; small enough for tutti explore --exhaustive to try every order of events.
+summary: One client sends two messages to three replicas, without faults.
 protocol: rooms
 topology: { shards: 1, replicas: 3, gateways: 1, clients: 1, rooms: 1 }
 operations:

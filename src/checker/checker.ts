@@ -103,11 +103,6 @@ export class Checker implements Events {
     return [...this.#failures.values()].find((failure) => !this.#isOfBystander(failure));
   }
 
-  /** Missing messages are not included, because they may still arrive. */
-  get hasViolation(): boolean {
-    return this.#failures.size > 0 || this.messages.hasViolation;
-  }
-
   /**
    * The violations of invariants, the API contract and custom properties. Only the first few of each check are kept.
    */

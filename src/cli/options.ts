@@ -115,7 +115,7 @@ export function optionGroup<const Table extends OptionTable>(group: string, tabl
   ) as OptionTable as Table;
 }
 
-/** @throws InputError if an option other than those in `allowed` is combined with `mode`, such as `--exhaustive`. */
+/** @throws InputError if an option other than those in `allowed` is combined with `mode`, such as `--exec`. */
 export function allowOnly<Request extends object>(
   request: Request,
   mode: keyof Request & string,
@@ -125,17 +125,6 @@ export function allowOnly<Request extends object>(
     if (value === undefined || name === mode || allowed.includes(name)) continue;
     throw conflictError(optionFlag(name, value !== false), optionFlag(mode));
   }
-}
-
-/** @throws InputError if one of the `dependent` options is given without the option `mode`. */
-export function requireMode<Request extends object>(
-  request: Request,
-  mode: keyof Request & string,
-  dependent: readonly (keyof Request & string)[],
-): void {
-  const name = dependent.find((one) => request[one] !== undefined);
-  if (name !== undefined && request[mode] === undefined)
-    throw InputError.of(optionFlag(name), `needs ${optionFlag(mode)}`);
 }
 
 export function conflictError(flag: string, other: string, remedy = 'leave one of them out'): InputError {

@@ -22,7 +22,6 @@ export {
 export {
   divergence,
   incomplete,
-  judgeExhaustiveSearch,
   judgeSearch,
   noResult,
   outOfTime,

@@ -134,7 +134,7 @@ function coverageGapsOf(run: RunFacts): readonly OpenQuestion[] {
   return [...untested.map(questionOfUnchecked), ...gaps];
 }
 
-export function limitQuestion({ key, description }: ReachedLimit): OpenQuestion {
+function limitQuestion({ key, description }: ReachedLimit): OpenQuestion {
   const remedy =
     key === null
       ? 'make the scenario smaller, or run it on a larger machine'

@@ -1,8 +1,5 @@
 /** Judges a search: the runs of each scenario with its tests, and then all scenarios together. */
 
-import type { Expectation } from '../scenario/index.ts';
-import { missingFinding, nothingDelivered, untestedAgreement } from './expectations.ts';
-import { limitQuestion } from './run.ts';
 import { isCoverageGap, type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
 /** The reason for an inconclusive verdict if a run has timed out, or its worker has died. */
@@ -107,31 +104,3 @@ export const incomplete: OpenQuestion = {
   reason: 'not all runs were made',
   remedy: 'fix what stopped the runs, and run the command again',
 };
-
-export interface ExhaustiveFacts {
-  /** The findings that the scenario's `known` list accepts. */
-  readonly waived?: Judgement['findings'];
-  /** The judgement of each failed run. */
-  readonly failures: readonly Judgement[];
-  readonly expect: Expectation;
-  readonly deliversNothing: boolean;
-  readonly isAgreementUntested: boolean;
-  readonly runsAtLimit: number;
-  readonly workerDeaths: readonly string[];
-  readonly isInterrupted: boolean;
-}
-
-export function judgeExhaustiveSearch(search: ExhaustiveFacts): Judgement {
-  const { failures, expect, runsAtLimit } = search;
-  const questions = search.workerDeaths.map(noResult);
-  if (search.isInterrupted) questions.push(incomplete);
-  if (runsAtLimit > 0) {
-    questions.push(limitQuestion({ key: 'events', description: `runs that reached a limit: ${runsAtLimit}` }));
-  }
-  if (failures.length === 0 && search.deliversNothing) questions.push(nothingDelivered);
-  if (failures.length === 0 && search.isAgreementUntested) questions.push(untestedAgreement);
-  if (failures.length === 0 && expect.kind === 'violated') questions.push(missingFinding(expect.names));
-  // Keep only the findings of the failed runs, and ignore their coverage gaps. An exhaustive search injects only faults
-  // of its own choice, so the faults that the scenario requires are always missing.
-  return merge({ findings: [...failures.flatMap(({ findings }) => findings), ...(search.waived ?? [])], questions });
-}

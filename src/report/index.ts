@@ -4,7 +4,6 @@ export { changesSinceRecordingSection } from './changes-text.ts';
 export { checkText } from './check-text.ts';
 export { annotations, jobSummary, junitText } from './ci.ts';
 export { type CommandCall, commandLine, pathInFolder, repeatCall } from './command.ts';
-export { type ExhaustiveReport, exhaustiveJson, exhaustiveText } from './exhaustive-text.ts';
 export { explorationText, foundText, foundTexts } from './explore-text.ts';
 export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
 export { explorationReport, joinLines, reportChunks, reportOf, runLine } from './json.ts';

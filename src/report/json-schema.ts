@@ -202,21 +202,6 @@ const explorationFields = {
     .nullable()
     .optional()
     .describe('null if the search was not split into shards'),
-  search: z
-    .strictObject({
-      ...scenarioFields,
-      deviations: countSchema.describe('the maximum number of deviations from the default event order in one run'),
-      runs: z
-        .array(countSchema)
-        .describe('item N is the number of runs that deviate N times from the default event order'),
-      states: countSchema.describe('number of distinct states'),
-      hasMoreStates: z
-        .boolean()
-        .describe('true if the search saw too many distinct states to count, so that `states` is a lower bound'),
-      isComplete: z.boolean().describe('whether the search covered every run with at most `deviations` deviations'),
-    })
-    .optional()
-    .describe('the runs that explore --exhaustive has searched'),
   measured: z
     .strictObject({
       wallMs: countSchema,

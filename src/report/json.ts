@@ -232,7 +232,7 @@ function explorationTiming({ results }: ExplorationSummary): NonNullable<Report[
 
 type CounterexampleJson = NonNullable<Report['failures']>[number]['counterexample'];
 
-export function counterexampleJson(counterexample: Counterexample | undefined): CounterexampleJson {
+function counterexampleJson(counterexample: Counterexample | undefined): CounterexampleJson {
   if (counterexample === undefined) return null;
   const { elements, sizeBeforeShrinking, isMinimal } = counterexample;
   return { elements: elements.map(({ isMessage: _, ...element }) => element), sizeBeforeShrinking, isMinimal };

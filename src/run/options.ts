@@ -99,8 +99,6 @@ export interface ExecutionOptions {
   readonly onStart?: ((run: LiveRun) => void) | undefined;
   /** Gets each event of the message checker. */
   readonly onHistoryEvent?: (event: HistoryEvent) => void;
-  /** Keeps the inputs of each process, so that an exhaustive search can recognize equal states. */
-  readonly hashesStates?: boolean;
   /** Evaluates the protocol's code again for every process, unless there are too many. */
   readonly isolateProcesses?: boolean;
 }

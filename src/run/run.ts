@@ -99,24 +99,6 @@ export function runUnderDebugger(options: RunOptions): string {
   return executeOnce(options, {}).simulator.digest.hex();
 }
 
-export interface BranchOutcome extends Pick<RunDetails, 'end' | 'events' | 'virtualUs'> {
-  readonly hasViolation: boolean;
-  /** The first finding. Undefined if the search has abandoned the run. */
-  readonly finding: Finding | undefined;
-}
-
-/** A cheaper `run` for the exhaustive search, which abandons most runs halfway and needs only a summary of each. */
-export function runBranch(
-  options: RunOptions,
-  executionOptions: ExecutionOptions,
-  isAbandoned: () => boolean,
-): BranchOutcome {
-  const execution = execute(options, executionOptions);
-  const { end, simulator, checker } = execution;
-  const finding = isAbandoned() ? undefined : masked(execution.secrets, findingsOf(execution).findings[0]);
-  return { end, events: simulator.events, virtualUs: simulator.nowUs, hasViolation: checker.hasViolation, finding };
-}
-
 function resultOf(options: RunOptions, execution: Execution, allowedExits: readonly Finding[]): RunResult {
   const { schedule, mutant } = options;
   const { end, simulator, checker, phases, statistics, reconnectTimes, replicas, system, scenario } = execution;

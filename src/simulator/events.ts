@@ -10,8 +10,6 @@ interface Traits {
   readonly fault?: 'node' | 'link' | 'packet';
   /** The process ends, and its memory is lost. */
   readonly endsProcess?: true;
-  /** The event changes the checker's state, so the exhaustive search adds it to the state hash. */
-  readonly changesChecker?: true;
 }
 
 export interface EventKind<Name extends string = string> {
@@ -20,16 +18,11 @@ export interface EventKind<Name extends string = string> {
   readonly number: number;
   readonly fault: Traits['fault'];
   readonly endsProcess: boolean;
-  readonly changesChecker: boolean;
 }
 
-const kindsByNumber: EventKind[] = [];
-
 function event<Name extends string>(number: number, name: Name, traits: Traits = {}): EventKind<Name> {
-  const { fault, endsProcess = false, changesChecker = false } = traits;
-  const kind = { name, number, fault, endsProcess, changesChecker };
-  if (number >= 0) kindsByNumber[number] = kind;
-  return kind;
+  const { fault, endsProcess = false } = traits;
+  return { name, number, fault, endsProcess };
 }
 
 function duringEvent<Name extends string>(name: Name, traits?: Traits): EventKind<Name> {
@@ -47,22 +40,22 @@ export const eventKinds = byName({
   /** A disk operation completes. */
   disk: event(2, 'disk'),
   /** A process gets an operation of the workload. */
-  operation: event(3, 'operation', { changesChecker: true }),
-  boot: event(4, 'boot', { changesChecker: true }),
-  crash: event(5, 'crash', { fault: 'node', endsProcess: true, changesChecker: true }),
-  'power-loss': event(6, 'power-loss', { fault: 'node', endsProcess: true, changesChecker: true }),
+  operation: event(3, 'operation'),
+  boot: event(4, 'boot'),
+  crash: event(5, 'crash', { fault: 'node', endsProcess: true }),
+  'power-loss': event(6, 'power-loss', { fault: 'node', endsProcess: true }),
   pause: event(7, 'pause', { fault: 'node' }),
   resume: event(8, 'resume'),
   cut: event(9, 'cut', { fault: 'link' }),
   'link-restored': event(10, 'link-restored'),
-  heal: event(11, 'heal', { changesChecker: true }),
+  heal: event(11, 'heal'),
   'disk-fault': event(12, 'disk-fault', { fault: 'node' }),
   clog: event(13, 'clog', { fault: 'link' }),
   grey: event(14, 'grey', { fault: 'link' }),
   corrupt: event(15, 'corrupt', { fault: 'packet' }),
   degrade: event(16, 'degrade', { fault: 'node' }),
   'slowdown-end': event(17, 'slowdown-end'),
-  wipe: event(18, 'wipe', { fault: 'node', endsProcess: true, changesChecker: true }),
+  wipe: event(18, 'wipe', { fault: 'node', endsProcess: true }),
   clock: event(19, 'clock', { fault: 'node' }),
   retire: event(20, 'retire', { fault: 'node' }),
   signal: event(21, 'signal', { fault: 'node' }),
@@ -91,7 +84,3 @@ export const eventKinds = byName({
   'exit-reason': duringEvent('exit-reason'),
   violation: duringEvent('violation'),
 });
-
-export function eventKindOf(number: number): EventKind {
-  return kindsByNumber[number] as EventKind;
-}

@@ -60,7 +60,7 @@ export class FloodDetector {
   describePending(): readonly string[] {
     const { queue } = this.#parts;
     const counts = new Map<string, number>();
-    queue.forEach((_timeUs, kindAndNode, slot) => {
+    queue.forEach((kindAndNode, slot) => {
       const name = this.#describe(kindAndNode, slot);
       if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1);
     });

@@ -16,7 +16,6 @@ export {
 } from './diagnosis.ts';
 export { type CheckpointOptions, type Checkpoints, type DivergenceWindow, findDivergence } from './digest/digest.ts';
 export type { DiskDamage } from './disk/context.ts';
-export type { PowerLossDecisions } from './disk/disk.ts';
 export type { DiskFaults } from './disk/operations.ts';
 export type { FileTree } from './disk/volume.ts';
 export { Counters, type RunObserver } from './engine/event-log.ts';

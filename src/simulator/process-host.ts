@@ -92,16 +92,12 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
 
   wallClockUs(): number {
     this.#check('wallClockUs');
-    const us = this.#node.clock.wallClockUs(this.#parts.queue.nowUs);
-    this.#digest.addClockReading(this.id, us);
-    return us;
+    return this.#node.clock.wallClockUs(this.#parts.queue.nowUs);
   }
 
   monotonicUs(): number {
     this.#check('monotonicUs');
-    const us = this.#node.clock.monotonicUs(this.#parts.queue.nowUs);
-    this.#digest.addClockReading(this.id, us);
-    return us;
+    return this.#node.clock.monotonicUs(this.#parts.queue.nowUs);
   }
 
   random(name: string): number {

@@ -13,7 +13,7 @@ import { DiskControl } from './control/disks.ts';
 import { LinkControl } from './control/links.ts';
 import { NodeControl } from './control/nodes.ts';
 import { TabControl } from './control/tabs.ts';
-import { type CheckpointOptions, ProcessHistories, RunDigest } from './digest/digest.ts';
+import { type CheckpointOptions, RunDigest } from './digest/digest.ts';
 import { DiskCompletions, type DiskContext } from './disk/context.ts';
 import { type DiskModel, SimDisk } from './disk/disk.ts';
 import { noFaults } from './disk/operations.ts';
@@ -35,11 +35,10 @@ import { usersReachedBy } from './nodes/shared-network.ts';
 import type { SimNodeSpec } from './nodes/spec.ts';
 import { StateRecorder } from './nodes/state-recorder.ts';
 import { Timers } from './nodes/timers.ts';
-import type { Decision, Decisions } from './random/index.ts';
+import type { Decisions } from './random/index.ts';
 import { watchBuiltins } from './sandbox/builtins.ts';
 import { installNondeterminismGuard } from './sandbox/guard.ts';
 import { runWithTimeLimit, Starved } from './sandbox/time-limit.ts';
-import { StateHasher } from './state-hash.ts';
 
 export class Simulator {
   readonly nodes: SimNodes;
@@ -55,8 +54,6 @@ export class Simulator {
   readonly disks: DiskControl;
   readonly clocks: ClockControl;
   readonly tabs: TabControl;
-  /** Defined only with the option `hashesStates`. */
-  readonly stateHasher: StateHasher | undefined;
   readonly #options: SimulatorOptions;
   readonly #queue: EventQueue;
   readonly #log: EventLog;
@@ -78,9 +75,7 @@ export class Simulator {
     // A fresh buffer for byte arrays, so that their offsets do not depend on earlier runs.
     newArena();
     const { layout, decisions, codec, limits, stateTracer } = options;
-    const histories =
-      options.hashesStates === true ? new ProcessHistories(layout.length, options.checkpoints) : undefined;
-    const digest = histories ?? new RunDigest(options.checkpoints);
+    const digest = new RunDigest(options.checkpoints);
     const queue = new EventQueue(decisions, options.order === 'random');
     const log = new EventLog(queue, { observer: options.observer, tracer: options.tracer, digest });
     const runner = new HandlerRunner(queue, log, stateTracer && new StateRecorder(queue, log, stateTracer));
@@ -133,8 +128,6 @@ export class Simulator {
     this.disks = new DiskControl(log, nodes);
     this.clocks = new ClockControl(queue, log, nodes);
     this.tabs = new TabControl(log, runner, nodes);
-    this.stateHasher =
-      histories && new StateHasher({ histories, queue, nodes, timers, inFlight: transport.inFlight, completions });
     this.nodes = nodes;
     this.decisions = decisions;
     this.#options = options;
@@ -204,11 +197,6 @@ export class Simulator {
   /** Calls `onSend` for each packet that is sent from now on. */
   watchPackets(onSend: PacketWatcher): void {
     this.#transport.watchers.push(onSend);
-  }
-
-  /** Reports each packet of a crashed sender just before it arrives, with the decision that can lose it. */
-  watchPacketsAtRisk(onDue: (loss: Decision) => void): void {
-    this.#transport.crashedSenders.watchers.push(onDue);
   }
 
   sampleEvents(sampler: EventSampler): void {
@@ -408,8 +396,6 @@ export interface SimulatorOptions {
   readonly betweenEventBatches?: (() => void) | undefined;
   /** The events after which the digest is saved, to find where two runs diverge. */
   readonly checkpoints?: CheckpointOptions | undefined;
-  /** Keeps a hash of each process's inputs, from which `stateHasher` computes the state of the run. */
-  readonly hashesStates?: boolean | undefined;
   /** The order of events within a microsecond. Default: `fifo`. */
   readonly order?: 'fifo' | 'random';
   /** Whether the run continues after a violation. */

@@ -32,23 +32,6 @@ function lasting({ out }: CommandResult): unknown {
   return report;
 }
 
-describe('an exhaustive search with worker threads', () => {
-  it('finds the same with two threads or none', async () => {
-    const tiny = `summary: One word.
-protocol: chat-server
-topology: { clients: 1, rooms: 1 }
-workload: { broadcasts: 1 }
-`;
-    const folder = temporaryFolder({ 'tiny.yaml': tiny });
-    const exhaust = (...words: readonly string[]) =>
-      tutti(folder, ['explore', 'tiny.yaml', '--exhaustive', '--json', '--deviations', '1', ...words]);
-    const mutant = ['--mutant', 'ack-before-sync'];
-    const caught = await exhaust('--workers', '2', ...mutant);
-    expect([caught.code, reportOf(caught).failures?.[0]?.key]).toEqual([1, { check: 'overwritten' }]);
-    expect(lasting(await exhaust('--workers', '0', ...mutant))).toEqual(lasting(caught));
-  });
-});
-
 describe('an exploration with worker threads', () => {
   it('finds the same with two threads, and in merged shards without threads', async () => {
     const lossy = small.replace('broadcasts: 4', 'broadcasts: 2');

@@ -1,9 +1,6 @@
 /** Scenarios and searches cut a fan-out among peers. */
 import { expect, it } from 'vitest';
 import { explore, replay, shrink, simulate } from '../../src/api/index.ts';
-import { prepareScenario } from '../../src/api/inputs.ts';
-import { Deadline } from '../../src/harness/deadline.ts';
-import { searchExhaustively } from '../../src/search/search-exhaustively.ts';
 
 const bestEffort = {
   protocol: 'best-effort',
@@ -62,17 +59,4 @@ it('random runs crash a node at a crash point', () => {
     return faults.some(({ when }) => 'after' in when && when.after.includes('begins send'));
   };
   expect(Array.from({ length: 200 }, (_, index) => index + 1).some(isFoundAtCrashPoint)).toBe(true);
-});
-
-it('the exhaustive search crashes a node between a report and a send', async () => {
-  const { found } = await searchExhaustively(prepareScenario({ ...eagerAsUniform, workload: { broadcasts: 1 } }, {}), {
-    deviations: 1,
-    workers: 0,
-    toolVersion: 't',
-    heartbeatTimeoutMs: 60_000,
-    deadline: new Deadline(),
-    onOutput: () => undefined,
-    onProgress: () => undefined,
-  });
-  expect(found[0]?.failure.counterexample?.elements[0]?.description).toContain('crashes just before a send');
 });

@@ -7,9 +7,6 @@ import { chaosOf, planOf, withGenerated } from '../../src/harness/generated.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../../src/harness/prepare.ts';
 import { execute } from '../../src/run/execution.ts';
 import { traceOf } from '../../src/run/index.ts';
-import { type Branch, expandBranch } from '../../src/search/exhaustive/branch.ts';
-import { endOfRun, scheduleOf, withOutageFaults } from '../../src/search/exhaustive/deviations.ts';
-import { defaultOrder } from '../../src/search/search-exhaustively.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
 import { type Schedule, scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { cluster, clusterProfile } from '../support/cluster.ts';
@@ -63,31 +60,9 @@ function randomRunsOf(prepared: PreparedScenario, count: number): readonly Run[]
   return schedules.map((schedule) => [scenarioForSchedule(prepared, schedule), schedule]);
 }
 
-/** Each run with one deviation, and a sample of those with two and three. */
-function exhaustiveRuns(model: Partial<Model>): readonly Run[] {
-  const tiny = peers(model, {
-    operations: [{ at: '1ms', client: 'c1', broadcast: 'general', count: 2, every: '10us' }],
-  });
-  const { nodes, workloadStartUs, lastEffectUs: healAtUs } = defaultOrder(tiny);
-  const prepared = withOutageFaults(
-    tiny,
-    nodes.map((node) => ({ verb: 'crash', node })),
-  );
-  const options = { workloadStartUs, healAtUs, knownStates: undefined, keepsGoing: true };
-  const expand = (branch: Branch) => expandBranch(prepared, branch, options).branches;
-  // These crashes come after both broadcasts, with packets in flight.
-  const hasOnlyCrashes = ({ deviations }: Branch) =>
-    deviations.every(({ outage }) => outage && outage.atUs > 1_010 && !outage.crashPoint);
-  const first = expand({ deviations: [], until: endOfRun });
-  const second = first.filter(hasOnlyCrashes).slice(0, 1).flatMap(expand);
-  const third = second.filter(hasOnlyCrashes).slice(0, 1).flatMap(expand);
-  return [...first, ...second, ...third].map(({ deviations }) => [prepared, scheduleOf(deviations, healAtUs)]);
-}
-
 const searches = [
   { search: 'the plan', runsOf: smokeRuns, maySkipFaults: false },
   { search: 'random runs', runsOf: (model: Partial<Model>) => randomRunsOf(peers(model), 25), maySkipFaults: true },
-  { search: 'the exhaustive search', runsOf: exhaustiveRuns, maySkipFaults: false },
 ];
 
 describe.each(searches)('$search of five peers', ({ runsOf, maySkipFaults }) => {

@@ -29,7 +29,6 @@ import {
   parseCount,
   parseMs,
   parseQuantity,
-  requireMode,
   runAndExploreOptions,
   scenariosArgument,
   workersOption,
@@ -50,7 +49,6 @@ import { requireChaos } from '../run-plan.ts';
 import { writeScreensOfFailures } from '../screens.ts';
 import { awaitDuplicateSignal, type Interrupts, stopSignals, type Terminal, watchInterrupts } from '../terminal.ts';
 import { watchFailures } from '../watch-failures.ts';
-import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
 const exploreOptions = {
   ...runAndExploreOptions,
@@ -78,7 +76,6 @@ const exploreOptions = {
       help: 'abort a run after this much wall time (default: 5m for programs, more with many tests)',
     },
   }),
-  ...exhaustiveOptions,
 } as const;
 
 export type ExploreRequest = OptionValues<typeof exploreOptions>;
@@ -109,8 +106,6 @@ export async function exploreScenarios(
 ): Promise<ExitCode> {
   const startedMs = performance.now();
   const given = orDefaultScenarios(files);
-  if (request.exhaustive === true) return exploreExhaustively(given, request, terminal);
-  requireMode(request, 'exhaustive', ['deviations']);
   const { shardOption, ...settings } = readExploreOptions(request, environment);
   const reporters = reportersOf(request.reporter ?? [], environment);
   const plan = withBase(planScenarios(withOwnRegressions(given), request), request.base);

@@ -69,7 +69,7 @@ export function elementOf(decision: Decision): ScheduleElement {
   }
 }
 
-export function elementOfFault(fault: FaultId): ScheduleElement {
+function elementOfFault(fault: FaultId): ScheduleElement {
   return { kind: 'fault', category: ruleName(fault), fault, name: faultName(fault) };
 }
 

@@ -216,7 +216,7 @@ export class Trials {
 }
 
 /** @throws SetupError if scenario, system and schedule do not fit each other. */
-export function recordRun(
+function recordRun(
   { prepared, schedule, alignedTo }: Candidate,
   { keepGoing = false, onProgress }: Pick<RunOptions, 'keepGoing' | 'onProgress'> = {},
   maxEvents = Number.POSITIVE_INFINITY,

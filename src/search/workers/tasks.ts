@@ -22,7 +22,6 @@ import {
 } from '../../harness/prepare.ts';
 import { SetupError } from '../../run/index.ts';
 import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
-import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
 import {
   type LoadedSuite,
   type RanReply,
@@ -43,15 +42,6 @@ export type SuiteSource =
     }
   | { readonly kind: 'regression'; readonly file: string; readonly text: string };
 
-/** Makes every run that adds one deviation to the run of `branch`. */
-interface ExpandTask {
-  readonly kind: 'expand';
-  readonly suite: number;
-  readonly branch: Branch;
-  readonly options: BranchOptions;
-  readonly deadline: Deadline;
-}
-
 interface ShrinkTask {
   readonly kind: 'shrink';
   readonly suite: number;
@@ -68,11 +58,10 @@ interface VaryTask extends Pick<ShrinkTask, 'suite' | 'failure' | 'deadline'> {
 }
 
 /** `suite` is an index into the list of sources. */
-export type Task = SeedTask | ExpandTask | ShrinkTask | VaryTask;
+export type Task = SeedTask | ShrinkTask | VaryTask;
 
 export type TaskResult =
   | SeedReply
-  | { readonly kind: 'expanded'; readonly expansion: Expansion }
   | { readonly kind: 'varied'; readonly failure: Failure }
   /** Undefined if the run did not fail again. */
   | { readonly kind: 'shrunk'; readonly shrunk: ExplainedFailure | undefined };
@@ -138,8 +127,6 @@ function runTask(
     // The `--set` values are already applied to the failure's scenario.
     return { kind: 'varied', failure: withVariationCounts(task.failure, { ...suite.prepared, sets: [] }, limits) };
   }
-  if (task.kind === 'expand')
-    return { kind: 'expanded', expansion: expandBranch(suite.prepared, task.branch, task.options) };
   const onNotice = (text: string) => report({ kind: 'notice', text });
   const onProvisional = (reply: RanReply) => report({ kind: 'provisional', reply });
   return wrapTask(task, (hooks) => runSeedTask(task, suite, { onNotice, onProvisional, ...hooks }));

@@ -1,8 +1,7 @@
 import { defined } from '../../base/assert.ts';
-import type { Message, NodeId, RoomId } from '../../contract/index.ts';
-import { eventKindOf } from '../events.ts';
+import type { Message, RoomId } from '../../contract/index.ts';
 import { mix32 } from '../random/index.ts';
-import { DigestTag, hashAppend, hashMessage, hashNumber, hashString, sealedHashOf } from './value-hash.ts';
+import { hashAppend, hashMessage, hashString, sealedHashOf } from './value-hash.ts';
 
 /** The digest after an event, as its 32-bit halves `a` and `b`; events count from 1. */
 export interface Checkpoint {
@@ -103,9 +102,6 @@ export class RunDigest {
     return hash;
   }
 
-  /** A process read a clock. Other events determine the result, so only `ProcessHistories` records it. */
-  addClockReading(_node: number, _us: number): void {}
-
   /** 16 hex digits. */
   hex(): string {
     return hexOf(this.#a) + hexOf(this.#b);
@@ -187,61 +183,4 @@ export function findDivergence(one: Checkpoints, other: Checkpoints): Divergence
   const firstDifferent = pairs[differing];
   if (firstDifferent === undefined) return undefined;
   return { after: pairs[differing - 1]?.[0].event ?? 0, by: firstDifferent[0].event };
-}
-
-/**
- * A run digest that also hashes each process's history: its inputs since it booted, in order, without their times. A
- * process is deterministic, so equal histories mean equal states.
- */
-export class ProcessHistories extends RunDigest {
-  /** All inputs of the checker, in order. */
-  readonly checkerInput = new RunningHash();
-  readonly #processes: RunningHash[];
-
-  constructor(nodes: number, checkpoints?: CheckpointOptions) {
-    super(checkpoints);
-    this.#processes = Array.from({ length: nodes + 1 }, () => new RunningHash());
-  }
-
-  /** The history of a node's process, running or not. */
-  historyOf(node: NodeId): RunningHash {
-    return this.#processes[node] as RunningHash;
-  }
-
-  override addEvent(timeUs: number, kind: number, node: number, other: number, contentHash: number): void {
-    super.addEvent(timeUs, kind, node, other, contentHash);
-    const { changesChecker, endsProcess } = eventKindOf(kind);
-    if (changesChecker) this.checkerInput.add(hashAppend(hashAppend(kind, node), contentHash));
-    // The event belongs to no node.
-    if (node === 0) return;
-    const history = this.historyOf(node);
-    if (endsProcess) history.reset();
-    else history.add(hashAppend(hashAppend(kind, other), contentHash));
-  }
-
-  override addDetail(tag: number, node: number, number: number, contentHash: number): void {
-    super.addDetail(tag, node, number, contentHash);
-    if (tag !== DigestTag.disk)
-      this.checkerInput.add(hashAppend(hashAppend(hashAppend(tag, node), number), contentHash));
-  }
-
-  override addClockReading(node: NodeId, us: number): void {
-    this.historyOf(node).add(hashNumber(us));
-  }
-}
-
-/** 64 bits that depend on all added words and their order. */
-export class RunningHash {
-  a = 0x2f6a4c11;
-  b = 0x5c1d7e93;
-
-  add(word: number): void {
-    this.a = hashAppend(this.a, word);
-    this.b = hashAppend(this.b, Math.imul(word, 0x9e3779b1) ^ this.a);
-  }
-
-  reset(): void {
-    this.a = 0x2f6a4c11;
-    this.b = 0x5c1d7e93;
-  }
 }

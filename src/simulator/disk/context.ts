@@ -61,7 +61,7 @@ export interface DiskCompletion {
  * Disk operations that have been issued and are not complete, by slot: the index that their event in the queue carries.
  * `cause` is the number of the event during which the operation was issued.
  */
-export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: number }> {
+export class DiskCompletions extends SlotMap<Omit<DiskCompletion, 'requestHash'> & { readonly cause: number }> {
   readonly #queue: EventQueue;
   readonly #log: EventLog;
 
@@ -77,8 +77,8 @@ export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: 
     const deferrals = operationId === undefined ? 0 : this.#queue.decideDeferrals(diskDecision(operationId, 'order'));
     this.#log.digest.addDetail(DigestTag.disk, node, 0, completion.requestHash);
     // In Node 20 each `{ ...completion, cause }` gets a hidden class of its own, which took 3% of a run.
-    const { incarnation, requestHash, complete } = completion;
-    const slot = this.add({ incarnation, requestHash, complete, cause: this.#log.event });
+    const { incarnation, complete } = completion;
+    const slot = this.add({ incarnation, complete, cause: this.#log.event });
     this.#queue.enqueue(this.#queue.nowUs + delayUs, encodeEvent(QueuedEvent.disk, node), slot, deferrals);
   }
 }

@@ -5,10 +5,9 @@
  */
 
 import type { Disk } from '../../contract/index.ts';
-import { hashAppend, hashString } from '../digest/value-hash.ts';
 import { type LatencyDistribution, latencyDistribution } from '../engine/latency.ts';
-import type { LostData, OperationKind } from '../engine/trace.ts';
-import { type DiskDecision, mix32, type OperationId, uniformBelow } from '../random/index.ts';
+import type { LostData } from '../engine/trace.ts';
+import { uniformBelow } from '../random/index.ts';
 import type { DiskContext, FileSystemModel, PowerLoss } from './context.ts';
 import { FlatVolume } from './flat-volume.ts';
 import { watchLosses } from './lost-data.ts';
@@ -36,14 +35,6 @@ export interface DiskModel {
 export interface RotTarget {
   readonly file: string;
   readonly excludesLastBatch: boolean;
-}
-
-/** The decisions that a power loss would make now. */
-export interface PowerLossDecisions {
-  /** The decisions `… kept`: whether an unsynced sector, truncation or name survives. */
-  readonly kept: readonly DiskDecision[];
-  /** Changes in flight, in order of issue. Each has a decision `… landed`: whether it takes effect. */
-  readonly inFlight: readonly { readonly operationId: OperationId; readonly kind: OperationKind }[];
 }
 
 /**
@@ -146,29 +137,6 @@ export class SimDisk {
     let sizeBytes = 0;
     for (const file of this.#volume?.cached().values() ?? []) sizeBytes += file.size;
     return sizeBytes;
-  }
-
-  /** A digest of the cache, the durable data, and the unsynced changes. */
-  get digest(): number {
-    const volume = this.#volume;
-    if (volume === undefined) return 0;
-    let digest = 0;
-    for (const names of [volume.cached(), volume.durable()]) {
-      digest = mix32(digest);
-      // A sum, so that the order in which files were created does not matter.
-      for (const [name, file] of names) digest = (digest + hashAppend(hashString(name), file.digest)) | 0;
-    }
-    return digest;
-  }
-
-  powerLossDecisions(): PowerLossDecisions {
-    const volume = this.#volume;
-    if (volume === undefined) return { kept: [], inFlight: [] };
-    const files = new Set([...volume.cached().values(), ...volume.durable().values()]);
-    return {
-      kept: [...volume.journal.powerLossDecisions, ...[...files].flatMap((file) => file.powerLossDecisions)],
-      inFlight: this.#device().operations.changesAtRisk,
-    };
   }
 
   /** During the startup of a run, the disk has no random faults, and is at least as fast as an SSD. */

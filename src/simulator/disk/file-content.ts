@@ -4,11 +4,10 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { hashAppend, hashBytes } from '../digest/value-hash.ts';
-import { type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
+import { diskDecision, type OperationId } from '../random/index.ts';
 import type { PowerLoss } from './context.ts';
 import { SparseBytes } from './sparse-bytes.ts';
-import { type CachedWrite, type Constraints, sectorDecision, survivingSectors } from './surviving-sectors.ts';
+import { type CachedWrite, type Constraints, survivingSectors } from './surviving-sectors.ts';
 
 /** The checker sees only this much of a file, because it needs the bytes in one piece. */
 const maxContiguousBytes = 64 * 2 ** 20;
@@ -206,26 +205,9 @@ export class FileContent {
     return { truncatedTo, size: this.#durable.size, sectors };
   }
 
-  /** A digest of the cache, the durable bytes, and the unsynced changes. */
-  get digest(): number {
-    const contents = [this.cachedBytes(), this.durableBytes()].map(hashBytes);
-    const sectors = [...this.#dirty.keys()].sort((a, b) => a - b);
-    return [...contents, ...sectors, -1, ...this.#truncations.map(({ size }) => size)].reduce(hashAppend, 0);
-  }
-
-  /** The decisions that a power loss would make now: whether each change is kept. */
-  get powerLossDecisions(): readonly DiskDecision[] {
-    const sectors = Array.from(this.#dirty, ([sector, write]) => sectorDecision(sector, write, 'kept'));
-    return [...this.#truncations.map(({ operationId }) => diskDecision(operationId, 'kept')), ...sectors];
-  }
-
   /** Cheap, because the copy shares the sectors. */
   copyOfCache(): SparseBytes {
     return this.#cache.clone();
-  }
-
-  cachedBytes(): Uint8Array {
-    return this.#cache.read(0, maxContiguousBytes);
   }
 
   durableBytes(): Uint8Array {

@@ -28,11 +28,6 @@ export class Journal<Directory = never> {
     return this.#lastSequence;
   }
 
-  /** The decisions that a power loss would make now: whether each changed name is kept. */
-  get powerLossDecisions(): readonly DiskDecision[] {
-    return this.#open.map(({ transaction }) => diskDecision(transaction.operationId, 'name kept'));
-  }
-
   add(transaction: Transaction<Directory>): void {
     this.#open.push({ sequence: ++this.#lastSequence, transaction });
   }
@@ -54,7 +49,8 @@ export class Journal<Directory = never> {
   }
 
   losePower(loss: PowerLoss): void {
-    const kept = keptPrefix(this.powerLossDecisions, loss);
+    const decisions = this.#open.map(({ transaction }) => diskDecision(transaction.operationId, 'name kept'));
+    const kept = keptPrefix(decisions, loss);
     for (const _ of this.#open.splice(kept)) loss.count('lost-directory-entry');
     this.commit(this.#lastSequence);
   }

@@ -154,13 +154,6 @@ export class DiskOperations {
     this.#context.completions.schedule(this.#node.id, delayUs, completion);
   }
 
-  /** Changes in flight, which a crash would apply or drop, in order of issue. */
-  get changesAtRisk(): readonly { readonly operationId: OperationId; readonly kind: OperationKind }[] {
-    return [...this.#inFlight].flatMap(({ operationId, operation: { kind } }) =>
-      readOnlyKinds.has(kind) ? [] : [{ operationId, kind }],
-    );
-  }
-
   stall(): void {
     this.#stalled ??= [];
   }

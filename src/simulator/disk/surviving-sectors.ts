@@ -17,7 +17,7 @@ export interface Constraints {
   isKept(sector: number, nth: number): boolean | undefined;
 }
 
-export function sectorDecision(sector: number, write: CachedWrite, what: 'kept' | 'torn'): DiskDecision {
+function sectorDecision(sector: number, write: CachedWrite, what: 'kept' | 'torn'): DiskDecision {
   return diskDecision(write.operationId, what, sector - write.firstSector + 1);
 }
 

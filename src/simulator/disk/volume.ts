@@ -1,12 +1,10 @@
 /** The interface between a simulated disk and the file system on it: that of protocols, or that of programs. */
 import type { FileSystemModel, PowerLoss } from './context.ts';
 import type { FileContent } from './file-content.ts';
-import type { Journal } from './journal.ts';
 import type { DiskFaultInjector, DiskOperations } from './operations.ts';
 
 /** A file system as faults and reports see it. */
 export interface Volume {
-  readonly journal: Pick<Journal, 'powerLossDecisions'>;
   /** The files that processes see, by the names that reports show. */
   cached(): ReadonlyMap<string, FileContent>;
   durable(): ReadonlyMap<string, FileContent>;

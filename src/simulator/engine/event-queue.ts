@@ -114,20 +114,18 @@ export class TimingWheel {
     return this.#slots[2 * (this.#low & DIGIT_MASK)] !== 0;
   }
 
-  /** Visits all pending events, unsorted. Events with equal times are visited in their order. */
-  forEach(visit: (timeUs: number, a: number, b: number) => void): void {
+  /** Visits all pending events, unsorted. */
+  forEach(visit: (a: number, b: number) => void): void {
     const events = this.#events;
-    const visitRecord = (record: number, baseUs: number) =>
-      visit(baseUs + (events[record + 1] as number), events[record + 2] as number, events[record + 3] as number);
+    const visitRecord = (record: number) => visit(events[record + 2] as number, events[record + 3] as number);
     for (let word = 0; word < this.#occupied.length; word++) {
       for (let bits = this.#occupied[word] as number; bits !== 0; bits &= bits - 1) {
         const slot = (word << 5) + 31 - Math.clz32(bits & -bits);
         for (let record = this.#slots[2 * slot] as number; record !== 0; record = events[record] as number)
-          visitRecord(record, this.#baseUs);
+          visitRecord(record);
       }
     }
-    for (const [index, record] of this.#overflowEvents.entries())
-      visitRecord(record, (this.#overflowRotations[index] as number) * ROTATION_US);
+    for (const record of this.#overflowEvents) visitRecord(record);
   }
 
   /** Appends a record to the list of its slot, relative to `#low`. */

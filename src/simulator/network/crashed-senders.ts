@@ -9,7 +9,7 @@
 import { getOrCreate } from '../../base/maps.ts';
 import type { Model, NodeId } from '../../contract/index.ts';
 import type { SimNode } from '../nodes/node.ts';
-import type { Decision, Decisions } from '../random/index.ts';
+import type { Decisions } from '../random/index.ts';
 
 interface Crash {
   readonly node: string;
@@ -30,8 +30,6 @@ interface Crash {
 export class CrashedSenders {
   /** Saves the lookup for each packet of a run without such a crash. */
   hasAny = false;
-  /** Called with the decision about each packet that may be lost. */
-  readonly watchers: ((decision: Decision) => void)[] = [];
   readonly #links: Model['links'];
   readonly #decisions: Decisions;
   /** The oldest first. */
@@ -80,7 +78,6 @@ export class CrashedSenders {
     const nth = (crash.counts.get(name) ?? 0) + 1;
     crash.counts.set(name, nth);
     const decision = { about: 'in-flight', node: crash.node, incarnation: crash.incarnation, name, nth } as const;
-    for (const watch of this.watchers) watch(decision);
     const isLost = this.#decisions.decide(decision, 0, (word) => word & 1) !== 0;
     if (isLost) crash.gaps.add(to.id);
     return isLost;

@@ -7,6 +7,7 @@
  * 3. The handler reaches the crash point of its second send, and is interrupted. Nothing that it does from here counts.
  * 4. The handler returns, and the crash is injected before any other event.
  */
+import { assert } from '../../base/assert.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
@@ -29,7 +30,7 @@ export interface DueFault {
 }
 
 export class CrashPoints {
-  /** False in a run without watchers, whose sends then skip `pass`. */
+  /** False in a run without a watcher, whose sends then skip `pass`. */
   isWatched = false;
   /** Whether the running handler is past the crash of its process. */
   isInterrupted = false;
@@ -37,7 +38,7 @@ export class CrashPoints {
   hasDueFault = false;
   readonly #queue: EventQueue;
   readonly #log: EventLog;
-  readonly #watchers: ((point: CrashPoint) => void)[] = [];
+  #watcher: ((point: CrashPoint) => void) | undefined;
   readonly #dueFaults: DueFault[] = [];
   /** The fault that has interrupted the handler, and the number of contract violations until then. */
   #crash: { readonly fault: DueFault; readonly violationCount: number } | undefined;
@@ -51,13 +52,14 @@ export class CrashPoints {
   }
 
   watch(onCrashPoint: (point: CrashPoint) => void): void {
+    assert(!this.isWatched, 'crash points have one watcher');
     this.isWatched = true;
-    this.#watchers.push(onCrashPoint);
+    this.#watcher = onCrashPoint;
   }
 
   /**
    * If the fault ends the running process, it is injected at the next crash point, or at the end of the handler. Any other
-   * fault is dropped here. Only a watcher may call this.
+   * fault is dropped here. Only the watcher may call this.
    */
   offer(fault: DueFault): void {
     this.hasDueFault = true;
@@ -71,8 +73,7 @@ export class CrashPoints {
     this.#countedEvent = this.#log.event;
     let fault = this.#takeCrashOf(node);
     if (fault === undefined) {
-      for (const watch of this.#watchers)
-        watch({ what: 'crash-point', effect, node: node.id, atUs: this.#queue.nowUs });
+      this.#watcher?.({ what: 'crash-point', effect, node: node.id, atUs: this.#queue.nowUs });
       fault = this.#takeCrashOf(node);
     }
     if (fault !== undefined) this.#interrupt(node, fault, { sendCount: this.#sendCount, before: effect });

@@ -14,7 +14,6 @@ export {
   type PacketDecision,
   type PacketId,
   type ProcessDecision,
-  packetDecision,
   packetDecisionKinds,
   packetName,
   patternOf,

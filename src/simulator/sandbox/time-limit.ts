@@ -11,8 +11,6 @@ import { debugHooks } from './debug-hooks.ts';
 import { captureCaller, guard, recordContractViolation, runUnguarded } from './guard.ts';
 import { isCalledByUser } from './stack-trace.ts';
 
-/** Whether batches run under the limit of `runWithSharedTimeLimit`. */
-let isLimitShared = false;
 /** Ends `watchPromises` for the running batch. */
 let stopWatchingPromises: (() => void) | undefined;
 
@@ -74,17 +72,6 @@ export function retryOnSpuriousTimeout<Value>(callback: () => Value): Value {
   }
 }
 
-/**
- * Runs code whose batches share one wall-clock timeout: for many short runs, where a timeout for each would cost too
- * much. Returns whether the code finished in time. A timeout here does not identify a slow handler.
- */
-export function runWithSharedTimeLimit(callback: () => void, ms: number): boolean {
-  return runInScript(() => {
-    isLimitShared = true;
-    callback();
-  }, ms);
-}
-
 /** The limit of the last batch. */
 let lastLimitMs = 0;
 
@@ -141,17 +128,14 @@ function runInScript(callback: () => void, realMs: number): boolean {
       thrown = error;
     }
   };
-  const isNested = isLimitShared;
-  const wasRetrying = isRetrying;
-  if (!isNested) stopWatchingPromises = platform.watchPromises?.(onPromise);
+  stopWatchingPromises = platform.watchPromises?.(onPromise);
   guard.isRecording = true;
   try {
     // The limit may pass after the batch has ended and before the call has. Then `ended` is set.
-    if (isNested || platform.runAbortable === undefined) run();
+    if (platform.runAbortable === undefined) run();
     else platform.runAbortable(run, { timeout: Math.min(longestMs, Math.ceil(realMs)) });
   } finally {
-    endBatch(isNested);
-    isRetrying = wasRetrying;
+    endBatch();
   }
   if (ended === 'threw') throw thrown;
   return ended === 'done';
@@ -169,16 +153,14 @@ export function runInterruptible<Value>(callback: () => Value): { readonly value
   const runAbortable = defined(platform.runAbortable, 'a platform with signals');
   if (runAbortable(run, { breakOnSigint: true })) return returned;
   // The code was ended without its `finally`.
-  endBatch(false);
+  endBatch();
   isRetrying = false;
   return undefined;
 }
 
-function endBatch(isNested: boolean): void {
+function endBatch(): void {
   guard.isGuarding = false;
   guard.isRecording = false;
-  if (isNested) return;
-  isLimitShared = false;
   stopWatchingPromises?.();
   stopWatchingPromises = undefined;
 }

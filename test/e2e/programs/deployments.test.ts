@@ -5,7 +5,6 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { runOptionsOf, runPrepared } from '../../../src/harness/prepare.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
-import { tutti } from '../../support/command.ts';
 import { reasonOf } from '../../support/results.ts';
 import { materialize } from '../../support/schedules.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -187,18 +186,6 @@ describe('the workload and the faults', () => {
     });
     expect(lines.slice(1, 3)).toEqual([`${second}s 2 sends`, `${second}s 1 handles SIGHUP`]);
   });
-});
-
-it('an exhaustive search begins its deviations with the workload', async () => {
-  const scenario = JSON.stringify({
-    programs: { a: { run: 'echo.cjs' }, client: { run: 'never-reconnects.cjs', role: 'client', after: ['a'] } },
-    topology: { rooms: ['general'] },
-    workload: { broadcasts: 1 },
-    guarantees: { persisted: false },
-  });
-  const folder = temporaryFolder({ ...sources, 'tutti.yaml': scenario });
-  const { out } = await tutti(folder, ['explore', 'tutti.yaml', '--exhaustive', '--deviations', '1', '--workers', '0']);
-  expect(out).toMatch(/a crashes just before a send \(1\.0.*without this: passed/);
 });
 
 it.each([

@@ -25,7 +25,7 @@ it.each([
   ['duplicated', `${shared}; c2 delivers a at 1; c2 delivers a at 2`],
   ['altered', `${shared}; c2 delivers a! at 1`],
 ])('goes on after a message that is %s', (kind, history) => {
-  expect(checkScript(history)).toMatchObject({ isDecided: false, hasViolation: true });
+  expect(checkScript(history)).toMatchObject({ isDecided: false });
   expect(new Set(findingsOf(history).map((each) => `${each.kind} ${each.messageId}`))).toEqual(new Set([`${kind} a`]));
 });
 

@@ -35,7 +35,6 @@ const commands: Readonly<Record<string, (file: string, good: string) => readonly
   run: (file) => ['run', file],
   'run --protocol': (file, good) => ['run', good, '--protocol', file],
   explore: (file) => ['explore', file, '--seeds', '1', '--workers', '0'],
-  'explore --exhaustive': (file) => ['explore', file, '--exhaustive'],
   replay: (file) => ['replay', file],
   shrink: (file) => ['shrink', file],
   merge: (file) => ['merge', file],

@@ -4,8 +4,6 @@ import { executePrepared, runOptionsOf } from '../../../src/harness/prepare.ts';
 import { neededFaults } from '../../../src/judge/known.ts';
 import { run } from '../../../src/run/run.ts';
 import { controlScenarioOf } from '../../../src/scenario/control.ts';
-import { defaultOptions } from '../../../src/search/explore.ts';
-import { searchExhaustively } from '../../../src/search/search-exhaustively.ts';
 import { runSeedTask } from '../../../src/search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { prepareText } from '../../support/failures.ts';
@@ -78,17 +76,12 @@ it('the timeout is for each run, and a control run that exceeds it leaves the fi
   expect(replyIfRunsTake(2, 2).kind).toBe('timed-out');
 });
 
-it('an exhaustive search waives a finding only under its own class', async () => {
-  const scenario = {
-    protocol: 'chat-server',
-    mutant: 'ack-before-sync',
-    topology: { clients: 1, rooms: ['general'] },
-    operations: [send('0s')],
+it('a known finding is waived only under its own fault class', () => {
+  const scenario = { ...feed, operations: [send('2s')], faults: [{ at: '1s', disconnect: 'c2', for: '8s' }] };
+  const verdictUnder = (name: string) => {
+    const known = [{ finding: { check: 'undelivered', at: 'reconnected-client' }, faults: [name], reason: 'x' }];
+    return executePrepared(prepare({ ...scenario, known }), schedule).result.verdict;
   };
-  const options = { ...defaultOptions, deviations: 1, deadline: new Deadline(), onProgress() {} };
-  const search = (known: readonly object[]) => searchExhaustively(prepare({ ...scenario, known }), options);
-  const { key } = (await search([])).found[0]!.failure.violation;
-  const waivedUnder = async (name: string) => (await search([{ finding: key, faults: [name], reason: 'x' }])).waived;
-  expect(await waivedUnder('power-loss')).toContainEqual(expect.objectContaining({ key }));
-  expect(await waivedUnder('network')).toEqual([]);
+  expect(verdictUnder('disconnects')).toBe('passed');
+  expect(verdictUnder('power-loss')).toBe('failed');
 });

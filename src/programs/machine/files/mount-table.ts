@@ -220,10 +220,6 @@ export class MountTable implements Volume {
       for (const holders of volume.holders.values()) holders.delete(node);
   }
 
-  get journal(): Volume['journal'] {
-    return this.own.journal;
-  }
-
   cached(): ReadonlyMap<string, FileContent> {
     return this.#contents('entries', false);
   }

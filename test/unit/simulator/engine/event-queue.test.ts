@@ -30,16 +30,15 @@ describe('TimingWheel', () => {
     expect(wheel.size).toBe(0);
   });
 
-  it('lists all pending events, equal times in order of insertion', () => {
+  it('lists all pending events', () => {
     const wheel = new TimingWheel();
     const times = [3, 3, 900, 5_000, 5_000, 7_000_000, 2 ** 30 + 5, 2 ** 30 + 5, 2 ** 41 + 1];
     times.forEach((timeUs, nth) => void wheel.push(timeUs, nth, -nth));
     wheel.pop();
-    const shown: [number, number, number][] = [];
+    const shown: [number, number][] = [];
     wheel.forEach((...event) => void shown.push(event));
     expect(wheel.size).toBe(times.length - 1);
-    // Stable: what is shown in the wrong order of entry stays so.
-    expect(shown.sort(([one], [other]) => one - other)).toEqual(drain(wheel));
+    expect(shown.sort(([one], [other]) => one - other)).toEqual(drain(wheel).map(([, a, b]) => [a, b]));
   });
 
   it.each([7, 5_000, 5_000_000, 5_000_000_000, 5_000_000_000_000])(

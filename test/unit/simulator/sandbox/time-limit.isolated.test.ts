@@ -4,7 +4,6 @@ import { guard } from '../../../../src/simulator/sandbox/guard.ts';
 import {
   retryOnSpuriousTimeout,
   runInterruptible,
-  runWithSharedTimeLimit,
   runWithTimeLimit,
 } from '../../../../src/simulator/sandbox/time-limit.ts';
 import { isWindows } from '../../../support/platform.ts';
@@ -126,35 +125,6 @@ describe('retryOnSpuriousTimeout', () => {
   });
 });
 
-describe('runWithSharedTimeLimit', () => {
-  it('bounds all its batches at once, and none by itself', () => {
-    let runs = 0;
-    const both = () => {
-      expect(runWithTimeLimit(() => runs++, ampleMs)).toBe('done');
-      expect(runWithTimeLimit(() => runs++, ampleMs)).toBe('done');
-    };
-    expect(runWithSharedTimeLimit(both, ampleMs)).toBe(true);
-    expect(runs).toBe(2);
-  });
-
-  it('says that one of them did not end; then each has a limit of its own again', () => {
-    const endless = () => {
-      for (;;);
-    };
-    expect(runWithSharedTimeLimit(() => void runToEnd(endless, ampleMs), 30)).toBe(false);
-    expect(runToEnd(endless, 20)).toBe('timed-out');
-    expect([guard.isGuarding, guard.isRecording]).toEqual([false, false]);
-  });
-
-  it('passes on errors of a batch', () => {
-    const throws = () => {
-      throw new RangeError('x');
-    };
-    expect(() => runWithSharedTimeLimit(() => void runWithTimeLimit(throws, ampleMs), ampleMs)).toThrow(RangeError);
-    expect(runWithTimeLimit(() => undefined, ampleMs)).toBe('done');
-  });
-});
-
 describe('runInterruptible', () => {
   it('returns the result of the function, or passes on its error', () => {
     expect(runInterruptible(() => 7)).toEqual({ value: 7 });
@@ -173,12 +143,9 @@ describe('runInterruptible', () => {
       guard.isGuarding = true;
       for (;;);
     };
-    expect(runInterruptible(() => runWithSharedTimeLimit(() => void runWithTimeLimit(batch, ampleMs), ampleMs))).toBe(
-      undefined,
-    );
+    expect(runInterruptible(() => runWithTimeLimit(batch, ampleMs))).toBe(undefined);
     expect([guard.isGuarding, guard.isRecording]).toEqual([false, false]);
     expect(symbols().filter((name) => name.includes('tutti'))).toEqual([]);
-    // A limit of its own again.
     expect(runWithTimeLimit(() => undefined, ampleMs)).toBe('done');
   });
 });
