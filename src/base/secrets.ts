@@ -1,33 +1,17 @@
 /**
  * Finds credentials in texts and bytes, and replaces each of their characters with `*`. The length stays, so that
  * offsets, length fields and sequence numbers remain valid. A credential is a known value, or is recognized by its
- * place in a header or a URL.
+ * name, or by its place in a URL.
  */
 
 import { getOrCreate } from './maps.ts';
+import { namedCredentialsIn } from './named-credentials.ts';
 import { groupsIn, type Range, ValueSearch } from './value-search.ts';
 
 export const maskByte = '*'.charCodeAt(0);
 
-const scheme = '(?:bearer|basic|token) +';
-const colour = String.raw`(?:\x1b\[\d+m)?`;
-
-/** The value of a header is the one group that has matched. */
-const header = new RegExp(
-  `(?:authorization|cookie|api-key|auth-token)(?:${[
-    // A line of HTTP.
-    String.raw`(?<=^[\w-]{1,40}): *(?:${scheme})?([ -~]+)`,
-    // A printed object or list, perhaps in colour, or JSON, which may be within JSON.
-    String.raw`\\*["']?${colour} ?(?:=>|[:=,])\s{0,20}(?:\[\s*)?${colour}\\*["'](?:${scheme})?((?:[ !#-&(-[\]-~]|\\/)+)`,
-    // Within a sentence, only the form of the value shows that it is a header.
-    String.raw`[:=] ?\[?(?:${scheme}([\w.~+/=-]+)|((?:[\w.-]+=[\w.~+/=%:-]+(?:; )?){1,100}))`,
-  ].join('|')})`,
-  'dgim',
-);
-
 /** `://user:password@`. An excerpt may end before the `@`. */
 const userInfo = /:\\?\/\\?\/[\w.%+@-]{0,100}:(?:([\w!$%&()*+.:;=@^~-]+)@|(?!\d+…)([\w%.~-]+)…)/dg;
-const queryParameter = /[?&][\w-]{0,30}(?:password|passwd|pwd|secret|token|api[_-]?key)=([\w%.~+/-]+)/dgi;
 
 /** V8 limits the length of a string, so bytes are searched in windows that overlap. */
 const windowBytes = 1 << 24;
@@ -43,15 +27,25 @@ const identifierFields = new Set(
 /** The known credentials of a run. Like the rest of a finished run, they survive `structuredClone`. */
 export interface Secrets {
   readonly values: readonly string[];
+  /** Explanations follow a message by its id, so an id stays visible even in a field such as `clientToken`. */
+  readonly messageIds: ReadonlySet<string>;
 }
 
-/** `findValues` is called at the first search, so a run with nothing to show costs nothing. */
-export function lazySecrets(findValues: () => readonly string[]): Secrets {
+/** The functions are called at the first search, so a run with nothing to show costs nothing. */
+export function lazySecrets(
+  findValues: () => readonly string[],
+  findMessageIds = (): readonly string[] => [],
+): Secrets {
   let values: readonly string[] | undefined;
+  let messageIds: ReadonlySet<string> | undefined;
   return {
     get values() {
       values ??= findValues();
       return values;
+    },
+    get messageIds() {
+      messageIds ??= new Set(findMessageIds());
+      return messageIds;
     },
   };
 }
@@ -101,9 +95,11 @@ class Masker {
   }
 
   #rangesInText(text: string): readonly Range[] {
-    return [header, userInfo, queryParameter]
-      .flatMap((pattern) => groupsIn(text, pattern))
-      .concat(this.#values.rangesIn(text));
+    const named = namedCredentialsIn(text).filter(({ start, end }) => {
+      const [firstWord = ''] = text.slice(start, end).split(' ', 1);
+      return !this.#secrets.messageIds.has(firstWord);
+    });
+    return [...named, ...groupsIn(text, userInfo), ...this.#values.rangesIn(text)];
   }
 
   get #values(): ValueSearch {
@@ -136,8 +132,9 @@ function withMaskedRanges(bytes: Uint8Array, ranges: readonly Range[]): Uint8Arr
 }
 
 /** The tokens and session ids in the head of an HTTP message. They also occur elsewhere, such as in a login's answer. */
-export function tokensInHeaders(head: string): readonly string[] {
-  return groupsIn(head, header).flatMap(({ start, end }) =>
+export function tokensInHeaders(message: string): readonly string[] {
+  const [head = ''] = message.split('\r\n\r\n', 1);
+  return namedCredentialsIn(head).flatMap(({ start, end }) =>
     head
       .slice(start, end)
       .split(/[ ;,="]/)

@@ -13,7 +13,7 @@ import type { TraceRecorder } from './trace.ts';
 const maxHeadBytes = 16_384;
 /**
  * The maximum number of login tokens to mask wherever they occur, because each one slows down masking. Further tokens
- * are masked only in headers and URLs.
+ * are masked only after their names.
  */
 const maxTokens = 100;
 
@@ -25,7 +25,17 @@ export function secretsOf(
   filesRead: ReadonlySet<string>,
   recorder: TraceRecorder | undefined,
 ): Secrets | undefined {
-  return findCredentials && lazySecrets(() => [...findCredentials(filesRead), ...tokensIn(recorder?.entries ?? [])]);
+  if (findCredentials === undefined) return undefined;
+  return lazySecrets(
+    () => [...findCredentials(filesRead), ...tokensIn(recorder?.entries ?? [])],
+    () => messageIdsIn(recorder?.entries ?? []),
+  );
+}
+
+function messageIdsIn(entries: readonly TraceEntry[]): readonly string[] {
+  return entries.flatMap(({ what, detail }) =>
+    what === 'operation' && detail.kind === 'broadcast' ? detail.message.id : [],
+  );
 }
 
 function tokensIn(entries: readonly TraceEntry[]): ReadonlySet<string> {

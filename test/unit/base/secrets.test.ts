@@ -23,6 +23,19 @@ it.each([
   'Proxy-Authorization: Basic «YTpi»\r\nSet-Cookie: «a=b; Path=/»\r\nHost: a',
   `{ authorization: 'Bearer «a»', 'set-cookie': [ '«a=b»' ] } {\\"Cookie\\":\\"«a=b»\\"}`,
   'map[Authorization:[Bearer «a.b»]] with cookie: «a=b; c=d» after a failed authorization: unknown user',
+  'x-access-token: «a»\r\nPrivate-Token: «a b»\r\nX-Signing-Key: «a»\r\n\r\npass=«a»&user%5Bpassword%5D=«b»POST / HTTP/1.1',
+  "{ auth: { url: '/?token=«a»' }, cookies: { session_id: '«a»' } }",
+  'CONNECT\nlogin:ann\npasscode:«a»\n',
+  String.raw`{"password":"«ä'\"b\\»","text":"a","refresh_token" : "«b»","pwd":«12345678»}`,
+  JSON.stringify(JSON.stringify({ clientSecret: '«a"b\\»', apiKeys: ['«a»', '«b»'], text: 'a' }, null, 1)),
+  "{ sessionKeys: [\n  '«a]»',\n  \x1b[32m'«b»'\x1b[39m\n], text: 'a', tokens: Map(1) { 'ann' => '«a»' } }",
+  '{"auth":{"user":"ann","pass":"«a»","serverOffset":"17-0"},"key":{"secret":"«a»"}}',
+  `{User:ann Password:«a-1»} {'password': b'«a»'} {"token"=>"«a»"} token=«a» with password: «a-1» map[Cookie:[«a»=«c»]]`,
+  '{"password":"«cut»\ntokens: [ "«a»",\nthe next "line"',
+  '{"key":"a","keys":["a"],"idempotencyKey":"a","state_key":"a","nextPageToken":"a","cursor":"a","author":"a"}',
+  'GET /?key=a&sync_token=a HTTP/1.1\r\nIdempotency-Key: a\r\nSec-WebSocket-Key: a\r\n',
+  '{"type":"auth","room":"a","token":null,"max_tokens":100,"token_type":"a","url":"/?token=","auth_events":["a"]}',
+  'auth: ann has joined\nbad token: expired at auth.js:12:3 http://auth:3000/a chat:auth:c1 token=$1 \\nkey=a',
 ])('masks the marked parts of %j', (marked) => {
   const text = marked.replace(/[«»]/g, '');
   const expected = (lengthOf: (part: string) => number) =>
@@ -30,6 +43,23 @@ it.each([
   expect(masked(secrets, text)).toBe(expected((part) => part.length));
   expect(Buffer.from(masked(secrets, Buffer.from(text))).toString()).toBe(expected(Buffer.byteLength));
 });
+
+it('keeps a message id under the name of a credential', () => {
+  const withIds = lazySecrets(
+    () => [],
+    () => ['c1-2'],
+  );
+  expect(masked(withIds, '{"clientToken":"c1-2","token":"c1-23"}')).toBe('{"clientToken":"c1-2","token":"*****"}');
+});
+
+// In quadratic time, none of these would end.
+it.each(['key', 'token=', 'token:[', 'token:"a",', '"auth",', ' pw:a', 'cookie:', '\\', ' '])(
+  'reads a megabyte of %j',
+  (part) => {
+    const text = `token: a ${part.repeat(2 ** 20 / part.length)}`;
+    expect(masked(secrets, text).length).toBe(text.length);
+  },
+);
 
 it('masks a value that an excerpt has cut, but no key', () => {
   const key = { check: 'undelivered' };

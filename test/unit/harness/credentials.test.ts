@@ -11,6 +11,7 @@ it('finds the credentials of a compose project, and no other settings', () => {
     TOKEN_TTL: '86400000',
     ROUTING_KEY: 'chat.messages',
     TLS_KEY: '/etc/key.pem',
+    SERVICES: '{"db":{"host":"db.internal"}}',
     REGION: 'eu-central-1',
   };
   const services = translate('compose.yaml', {
@@ -41,6 +42,13 @@ it.each([
   'clientSecretValue=«my-horse»',
   'CACHE_KEY_SECRET=«my-horse»',
   'DB_PASSWORD=«my#horse»',
+  'KEY=«my-horse»',
+  'SESSION_KEYS=my-mule, «my-horse»',
+  'API_TOKENS=ann:my-mule bob:«my-horse»',
+  'SESSION_KEYS=["my-mule","«my,horse»"]',
+  'TOKENS={"ann":"«my-horse»"}',
+  'SERVICES={"db":[{"password":"«my-horse»"}]}',
+  "SERVICES={db: {password: '«my-horse»'}}",
 ])('finds the marked part of %s', (marked) => {
   const folder = temporaryFolder({ '.env': marked.replace(/[«»]/g, '') });
   expect(credentialFinder({}, folder)!([])).toContain(marked.split(/[«»]/)[1]);
