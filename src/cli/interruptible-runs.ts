@@ -1,5 +1,5 @@
 /**
- * Lets SIGINT and SIGTERM end a run that blocks the main thread, even in the middle of one event. Signal listeners
+ * Lets a signal end a run that blocks the main thread, even in the middle of one event. Signal listeners
  * cannot, because Node calls them only from the event loop. `node:vm` can end a script, but only at SIGINT.
  */
 
@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { Deadline } from '../harness/deadline.ts';
 import { runInterruptible } from '../simulator/sandbox/time-limit.ts';
-import type { Interrupts } from './terminal.ts';
+import { type Interrupts, stopSignals, watchClosedOutput, watchInterrupts } from './terminal.ts';
 
 export interface InterruptibleRuns extends Interrupts {
   /**
@@ -31,24 +31,30 @@ interface SigintWatchdog {
 }
 
 /**
- * The code of a worker thread that turns SIGTERM into SIGINT. libuv delivers a signal to each event loop that has a
- * handle for it, but a worker thread can open such a handle only through an internal binding.
+ * The code of a worker thread that turns the other stop signals into SIGINT. libuv delivers a signal to each event loop
+ * that has a handle for it, but a worker thread can open such a handle only through an internal binding.
  */
-const forwardSigterm = `
+const forwardSignals = `
   const { Signal } = require('internal/test/binding').internalBinding('signal_wrap');
   const onsignal = () => process.kill(process.pid, 'SIGINT');
-  Object.assign(new Signal(), { onsignal }).start(require('node:os').constants.signals.SIGTERM);
+  for (const name of ${JSON.stringify(stopSignals.filter((name) => name !== 'SIGINT'))})
+    Object.assign(new Signal(), { onsignal }).start(require('node:os').constants.signals[name]);
   require('node:worker_threads').parentPort.postMessage('ready');`;
 
+/** Without worker threads, the runs block the main thread, so an ordinary signal listener would not see Ctrl-C. */
+export async function watchInterruptsOfSearch(workers: number): Promise<Interrupts & Partial<InterruptibleRuns>> {
+  return workers === 0 ? watchInterruptsDuringRuns() : watchInterrupts(stopSignals);
+}
+
 /**
- * Starts to watch for SIGINT and SIGTERM. Catching SIGTERM needs an internal binding of Node. If the binding is
- * missing, SIGTERM ends the process without a report.
+ * Starts to watch for the stop signals and for a closed output. If Node lacks the internal binding, SIGTERM and SIGHUP
+ * end the process without a report.
  */
-export async function watchInterruptsDuringRuns(): Promise<InterruptibleRuns> {
+export async function watchInterruptsDuringRuns(deadline = new Deadline()): Promise<InterruptibleRuns> {
   const watchdog = (process as unknown as { binding(name: string): SigintWatchdog }).binding('contextify');
-  const deadline = new Deadline();
+  const unwatchOutput = watchClosedOutput(() => deadline.interrupt());
   watchdog.startSigintWatchdog();
-  const thread = new Worker(forwardSigterm, { eval: true, env: {}, execArgv: ['--expose-internals', '--no-warnings'] });
+  const thread = new Worker(forwardSignals, { eval: true, env: {}, execArgv: ['--expose-internals', '--no-warnings'] });
   await once(thread, 'message').catch(() => undefined);
   let isWatching = true;
   return {
@@ -62,6 +68,7 @@ export async function watchInterruptsDuringRuns(): Promise<InterruptibleRuns> {
       return done?.value;
     },
     stop() {
+      unwatchOutput();
       void thread.terminate();
       if (isWatching && watchdog.stopSigintWatchdog()) deadline.interrupt();
       isWatching = false;

@@ -132,7 +132,8 @@ interface ReportOptions {
   readonly folder: string;
   readonly terminal: Terminal;
   /**
-   * After this deadline, the remaining findings get a text timeline but no picture. The worst finding is always drawn.
+   * After this deadline, the remaining findings get a text timeline but no picture. The worst finding is still drawn,
+   * except after an interrupt.
    */
   readonly deadline?: Deadline | undefined;
 }
@@ -153,6 +154,7 @@ export function* reportPages(
   const pages: PageRun[] = [...runs];
   yield reportPageOf(project, pages, overview);
   for (const [nth, run] of toDraw.entries()) {
+    if (deadline?.isInterrupted) return;
     const limit = nth === 0 ? undefined : deadline;
     if (limit?.hasPassed || !('options' in run)) continue;
     terminal.progress(`drawing failure ${nth + 1} of ${toDraw.length}; Ctrl-C skips the remaining pictures`);

@@ -79,8 +79,10 @@ export interface ReportRequest {
   readonly screens?: ReadonlyMap<string, Markup> | undefined;
   /** Runs that the HTML report shows after the findings, such as those with an expected finding. */
   readonly otherRuns?: readonly ReportedRun[];
-  /** The time at which the limit of `--for` expires. */
+  /** The time at which the limit of `--for` expires. If it is interrupted, no pictures are drawn. */
   readonly deadline?: Deadline;
+  /** Called when all reports are saved and only pictures are missing. From then on, a signal may end the process. */
+  readonly beforeDrawing?: () => void;
 }
 
 /** Writes the failure files and the screenshots of errors, and removes the files that are no longer needed. */
@@ -155,6 +157,7 @@ export function writeReports(exploration: ExplorationSummary, request: ReportReq
     for (const version of htmlPages(exploration, notes, request)) {
       output.write(page, version);
       if (output.failedFiles.has(page)) break;
+      request.beforeDrawing?.();
     }
     if (!output.failedFiles.has(page)) terminal.log(`wrote ${output.pathOf(page)}`);
   }

@@ -1,6 +1,5 @@
 import { subscribe } from 'node:diagnostics_channel';
 import { fstatSync, writeFileSync } from 'node:fs';
-import { setTimeout } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { format } from 'node:util';
 import chalk from 'chalk';
@@ -31,7 +30,8 @@ export interface Terminal {
   fileWriter(stream: StreamName): ((bytes: Uint8Array) => void) | undefined;
   /**
    * Shows a progress line on stderr, which the next output replaces. In CI or without a terminal, prints an ordinary
-   * line instead, at most once a minute.
+   * line instead, at most once a minute. Progress means that slow work follows, so this call ends the process if the
+   * output is closed and the command does not watch for interrupts.
    */
   progress(text: string): void;
   /** Returns the line that the user types. This method is absent if the terminal is not interactive. */
@@ -40,9 +40,8 @@ export interface Terminal {
 
 /** Uses the streams of the process, and the environment variables for colours. */
 export function processTerminal(): Terminal {
-  process.stdout.on('error', exitOnWriteError);
-  // An error on stderr cannot be reported, and must not change the exit code.
-  process.stderr.on('error', () => undefined);
+  process.stdout.on('error', (error) => onWriteError('stdout', error));
+  process.stderr.on('error', (error) => onWriteError('stderr', error));
   const isInteractive = process.stderr.isTTY === true && !isEnabled('CI');
   let progressMs = performance.now();
   let hasProgress = false;
@@ -51,9 +50,13 @@ export function processTerminal(): Terminal {
     hasProgress = false;
   };
   const write = (stream: StreamName, output: string | Uint8Array) => {
+    if (closedStreams.has(stream)) return;
     clear();
     if (stream === 'stdout') writeResults(output);
     else process.stderr.write(output);
+    // The `error` event would come too late, because runs and drawing block the event loop.
+    const { errored } = process[stream];
+    if (errored) onWriteError(stream, errored);
   };
   const terminal: Terminal = {
     colors: withTokens(colorsAt(isEnabled('NO_COLOR') ? 0 : chalk.level)),
@@ -62,6 +65,7 @@ export function processTerminal(): Terminal {
     annotate: (stream, command) => write(stream, `${escapeLineBreaks(escapeControls(command))}\n`),
     fileWriter: (stream) => (fstatSync(process[stream].fd).isFile() ? (bytes) => write(stream, bytes) : undefined),
     progress(text) {
+      if (closedStreams.size > 0 && closeListeners.size === 0) process.exit(ExitCode.interrupted);
       const line = escapeLineBreaks(text);
       if (!isInteractive) {
         if (performance.now() - progressMs < progressEveryMs) return;
@@ -95,9 +99,26 @@ async function ask(question: string): Promise<string> {
 /** How often progress is printed if there is no terminal to show it. */
 const progressEveryMs = 60_000;
 
-function exitOnWriteError(error: NodeJS.ErrnoException): void {
-  // The reader has closed the pipe, as `head` does. This is not an error.
-  if (error.code === 'EPIPE') process.exit();
+/** The streams whose reader has gone: `head` has closed the pipe, or the terminal has hung up. */
+const closedStreams = new Set<StreamName>();
+const closeListeners = new Set<(stream: StreamName) => void>();
+
+/** Calls `listener` for each stream that is closed, now or later. Returns a function that removes the listener. */
+export function watchClosedOutput(listener: (stream: StreamName) => void): () => void {
+  closeListeners.add(listener);
+  for (const stream of closedStreams) listener(stream);
+  return () => closeListeners.delete(listener);
+}
+
+function onWriteError(stream: StreamName, error: NodeJS.ErrnoException): void {
+  const hasHungUp = error.code === 'EIO' && process[stream].isTTY;
+  if (hasHungUp || error.code === 'EPIPE' || error.code === 'ECONNRESET') {
+    closedStreams.add(stream);
+    for (const listener of closeListeners) listener(stream);
+    return;
+  }
+  // Any other error on stderr cannot be reported, and must not change the exit code.
+  if (stream === 'stderr') return;
   process.stderr.write(`tutti: cannot write results to stdout (${error.code ?? error.message})\n`);
   process.exit(ExitCode.usage);
 }
@@ -115,7 +136,7 @@ function writeResults(text: string | Uint8Array): void {
   try {
     writeFileSync(fd, text);
   } catch (error) {
-    exitOnWriteError(error as NodeJS.ErrnoException);
+    onWriteError('stdout', error as NodeJS.ErrnoException);
   }
 }
 
@@ -126,27 +147,22 @@ function isEnabled(name: 'NO_COLOR' | 'CI'): boolean {
 }
 
 export interface Interrupts {
-  /** The first signal marks this deadline as interrupted. */
+  /** A signal or a closed output marks this deadline as interrupted. */
   readonly deadline: Deadline;
   /** Restores the default effect of the signals. */
   stop(): void;
 }
 
-/** Ctrl-C sends SIGINT; `timeout`, Kubernetes and most CI systems send SIGTERM. */
-export const stopSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM'];
+/** Ctrl-C sends SIGINT; `timeout`, Kubernetes and most CI systems send SIGTERM; a closed terminal sends SIGHUP. */
+export const stopSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 /** One Ctrl-C may arrive twice, from the terminal and from npx. */
 const duplicateSignalMs = 1_000;
 
 /**
- * Waits until a duplicate of the Ctrl-C signal can no longer arrive. Call it after an interrupt and before
- * `Interrupts.stop`, or the duplicate would kill the process.
+ * The first signal calls `onInterrupt`. Another one ends the process, unless it comes within `duplicateSignalMs`. A
+ * closed stdout calls `onInterrupt` too. A closed stderr does not, because a server must outlive the reader of its log.
  */
-export function awaitDuplicateSignal(): Promise<void> {
-  return setTimeout(duplicateSignalMs);
-}
-
-/** The first signal calls `onInterrupt`. Another one ends the process, unless it comes within `duplicateSignalMs`. */
 export function watchInterrupts(
   signals: readonly NodeJS.Signals[],
   onInterrupt: () => void = () => undefined,
@@ -159,12 +175,17 @@ export function watchInterrupts(
       state.atMs = performance.now();
       deadline.interrupt();
       onInterrupt();
-    } else if (performance.now() - state.atMs > duplicateSignalMs) process.exit(130);
+    } else if (performance.now() - state.atMs > duplicateSignalMs) process.exit(ExitCode.interrupted);
   };
   for (const signal of signals) process.on(signal, onSignal);
+  const unwatchOutput = watchClosedOutput((stream) => {
+    deadline.interrupt();
+    if (stream === 'stdout') onInterrupt();
+  });
   return {
     deadline,
     stop() {
+      unwatchOutput();
       for (const signal of signals) process.off(signal, onSignal);
     },
   };

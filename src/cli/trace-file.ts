@@ -96,7 +96,7 @@ export function openTrace(request: TraceRequest, { name, captureTraffic }: Syste
     },
     end(result) {
       if (tracer?.flush() === undefined) writeLine(traceEndLine(result));
-      // Close the trace files before results are printed, because printing to a closed pipe ends the process.
+      // Close the trace files before results are printed, because a failed write to stdout ends the process.
       close();
     },
     close,

@@ -141,5 +141,5 @@ export interface Election extends Instant {
 
 export type GuaranteeStatus = { readonly name: string } & (
   | { readonly status: 'violated'; readonly since: Instant }
-  | { readonly status: 'holds' | 'unclaimed' | 'unchecked'; readonly text: string }
+  | { readonly status: 'holds' | 'weaker' | 'unclaimed' | 'unchecked'; readonly text: string }
 );

@@ -43,9 +43,11 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
 .guarantees li { padding: 4px 6px; border: 1px dashed var(--rule); border-radius: 6px; color: var(--faint); font-size: 11px; }
 .guarantees b { display: block; font-size: clamp(11px, 1vw, 15px); white-space: nowrap; }
 .guarantees .holds { border-color: transparent; background: ${tint('observation', 14)}; color: var(--observation); }
+.guarantees .weaker { border-style: solid; color: var(--ink); }
 .guarantees .ahead { border: 1px solid; color: var(--fault); }
 .guarantees .violated { border-color: transparent; background: var(--violation); color: var(--paper); }
 .holds b::before { content: "✓ "; }
+.weaker b { color: var(--faint); }
 .violated b::before { content: "✗ "; }
 
 .network { position: relative; isolation: isolate; height: clamp(230px, 100vh - 660px, 480px); }

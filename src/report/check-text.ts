@@ -19,8 +19,10 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
     pluralize(messages, 'message'),
     pluralize(deliveries, 'delivery', 'deliveries'),
   ];
+  const hasGaps = checked.verdict === 'passed' && skippedChecks.length > 0;
+  const gaps = hasGaps ? `  ${colors.warn(`${pluralize(skippedChecks.length, 'check')} skipped`)}` : '';
   return [
-    `${verdictText(checked, colors)}  ${colors.strong(name)}  ${colors.faint(figures.join(', '))}`,
+    `${verdictText(checked, colors)}  ${colors.strong(name)}  ${colors.faint(figures.join(', '))}${gaps}`,
     ...questionLines(checked, colors),
     ...findings
       .filter(({ causedBy }) => causedBy === undefined)

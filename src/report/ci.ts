@@ -3,7 +3,7 @@
  * one JUnit test case, with a batch of runs, and so is each test of a plan.
  */
 
-import { findingsToReport, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
+import { findingsToReport, incomplete, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
 import { type FoundFailure, listedEntries, shownFinding } from '../search/entries.ts';
 import { entriesOf, type PlanTable, type TriedTest } from '../search/plan-table.ts';
 import type { Suite } from '../search/results.ts';
@@ -13,6 +13,7 @@ import { commandLine, pathInFolder } from './command.ts';
 import { entryLabel, entryLines, entryTitle, existingLines, linkLines, occurrenceText, sidesLines } from './entries.ts';
 import { explanationLines, findingHeadline } from './finding.ts';
 import { colorsAt, pluralize } from './format.ts';
+import { gapsOfPass, inconclusiveCounts } from './gaps.ts';
 import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
 import { extentText, type ResultTable, resultTable } from './table.ts';
@@ -51,7 +52,7 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
       mark,
       suite.name,
       protocolLabel(suite),
-      verdictInWords(batch),
+      [verdictInWords(batch), ...gapsOfPass(batch, table && inconclusiveCounts(table))].join(', '),
       table ? extentText(table) : pluralize(batch.runs.length, 'seed'),
       checkedText(batch.runs),
     ];
@@ -344,6 +345,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Suit
     const unfinished = results.runsWithoutResult.filter((run) => run.suite === index).map(questionOfUnfinished);
     const questions = unfinished.length === 0 && isOutOfTime(results) ? [outOfTime] : unfinished;
     for (const question of questions) problems.push({ suite, ...problemOfQuestion(question) });
+    if (results.ended === 'interrupted') problems.push({ suite, ...problemOfQuestion(incomplete) });
   }
   return problems;
 }

@@ -17,6 +17,7 @@ import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOption
 import { type EntryOptions, entryLabel, entryLines, existingLines } from './entries.ts';
 import { explanationLines, findingHeadline } from './finding.ts';
 import { pluralize } from './format.ts';
+import { inconclusiveCounts } from './gaps.ts';
 import { faultsSection, formatCounts, slowestLines } from './run-sections.ts';
 import { batchesSummary, batchText, batchWidths } from './run-text.ts';
 import { section, wrapItems } from './sections.ts';
@@ -47,13 +48,17 @@ export function explorationText(exploration: ExplorationSummary, options: EntryO
     const detail = own ? 'title' : suite.isRegression ? 'line' : 'headline';
     const table = own && tableText(resultTable(own, out, isVerbose), colors);
     const extent = own && extentText(own);
+    const inconclusive = own && inconclusiveCounts(own);
     const wallMs = batches.length === 1 ? results.timing.wallMs : undefined;
     // Do not list runs without a result as reasons for an inconclusive verdict, because the `no result` section already
     // describes those runs in detail.
     const questions = batch.questions.filter((question) => question.kind !== 'no-result' || question === incomplete);
     return {
       runs: batch.runs,
-      text: batchText({ ...batch, questions }, { colors, widths, detail, rerun, extent, wallMs, isVerbose }),
+      text: batchText(
+        { ...batch, questions },
+        { colors, widths, detail, rerun, extent, inconclusive, wallMs, isVerbose },
+      ),
       table,
     };
   });

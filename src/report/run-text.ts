@@ -18,6 +18,7 @@ import { type Batch, firstKeyOf, labelOfRun, nameOfRun, type RunResult } from '.
 import { checkedLines, checkedText } from './checked-lines.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
+import { gapsOfPass } from './gaps.ts';
 import { briefSections, crashLines, exercisedSections, faultsSection, remarkSections } from './run-sections.ts';
 import { section } from './sections.ts';
 import {
@@ -51,6 +52,8 @@ export interface BatchTextOptions {
   readonly hasShownFailures?: boolean;
   /** A text for the headline that says how much was run. By default, the headline shows the number of seeds. */
   readonly extent?: string | undefined;
+  /** The counts of a test plan's inconclusive results. By default, the headline of a pass counts inconclusive runs. */
+  readonly inconclusive?: readonly string[] | undefined;
   /** Replaces the summed wall time of the runs in the headline. */
   readonly wallMs?: number | undefined;
   /** The command that repeats one of the batch's runs. */
@@ -190,19 +193,20 @@ function selfCheckLines({ selfChecks }: Batch): string[] {
   return [`${selfChecks.length} seeds ran twice with the same results`];
 }
 
-function batchHeadline(batch: Batch, { colors, widths, extent, wallMs }: BatchTextOptions): string {
+function batchHeadline(batch: Batch, { colors, widths, extent, inconclusive, wallMs }: BatchTextOptions): string {
   const { verdict, runs } = batch;
   const sum = (of: (run: RunResult) => number) => runs.reduce((total, run) => total + of(run), 0);
   const { mark, color } = verdictStyles[verdict];
   const events = sum((run) => run.events);
   const deliveries = sum((run) => run.deliveries);
   const seeds = runs.map(labelOfRun);
+  const gaps = gapsOfPass(batch, inconclusive);
   const row = [
     mark,
     verdictInWords(batch),
     batch.scenario,
     protocolLabel(batch),
-    extent ?? describeSeeds(seeds, batch.unit),
+    [...gaps, extent ?? describeSeeds(seeds, batch.unit)].join('; '),
     pluralize(events, 'event'),
     pluralize(deliveries, 'delivery', 'deliveries'),
     formatWallTime(wallMs ?? sum((run) => run.wallMs)),
@@ -211,7 +215,9 @@ function batchHeadline(batch: Batch, { colors, widths, extent, wallMs }: BatchTe
   const left: Column = { align: 'left' };
   const coloured: Column = { align: 'left', paint: colors[color] };
   const name: Column = { align: 'left', paint: colors.strong };
-  return formatRow(row, widths, [coloured, coloured, name, left, left, figure, figure, figure]);
+  const warning: Column = { align: 'left', paint: colors.warn };
+  const ofExtent = gaps.length > 0 ? warning : left;
+  return formatRow(row, widths, [coloured, coloured, name, left, ofExtent, figure, figure, figure]);
 }
 
 /**

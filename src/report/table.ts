@@ -17,12 +17,15 @@ import { type CommandCall, commandLine, pathInFolder, scenarioOptionsOf } from '
 import { entryLabel, entryLines, knownLabel } from './entries.ts';
 import { kindInWords } from './finding.ts';
 import { type Colors, colorsAt, columnWidths, formatCount, pluralize, roughTime, shortDuration } from './format.ts';
+import { inconclusiveCounts } from './gaps.ts';
 import { crashLines, slowestLines } from './run-sections.ts';
 import { section } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 
 export interface ResultTable {
   readonly title: string;
+  /** Such as `83 of 155 tests inconclusive`, for the first line of a pass. */
+  readonly inconclusive: readonly string[];
   /** `all` for tests of the whole system, and then the programs. */
   readonly columns: readonly string[];
   /** Rows in which no test has run are omitted. */
@@ -96,6 +99,7 @@ export function resultTable(table: PlanTable, out: string, isVerbose = true): Re
   };
   return {
     title: `What ${suite.name} survives`,
+    inconclusive: inconclusiveCounts(table),
     columns: programs.map((program) => program ?? wholeSystem),
     rows: [...rows, ...rowOfRuns(finalCrashRow, table.finalCrashes), ...rowOfRuns(randomRow, table.randomRuns)],
     facts: [

@@ -63,7 +63,7 @@ export class RunDispatcher {
       worker,
       (status) => {
         if (status.kind === 'notice') this.#notify(status.text, explored);
-        if (status.kind === 'provisional') provisional = status.reply;
+        if (status.kind === 'provisional' && isJudged) provisional = status.reply;
       },
     );
     listener.onRunEnd?.(request, explored);

@@ -1,5 +1,5 @@
-/** Signals to the command while a run blocks its main thread. */
-import { readdirSync } from 'node:fs';
+/** Signals and closed pipes, also while a run blocks the main thread of the command. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure } from '../../src/api/index.ts';
@@ -39,6 +39,8 @@ async function interrupted(words: readonly string[], signal: NodeJS.Signals) {
 it.each([
   ['run', 'SIGINT'],
   ['run', 'SIGTERM'],
+  ['run', 'SIGHUP'],
+  ['explore --workers 1', 'SIGHUP'],
   ['explore --workers 0', 'SIGINT'],
   ['explore --workers 0', 'SIGTERM'],
 ] as const)('tutti %s ends its run at %s, and reports and keeps the failure before it', async (words, signal) => {
@@ -46,6 +48,57 @@ it.each([
   const { runs } = reportSchema.parse(JSON.parse(out));
   expect([code, failures.length]).toEqual([130, 1]);
   expect(runs).toMatchObject([{ scenario: 'lossy', verdict: 'failed' }]);
+});
+
+const reportIn = (folder: string, name: string) => readFileSync(join(folder, 'failures', name), 'utf8');
+
+it.each([
+  ['run', 'stdout'],
+  ['explore --workers 1', 'stdout'],
+  ['explore --workers 0 --json', 'stderr'],
+] as const)('tutti %s ends at a closed %s, with reports but without pictures', async (words, stream) => {
+  const folder = temporaryFolder({ 'tutti.yaml': lossy });
+  const command = startTutti(folder, [...words.split(' '), '--seeds', '50', '--reporter', 'junit,html']);
+  command.child[stream].destroy();
+  expect((await command.ended).code).toBe(130);
+  expect(reportIn(folder, 'junit.xml')).toContain('<failure');
+  expect(reportIn(folder, 'report.html')).not.toContain('data-diagram=');
+});
+
+it.each([
+  ['replay lossy.yaml:1', 1],
+  ['replay lossy.yaml:1 --svg run.svg', 130],
+  ['list faults', 0],
+])('tutti %s exits with %i at a closed stdout', async (words, code) => {
+  const folder = temporaryFolder({ 'lossy.yaml': lossy });
+  const command = startTutti(folder, words.split(' '));
+  command.child.stdout.destroy();
+  expect((await command.ended).code).toBe(code);
+  expect(existsSync(join(folder, 'run.svg'))).toBe(false);
+});
+
+it('a signal in the first run leaves a JUnit error for each scenario', async () => {
+  const folder = temporaryFolder({ 'busy.ts': busyProtocol, 'busy.yaml': busy, 'lossy.yaml': lossy });
+  const interruptAt = () => command.err().includes('running');
+  const command = startTutti(folder, ['run', 'busy.yaml', 'lossy.yaml', '--reporter', 'junit'], { interruptAt });
+  expect((await command.ended).code).toBe(130);
+  expect(reportIn(folder, 'junit.xml')).toContain('tests="2" failures="0" errors="2"');
+});
+
+it.each(['0', '1'])('a signal during a run of the base keeps the finding, with %s workers', async (workers) => {
+  const scenario = busy.replace('busy.ts', 'own.ts');
+  const folder = temporaryFolder({
+    'own.ts': busyProtocol.replace(/console.*tick\(\);/s, "throw new Error('new bug');"),
+    'tutti.yaml': scenario,
+    'old/own.ts': busyProtocol,
+    'old/tutti.yaml': scenario,
+  });
+  const interruptAt = () => command.err().includes('running');
+  const command = startTutti(folder, ['explore', '--base', 'old', '--workers', workers], { interruptAt });
+  const { code, out, err } = await command.ended;
+  expect([code, out], err).toEqual([130, expect.stringContaining('some may be old')]);
+  const [file = ''] = /failures\/\S+\.json/.exec(out) ?? [];
+  expect(loadFailure(join(folder, file))).toBeDefined();
 });
 
 it('tutti run has saved a failure before it is killed', async () => {

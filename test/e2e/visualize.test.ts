@@ -47,12 +47,14 @@ it('a picture never replaces the failure file', async () => {
 it.each([
   ['run', 'SIGINT'],
   ['explore', 'SIGTERM'],
-] as const)('the page of %s has its pictures after %s', async (command, signal) => {
+] as const)('the page of %s has its findings but no pictures after %s', async (command, signal) => {
   const out = join(folder, signal);
   const words = [command, ...failing, '--seeds', '100000', '--reporter', 'html', '--out', out];
   const interruptAt = () => existsSync(out) && readdirSync(out).some((name) => name.endsWith('.json'));
   expect((await tutti(folder, [...words, '--set', 'expect=passed'], { signal, interruptAt })).code).toBe(130);
-  expect(readFileSync(join(out, 'report.html'), 'utf8')).toMatch(/was interrupted.*✗ lost.*data-diagram/s);
+  const page = readFileSync(join(out, 'report.html'), 'utf8');
+  expect(page).toMatch(/was interrupted.*✗ lost/s);
+  expect(page).not.toContain('data-diagram=');
 });
 
 describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium is not on the PATH)', () => {

@@ -14,6 +14,7 @@ import { type ComparisonRow, compare, isInDoubt } from '../../search/compare/ind
 import type { Candidate } from '../../search/compare/scenarios.ts';
 import { defaultOptions } from '../../search/explore.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
+import { watchInterruptsOfSearch } from '../interruptible-runs.ts';
 import {
   defaultFolder,
   defineCommand,
@@ -27,7 +28,7 @@ import {
   workersOption,
 } from '../options.ts';
 import { OutputFolder } from '../output-folder.ts';
-import { stopSignals, type Terminal, toolVersion, watchInterrupts } from '../terminal.ts';
+import { type Terminal, toolVersion } from '../terminal.ts';
 
 const defaultSeeds = 40;
 
@@ -71,7 +72,7 @@ async function compareProtocols(
   if (request.out !== undefined) output.requireWritable();
   setV8Flags();
 
-  const { deadline, stop } = watchInterrupts(stopSignals);
+  const { deadline, withInterrupts, stop } = await watchInterruptsOfSearch(workers);
   let runCount = 0;
   const listener = { onRun: () => terminal.progress(`comparing: ${pluralize(++runCount, 'run')}`) };
   const onOutput = (text: string) => terminal.log(text.trimEnd());
@@ -83,6 +84,7 @@ async function compareProtocols(
       set,
       workers,
       deadline,
+      withInterrupts,
       listener,
       onOutput,
     });

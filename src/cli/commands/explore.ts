@@ -4,7 +4,6 @@
  */
 
 import { availableParallelism } from 'node:os';
-import { Deadline } from '../../harness/deadline.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
 import { ExplorationProgress, runLine } from '../../report/index.ts';
 import type { Markup } from '../../report/pictures/markup.ts';
@@ -18,7 +17,7 @@ import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { RunRequest } from '../../search/workers/seed-tasks.ts';
 import { fraction } from '../../values/units.ts';
 import { orDefaultScenarios, planScenarios, withOwnRegressions } from '../inputs.ts';
-import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
+import { type InterruptibleRuns, watchInterruptsDuringRuns, watchInterruptsOfSearch } from '../interruptible-runs.ts';
 import {
   defaultFolder,
   defineCommand,
@@ -47,7 +46,7 @@ import {
 } from '../reporters.ts';
 import { requireChaos } from '../run-plan.ts';
 import { writeScreensOfFailures } from '../screens.ts';
-import { awaitDuplicateSignal, type Interrupts, stopSignals, type Terminal, watchInterrupts } from '../terminal.ts';
+import type { Terminal } from '../terminal.ts';
 import { watchFailures } from '../watch-failures.ts';
 
 const exploreOptions = {
@@ -94,7 +93,7 @@ Exit codes:
   3    inconclusive: the report gives the reason and the remedy
   4    a repeated run differs from the first one
   70   a bug in tutti
-  130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,
+  130  interrupted by a signal or a closed pipe; what was found is reported`,
   action: exploreScenarios,
 });
 
@@ -119,10 +118,8 @@ export async function exploreScenarios(
   // Check the output folder now, so that the command does not fail after hours of searching.
   if (request.out !== undefined) output.requireWritable();
   if (plan.scenarios.every(({ prepared }) => !prepared.system.cost.needsCodeCache)) setV8Flags();
-  // Without worker threads, the runs block the main thread, so an ordinary signal listener would not see Ctrl-C.
-  const inMainThread = settings.workers === 0 ? await watchInterruptsDuringRuns() : undefined;
-  const interrupts = inMainThread ?? watchInterrupts(stopSignals);
-  const deadline = new Deadline().within(settings.forMs);
+  let interrupts = await watchInterruptsOfSearch(settings.workers);
+  const deadline = interrupts.deadline.within(settings.forMs);
   const shard = shardOption?.shard ?? unsharded;
   const hasChaos = plan.scenarios.some(({ prepared }) => prepared.scenario.chaos !== undefined);
   const total = settings.seeds === 'default' ? (hasChaos ? undefined : defaultSeeds) : settings.seeds;
@@ -137,7 +134,7 @@ export async function exploreScenarios(
       shard: shardOption?.shard,
       deadline: interrupts.deadline,
       isDrawn: ({ hasPages }) => hasPages === true || reporters.has('html'),
-      withInterrupts: inMainThread?.withInterrupts,
+      withInterrupts: interrupts.withInterrupts,
       onOutput: (text) => terminal.log(text.trimEnd()),
       listener: {
         ...watchFailures(output, terminal, json),
@@ -164,13 +161,16 @@ export async function exploreScenarios(
     });
     const timing = { ...results.timing, wallMs: performance.now() - startedMs };
     const summary = saveExploration({ ...results, timing }, output);
-    const screens = await takeScreens(summary, output, interrupts, deadline, terminal);
-    // Drawing the HTML report is slow. Restore the default signal handling, so that Ctrl-C can end it.
-    if (reporters.has('html')) {
-      if (results.ended === 'interrupted') await awaitDuplicateSignal();
+    let screens: ReadonlyMap<string, Markup> | undefined;
+    if (!deadline.isInterrupted && summary.failures.some(({ file }) => file.recorded.failure.hasPages)) {
+      // The replays for screenshots block this thread, so they need a watcher that can interrupt synchronous code.
       interrupts.stop();
+      const duringReplays = await watchInterruptsDuringRuns(deadline);
+      interrupts = duringReplays;
+      screens = takeScreens(summary, output, duringReplays, terminal);
     }
-    return reportExploration(summary, { reporters, json, isVerbose, output, terminal, environment, screens, deadline });
+    const drawing = { screens, deadline, beforeDrawing: interrupts.stop };
+    return reportExploration(summary, { reporters, json, isVerbose, output, terminal, environment, ...drawing });
   } finally {
     clearInterval(progressTimer);
     interrupts.stop();
@@ -190,28 +190,15 @@ function logShard(option: ShardOption | undefined, environment: Environment, ter
  */
 const screensBudget = { minMs: 60_000, shareOfSearch: 0.1 };
 
-/**
- * Replays the failures that have browser clients, to take screenshots. The replays block this thread, so the signal
- * listener of the search is replaced with a watcher that can interrupt synchronous code.
- */
-async function takeScreens(
+/** Replays the failures that have browser clients, to take screenshots. */
+function takeScreens(
   { failures, results }: ExplorationSummary,
   output: OutputFolder,
-  ofSearch: Interrupts,
-  { leftMs }: Deadline,
+  { withInterrupts, deadline }: InterruptibleRuns,
   terminal: Terminal,
-): Promise<ReadonlyMap<string, Markup> | undefined> {
-  if (ofSearch.deadline.isInterrupted || !failures.some(({ file }) => file.recorded.failure.hasPages)) return undefined;
-  ofSearch.stop();
-  const interrupts = await watchInterruptsDuringRuns();
-  try {
-    const limitMs = Math.max(screensBudget.minMs, screensBudget.shareOfSearch * results.timing.wallMs);
-    const deadline = interrupts.deadline.within(Math.min(limitMs, leftMs));
-    return writeScreensOfFailures(failures, output, { ...interrupts, deadline }, terminal);
-  } finally {
-    if (interrupts.deadline.isInterrupted) await awaitDuplicateSignal();
-    interrupts.stop();
-  }
+): ReadonlyMap<string, Markup> {
+  const limitMs = Math.max(screensBudget.minMs, screensBudget.shareOfSearch * results.timing.wallMs);
+  return writeScreensOfFailures(failures, output, { withInterrupts, deadline: deadline.within(limitMs) }, terminal);
 }
 
 function runName(run: RunRequest, { name, isRegression }: Suite): string {

@@ -14,18 +14,18 @@ import { type ExplorationSummary, savedFileNames, summarize } from '../../search
 import { largeRunFlags } from '../../search/workers/engine-options.ts';
 import { errorJson, fileProblem } from '../errors.ts';
 import { rerunWithMoreHeap } from '../heap.ts';
-import { orDefaultScenarios, planScenarios } from '../inputs.ts';
-import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
+import { orDefaultScenarios, type Plan, planScenarios } from '../inputs.ts';
+import { type InterruptibleRuns, watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import { defaultFolder, defineCommand, scenariosArgument } from '../options.ts';
 import { OutputFolder, saveFailure } from '../output-folder.ts';
 import { pictureFiles } from '../pictures.ts';
-import { type Environment, reportersOf, writeReports } from '../reporters.ts';
+import { type Environment, type ReportRequest, reportersOf, writeReports } from '../reporters.ts';
 import { checkOutputs, type RunRequest, runOptions } from '../run-options.ts';
 import { type DrawnRun, drawOnlyRun, runsToDraw, runsWithoutEntry } from '../run-pictures.ts';
 import { planRuns, type ScenarioRuns } from '../run-plan.ts';
 import { batchPrinter, countRuns, printEnd } from '../run-text.ts';
 import { withSavedScreenshot, writeScreensOfFailures } from '../screens.ts';
-import { awaitDuplicateSignal, type Terminal } from '../terminal.ts';
+import type { Terminal } from '../terminal.ts';
 import { openTrace, traceFiles } from '../trace-file.ts';
 import { watchFailures } from '../watch-failures.ts';
 import { watchRuns } from '../watch-runs.ts';
@@ -41,7 +41,7 @@ export const runCommand = defineCommand({
   3    inconclusive: the report gives the reason and the remedy
   4    not deterministic: a repeated run differs from the first one
   70   a bug in tutti
-  130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,
+  130  interrupted by a signal or a closed pipe; what was found is reported`,
   action: (files, request, terminal) => runScenarios(files, request, terminal, process.env, rerunWithMoreHeap),
 });
 
@@ -67,13 +67,29 @@ export async function runScenarios(
   environment: Environment = {},
   rerun: (v8Flags: readonly string[]) => Promise<ExitCode | undefined> = async () => undefined,
 ): Promise<ExitCode> {
-  const { json = false } = options;
   const reporters = reportersOf(options.reporter ?? [], environment);
   const plan = planScenarios(orDefaultScenarios(files), options);
   const v8Flags = flagsIfLarge([...plan.regressions, ...plan.scenarios].map(({ prepared }) => prepared));
   const rerunExitCode = v8Flags && (await rerun(v8Flags));
   if (rerunExitCode !== undefined) return rerunExitCode;
-  const scenarios = planRuns(plan, options);
+  const interrupts = await watchInterruptsDuringRuns();
+  try {
+    return await runAndReport(plan, options, interrupts, { reporters, terminal, environment });
+  } finally {
+    interrupts.stop();
+  }
+}
+
+async function runAndReport(
+  plan: Plan,
+  options: RunRequest,
+  interrupts: InterruptibleRuns,
+  { reporters, terminal, environment }: Pick<ReportRequest, 'reporters' | 'terminal' | 'environment'>,
+): Promise<ExitCode> {
+  const { json = false } = options;
+  const { deadline, withInterrupts } = interrupts;
+  // `--test` needs a profiling run. If that run is interrupted, the reports still have to name the scenarios.
+  const scenarios = withInterrupts(() => planRuns(plan, options)) ?? planRuns(plan, {});
   const runs = countRuns(scenarios);
   const outcome: RunOutcome = { summaries: [], toDraw: [], screens: new Map(), errors: [], reachedUs: 0 };
   const addError = (error: ScenarioError | undefined) => {
@@ -91,11 +107,9 @@ export async function runScenarios(
   for (const [, file] of [...traceFiles(options), ...pictureFiles(options)]) markOutputFile(file, projects);
   const trace = scenarios[0] && openTrace(options, scenarios[0].prepared.system);
   if (plan.skippedNote !== undefined && !json) terminal.log(plan.skippedNote);
-  const interrupts = await watchInterruptsDuringRuns();
   const startedMs = performance.now();
   const print = json ? undefined : batchPrinter(scenarios, options, output, terminal);
   const isDrawing = reporters.has('html') || pictureFiles(options).length > 0;
-  const { deadline, withInterrupts } = interrupts;
   const onReached = (virtualUs: number) => (outcome.reachedUs = virtualUs);
   const context = { terminal, trace, onReached };
   const listener = watchFailures(output, terminal, json);
@@ -118,24 +132,22 @@ export async function runScenarios(
         if (isDrawing) outcome.toDraw.push(...runsToDraw(planned, batch, runs === 1, options));
         print?.(batch, planned, summary, screens);
       }
-      if (deadline.isInterrupted || results.bug !== undefined) break;
+      // After an interrupt, the remaining scenarios make no runs, and are reported as incomplete.
+      if (results.bug !== undefined) break;
     }
-    if (deadline.isInterrupted && reporters.has('html')) await awaitDuplicateSignal();
   } finally {
-    interrupts.stop();
     addError(trace?.close());
   }
-  const { isInterrupted } = deadline;
   try {
-    if (!isInterrupted) drawOnlyRun(outcome.toDraw, outcome.summaries, options, output, terminal);
+    withInterrupts(() => drawOnlyRun(outcome.toDraw, outcome.summaries, options, output, terminal));
   } catch (error) {
     addError(fileProblem(error));
   }
   const timing = { wallMs: performance.now() - startedMs, workers: 0 };
-  const joined = joinSummaries(outcome.summaries, { ended: isInterrupted ? 'interrupted' : 'done', timing });
+  const joined = joinSummaries(outcome.summaries, { ended: deadline.isInterrupted ? 'interrupted' : 'done', timing });
   const request = { reporters, json, output, terminal, environment, knownErrors: outcome.errors.map(errorJson) };
   const pictures = { screens: outcome.screens, otherRuns: runsWithoutEntry(outcome.toDraw, joined) };
-  return writeReports(joined, { ...request, ...pictures }, () =>
+  return writeReports(joined, { ...request, ...pictures, deadline, beforeDrawing: interrupts.stop }, () =>
     printEnd(joined, outcome.reachedUs, scenarios, terminal),
   );
 }

@@ -1,9 +1,9 @@
 /**
  * Derives the status of each of the four guarantees from a run's result. A guarantee is shown as holding only if the
- * system claims it and the run has tested it.
+ * system claims it in full and the run has tested it.
  */
 import { type Check, messageChecks } from '../../checker/messages/checks.ts';
-import { type Guarantees, withoutImpliedClaims } from '../../contract/guarantees.ts';
+import { type Guarantees, guaranteeValues, withoutImpliedClaims } from '../../contract/guarantees.ts';
 import { type Finding, isCoverageGap } from '../../judge/verdict.ts';
 import type { FinishedRun, RunResult } from '../../run/index.ts';
 import type { GuaranteeStatus } from '../scene.ts';
@@ -22,7 +22,9 @@ export function guaranteesOf(run: FinishedRun): readonly GuaranteeStatus[] {
     if (!isClaimed(name, guarantees)) return { name, status: 'unclaimed', text: 'not claimed' };
     const gap = gapOf(name, run);
     if (gap !== undefined) return { name, status: 'unchecked', text: gap };
-    return { name, status: 'holds', text: describeClaim(name, guarantees) };
+    const weaker = weakerClaimOf(name, guarantees);
+    if (weaker !== undefined) return { name, status: 'weaker', text: `only ${weaker}` };
+    return { name, status: 'holds', text: 'holds' };
   });
 }
 
@@ -47,12 +49,15 @@ function isClaimed(name: Name, { order, delivery, to, persisted }: Guarantees): 
   }[name];
 }
 
-/** Returns "holds", with a qualifier if the claimed guarantee is weaker than in atomic broadcast. */
-function describeClaim(name: Name, { order, to, uniform }: Guarantees): string {
-  if (name === 'ordered' && order.length < 4) return `holds: ${withoutImpliedClaims(order).join(', ')}`;
-  if (name !== 'all-or-nothing') return 'holds';
-  if (to !== 'members') return `holds for ${to} clients`;
-  return uniform ? 'holds' : 'holds for correct nodes';
+/** Describes the claim if it is weaker than in atomic broadcast. */
+function weakerClaimOf(name: Name, { order, to, uniform }: Guarantees): string | undefined {
+  const limits: string[] = [];
+  if (name === 'ordered' && order.length < guaranteeValues.order.length)
+    limits.push(`${withoutImpliedClaims(order).join(' and ')} order`);
+  if (name === 'all-or-nothing' && to !== 'members') limits.push(`for ${to} clients`);
+  const needsAgreement = name === 'ordered' || name === 'all-or-nothing';
+  if (needsAgreement && !uniform) limits.push('for correct nodes');
+  return limits.length === 0 ? undefined : limits.join(', ');
 }
 
 /** Returns the reason why the run does not confirm the guarantee, or undefined if it does. */

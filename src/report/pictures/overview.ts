@@ -8,6 +8,7 @@ import type { KnownEntry } from '../../search/entries.ts';
 import type { ExplorationResults } from '../../search/results.ts';
 import { entryLines, existingLines } from '../entries.ts';
 import { pluralize } from '../format.ts';
+import { gapsOfPass } from '../gaps.ts';
 import { exercisedSections } from '../run-sections.ts';
 import { protocolLabel, verdictCounts } from '../run-text.ts';
 import { section } from '../sections.ts';
@@ -31,7 +32,7 @@ export interface Overview {
 /** Returns the link to a failure file's section, or undefined if the report has no such section. */
 type LinkTo = (file: string) => string | undefined;
 
-export function answerOf(name: string, { batches, notes }: Overview): Markup {
+export function answerOf(name: string, { batches, tables, notes }: Overview): Markup {
   const only = batches.length === 1 ? batches[0] : undefined;
   const title = only
     ? markup`${verdictOf(only)}  <span class="faint">${pluralize(only.runs.length, 'run')}</span>`
@@ -39,8 +40,11 @@ export function answerOf(name: string, { batches, notes }: Overview): Markup {
   const questions = batches.flatMap(({ scenario, questions }) =>
     questions.map((question) => `${only ? '' : `${scenario}: `}${questionText(question)}`),
   );
+  const gaps = batches.flatMap((batch) =>
+    gapsOfPass(batch, tables?.get(batch)?.inconclusive).map((gap) => (only ? gap : `${batch.scenario}: ${gap}`)),
+  );
   return markup`<header>
-<h1>${name}  ${title}</h1>
+<h1>${name}  ${title}${gaps.length > 0 && markup`  <span class="warn">${gaps.join('; ')}</span>`}</h1>
 ${[...notes, ...questions].map((note) => markup`<p class="warn">${note}</p>`)}
 </header>`;
 }

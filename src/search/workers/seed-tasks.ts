@@ -111,15 +111,15 @@ export type LoadedSuite = (Regression | { readonly prepared: PreparedScenario })
 
 interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
   onProgress(progress: Progress): void;
-  /** Reports a run with new findings, before control runs show which fault classes they need. */
+  /** Reports a run with new findings, before further runs that an interrupt may abandon. */
   onProvisional?(reply: RanReply): void;
 }
 
 interface RunHooks extends TaskHooks {
   onControlRun(): void;
   /**
-   * Aborts if the task's deadline has passed, unless `finishesIfHealed` has lifted that deadline. Ignores an interrupt
-   * and the timeout of a single run.
+   * Aborts if the task's deadline has passed, unless `finishesIfHealed` has lifted that deadline. Ignores the timeout
+   * of a single run.
    */
   abortIfTimeIsOver(): void;
   /** Aborts `action` at the task's deadline, even with `finishesIfHealed`. Used for runs that affect no verdict. */
@@ -151,9 +151,7 @@ export function runSeedTask(task: SeedTask, loaded: LoadedSuite, hooks: TaskHook
     startedMs = nowMs();
     end.abortIfPassed();
   };
-  const abortIfTimeIsOver = () => {
-    if (!end.isInterrupted) end.abortIfPassed();
-  };
+  const abortIfTimeIsOver = () => end.abortIfPassed();
   const withinDeadline = <Value>(action: () => Value) => {
     const before = end;
     mayFinish = false;
@@ -181,15 +179,16 @@ function run(task: RunTask, suite: LoadedSuite, hooks: RunHooks): SeedReply {
   if ('failureFile' in suite) return runRegression(suite, task.jobIndex, hooks);
   const schedule = scheduleOfSeed(seed);
   const onMilestone = task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined;
-  const ran = withExplanations(
-    executePrepared(suite.prepared, schedule, {
-      ...hooks,
-      onMilestone: onMilestone && (suite.base ? withoutFindings(onMilestone) : onMilestone),
-      keepsTrace: buildsTimeline || measuresProfile,
-      keepGoing: keepsGoingForBase(suite),
-      defersControls: true,
-    }),
-  );
+  const executed = executePrepared(suite.prepared, schedule, {
+    ...hooks,
+    onMilestone: onMilestone && (suite.base ? withoutFindings(onMilestone) : onMilestone),
+    keepsTrace: buildsTimeline || measuresProfile,
+    keepGoing: keepsGoingForBase(suite),
+    defersControls: true,
+  });
+  const ran = withExplanations(executed);
+  const provisional = provisionalReply(task, suite, ran);
+  if (provisional !== undefined) hooks.onProvisional?.(provisional);
   const judged = judgeFindings(task, suite, ran, hooks);
   const result = { ...(buildsTimeline ? ran.withTimeline(judged) : judged), planned };
   // Announce the finding now, because its full report has to wait for the other runs of the first job.
@@ -221,6 +220,30 @@ function run(task: RunTask, suite: LoadedSuite, hooks: RunHooks): SeedReply {
 
 type FindingsToRecord = ReturnType<typeof findingsToRecord>;
 
+const unjudgedWarning =
+  'the interrupt came before all findings were compared with `known` or the base, so some may be old';
+
+/**
+ * The new findings of a run that has just ended, if it has any. Waivers and timelines may need further runs, so this
+ * reply does not wait for them.
+ */
+function provisionalReply(task: RunTask, { base }: LoadedSuite, ran: ExecutedRun): RanReply | undefined {
+  const { seed, planned = [], recording } = task;
+  if (recording === undefined) return undefined;
+  const findings = findingsToRecord(ran.result, recording.seen, undefined);
+  if (findings.length === 0) return undefined;
+  const mayBeWaived = base !== undefined || ran.prepared.scenario.known.length > 0;
+  const warnings = [...ran.result.warnings, ...(mayBeWaived ? [unjudgedWarning] : [])];
+  const result = { ...ran.result, planned, warnings };
+  const failures = findings.map(({ finding, purpose }) => {
+    const failed = withFindingFirst(result, finding);
+    const failure = failureOfRun(ran.prepared, scheduleOfSeed(seed), recording.toolVersion, { ...ran, result: failed });
+    assert(failure !== undefined, 'a result with a finding has a failure');
+    return { purpose, failure, report: failureReportOf(failed) };
+  });
+  return { kind: 'ran', result, failures, filesRead: ran.details.filesRead };
+}
+
 /** Makes the extra runs that decide whether the base version has the findings too, or whether `known` accepts them. */
 function judgeFindings(task: RunTask, { base }: LoadedSuite, ran: ExecutedRun, hooks: RunHooks): RunResult {
   const { result, prepared, controls } = ran;
@@ -230,6 +253,7 @@ function judgeFindings(task: RunTask, { base }: LoadedSuite, ran: ExecutedRun, h
     ? askBase({ ...hooks, base, ran, scenariosAlone: task.scenariosAlone, provesBase })
     : withWaiversUntilAbort(result, prepared.scenario, controls);
   // If the time budget cut the comparison runs short, discard this run instead of reporting it as inconclusive.
+  // After an interrupt, the provisional reply takes its place.
   if (result.verdict === 'failed' && judged.verdict === 'inconclusive') hooks.abortIfTimeIsOver();
   return judged;
 }

@@ -98,8 +98,13 @@ describe('a guarantee does not show as holding', () => {
     expect(statusesOf(base)).toEqual(['unclaimed', 'unclaimed', 'holds', 'unclaimed']);
   });
 
+  it('if the claim is weaker', () => {
+    const [ordered] = play(starter('newsfeed')).guarantees;
+    expect(ordered).toEqual({ name: 'ordered', status: 'weaker', text: 'only per-sender order' });
+  });
+
   it('without a test of persistence', () => {
-    expect(statusesOf(starter('newsfeed'))).toEqual(['holds', 'holds', 'holds', 'unchecked']);
+    expect(statusesOf(starter('newsfeed'))).toEqual(['weaker', 'holds', 'holds', 'unchecked']);
   });
 
   it('without a second receiver', () => {

@@ -159,6 +159,21 @@ describe('the table', () => {
     expect(summaryOf(states, [], selection).questions).toMatchObject([{ kind: 'no-smoke-tests' }]);
   });
 
+  it('follows a line with the gaps of a pass', () => {
+    const states = { ...calm, 'is-paused/api': 'without effect', 'long-silence': 'not run' } as const;
+    const known = { findings: [{ ...violationOf('lost/x'), waiver: { by: 'known', entry: 0 } as const }] };
+    const withoutEffect = merge({ questions: [{ kind: 'no-effect', reason: 'no fault', remedy: 'try again' }] });
+    const random = [merge(), merge(known), withoutEffect].map((judgement, nth) => {
+      const ran = ranAt(100 + nth, { seed: `${nth + 1}`, sometimes: new Map() });
+      return { ...ran, result: { ...ran.result, ...judgement } };
+    });
+    expect(textOf(states, [], { runs: random })).toMatch(
+      /^✓ +passed .* 1 of 2 tests inconclusive; 1 of 3 random runs inconclusive; 1 known finding; smoke/,
+    );
+    expect(jobSummary(summaryOf(states), [], 'f')).toContain('| passed, 1 of 2 tests inconclusive |');
+    expect(textOf(calm)).not.toContain('inconclusive');
+  });
+
   it('counts the inconclusive tests beside a tick or a finding, also if it is folded', () => {
     const others = Object.fromEntries(rowNames.slice(0, 30).map((row) => [row, 'passed' as const]));
     const states = {

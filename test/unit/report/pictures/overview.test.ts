@@ -16,6 +16,7 @@ const cells = ['drawn.json', 'other.json'].map((file) => ({
 }));
 const table: ResultTable = {
   title: hostile,
+  inconclusive: [],
   columns: ['db', 'api'],
   rows: [{ name: 'crashes', cells }],
   facts: [{ label: 'crashed', lines: [hostile] }],
