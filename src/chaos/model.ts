@@ -57,8 +57,7 @@ export function isInModel(fault: string, { links, failures, faulty }: ModelPlan)
     case 'power-loss':
     case 'wipe':
       return failures !== 'none';
-    // `heal.mode: quorum` stops a minority of replicas while others may still be recovering, which could exceed a limit
-    // on faulty nodes.
+    // `heal.mode: quorum` must stop a replica, but other nodes may have used up a limit on faulty nodes.
     case 'retire':
       return failures !== 'none' && faulty === 'all';
     // Under crash-stop, one damaged replica plus one crashed replica may leave no intact majority.

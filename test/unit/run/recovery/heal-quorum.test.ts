@@ -13,11 +13,12 @@ interface Case {
   readonly bad?: readonly NodeId[];
   /** The fixed leader. */
   readonly leads?: NodeId;
+  readonly faulty?: number;
   readonly schedule?: Schedule;
 }
 
 /** Replicas have the ids 1, 2, … in order of their shards. A gateway and a client follow. */
-function leftBehind({ shards, ill = [], full = [], retired = [], bad = [], leads, schedule }: Case) {
+function leftBehind({ shards, ill = [], full = [], retired = [], bad = [], leads, faulty, schedule }: Case) {
   const shardOf = shards.flatMap((size, index) => Array.from({ length: size }, () => index + 1));
   const specs = [
     ...shardOf.map((shard) => ({ role: 'replica', shard }) as const),
@@ -39,6 +40,7 @@ function leftBehind({ shards, ill = [], full = [], retired = [], bad = [], leads
       },
     },
     damage: { hasDamagedDisk: (id: NodeId) => bad.includes(id) },
+    admitsFailure: (ids: readonly NodeId[]) => faulty === undefined || ids.length <= faulty,
   };
   const outside = excludedFromQuorum(options as unknown as HealQuorumOptions);
   return { outside, asked: decisions.recorded?.map(({ decisionId }) => decisionId) };
@@ -55,6 +57,11 @@ describe('the replicas outside the quorum', () => {
 
   it('are as many of each shard as it can spare', () => {
     expect(leftBehind({ shards: [3, 1, 5] }).outside).toEqual([3, 8, 9]);
+  });
+
+  it('are no more than the model allows, in all shards together', () => {
+    expect(leftBehind({ shards: [3, 5], faulty: 2 }).outside).toEqual([3, 8]);
+    expect(leftBehind({ shards: [5], bad: [1, 2], faulty: 1 }).outside).toEqual([]);
   });
 
   it('never include a fixed leader', () => {
