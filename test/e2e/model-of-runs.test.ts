@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
 import { defineProtocol, type Model } from '../../src/contract/index.ts';
+import { modelValues } from '../../src/contract/model.ts';
 import uniformReliable from '../../src/protocols/textbook/uniform-reliable.ts';
 import { runText } from '../../src/report/index.ts';
 import loggedBroadcast from '../fixtures/logged-broadcast.ts';
@@ -10,7 +11,7 @@ const sent = Array.from({ length: 30 }, (_, index) => index);
 const sorted = (numbers: readonly number[]) => numbers.toSorted((one, other) => one - other);
 const seeds = [1, 2, 3, 4, 5, 6];
 
-/** At 10ms, c1 sends the numbers to c2. Returns those that arrive. */
+/** At 10ms, c1 sends the numbers to c2, from two handlers. Returns those that arrive. */
 function arrivals(links: Model['links'], set: readonly string[], seed = 1): readonly number[] {
   let arrived: number[] = [];
   const protocol = defineProtocol<{ kind: 'number'; value: number }>({
@@ -18,10 +19,13 @@ function arrivals(links: Model['links'], set: readonly string[], seed = 1): read
     model: { links, failures: 'crash-stop' },
     peer(host) {
       arrived = [];
-      const sendAll = () => {
-        for (const value of sent) host.send(2, { kind: 'number', value });
+      const send = (values: readonly number[]) => {
+        for (const value of values) host.send(2, { kind: 'number', value });
       };
-      if (host.id === 1) host.setTimer('send', 10_000, sendAll);
+      if (host.id === 1) {
+        host.setTimer('first half', 10_000, () => send(sent.slice(0, 15)));
+        host.setTimer('second half', 10_001, () => send(sent.slice(15)));
+      }
       return { broadcast: host.deliver, receive: (_from, { value }) => void arrived.push(value) };
     },
   });
@@ -72,15 +76,24 @@ describe('links', () => {
     const isPrefix = (numbers: readonly number[]) => numbers.every((value, index) => value === index);
     expect(afterCrash('reliable').every(isPrefix)).toBe(false);
     expect(afterCrash('reliable')).toContainEqual([]);
+    expect(afterCrash('fair-loss')).toEqual(afterCrash('reliable'));
     expect(afterCrash('fifo').every(isPrefix)).toBe(true);
     expect(new Set(afterCrash('fifo').map(({ length }) => length)).size).toBeGreaterThan(1);
   });
 
-  it('lose the packets that have not left a machine when its power fails', () => {
-    const countAfter = (fault: string) => arrivals('fair-loss', [`faults=[{ ${fault} }]`]).length;
-    expect(countAfter('after: { sent: number }, nth: 30, power-loss: it')).toBeLessThan(sent.length);
-    expect(countAfter('after: { sent: number }, nth: 30, crash: it')).toBe(sent.length);
-    expect(countAfter('after: { sent: number }, nth: 30, wait: 1us, power-loss: it')).toBe(sent.length);
+  it('lose the packets of an interrupted handler if they follow a lost packet under FIFO', () => {
+    const crash = 'faults=[{ after: { sent: number }, nth: 20, crash: it }]';
+    for (const seed of seeds) {
+      const arrived = arrivals('fifo', [crash], seed);
+      expect(arrived).toEqual(sent.slice(0, arrived.length));
+    }
+  });
+
+  it.each(modelValues.links)('keep the packets of an interrupted handler, unless the power fails: %s', (links) => {
+    const countAfter = (verb: string) =>
+      arrivals(links, [`faults=[{ after: { sent: number }, nth: 10, ${verb}: it }]`]).length;
+    expect(countAfter('crash')).toBe(10);
+    expect(countAfter('power-loss')).toBeLessThan(10);
   });
 });
 

@@ -17,4 +17,5 @@ export function inlineScenario(
 /** A chat server that acknowledges before it syncs, and loses power in between. It loses a message with seeds 1, 2 and 3. */
 export const forgetfulServer = `protocol: chat-server, mutant: ack-before-sync, topology: { clients: 3, rooms: 2 },
   workload: { broadcasts: 60, every: 5ms..15ms },
-  faults: [{ after: { sent: ack }, wait: 1us, nth: 6, times: 5, power-loss: it, restart: 50ms..200ms }]`;
+  network: { latency: { min: 10us, p50: 10us, p90: 10us, p99: 10us, max: 10us } },
+  faults: [{ after: { sent: ack }, wait: 11us, nth: 6, times: 5, power-loss: it, restart: 50ms..200ms }]`;

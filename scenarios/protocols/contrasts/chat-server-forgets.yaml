@@ -4,13 +4,13 @@ summary: Expected to fail. A chat server acknowledges messages before it syncs t
 protocol: chat-server
 mutant: ack-before-sync
 topology: { clients: 8, rooms: 2 }
-network: { latency: zone }
+network: { latency: { min: 10us, p50: 10us, p90: 10us, p99: 10us, max: 10us } } # Faster than a sync.
 workload: { broadcasts: 200, every: 5ms..15ms }
 
 faults:
   # The power fails right after every 10th acknowledgement, before the sync is done.
   - after: { sent: ack }
-    wait: 1us # Without it, the acknowledgement may be lost too.
+    wait: 11us # An acknowledgement that is still in flight may be lost too.
     nth: 10
     times: 12
     power-loss: it

@@ -1,8 +1,8 @@
 /**
  * Decides which packets in flight are lost with their sender. A reliable link retransmits from the sender's memory, so
- * it promises nothing once the sender has crashed (Cachin, Guerraoui and Rodrigues 2011, section 2.4.4). Under `fifo`
- * the receiver also discards everything after a lost packet. A fair-loss link loses packets by itself, so there only a
- * power loss takes some: those that the sender has sent in this instant, and that have not left the machine.
+ * it promises nothing once the sender has crashed (Cachin, Guerraoui and Rodrigues 2011, section 2.4.4). A fair-loss
+ * link promises even less, so the same rule serves all links. Under `fifo` the receiver also discards all packets that
+ * the crashed process sent after a lost one.
  *
  * A crash inside a handler has already chosen which of that handler's packets leave, so it loses only earlier ones.
  */
@@ -14,8 +14,7 @@ import type { Decisions } from '../random/index.ts';
 interface Crash {
   readonly node: string;
   readonly incarnation: number;
-  /** The packets of these events are at risk. Both bounds are inclusive. */
-  readonly firstEvent: number;
+  /** The packets that the process has sent up to and including this event are at risk. */
   readonly lastEvent: number;
   /** Whether the packets of `lastEvent` arrive unless they follow a gap. */
   readonly keepsLastEvent: boolean;
@@ -40,28 +39,12 @@ export class CrashedSenders {
     this.#decisions = decisions;
   }
 
-  /** The node is about to fail, after the event `lastEvent`. `hasJustSent`: no time has passed since the last send. */
-  add(
-    { id, name, incarnation, spec, interruption }: SimNode,
-    fault: 'crash' | 'power-loss',
-    lastEvent: number,
-    hasJustSent: boolean,
-  ): void {
-    const hasUnsent = fault === 'power-loss' && hasJustSent;
-    const isFairLoss = this.#links === 'fair-loss';
+  /** The node is about to fail, after the event `lastEvent`. */
+  add({ id, name, incarnation, spec, interruption }: SimNode, fault: 'crash' | 'power-loss', lastEvent: number): void {
     // The kernel of a program has its own send buffers.
-    if (spec.program !== undefined || (isFairLoss && !hasUnsent)) return;
-    const firstEvent = isFairLoss ? lastEvent : 0;
+    if (spec.program !== undefined) return;
     const keepsLastEvent = fault === 'crash' && interruption !== undefined;
-    const crash: Crash = {
-      node: name,
-      incarnation,
-      firstEvent,
-      lastEvent,
-      keepsLastEvent,
-      counts: new Map(),
-      gaps: new Set(),
-    };
+    const crash: Crash = { node: name, incarnation, lastEvent, keepsLastEvent, counts: new Map(), gaps: new Set() };
     getOrCreate(this.#crashes, id, () => []).push(crash);
     this.hasAny = true;
   }
@@ -69,23 +52,25 @@ export class CrashedSenders {
   /** Call it once for each packet, when that is due. `sendEvent` is the event in which it was sent. */
   losesPacket(from: NodeId, to: SimNode, kind: string, sendEvent: number): boolean {
     const crash = this.#crashes.get(from)?.find(({ lastEvent }) => sendEvent <= lastEvent);
-    if (crash === undefined || sendEvent < crash.firstEvent) return false;
+    if (crash === undefined) return false;
     if (this.#links === 'fifo' && crash.gaps.has(to.id)) return true;
     if (crash.keepsLastEvent && sendEvent === crash.lastEvent) return false;
     crash.losesAll ??= this.#losesAll(crash);
-    if (crash.losesAll) return true;
-    const name = `${kind} to ${to.name}`;
-    const nth = (crash.counts.get(name) ?? 0) + 1;
-    crash.counts.set(name, nth);
-    const decision = { about: 'in-flight', node: crash.node, incarnation: crash.incarnation, name, nth } as const;
-    const isLost = this.#decisions.decide(decision, 0, (word) => word & 1) !== 0;
+    const isLost = crash.losesAll || this.#losesOne(crash, to, kind);
     if (isLost) crash.gaps.add(to.id);
     return isLost;
   }
 
+  #losesOne(crash: Crash, to: SimNode, kind: string): boolean {
+    const name = `${kind} to ${to.name}`;
+    const nth = (crash.counts.get(name) ?? 0) + 1;
+    crash.counts.set(name, nth);
+    const decision = { about: 'in-flight', node: crash.node, incarnation: crash.incarnation, name, nth } as const;
+    return this.#decisions.decide(decision, 0, (word) => word & 1) !== 0;
+  }
+
   /** Independent losses would hardly ever take a whole fan-out, which is the case that breaks uniformity. */
   #losesAll({ node, incarnation }: Crash): boolean {
-    if (this.#links === 'fair-loss') return false;
     const decision = { about: 'in-flight', node, incarnation, name: 'each packet in flight', nth: 1 } as const;
     return this.#decisions.decide(decision, 0, (word) => Number(word % 3 === 0)) !== 0;
   }

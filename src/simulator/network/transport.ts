@@ -135,7 +135,6 @@ export class Transport {
   readonly #codec: Codec<AnyPacket> | undefined;
   readonly #nodeCount: number;
   #sent = 0;
-  #lastSendUs = -1;
   /** By kind: how many of its first packets were checked strictly. */
   readonly #strictCounts = new Map<string, number>();
   /** The most recent kind that needs no more strict checks; saves a lookup. */
@@ -208,7 +207,7 @@ export class Transport {
 
   /** Puts the node's packets in flight at risk. Call it before the fault is recorded as an event. */
   onFailure(node: SimNode, fault: 'crash' | 'power-loss'): void {
-    this.crashedSenders.add(node, fault, this.#log.event, this.#lastSendUs === this.#queue.nowUs);
+    this.crashedSenders.add(node, fault, this.#log.event);
   }
 
   /** Whether the packet's bytes were mutated after it was sent. Checks only one event in 64. */
@@ -282,8 +281,7 @@ export class Transport {
     deferrals = 0,
     clog?: Clog,
   ): void {
-    this.#lastSendUs = this.#queue.nowUs;
-    const arrivalUs = this.#lastSendUs + inUs;
+    const arrivalUs = this.#queue.nowUs + inUs;
     const slot = this.inFlight.add(packet, from, contentHash, this.#log.event);
     if (clog === undefined) this.#enqueue(arrivalUs, to, slot, deferrals);
     else clog.held.push({ from, to, slot, arrivalUs, deferrals });

@@ -5,7 +5,7 @@ import { forgetfulServer, inlineScenario } from '../../../support/inline-scenari
 
 const options = { ...inlineScenario(forgetfulServer), schedule: scheduleOfSeed('1'), keepGoing: false };
 /** The server gives the place of c1-7, which it has lost, to c1-13. */
-const violationAt = 163;
+const violationAt = 151;
 const all = eventListOf(options, violationAt, {});
 
 describe('the event list', () => {
