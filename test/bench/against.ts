@@ -16,9 +16,13 @@ const workloads = [
   { command: 'run scenarios/protocols/large/room-100k.yaml', pairs: 3 },
 ];
 
-export function* againstRows(revision = process.argv[2] ?? 'HEAD'): Iterable<Row> {
+export function requirePerf(): void {
   if (spawnSync('perf', ['stat', '-e', 'task-clock', 'true']).status !== 0)
     throw new Error('`perf stat` does not run here; install perf (Debian: linux-perf), and allow it for this user');
+}
+
+export function* againstRows(revision = process.argv[2] ?? 'HEAD'): Iterable<Row> {
+  requirePerf();
   const folder = mkdtempSync(join(tmpdir(), 'tutti-bench-'));
   try {
     build(revision, folder);

@@ -22,7 +22,7 @@ const parts: Readonly<Record<string, () => Promise<() => Iterable<Row> | AsyncIt
 /** These programs measure the search, or compare revisions. They run only on request, and read their own options. */
 const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   against: async () => print((await import('./against.ts')).againstRows()),
-  mutants: () => import('./mutants.ts'),
+  search: () => import('./search/main.ts'),
   'decision-stability': () => import('./decision-stability.ts'),
 };
 

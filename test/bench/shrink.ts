@@ -1,7 +1,7 @@
 /**
  * Shrinking: every contrast and every mutant of the small protocols in its aimed scenario, down to the
  * counterexample that it needs. Told are elements before and after, runs, and CPU time. Those of `rooms`
- * take up to minutes each: `npm run bench mutants` has their counterexamples.
+ * take up to minutes each.
  */
 
 import type { Counterexample } from '../../src/failures/failure.ts';

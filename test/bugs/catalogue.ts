@@ -22,6 +22,10 @@ export interface Bug {
   readonly needs?: readonly FaultClass[];
 }
 
+export function folderOf(bug: Bug): string {
+  return `test/bugs/${bug.folder ?? bug.name}`;
+}
+
 function fixedIn(...programs: string[]): string[] {
   return programs.map((program) => `programs.${program}.env.VERSION=fixed`);
 }

@@ -5,12 +5,11 @@
  * Arguments after `--`: names of bugs or groups, `tuned` or `unseen`. `--starts 3` searches from so many places,
  * `--seconds 60` limits each search, `--first 1` is the first seed.
  */
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { commandLine, repeatCall } from '../../src/report/index.ts';
-import { type Bug, catalogue } from './catalogue.ts';
-import { type Find, folderOf, search } from './search.ts';
+import { type Bug, catalogue, folderOf } from './catalogue.ts';
+import { install } from './install.ts';
+import { type Find, search } from './search.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -33,25 +32,6 @@ function select(section: string): readonly Bug[] {
   return entries.filter(({ names }) => names[0] === section && isNamed(names)).map(({ bug }) => bug);
 }
 
-function installPackages(folder: string): void {
-  if (!existsSync(`${folder}/package.json`) || existsSync(`${folder}/node_modules`)) return;
-  const flags = ['--workspaces=false', '--legacy-peer-deps', '--no-package-lock', '--ignore-scripts', '--no-audit'];
-  execFileSync('npm', ['install', ...flags], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
-}
-
-/** Runs the folder's `install.sh` once, in the new folder `installed`. */
-function installPrograms(folder: string): void {
-  const cwd = `${folder}/installed`;
-  if (!existsSync(`${folder}/install.sh`) || existsSync(cwd)) return;
-  mkdirSync(cwd);
-  try {
-    execFileSync('sh', ['-e', '../install.sh'], { cwd, stdio: ['ignore', 'ignore', 'inherit'] });
-  } catch (error) {
-    rmSync(cwd, { recursive: true });
-    throw error;
-  }
-}
-
 function rowOf(bug: Bug, finds: readonly (Find | undefined)[]): string {
   const reference = bug.reference?.replace(/^https:\/\/github.com\/(.+)\/\w+\/(\d+)$/, '[$1#$2]($&)') ?? '';
   const times = finds.map((find) => (find === undefined ? 'missed' : `${find.seconds.toFixed(1)} s`));
@@ -69,8 +49,7 @@ async function measure(section: string, bugs: readonly Bug[]): Promise<void> {
   console.log(`## ${section}\n\n| Bug | Reference | Time to find, from each start | Command |\n|---|---|---|---|`);
   let found = 0;
   for (const bug of bugs) {
-    installPackages(folderOf(bug));
-    installPrograms(folderOf(bug));
+    install(folderOf(bug));
     const finds: (Find | undefined)[] = [];
     for (const first of starts) finds.push(await search(bug, first, Number(values.seconds)));
     console.log(rowOf(bug, finds));

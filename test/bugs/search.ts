@@ -12,16 +12,12 @@ import type { Finding } from '../../src/judge/index.ts';
 import { nameOfRun } from '../../src/run/index.ts';
 import { defaultOptions, explore } from '../../src/search/explore.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
-import type { Bug } from './catalogue.ts';
+import { type Bug, folderOf } from './catalogue.ts';
 
 export interface Find {
   /** CPU time from the loading of the scenario, without the second looks. */
   readonly seconds: number;
   readonly run: RunResult;
-}
-
-export function folderOf(bug: Bug): string {
-  return `test/bugs/${bug.folder ?? bug.name}`;
 }
 
 /** Of all threads, and on Linux also of the child processes that have ended. */

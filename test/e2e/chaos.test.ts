@@ -1,4 +1,4 @@
-/** `chaos: everything` from end to end. `npm run bench mutants` measures it with all mutants. */
+/** `chaos: everything` from end to end. `npm run bench search all-mutants` measures it with all mutants. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
