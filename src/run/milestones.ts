@@ -1,14 +1,13 @@
 /**
- * Progress messages for a user who waits for a run of real programs: the boot, the logins, the first delivery, and the
- * first definite finding. They depend on simulated events and not on wall time, and they do not affect the run.
+ * Progress messages for a user who waits for a run of real programs: the boot, the logins and the first delivery. They
+ * depend on simulated events and not on wall time, and they do not affect the run.
  */
 import type { Checker } from '../checker/index.ts';
 import type { Message, NodeId, Property, RoomId } from '../contract/index.ts';
-import type { Scenario } from '../scenario/index.ts';
 import type { Simulator } from '../simulator/index.ts';
 
 export interface Milestone {
-  readonly kind: 'boot' | 'login' | 'delivery' | 'finding';
+  readonly kind: 'boot' | 'login' | 'delivery';
   readonly text: string;
 }
 
@@ -26,38 +25,18 @@ export function firstRunReporter(onLine: (text: string) => void): (milestone: Mi
 }
 
 /**
- * Wraps a progress callback so that it does not announce findings. Use it if the caller may still waive the findings
- * after the run.
- */
-export function withoutFindings(report: (milestone: Milestone) => void): (milestone: Milestone) => void {
-  return (milestone) => {
-    if (milestone.kind !== 'finding') report(milestone);
-  };
-}
-
-export function findingMilestone(description: string): Milestone {
-  return { kind: 'finding', text: `failed: ${description}` };
-}
-
-/**
  * Observes the checker and queues milestones. They are printed later, because output is not safe inside an event
  * handler.
  */
 export class Milestones implements Property {
   readonly #simulator: Simulator;
   readonly #checker: Checker;
-  /**
-   * If the scenario can waive findings, none is announced early: a finding's kind and key are final only at the end of
-   * the run.
-   */
-  readonly #hasWaivers: boolean;
   readonly #reached = new Set<Milestone['kind']>();
   readonly #unreported: ReachedMilestone[] = [];
 
-  constructor(simulator: Simulator, checker: Checker, { known, expect }: Scenario) {
+  constructor(simulator: Simulator, checker: Checker) {
     this.#simulator = simulator;
     this.#checker = checker;
-    this.#hasWaivers = known.length > 0 || expect.kind !== 'passed';
   }
 
   /** The milestones since the last call, in order. */
@@ -78,18 +57,6 @@ export class Milestones implements Property {
   delivered(_node: NodeId, _room: RoomId, _position: number, { id }: Message): void {
     const isMoreThanEcho = this.#checker.messages.messages.get(id)?.firstReceiver !== undefined;
     if (isMoreThanEcho) this.#reach({ kind: 'delivery', text: 'the first message is delivered' });
-    this.#checkForFinding();
-  }
-
-  readonly requested = () => this.#checkForFinding();
-  readonly outcome = () => this.#checkForFinding();
-  readonly listed = () => this.#checkForFinding();
-  readonly readReturned = () => this.#checkForFinding();
-
-  #checkForFinding(): void {
-    if (this.#hasWaivers || this.#reached.has('finding')) return;
-    const description = this.#checker.messages.describeCertainFinding();
-    if (description !== undefined) this.#reach(findingMilestone(description));
   }
 
   #reach(milestone: Milestone): void {

@@ -53,18 +53,9 @@ export class DeclaredLosses {
   arrived(message: MessageRecord): boolean {
     const declaredLoss = message.declaredLostSeq === never ? undefined : this.#standing.get(message);
     if (declaredLoss === undefined) return false;
-    const wasOnlySlow = this.#mayBeOnlySlow(declaredLoss);
+    const wasOnlySlow = declaredLoss.wasSkipped && declaredLoss.faultCount === this.#faults.count;
     if (wasOnlySlow) this.#standing.delete(message);
     return !wasOnlySlow;
-  }
-
-  /** Returns the anomaly of the first message that was declared lost and will be reported even if it still arrives. */
-  get firstCertain(): Anomaly | undefined {
-    return [...this.#standing.values()].find((declaredLoss) => !this.#mayBeOnlySlow(declaredLoss))?.anomaly;
-  }
-
-  #mayBeOnlySlow({ wasSkipped, faultCount }: DeclaredLoss): boolean {
-    return wasSkipped && faultCount === this.#faults.count;
   }
 
   /**

@@ -240,17 +240,6 @@ export class MessageChecker {
   }
 
   /**
-   * Describes a violation that no later event can justify, if there is one. It may still turn out to be the consequence
-   * of another violation.
-   */
-  describeCertainFinding(): string | undefined {
-    // Without uniform agreement, a client's deliveries stop counting if it later crashes permanently.
-    if (!this.#options.guarantees.uniform) return undefined;
-    const anomaly = this.#anomalies.causes[0] ?? this.#declaredLosses.firstCertain;
-    return anomaly?.describe().description;
-  }
-
-  /**
    * Returns the findings so far. It changes no state, so more events may follow. `isFinished` means that all pending
    * messages have had enough time to arrive. `otherFindings` are the invariant violations; their messages are removed
    * from the exemption counts.

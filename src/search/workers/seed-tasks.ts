@@ -30,7 +30,7 @@ import { checkDeterminism } from '../../harness/self-check.ts';
 import { type Finding, isUnwaived } from '../../judge/index.ts';
 import { resultsOfAllowedExits } from '../../run/allowed-exits.ts';
 import { failureReportOf, type Progress, type RunResult, type SelfCheck, type Stuck } from '../../run/index.ts';
-import { findingMilestone, firstRunReporter, withoutFindings } from '../../run/milestones.ts';
+import { firstRunReporter } from '../../run/milestones.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { askBase } from '../base/ask-base.ts';
@@ -181,7 +181,7 @@ function run(task: RunTask, suite: LoadedSuite, hooks: RunHooks): SeedReply {
   const onMilestone = task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined;
   const executed = executePrepared(suite.prepared, schedule, {
     ...hooks,
-    onMilestone: onMilestone && (suite.base ? withoutFindings(onMilestone) : onMilestone),
+    onMilestone,
     keepsTrace: buildsTimeline || measuresProfile,
     keepGoing: keepsGoingForBase(suite),
     defersControls: true,
@@ -191,9 +191,10 @@ function run(task: RunTask, suite: LoadedSuite, hooks: RunHooks): SeedReply {
   if (provisional !== undefined) hooks.onProvisional?.(provisional);
   const judged = judgeFindings(task, suite, ran, hooks);
   const result = { ...(buildsTimeline ? ran.withTimeline(judged) : judged), planned };
-  // Announce the finding now, because its full report has to wait for the other runs of the first job.
+  // Announce the finding now, because its full report has to wait for the other runs of the first job. Users
+  // press Ctrl-C at this line, so it must follow the provisional reply.
   const finding = result.findings.find(isUnwaived);
-  if (finding !== undefined) onMilestone?.(findingMilestone(finding.description));
+  if (finding !== undefined && task.reportsMilestones) hooks.onNotice?.(`first run: failed: ${finding.description}`);
   const { filesRead } = ran.details;
   if (recording === undefined) return { kind: 'ran', result, failures: [], filesRead };
   const profile = measuresProfile ? ran.profile() : undefined;

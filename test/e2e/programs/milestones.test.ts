@@ -1,16 +1,17 @@
 /** The lines that the first run prints while it is under way. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { runPrepared } from '../../../src/harness/prepare.ts';
 import type { Milestone } from '../../../src/run/milestones.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
-import { tutti } from '../../support/command.ts';
+import { startTutti, tutti } from '../../support/command.ts';
 import { chaosChat } from '../../support/fixture-chat.ts';
 
-function chatWith(traits: string, keys: object = {}) {
+function chatWith(traits: string) {
   const written = { chaos: undefined, topology: { rooms: ['general'] }, workload: { broadcasts: 5, every: '100ms' } };
-  const folder = chaosChat(traits, { ...written, heal: { within: '10s' }, ...keys });
+  const folder = chaosChat(traits, { ...written, heal: { within: '10s' } });
   return prepareScenario(join(folder, 'chat.yaml'), {});
 }
 
@@ -20,30 +21,21 @@ function watch(prepared: ReturnType<typeof chatWith>) {
   return { result, kinds: milestones.map(({ kind }) => kind) };
 }
 
-it('a run reports a duplicate before its end, and stays the same run', () => {
+it('a run reports its milestones, and stays the same run', () => {
   const prepared = chatWith('double no-dedupe');
   const { result, kinds } = watch(prepared);
   const { digest, findings } = runPrepared(prepared, scheduleOfSeed('1'));
-  expect(kinds).toEqual(['boot', 'login', 'delivery', 'finding']);
+  expect(kinds).toEqual(['boot', 'login', 'delivery']);
   expect(result).toMatchObject({ digest, findings });
 });
 
-it('a run reports a skipped message once a later test has a fault', () => {
-  const keys = {
-    tests: ['talk', 'away'],
-    workload: { broadcasts: 0 },
-    guarantees: { history: 'none', to: 'connected' },
-  };
-  const operations = [{ in: 'talk', at: '1s', client: 'c1', broadcast: 'general', count: 5, every: '100ms' }];
-  const faults = [{ in: 'away', at: '0s', disconnect: 'c1', for: '100ms' }];
-  const { result, kinds } = watch(chatWith('skip live', { ...keys, operations, faults }));
-  expect(result.findings.map(({ kind }) => kind)).toEqual(['not-delivered']);
-  expect(kinds).toContain('finding');
-});
-
-it('a run reports no finding that may get a waiver', () => {
-  const known = [{ finding: { check: 'late' }, faults: 'any', reason: 'by design' }];
-  expect(watch(chatWith('double no-dedupe', { known })).kinds).toEqual(['boot', 'login', 'delivery']);
+it.each(['0', '1'])('Ctrl-C keeps the finding that the first run has announced, with %s workers', async (workers) => {
+  const folder = chaosChat('double no-dedupe');
+  const interruptAt = () => command.err().includes('first run: failed');
+  const command = startTutti(folder, ['explore', 'chat.yaml', '-w', workers, '--reporter', 'junit'], { interruptAt });
+  expect((await command.ended).code).toBe(130);
+  expect(readdirSync(join(folder, 'failures'))).toContainEqual(expect.stringMatching(/duplicated.*\.json$/));
+  expect(readFileSync(join(folder, 'failures/junit.xml'), 'utf8')).toContain('<failure');
 });
 
 it('tutti plan reports its run on stderr, and estimates the smoke tests', async () => {
