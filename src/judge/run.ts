@@ -1,6 +1,7 @@
 /** Computes the verdict of a single simulated run, or of a recorded log. */
 
 import { exemptions, type LedgerEntry, type MessageCounts, type Unchecked } from '../checker/index.ts';
+import type { Violation } from '../contract/index.ts';
 import type { Expectation, KnownFinding } from '../scenario/index.ts';
 import {
   allRunsPpm,
@@ -166,7 +167,9 @@ function undecidedQuestion({ message, room, receiver, reason }: LedgerEntry): Op
 
 export interface LogFacts {
   readonly findings: readonly Finding[];
-  readonly ledger: MessageCounts['ledger'];
+  readonly counts: Pick<MessageCounts, 'ledger' | 'exempted'>;
+  /** The loss of a message that only its sender got. It is a violation, unless that delivery was a local echo. */
+  readonly lossBehindEcho: Violation | undefined;
   /** `echoes` means that every delivery may be only the sender's local echo of its own message. */
   readonly deliveries: 'none' | 'echoes' | 'some';
   /** Whether the log records every broadcast, join and fault. */
@@ -182,12 +185,29 @@ export function judgeLog(log: LogFacts): Judgement {
   });
 }
 
-function questionsOfLog({ deliveries, ledger, isComplete, isFinished }: LogFacts): readonly OpenQuestion[] {
+const failedRead: OpenQuestion = {
+  kind: 'history',
+  reason: 'a final read got no answer',
+  remedy: 'let the client read the history, or use --history none',
+};
+
+function echoQuestion({ messageId, room }: Violation): OpenQuestion {
+  return {
+    kind: 'undecided',
+    reason: `only its sender got ${messageId} in room ${room}: the message is lost, unless that delivery was a local echo`,
+    remedy: 'log `acknowledged` when the server accepts a message, and log no `delivered` for a local echo',
+  };
+}
+
+function questionsOfLog(log: LogFacts): readonly OpenQuestion[] {
+  const { deliveries, counts, lossBehindEcho, isComplete, isFinished } = log;
   if (deliveries === 'none') return [nothingDelivered];
   if (deliveries === 'echoes') return [onlyEchoes];
+  if (lossBehindEcho !== undefined) return [echoQuestion(lossBehindEcho)];
+  if (counts.exempted.some(({ reason }) => reason === 'read-failed')) return [failedRead];
   if (!isFinished) return [];
   // In a log that may lack lines, undecided messages are normal, and the report only lists them. A room without any
   // member still makes the verdict inconclusive.
-  const undecided = ledger.undecidedAcknowledged.find(({ reason }) => isComplete || reason === 'no-receiver');
+  const undecided = counts.ledger.undecidedAcknowledged.find(({ reason }) => isComplete || reason === 'no-receiver');
   return undecided === undefined ? [] : [undecidedQuestion(undecided)];
 }

@@ -11,6 +11,7 @@ import {
 import { type Finding, type Judgement, judgeLog } from '../judge/index.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
+import { findLossBehindEcho, hasReachedOthers } from './echoes.ts';
 import { beforeLog, eventsOf } from './events.ts';
 import { type EvidenceLine, evidenceLine, findEvidence } from './evidence.ts';
 import { timeForms } from './line.ts';
@@ -76,41 +77,22 @@ export function findMissingTime(recording: Recording, options: CheckOptions): Sc
 }
 
 export function checkHistory(recording: Recording, options: CheckOptions): CheckResult {
-  const { files, options: logged } = recording;
-  const {
-    latencyMs = logged?.latencyMs,
-    healWithinMs = logged?.healWithinMs ?? defaultHealWithinMs,
-    isComplete = logged?.complete ?? false,
-    isUnfinished = logged?.unfinished,
-  } = options;
-  const guarantees = completeGuarantees(mergeGuarantees(logged, options.guarantees));
-  const checksLatency = latencyMs !== undefined;
-  const isOneFile = files.length === 1;
-  // Whether the log reaches back to the first message. Files of an unfinished recording may begin at different times.
-  const coversStart = isOneFile || !isUnfinished;
-  const checker = new MessageChecker({
-    guarantees,
-    isCrashStop: logged?.crashStop ?? false,
-    checksLatency,
-    latencyLimitUs: Math.round((latencyMs ?? defaultLatencyMs) * 1_000),
-    recoveryLimitUs: Math.round(healWithinMs * 1_000),
-    timeOf: (seq) => (isOneFile ? recording.timeUsOf(seq) : undefined),
-    listsAllFaults: isComplete && isOneFile,
-    happensBefore: isOneFile ? undefined : (seq, other) => seq === beforeLog || recording.isBefore(seq, other),
-    nameOfNode: (node) => recording.nodes.textOf(node),
-  });
-  for (const event of eventsOf(recording, { isComplete, coversStart })) checker.record(event);
-  const whyUnfinished = [
-    ...(isUnfinished ? ['the recording is unfinished'] : []),
-    ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
-  ];
-  const { violations, counts, hasDelivered, persistence } = checker.findings(whyUnfinished.length === 0);
-  const findings = mergeViolations(violations()).map((violation) => withEvidence(recording, violation, isComplete));
+  const settings = settingsOf(recording, options);
+  const { guarantees, isComplete, coversStart, whyUnfinished } = settings;
   const isFinished = whyUnfinished.length === 0;
-  const withoutDelivery = recording.countOf('delivered') > 0 ? 'echoes' : 'none';
-  const deliveries = hasDelivered ? 'some' : withoutDelivery;
+  const checker = checkerOf(recording, settings, { trustsOwnDeliveries: false });
+  const { violations, counts, hasDelivered, persistence } = checker.findings(isFinished);
+  const findings = mergeViolations(violations()).map((violation) => withEvidence(recording, violation, isComplete));
+  const checkWithoutEchoes = () =>
+    checkerOf(recording, settings, { trustsOwnDeliveries: true }).findings(isFinished).violations();
+  const lossBehindEcho = findings.length > 0 ? undefined : findLossBehindEcho(checker, checkWithoutEchoes);
+  // A client that gets nothing may have no line at all, so only a complete log shows that a sender was alone.
+  const needsOthers = !isComplete && guarantees.to !== 'one';
+  const hasEvidence = hasDelivered && (!needsOthers || hasReachedOthers(checker));
+  const withoutEvidence = hasDelivered || recording.countOf('delivered') > 0 ? 'echoes' : 'none';
+  const deliveries = hasEvidence ? 'some' : withoutEvidence;
   return {
-    ...judgeLog({ findings, ledger: counts.ledger, deliveries, isComplete, isFinished }),
+    ...judgeLog({ findings, counts, deliveries, lossBehindEcho, isComplete, isFinished }),
     guarantees,
     nodes: recording.nodes.texts.length,
     messages: recording.messages.texts.filter((_, message) => !recording.isChange(message)).length,
@@ -118,13 +100,55 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     counts,
     findings,
     skippedChecks: [
-      ...findNotChecked(recording, { guarantees, checksLatency, isComplete }),
+      ...findNotChecked(recording, settings, { rooms: [...checker.rooms.values()], counts, findings }),
       ...(persistence === 'untestable' ? ['whether messages survive a crash: no `read` or delivery shows it'] : []),
       ...whyUnfinished.map(
         (why) => `whether the ${coversStart ? 'last' : 'first and last'} messages reach everyone: ${why}`,
       ),
     ],
   };
+}
+
+function settingsOf({ files, options: logged }: Recording, options: CheckOptions) {
+  const {
+    latencyMs = logged?.latencyMs,
+    healWithinMs = logged?.healWithinMs ?? defaultHealWithinMs,
+    isComplete = logged?.complete ?? false,
+    isUnfinished = logged?.unfinished,
+  } = options;
+  return {
+    guarantees: completeGuarantees(mergeGuarantees(logged, options.guarantees)),
+    isCrashStop: logged?.crashStop ?? false,
+    checksLatency: latencyMs !== undefined,
+    latencyLimitUs: Math.round((latencyMs ?? defaultLatencyMs) * 1_000),
+    recoveryLimitUs: Math.round(healWithinMs * 1_000),
+    isComplete,
+    // Whether the log reaches back to the first message. Files of an unfinished recording may begin at different times.
+    coversStart: files.length === 1 || !isUnfinished,
+    whyUnfinished: [
+      ...(isUnfinished ? ['the recording is unfinished'] : []),
+      ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
+    ],
+  };
+}
+
+/** Returns a checker that has recorded the whole log. */
+function checkerOf(
+  recording: Recording,
+  settings: ReturnType<typeof settingsOf>,
+  { trustsOwnDeliveries }: { readonly trustsOwnDeliveries: boolean },
+): MessageChecker {
+  const isOneFile = recording.files.length === 1;
+  const checker = new MessageChecker({
+    ...settings,
+    trustsOwnDeliveries,
+    timeOf: (seq) => (isOneFile ? recording.timeUsOf(seq) : undefined),
+    listsAllFaults: settings.isComplete && isOneFile,
+    happensBefore: isOneFile ? undefined : (seq, other) => seq === beforeLog || recording.isBefore(seq, other),
+    nameOfNode: (node) => recording.nodes.textOf(node),
+  });
+  for (const event of eventsOf(recording, settings)) checker.record(event);
+  return checker;
 }
 
 /** Command-line options override the log's guarantees key by key. A logged value that contradicts them is dropped. */

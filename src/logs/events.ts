@@ -2,6 +2,7 @@
  * Translates a recording (a parsed log) to the events of the message checker. In one file, the order of lines is the
  * order of events. Several files have no common order: all lines of senders come first, and reads come last.
  */
+import { getOrCreate } from '../base/maps.ts';
 import type { Causes, HistoryEvent } from '../checker/index.ts';
 import { causesOf } from './causes.ts';
 import type { EventKind } from './line.ts';
@@ -20,6 +21,7 @@ export interface LogCompleteness {
 const outcomeKinds: readonly EventKind[] = ['acknowledged', 'rejected', 'unknown'];
 const requestKinds: readonly EventKind[] = ['broadcast', 'edit', 'delete'];
 const senderKinds: readonly EventKind[] = [...requestKinds, ...outcomeKinds];
+const readKinds: readonly EventKind[] = ['read', 'read-failed'];
 const memberKinds: readonly EventKind[] = [
   'delivered',
   'listed',
@@ -45,8 +47,9 @@ export function* eventsOf(
   // An outcome may be in an earlier file than its broadcast.
   if (!isOneFile) yield* linesOf(recording, (kind) => outcomeKinds.includes(kind));
   if (!isComplete) yield* impliedJoins(recording, coversStart);
-  yield* linesOf(recording, (kind) => isOneFile || !(senderKinds.includes(kind) || kind === 'read'));
-  if (!isOneFile) yield* linesOf(recording, (kind) => kind === 'read');
+  yield* joinsOfSilentPeers(recording, { isComplete, coversStart });
+  yield* linesOf(recording, (kind) => isOneFile || !(senderKinds.includes(kind) || readKinds.includes(kind)));
+  if (!isOneFile) yield* linesOf(recording, (kind) => readKinds.includes(kind));
 }
 
 /**
@@ -82,6 +85,38 @@ function* impliedJoins(recording: Recording, coversStart: boolean): Iterable<His
       seq: coversStart && kind !== 'subscribed' ? beforeLog : seq,
     };
   }
+}
+
+/**
+ * A peer is a member even if it gets nothing. It belongs to each room in which it sends a message that is not rejected.
+ * If no line shows its room, it belongs to every room, unless the log has every join: that peer only relays messages.
+ */
+function* joinsOfSilentPeers(
+  recording: Recording,
+  { isComplete, coversStart }: LogCompleteness,
+): Iterable<HistoryEvent> {
+  if (recording.countOf('peer') === 0) return;
+  const allRooms = new Set(recording.messages.texts.map((_, message) => recording.roomOfMessage(message)));
+  const defaultRooms = isComplete ? [] : allRooms;
+  const rejected = new Set(recording.seqsOf(['rejected']).map((seq) => recording.messageOf(seq)));
+  const sends = recording.seqsOf(['broadcast']).filter((seq) => !rejected.has(recording.messageOf(seq)));
+  const roomsOfSenders = roomsByNode(recording, sends);
+  const roomsOfMembers = roomsByNode(recording, recording.seqsOf(memberKinds));
+  const declarations = new Map(recording.seqsOf(['peer']).map((seq) => [recording.nodeOf(seq), seq]));
+  for (const [node, seq] of declarations) {
+    const memberships = roomsOfMembers.get(node);
+    const rooms = roomsOfSenders.get(node) ?? memberships ?? defaultRooms;
+    for (const room of rooms) {
+      if (memberships?.has(room)) continue;
+      yield { type: 'joined', node, room: recording.rooms.textOf(room), seq: coversStart ? beforeLog : seq };
+    }
+  }
+}
+
+function roomsByNode(recording: Recording, seqs: readonly number[]): ReadonlyMap<number, ReadonlySet<number>> {
+  const rooms = new Map<number, Set<number>>();
+  for (const seq of seqs) getOrCreate(rooms, recording.nodeOf(seq), () => new Set()).add(recording.roomOf(seq));
+  return rooms;
 }
 
 function* linesOf(recording: Recording, isWanted: (kind: EventKind) => boolean): Iterable<HistoryEvent> {

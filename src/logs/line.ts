@@ -159,6 +159,7 @@ const lineSchema = z.discriminatedUnion('event', [
       .optional()
       .describe('messages that exist, but are newer than the message that the response claims is the newest'),
   }),
+  line('read-failed', 'the final read of the node got no answer, so the history is undecided', { node, room }),
   line('options', 'defaults for the options of tutti check', {
     delivery: z.enum(guaranteeValues.delivery).optional(),
     order: orderSchema.optional(),

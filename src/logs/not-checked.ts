@@ -1,8 +1,9 @@
 /** Lists the guarantees that a log cannot verify, each with the reason. */
 
 import { getOrCreate } from '../base/maps.ts';
-import { nameOfMessage } from '../checker/index.ts';
-import type { Guarantees } from '../contract/index.ts';
+import { type MessageCounts, nameOfMessage, type Room } from '../checker/index.ts';
+import type { Guarantees, Violation } from '../contract/index.ts';
+import type { EventKind } from './line.ts';
 import type { Recording } from './recording.ts';
 
 interface Settings {
@@ -12,13 +13,23 @@ interface Settings {
   readonly isComplete: boolean;
 }
 
+interface Checked {
+  readonly rooms: readonly Readonly<Room>[];
+  readonly counts: MessageCounts;
+  readonly findings: readonly Violation[];
+}
+
+type Gap = readonly [isMissing: boolean, what: string, why: string];
+
+const noOrder = 'several files have no common order';
+
 export function findNotChecked(
   recording: Recording,
   { guarantees, checksLatency, isComplete }: Settings,
+  checked: Checked,
 ): readonly string[] {
   const { delivery, order, to: recipients, persisted } = guarantees;
   const hasSeveralFiles = recording.files.length > 1;
-  const noOrder = 'several files have no common order';
   const lacksFaults = !isComplete || hasSeveralFiles;
   // The guarantees allow losses during faults, and the log may omit faults, so any loss could be legitimate.
   const exemptsEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
@@ -28,10 +39,14 @@ export function findNotChecked(
     (_, message) => recording.broadcastOf(message) === undefined && !recording.isChange(message),
   );
   const unsentNames = recording.countOf('broadcast') > 0 ? listNames(unsent.map(nameOfMessage)) : 'delivered messages';
-  const hasChanges = recording.countOf('edit') + recording.countOf('delete') > 0;
   const { hasTwoReceivers, idleNodes, withoutPredecessor } = analyzeSessions(recording);
-  const gaps: readonly (readonly [isMissing: boolean, what: string, why: string])[] = [
+  const hasUnexplainedLoss = checked.counts.exempted.some(
+    ({ reason }) => reason === 'faults-unknown' || reason === 'echo',
+  );
+  const gaps: readonly Gap[] = [
     [unsent.length > 0 && !isComplete, `anyone sent ${unsentNames}`, 'no line has their event `broadcast`'],
+    // In a queue, no particular node must get a message.
+    ...(recipients === 'one' ? [] : gapsOfReceivers(recording, checked, isComplete)),
     [recording.countOf('acknowledged') === 0, 'acknowledged messages are kept', 'no line has the event `acknowledged`'],
     [!recording.hasBodies, 'messages are altered', 'no line has a `body`'],
     [order.includes('total') && !hasTwoReceivers, 'all get the same order', 'no room has two nodes with deliveries'],
@@ -41,7 +56,7 @@ export function findNotChecked(
       'no node has deliveries on both sides',
     ],
     [
-      exemptsEveryLoss,
+      exemptsEveryLoss || (lacksFaults && hasUnexplainedLoss),
       'messages are lost without a fault',
       hasSeveralFiles ? noOrder : 'log all joins and faults, and use --complete',
     ],
@@ -50,18 +65,7 @@ export function findNotChecked(
       'subscribers get every message',
       hasSeveralFiles ? noOrder : 'no line has the event `subscribed`',
     ],
-    [hasChanges && hasSeveralFiles, 'a client goes back to an older version of a message', noOrder],
-    [recording.countOf('removing') > 0 && hasSeveralFiles, 'a removed member still gets messages', noOrder],
-    [
-      hasChanges && recording.countOf('listed') === 0,
-      'edits and deletions reach anyone',
-      'no line has the event `listed`',
-    ],
-    [
-      recording.countOf('edit') > 0 && lacksBodies(recording),
-      'each list has the last edit',
-      'some entries have no `body`',
-    ],
+    ...gapsOfChanges(recording),
     [
       hasSeveralFiles && order.length > 0 && recording.countOf('peer') > 0,
       'a peer delivers a message without an earlier one that a crash lost',
@@ -75,6 +79,11 @@ export function findNotChecked(
     ],
     [hasSeveralFiles && order.includes('real-time'), 'messages keep real-time order', noOrder],
     [
+      !hasSeveralFiles && order.includes('real-time') && checked.rooms.some(hasUnacknowledgedEcho),
+      "messages keep real-time order after a sender's own delivery",
+      'it may be a local echo, so log `acknowledged`',
+    ],
+    [
       hasSeveralFiles && recipients === 'members' && !order.includes('total') && recording.countOf('joined') > 0,
       'clients get every message after `joined`',
       noOrder,
@@ -86,6 +95,74 @@ export function findNotChecked(
     ],
   ];
   return gaps.flatMap(([isMissing, what, why]) => (isMissing ? [`whether ${what}: ${why}`] : []));
+}
+
+function gapsOfChanges(recording: Recording): readonly Gap[] {
+  const hasSeveralFiles = recording.files.length > 1;
+  const hasChanges = recording.countOf('edit') + recording.countOf('delete') > 0;
+  return [
+    [hasChanges && hasSeveralFiles, 'a client goes back to an older version of a message', noOrder],
+    [recording.countOf('removing') > 0 && hasSeveralFiles, 'a removed member still gets messages', noOrder],
+    [
+      hasChanges && recording.countOf('listed') === 0,
+      'edits and deletions reach anyone',
+      'no line has the event `listed`',
+    ],
+    [
+      recording.countOf('edit') > 0 && lacksBodies(recording),
+      'each list has the last edit',
+      'some entries have no `body`',
+    ],
+  ];
+}
+
+function gapsOfReceivers(recording: Recording, checked: Checked, isComplete: boolean): readonly Gap[] {
+  const silentNodes = findSilentNodes(recording, checked, isComplete);
+  const partlyDelivered = checked.rooms.flatMap(partlyDeliveredWithoutSend);
+  return [
+    [
+      partlyDelivered.length > 0,
+      `all members had to get ${listNames(partlyDelivered)}`,
+      'no `broadcast` line precedes the first delivery',
+    ],
+    [silentNodes.length > 0, `messages reach ${listNames(silentNodes)}`, 'no line shows a delivery there'],
+  ];
+}
+
+/**
+ * Names the clients without deliveries, unless a finding is about them. A client that has deliveries only in some of
+ * its rooms is named with each other room.
+ */
+function findSilentNodes(recording: Recording, { rooms, findings }: Checked, isComplete: boolean): readonly string[] {
+  const nodesWith = (...kinds: EventKind[]) => recording.seqsOf(kinds).map((seq) => recording.nodeOf(seq));
+  const receiversIn = ({ receivers }: Readonly<Room>) =>
+    receivers.filter(({ deliveries }) => deliveries.size > 0).map(({ node }) => node);
+  const receivers = new Set(rooms.flatMap(receiversIn));
+  const silent = nodesWith('peer', 'restarted', 'stopped', 'disconnected').filter((node) => !receivers.has(node));
+  // These lines name no room, so their nodes may belong to any room.
+  const ofAnyRoom = new Set(isComplete ? silent : [...silent, ...nodesWith('peer')]);
+  const reported = new Set(findings.map(({ nodes }) => nodes[0]));
+  const names = new Set<string>();
+  for (const room of rooms.filter(({ messages }) => messages.length > 0)) {
+    const reached = new Set(receiversIn(room));
+    for (const node of [...room.clients, ...room.senders, ...ofAnyRoom]) {
+      if (reached.has(node) || reported.has(node)) continue;
+      const name = recording.nodes.textOf(node);
+      names.add(receivers.has(node) ? `${name} in ${room.name}` : name);
+    }
+  }
+  return [...names];
+}
+
+function hasUnacknowledgedEcho({ messages }: Readonly<Room>): boolean {
+  return messages.some(({ hasLateEcho, outcome }) => hasLateEcho && outcome === undefined);
+}
+
+/** Names the messages that a member lacks, and that may be older than its join, because their send time is unknown. */
+function partlyDeliveredWithoutSend({ messages, receivers }: Readonly<Room>): readonly string[] {
+  return messages
+    .filter((message) => message.sentSeq < 0 && receivers.some(({ deliveries }) => !deliveries.has(message)))
+    .map(({ id }) => nameOfMessage(id));
 }
 
 /**

@@ -369,6 +369,13 @@ export class Recording {
     return 'message' in parsed && parsed.event !== 'broadcast' ? none : this.rooms.numberOf(defaultRoom);
   }
 
+  /** The events of these kinds, in order. */
+  seqsOf(kinds: readonly EventKind[]): readonly number[] {
+    const seqs: number[] = [];
+    for (let seq = 0; seq < this.length; seq++) if (kinds.includes(this.kindOf(seq))) seqs.push(seq);
+    return seqs;
+  }
+
   countOf(kind: EventKind): number {
     return this.#counts.get(kind) ?? 0;
   }

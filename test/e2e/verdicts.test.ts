@@ -89,7 +89,7 @@ describe('a subscriber that misses a message without an acknowledgement', () => 
   it('is undecided if only the sender got it, and the report says how to decide', () => {
     const run = runChat('live forget skip', keys);
     expect(run.counts.exempted).toEqual([{ kind: 'lost', reason: 'echo', count: 1 }]);
-    expect(runText(run)).toMatch(/undecided: 1 message has not arrived .*add a third client/);
+    expect(runText(run)).toMatch(/undecided: 1 message has not arrived .*report `acknowledged`/);
   });
 });
 

@@ -105,6 +105,8 @@ export type HistoryFact =
   | { readonly type: 'declared-lost'; readonly messages: readonly MessageId[] }
   /** The message is on a server's disk at the end of the run. */
   | { readonly type: 'stored'; readonly node: NodeId; readonly message: MessageId }
+  /** The client's final read got no answer, for example because the client could not log in. */
+  | { readonly type: 'read-failed'; readonly node: NodeId; readonly room: RoomId }
   /**
    * A read of a room's history, oldest message first. It must return the messages that were acknowledged or delivered
    * before `startedSeq`, within a range that depends on `extent`:

@@ -147,7 +147,7 @@ const rows = {
   echo: {
     state: 'undecided',
     text: 'only its sender got it, which may be a local echo',
-    remedy: 'add a third client, or report `acknowledged`',
+    remedy: 'report `acknowledged` when the server accepts a message',
     applies: (miss, facts) =>
       miss.message.hasLateEcho &&
       isUnacknowledged(miss) &&
@@ -239,6 +239,8 @@ const rows = {
   'failed-probe': { state: 'undecided', text: 'a probe message that did not get through' },
   // 1. m1 is acknowledged to c1. 2. The log names no member of m1's room.
   'no-receiver': { state: 'undecided', text: 'the log shows no member of its room', remedy: 'log `joined`' },
+  // 1. m1 is acknowledged to c1. 2. All servers crash. 3. The fresh client c3 cannot log in to read the history.
+  'read-failed': { state: 'undecided', text: 'a final read got no answer' },
   // A client's login may undo its removal from a room:
   // 1. c2 starts to log in. 2. Its removal is acknowledged. 3. The login joins the room again. 4. c2 gets m1.
   'logging-in': {

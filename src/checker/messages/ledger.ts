@@ -22,7 +22,7 @@ export interface Ledger {
   readonly toleratedLosses: readonly LedgerEntry[];
   /**
    * The first 100 missing deliveries that the checker could not judge, although the message was acknowledged or reached
-   * another client. Deliveries that are missing because of an oversized message are left out.
+   * another client. Deliveries that are missing because of an oversized message or a failed read are left out.
    */
   readonly undecidedAcknowledged: readonly LedgerEntry[];
 }

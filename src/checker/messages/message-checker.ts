@@ -157,6 +157,9 @@ export class MessageChecker {
       case 'read':
         this.#reads.check(event);
         break;
+      case 'read-failed':
+        this.#reads.failed(event);
+        break;
       case 'edit':
       case 'delete':
         this.#changeRequested(event);
@@ -521,6 +524,7 @@ export class MessageChecker {
    * order, it may do so at any time. Peer-to-peer nodes have no local echoes, because they are the system.
    */
   #isLocalEcho(message: MessageRecord, receipt: Receipt): boolean {
+    if (this.#options.trustsOwnDeliveries) return false;
     const { order, to } = this.#options.guarantees;
     if (receipt.node !== message.sender || to === 'one') return false;
     const hasOthers = message.room.clients.length > 1;

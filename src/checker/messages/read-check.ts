@@ -116,6 +116,16 @@ export class ReadCheck {
     }
   }
 
+  /** Counts the messages that the failed read had to return as undecided. */
+  failed(event: EventOf<'read-failed'>): void {
+    const { messages } = this.#store.room(event.room);
+    const { expected } = this.gapsOf({ ...event, type: 'read', extent: 'final', startedSeq: event.seq, items: [] });
+    for (const message of expected) this.#anomalies.exempt('lost', message, 'read-failed');
+    this.pairCount += messages.length;
+    this.ledger.add('undecided', expected.size);
+    this.ledger.add('notExpected', messages.length - expected.size);
+  }
+
   /** Returns the messages that a read is missing, without recording the read. */
   gapsOf(read: EventOf<'read'>): ReadGaps {
     const room = this.#store.room(read.room);

@@ -66,6 +66,9 @@ export class FinalRead implements Property {
   giveUp(): Symptom | undefined {
     const { simulator, requests, checker } = this.#context;
     const pending = new Set(this.#awaited());
+    for (const { read, node, room } of this.#pending.values()) {
+      if (pending.has(read) && read >= firstReadNumber) checker.history.add({ type: 'read-failed', node, room });
+    }
     this.#pending.clear();
     // A client may run its reads one after another. So if one of its reads is exempt, because storage has more damage
     // than the protocol claims to tolerate, all its later reads are exempt too.

@@ -140,6 +140,9 @@ export class FinalReadsPhase {
     for (const read of rooms.flatMap((room) => reader.readOf(room) ?? [])) {
       if (read.items.length > 0) this.#record(read);
     }
+    const isLeftUnread = (room: RoomId) =>
+      !this.#readRooms.has(room) && !this.#context.finalRead.hasReadingMember(room);
+    this.#recordFailure(reader.node, rooms.filter(isLeftUnread));
   }
 
   *#read(finalReader: FinalReader, rooms: readonly RoomId[], patience: Patience): Steps<FreshClient> {
@@ -179,7 +182,9 @@ export class FinalReadsPhase {
     this.#freezeClients();
     checker.history.finalCrashBegins();
     const notReady = yield* this.#restartServers();
-    return notReady ?? (yield* this.#readAfterCrash());
+    if (notReady === undefined) return yield* this.#readAfterCrash();
+    this.#recordFailure(this.#takeReader().node, [...this.#readRooms]);
+    return notReady;
   }
 
   /**
@@ -232,7 +237,9 @@ export class FinalReadsPhase {
     const reads = rooms.flatMap((room) => reader.readOf(room) ?? []);
     const answers = reads.filter(({ items }) => items.length > 0 || reader.answersReads || isServed);
     for (const read of answers) checker.history.add(read);
-    const silentRoom = rooms.find((room) => !answers.some((read) => read.room === room));
+    const silentRooms = rooms.filter((room) => !answers.some((read) => read.room === room));
+    this.#recordFailure(reader.node, silentRooms);
+    const [silentRoom] = silentRooms;
     if (silentRoom !== undefined) return this.#symptomOfSilence(finalReader, silentRoom);
     this.crash = 'read';
     return undefined;
@@ -249,6 +256,10 @@ export class FinalReadsPhase {
   #record(read: Read): void {
     this.#readRooms.add(read.room);
     this.#context.checker.history.add(read);
+  }
+
+  #recordFailure(node: NodeId, rooms: readonly RoomId[]): void {
+    for (const room of rooms) this.#context.checker.history.add({ type: 'read-failed', node, room });
   }
 
   #takeReader(): FinalReader {

@@ -1,7 +1,7 @@
 /**
  * Sends probe messages, which test that each room works again. A system may lose a message or never acknowledge it, so
  * probes are repeated in numbered rounds, with a backoff. They stop when each sender has got a probe through, and each
- * receiver has received a probe from another client.
+ * receiver has received a probe from another client. A sender whose acknowledgements have stopped must get one again.
  */
 import { defined } from '../../base/assert.ts';
 import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
@@ -18,7 +18,7 @@ export const probeGapUs = 20_000;
 
 const firstBackoffUs = 1_000_000;
 
-/** In a room with more members than this, only one member sends probe messages. */
+/** In a room with more members than this, only one member and those that lack an acknowledgement send probes. */
 const maxProbersPerRoom = 50;
 
 const never = Number.POSITIVE_INFINITY;
@@ -55,35 +55,57 @@ export function probeTextOf({ programs, workload }: Scenario): string {
 }
 
 /**
- * Returns each sender's latest probe message if it was delivered but never answered. Skips senders that never got any
- * acknowledgement.
+ * Returns the latest message of each member in each room, if the system has not answered it. The outcome `unknown` is
+ * no answer, because the client's own timeout reports it. Skips senders that never got any acknowledgement.
  */
-export function unansweredProbes({ checker, guarantees }: ProbeContext): readonly MessageRecord[] {
+export function unansweredMessages(context: ProbeContext): readonly MessageRecord[] {
+  const { checker, guarantees, replicas } = context;
   // If the guarantees allow missed messages, they do not promise an answer to the sender either.
   if (allowsMissedMessages(guarantees)) return [];
-  const hadAcknowledgement = ({ room, sender }: MessageRecord) =>
-    room.messages.some((message) => message.sender === sender && message.outcome === 'acknowledged');
-  return [...checker.messages.rooms.values()]
-    .flatMap((room) => [...room.lastSent.values()].filter(({ isProbe }) => isProbe))
-    .filter(({ committedSeq, outcome }) => committedSeq !== never && outcome === undefined)
-    .filter(hadAcknowledgement);
+  const acknowledged = [...checker.messages.messages.values()].filter(({ outcome }) => outcome === 'acknowledged');
+  const acknowledgedSenders = new Set(acknowledged.map(({ sender }) => sender));
+  // In a protocol, the invariant `available` already waits for each message that has no outcome at all.
+  const isUnanswered = ({ outcome }: MessageRecord) =>
+    outcome === 'unknown' || (outcome === undefined && replicas === undefined);
+  return [...checker.messages.rooms.values()].flatMap((room) => {
+    const notRejected = room.messages.filter(({ outcome }) => outcome !== 'rejected');
+    const latest = new Map(notRejected.map((message) => [message.sender, message]));
+    return probedMembersOf(room, context)
+      .filter(({ node }) => acknowledgedSenders.has(node))
+      .flatMap(({ node }) => latest.get(node) ?? [])
+      .filter(isUnanswered);
+  });
+}
+
+function probedMembersOf(room: Readonly<Room>, context: ProbeContext): readonly Receiver[] {
+  const { queries } = context.checker.messages;
+  // Leave out clients that may not be in the room, because a fault may have dropped their join request. Clients that
+  // declare themselves receivers stay in, because they are known to retry the join.
+  const mayBeOutside = (member: Receiver) => !isDeclaredReceiver(member, context) && queries.mayHaveLostJoin(member);
+  const blocked = queries.blockedClients;
+  return room.clients
+    .filter((node) => !blocked.includes(node))
+    .map((node) => defined(room.receiverOf(node), 'the receiver'))
+    .filter((member) => member.state === 'member' && !mayBeOutside(member));
+}
+
+function isDeclaredReceiver({ node }: Receiver, { simulator }: ProbeContext): boolean {
+  return simulator.node(node).spec.program?.isReceiver === true;
 }
 
 export class Probes {
   readonly #context: ProbeContext;
   readonly #label: string;
+  /** The senders of these messages must get an acknowledgement, whereas a delivery is enough for other senders. */
   readonly #unanswered: readonly MessageRecord[];
   #rooms: readonly ProbedRoom[];
   readonly #retries = new Set<MessageId>();
   #round = 0;
   #nextRoundUs = 0;
 
-  /**
-   * `label` is the prefix of each probe message's id. `unanswered` lists earlier probes that were delivered but never
-   * acknowledged. Their senders must now get an acknowledgement, whereas a delivery is enough for other senders.
-   */
-  constructor(context: ProbeContext, label: string, unanswered: readonly MessageRecord[] = []) {
-    this.#unanswered = unanswered;
+  /** `label` is the prefix of each probe message's id. */
+  constructor(context: ProbeContext, label: string) {
+    this.#unanswered = unansweredMessages(context);
     this.#label = label;
     this.#context = context;
     this.#rooms = Array.from(context.checker.messages.rooms.values(), (room) => this.#plan(room));
@@ -161,21 +183,17 @@ export class Probes {
   }
 
   #plan(room: Readonly<Room>): ProbedRoom {
-    const { checker } = this.#context;
-    // Leave out clients that may not be in the room, because a fault may have dropped their join request. Clients that
-    // declare themselves receivers stay in, because they are known to retry the join.
-    const mayBeOutside = (member: Receiver) =>
-      !this.#isDeclaredReceiver(member) && checker.messages.queries.mayHaveLostJoin(member);
-    const blocked = checker.messages.queries.blockedClients;
-    const members = room.clients
-      .filter((node) => !blocked.includes(node))
-      .map((node) => defined(room.receiverOf(node), 'the receiver'))
-      .filter((member) => member.state === 'member' && !mayBeOutside(member));
+    const members = probedMembersOf(room, this.#context);
     const senders = members.filter(({ node }) => room.senders.has(node));
     const substitute = senders.length > 0 ? undefined : this.#substituteAmong(members);
     if (substitute !== undefined) senders.push(substitute);
-    const probers = members.length > maxProbersPerRoom ? senders.slice(0, 1) : senders;
+    const probers = members.length > maxProbersPerRoom ? this.#probersOfLargeRoom(room, senders) : senders;
     return { room, members, senders: new Set(senders), probers, probes: [], candidates: members };
+  }
+
+  #probersOfLargeRoom(room: Readonly<Room>, senders: readonly Receiver[]): readonly Receiver[] {
+    const unanswered = new Set(this.#unanswered.filter((message) => message.room === room).map(({ sender }) => sender));
+    return senders.filter(({ node }, index) => index === 0 || unanswered.has(node)).slice(0, maxProbersPerRoom);
   }
 
   /**
@@ -228,7 +246,7 @@ export class Probes {
   }
 
   #awaitsAcknowledgement({ room, probes }: ProbedRoom, { node }: Receiver): boolean {
-    const earlier = this.#unanswered.find((probe) => probe.room === room && probe.sender === node);
+    const earlier = this.#unanswered.find((message) => message.room === room && message.sender === node);
     if (earlier === undefined) return false;
     return ![earlier, ...probes].some(({ sender, outcome }) => sender === node && outcome === 'acknowledged');
   }
@@ -265,11 +283,7 @@ export class Probes {
   }
 
   #isReceiver(member: Receiver): boolean {
-    return member.hasListened || this.#isDeclaredReceiver(member);
-  }
-
-  #isDeclaredReceiver({ node }: Receiver): boolean {
-    return this.#context.simulator.node(node).spec.program?.isReceiver === true;
+    return member.hasListened || isDeclaredReceiver(member, this.#context);
   }
 
   #symptomOf(waiting: Waiting): Symptom {

@@ -122,7 +122,8 @@ describe('the crash of all servers', () => {
     ['boots-once', /chat is not ready 5s after the final crash of all servers/],
     ['fails-after-restart', /c4 got no message of general within 5s after the final crash .*; its receive failed/],
   ])('is no pass for a server that %s', (traits, reason) => {
-    const { findings, finalReads } = run(programsOf(traits), crash);
+    const { findings, finalReads, counts } = run(programsOf(traits), crash);
+    expect(counts.ledger.undecided).toBe(counts.sent);
     expect(causesOf(findings)).toMatchObject([{ kind: 'stuck' }]);
     expect(withNotes(causesOf(findings)[0]!)).toMatch(reason);
     expect(finalReads?.isHistoryUnchecked).toBe(true);

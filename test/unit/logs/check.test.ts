@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { CheckOptions } from '../../../src/logs/check.ts';
 import { checkLogs } from '../../support/history-shorthand.ts';
 
 function found(...texts: string[]): string[] {
@@ -159,6 +160,8 @@ describe('a recorded history', () => {
   it('says what it could not check', () => {
     expect(checkLogs(['a delivered 1', 'a delivered 2\nb joined'], { isUnfinished: true }).skippedChecks).toEqual([
       'whether anyone sent delivered messages: no line has their event `broadcast`',
+      'whether all members had to get 1, 2: no `broadcast` line precedes the first delivery',
+      'whether messages reach b: no line shows a delivery there',
       'whether acknowledged messages are kept: no line has the event `acknowledged`',
       'whether messages are altered: no line has a `body`',
       'whether all get the same order: no room has two nodes with deliveries',
@@ -175,6 +178,7 @@ describe('a recorded history', () => {
     expect(findings).toEqual([]);
     expect(skippedChecks).toEqual([
       'whether anyone sent 2: no line has their event `broadcast`',
+      'whether all members had to get 2: no `broadcast` line precedes the first delivery',
       'whether anything is missing before 2: no node has deliveries on both sides',
     ]);
   });
@@ -256,6 +260,66 @@ describe('a recorded history', () => {
     const [missed, next] = ['a broadcast 1\n1 acknowledged', 'a broadcast 2\nb delivered 2'];
     expect(verdictOf('b subscribed', 'b unsubscribed', missed, 'b subscribed', next)).toBe('passed');
     expect(verdictOf('b subscribed', missed, next, 'b unsubscribed')).toBe('failed');
+  });
+});
+
+const checkLine = (events: string, options?: CheckOptions) => checkLogs([events.replaceAll(';', '\n')], options);
+
+const toBoth = (message: number) => `a broadcast ${message}; a delivered ${message}; b delivered ${message}`;
+
+describe('a node without deliveries', () => {
+  const peers = 'a peer; b peer; c peer';
+  const fromC = 'c broadcast 1; a delivered 1; b delivered 1';
+
+  it.each([
+    ['that sends', `${peers}; ${fromC}`, false],
+    ['that sends nothing', `${peers}; ${toBoth(1)}`, false],
+    ['that sends in a complete log', `${peers}; a joined; b joined; ${fromC}`, true],
+    ['with deliveries in another room', `${peers}; c broadcast 0 in x; c delivered 0; ${fromC}`, false],
+  ])('fails as a peer %s', (_, events, isComplete) => {
+    expect(checkLine(events, { isComplete }).findings).toMatchObject([{ description: 'c never got 1, which a got' }]);
+  });
+
+  it.each([
+    ['a client that only sends', fromC, 'c'],
+    ['a peer that has stopped', `${peers}; c stopped; ${toBoth(1)}`, 'c'],
+    ['a peer that joins later', `${peers}; ${toBoth(1)}; c joined`, 'c'],
+    ['a peer of another room', `${peers}; ${toBoth(1)}; c broadcast 2 in x; c delivered 2`, 'c in general'],
+  ])('is named as %s', (_, events, name) => {
+    const { verdict, skippedChecks } = checkLine(events);
+    expect(verdict).toBe('passed');
+    expect(skippedChecks.join()).toContain(`whether messages reach ${name}`);
+  });
+});
+
+describe('a message that only its sender got', () => {
+  const last = `${toBoth(1)}; a broadcast 2; a delivered 2`;
+  const skipped = `${last}; ${toBoth(3)}`;
+  const guarantees = { order: 'per-sender' } as const;
+
+  it.each([
+    ['inconclusive', 'without an outcome', skipped, false],
+    ['inconclusive', 'if it is skipped in an unfinished log', skipped, true],
+    ['inconclusive', 'if the log shows nobody else', 'a broadcast 1; a delivered 1', false],
+    ['failed', 'if it is acknowledged', `${last}; 2 acknowledged`, false],
+    ['passed', 'if it is rejected', `${last}; 2 rejected`, false],
+    ['passed', 'if it may be in flight', last, true],
+    ['passed', 'if the others have left', `${last}; b left`, false],
+  ])('gives the verdict %s %s', (verdict, _, events, isUnfinished) => {
+    expect(checkLine(events, { guarantees, isUnfinished }).verdict).toBe(verdict);
+  });
+
+  it('stays unchecked if the guarantees may allow its loss', () => {
+    const { verdict, skippedChecks } = checkLine(skipped, { guarantees: { ...guarantees, delivery: 'at-most-once' } });
+    expect(verdict).toBe('passed');
+    expect(skippedChecks.join()).toContain('whether messages are lost without a fault');
+  });
+});
+
+it('is inconclusive if a final read has failed', () => {
+  expect(checkLine(`${toBoth(1)}; c read-failed`)).toMatchObject({
+    verdict: 'inconclusive',
+    counts: { ledger: { total: 3, undecided: 1 } },
   });
 });
 

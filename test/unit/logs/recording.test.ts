@@ -60,7 +60,7 @@ describe('a log', () => {
   });
 
   it('may end with half a line, and then nothing is missing at its end', () => {
-    const lines = ['{"event":"broadcast","node":"ann","message":"m1"}', shown, '{"event":"joined","node":"bob"}'];
+    const lines = ['{"event":"broadcast","node":"ann","message":"m1"}', shown, shown.replace('ann', 'bob')];
     const next = '{"event":"broadcast","node":"ann","message":"m2"}';
     const last = '{"event":"delivered","node":"ann","message":"m2"}';
     expect(checkHistory(read(...lines, next, last), { isUnfinished: false }).verdict).toBe('failed');

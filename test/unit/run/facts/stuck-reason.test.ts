@@ -91,13 +91,37 @@ describe('a stuck run without any failure', () => {
     ]);
   });
 
+  it.each([3, 51])('names a sender among %i clients that gets only its first acknowledgement', (clients) => {
+    const c2 = 3;
+    let sentCount = 0;
+    const timesOut = changed<Packet>(relay('times-out'), (host, operation) => {
+      if (operation.kind !== 'broadcast') return false;
+      const { room, message } = operation;
+      if (host.id !== c2 || ++sentCount === 1) return false;
+      host.observe.broadcast(room, message.id);
+      host.send(1, { kind: 'say', room, message });
+      host.observe.outcome(room, message.id, 'unknown');
+      return true;
+    });
+    const sends = ['c2', 'c1', 'c2'].map((client, at) => `{ at: ${at + 1}s, client: ${client}, broadcast: general }`);
+    const { scenario } = inlineScenario(
+      `protocol: chat-server, topology: { clients: ${clients}, rooms: [general] }, heal: { within: 2s },
+       workload: { broadcasts: 0 }, operations: [${sends.join(', ')}]`,
+    );
+    const system = protocolSystem(timesOut as Protocol);
+    const result = run({ scenario, system, schedule: scheduleOfSeed('1'), keepGoing: true });
+    expect(result.stuck).toMatchObject({ cause: 'not-acknowledged', nodes: ['c2'] });
+  });
+
   it('names no message where a room cannot be read back', () => {
     const mute = changed(chatServer as Protocol, (host, operation) => {
       if (operation.kind !== 'read') return false;
       host.observe.readStarted(operation.read, operation.room);
       return true;
     });
-    expect(reasonOf(resultOf(mute))).toBe(
+    const result = resultOf(mute);
+    expect(result.counts.ledger.undecided).toBe(result.counts.sent);
+    expect(reasonOf(result)).toBe(
       'persistence cannot be checked: the history of general could not be read within 2s after heal; chat1 runs',
     );
   });
