@@ -19,17 +19,22 @@ const publicKey = `${anyOf('routing stream partition cache public')}_?key`;
 /** The last word of `keyId`, `auth.serverOffset` or `token_expires_at`, but not of `cookies.session_id`. */
 const metadata = anyOf(`(?<!secret_|session_)id offset cursor since seq index version count length size at in time
   expires expiry status state result error failed reason message event chain room channel topic scope required enabled`);
-/** The word before `key` or `token` in a name that identifies data or a position, such as `nextPageToken`. */
-const subject = anyOf(`idempotency idempotence idempotent dedup dedupe deduplication unique correlation transaction txn
-  message msg event record item entity object document row state room channel conversation thread topic queue group job
-  primary foreign sort range shard sharding partition routing ordering aggregation collapse cache stream redis
+/** The word before `key` or `token` in a name that identifies a request or a position, such as `nextPageToken`. */
+const position = anyOf(`idempotency idempotence idempotent dedup dedupe deduplication correlation fencing lock ack
   page paging pagination cursor continuation next prev previous start end from to since before after last evaluated
-  sync resume batch offset sequence change time fencing lock lease ack delivery web_?socket public pub`);
+  sync batch offset sequence change time`);
+/** The word before `key` in a name that identifies data. A `roomKey` names a room, but a `roomToken` opens one. */
+const subject = anyOf(`unique transaction txn message msg event record item entity object document row state room
+  channel conversation thread topic queue group job primary foreign sort range shard sharding partition routing
+  ordering aggregation collapse cache stream redis lease delivery web_?socket public pub`);
 
 const credential = new RegExp(`${credentialWord}s?(?![a-z])`);
 const harmless = new RegExp(`(?:_${attribute}|${publicKey})$`);
 const endsInMetadata = new RegExp(`_${metadata}s?$`);
-const identifier = new RegExp(`^_*keys?(?![a-z])|(?<![a-z])${subject}_?(?:key|token)|allow_credentials|bypass`, 'g');
+const identifier = new RegExp(
+  `^_*keys?(?![a-z])|(?<![a-z])(?:${position}_?(?:key|token)|${subject}_?key)|allow_credentials|bypass`,
+  'g',
+);
 
 /**
  * A plain `key` or a `syncToken` is an identifier in the data of a running program, and people need it for debugging.

@@ -1,7 +1,7 @@
 /**
  * Finds the values that follow the name of a credential in a text: in headers, query strings, JSON and printed objects.
  * The text may be an excerpt, or a stream in many formats, so no parser can read it. The search continues after each
- * value that it has read, which keeps its time linear.
+ * long value that it has read, which keeps its time linear.
  */
 
 import { credentialWord, isCredentialName } from './credential-names.ts';
@@ -11,11 +11,12 @@ const colourCode = String.raw`\x1b\[[\d;]{1,12}m`;
 const colour = `(?:${colourCode}){0,3}`;
 /** JSON within JSON has backslashes before its quotes. */
 const quote = String.raw`\\{0,7}["'\x60]`;
-const schemeName = '(?:bearer|basic|token) +';
+const schemeName = '(?:bearer|basic|token|api-?key) +';
 
+const maxNameLength = 100;
 const restOfName = new RegExp(String.raw`${credentialWord}[\w.-]*`, 'gi');
 /** Looks back from the end of a name. The last characters of a colour or of `\n` are not part of the name. */
-const wholeName = new RegExp(String.raw`(?<=(?:^|[^\w.-]|${colourCode}|\\[nrt])([\w.-]{1,100}?))`, 'y');
+const wholeName = new RegExp(String.raw`(?<=(?:^|[^\w.-]|${colourCode}|\\[nrt])([\w.-]{1,${maxNameLength}}?))`, 'y');
 /** Follows a name, as in `"name": `, `'name' => `, `user[name]=` and the list `'name', `. */
 const separator = new RegExp(
   String.raw`(?:${quote})?(?:\]|%5D)?${colour} ?(?:=>|[:=]|(?<=["']${colour}),)${colour}`,
@@ -29,6 +30,8 @@ const beforeLiteral = new RegExp(
 const openingQuote = new RegExp(quote, 'y');
 /** In `["/?token=","a"]`, the quote after the name ends a string. */
 const endOfJsonString = /(?<!["']:)\\{0,7}"(?:, ?\\{0,7}"|[}\]])/y;
+/** `util.inspect` prints each line of a long string as its own literal. */
+const nextLiteral = new RegExp(String.raw`${colour} \+\s{1,80}${colour}(?=${quote})`, 'y');
 const scheme = new RegExp(schemeName, 'iy');
 const afterField = new RegExp(`${colour} ?(?::|=>)`, 'y');
 /**
@@ -41,6 +44,8 @@ const token = new RegExp(String.raw`${colourCode}|\\{1,4}[nrt]|[\w.~+/-]+|[\t\r 
 const nextMessage = String.raw`(?:GET|POST|PUT|PATCH|DELETE) /|HTTP/1\.`;
 const wordCharacter = String.raw`[\w!#$%*+./:=?@^|~-]`;
 const word = `${wordCharacter}+?(?=${nextMessage}|(?!${wordCharacter}))`;
+/** `encodeURIComponent` keeps parentheses, and a list has commas. */
+const parameter = `${word}(?:[(),]{1,9}(?!${nextMessage}|[\\w.-]{1,100}=)${word}){0,100}`;
 const constant = String.raw`(?:true|false|null|nil|none|undefined|\?|[$-]?\d{1,5})(?![\w-])`;
 const plainWord = `[a-z]{1,12}[.:!]?(?!${wordCharacter})`;
 const visibleItem = new RegExp(`^(?:${constant}|bearer|basic|object|array|b)$`, 'i');
@@ -50,12 +55,12 @@ const bareValue = new RegExp(
   [
     // A line of HTTP. Without the carriage return, it may be a sentence in a log: `auth: ann has joined`.
     String.raw`(?<=^[\w-]{1,100}:) {0,80}(?:${schemeName})?([!-~][ -~]*(?=\r)|[!-~]+$)`,
-    String.raw`(?<=^[\w-]{0,30}(?:authorization|cookie):) *(?:${schemeName})?([ -~]+)`,
+    String.raw`(?<=^[\w-]{0,30}(?:authorization|cookie|-key|-token):) *(?:${schemeName})?([ -~]+)`,
     // Within a line: `Bearer a`, cookies, a query string, and `name=value`.
     ` ?${schemeName}(${word})`,
     String.raw`(?<=cookies?[:=]) ?((?:[\w.-]+=[\w.~+/=%:-]+(?:; )?){1,100})`,
-    String.raw`(?<=[?&][\w.-]{1,100}=)(${word})`,
-    `(?<==${colour})(?!=|${constant})(${word})`,
+    String.raw`(?<=[?&][\w.-]{1,100}=)(${parameter})`,
+    `(?:(?<==${colour})|(?<= =) )(?!=|${constant})(${parameter})`,
     // `name: value`, but not the sentence `bad token: expired`, or the Redis key `chat:auth:1`.
     String.raw`(?<=:${colour})(?: |(?<=["']:|[{[ ][\w-]{1,100}:))${colour}(?!:|${constant}|${plainWord})(${word})`,
   ].join('|'),
@@ -79,7 +84,8 @@ export function namedCredentialsIn(text: string): readonly Range[] {
     const found = valueAt(text, separator.lastIndex, name);
     if (found === undefined) continue;
     for (const range of found.ranges) ranges.push(range);
-    offset = found.end;
+    // A short value may really be the next name, as in `auth: Authorization: Bearer a`, so it is searched again.
+    if (found.end - offset > maxNameLength) offset = found.end;
   }
   return ranges;
 }
@@ -94,16 +100,27 @@ function valueAt(text: string, offset: number, name: string): Found | undefined 
   if (matchAt(endOfJsonString, text, offset)) return undefined;
   if (!matchAt(beforeLiteral, text, offset)) return bareValueAt(text, offset);
   const start = beforeLiteral.lastIndex;
-  const string = stringAt(text, start);
-  if (text[offset - 1] !== ',') return string ?? itemsAt(text, start, name);
+  const string = joinedStringAt(text, start);
+  const followsComma = text[offset - 1] === ',';
+  // In `["auth",{"text":"a"}]`, the object after the comma is the data of an event.
+  if (string === undefined) return followsComma && text[start] === '{' ? undefined : itemsAt(text, start, name);
   // In `{"type":"auth","room":1}`, the string after the comma is the next field.
-  return string && !matchAt(afterField, text, string.end) ? string : undefined;
+  return followsComma && matchAt(afterField, text, string.end) ? undefined : string;
 }
 
 function bareValueAt(text: string, offset: number): Found | undefined {
   const value = matchAt(bareValue, text, offset)?.slice(1).join('');
   const end = bareValue.lastIndex;
   return value === undefined ? undefined : { ranges: [{ start: end - value.length, end }], end };
+}
+
+function joinedStringAt(text: string, offset: number): Found | undefined {
+  const ranges: Range[] = [];
+  for (let part = stringAt(text, offset); part !== undefined; part = stringAt(text, nextLiteral.lastIndex)) {
+    ranges.push(...part.ranges);
+    if (!matchAt(nextLiteral, text, part.end)) return { ranges, end: part.end };
+  }
+  return undefined;
 }
 
 /** A string that was cut ends at the ellipsis, or with its line. */
@@ -129,6 +146,7 @@ function itemsAt(text: string, start: number, name: string): Found {
   const ranges: Range[] = [];
   /** For each open bracket, whether its current value is a credential. */
   const levels: boolean[] = [];
+  const brackets: string[] = [];
   let offset = start;
   do {
     const string = stringAt(text, offset);
@@ -137,10 +155,12 @@ function itemsAt(text: string, start: number, name: string): Found {
     const part = text.slice(offset, end);
     if (part === '[' || part === '{') {
       levels.push(levels.at(-1) ?? true);
+      brackets.push(part);
     } else if (part === ']' || part === '}') {
       levels.pop();
+      brackets.pop();
     } else if (string !== undefined || /^[\w.~+/-]/.test(part)) {
-      if (matchAt(afterField, text, end)) {
+      if (brackets.at(-1) === '{' && matchAt(afterField, text, end)) {
         levels[levels.length - 1] = isCredentialField(name, part);
       } else if (!levels.at(-1)) {
         // A harmless field may still contain a credential, as `auth.url` does in its query string.
