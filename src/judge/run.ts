@@ -170,6 +170,8 @@ export interface LogFacts {
   readonly counts: Pick<MessageCounts, 'ledger' | 'exempted'>;
   /** The loss of a message that only its sender got. It is a violation, unless that delivery was a local echo. */
   readonly lossBehindEcho: Violation | undefined;
+  /** A room in which the log shows nobody but the sender. */
+  readonly roomWithoutOthers: string | undefined;
   /** `echoes` means that every delivery may be only the sender's local echo of its own message. */
   readonly deliveries: 'none' | 'echoes' | 'some';
   /** Whether the log records every broadcast, join and fault. */
@@ -199,6 +201,14 @@ function echoQuestion({ messageId, room }: Violation): OpenQuestion {
   };
 }
 
+function loneSenderQuestion(room: string): OpenQuestion {
+  return {
+    kind: 'undecided',
+    reason: `no message of room ${room} reached anyone but its sender`,
+    remedy: 'log `joined` for the other members, or use --complete if the room has none',
+  };
+}
+
 function questionsOfLog(log: LogFacts): readonly OpenQuestion[] {
   const { deliveries, counts, lossBehindEcho, isComplete, isFinished } = log;
   if (deliveries === 'none') return [nothingDelivered];
@@ -206,6 +216,7 @@ function questionsOfLog(log: LogFacts): readonly OpenQuestion[] {
   if (lossBehindEcho !== undefined) return [echoQuestion(lossBehindEcho)];
   if (counts.exempted.some(({ reason }) => reason === 'read-failed')) return [failedRead];
   if (!isFinished) return [];
+  if (log.roomWithoutOthers !== undefined) return [loneSenderQuestion(log.roomWithoutOthers)];
   // In a log that may lack lines, undecided messages are normal, and the report only lists them. A room without any
   // member still makes the verdict inconclusive.
   const undecided = counts.ledger.undecidedAcknowledged.find(({ reason }) => isComplete || reason === 'no-receiver');

@@ -11,7 +11,7 @@ import {
 import { type Finding, type Judgement, judgeLog } from '../judge/index.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import { findLossBehindEcho, hasReachedOthers } from './echoes.ts';
+import { findLossBehindEcho, findRoomWithoutOthers, hasReachedOthers } from './echoes.ts';
 import { beforeLog, eventsOf } from './events.ts';
 import { type EvidenceLine, evidenceLine, findEvidence } from './evidence.ts';
 import { timeForms } from './line.ts';
@@ -88,11 +88,12 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
   const lossBehindEcho = findings.length > 0 ? undefined : findLossBehindEcho(checker, checkWithoutEchoes);
   // A client that gets nothing may have no line at all, so only a complete log shows that a sender was alone.
   const needsOthers = !isComplete && guarantees.to !== 'one';
+  const roomWithoutOthers = needsOthers ? findRoomWithoutOthers(checker) : undefined;
   const hasEvidence = hasDelivered && (!needsOthers || hasReachedOthers(checker));
   const withoutEvidence = hasDelivered || recording.countOf('delivered') > 0 ? 'echoes' : 'none';
   const deliveries = hasEvidence ? 'some' : withoutEvidence;
   return {
-    ...judgeLog({ findings, counts, deliveries, lossBehindEcho, isComplete, isFinished }),
+    ...judgeLog({ findings, counts, deliveries, lossBehindEcho, roomWithoutOthers, isComplete, isFinished }),
     guarantees,
     nodes: recording.nodes.texts.length,
     messages: recording.messages.texts.filter((_, message) => !recording.isChange(message)).length,

@@ -13,6 +13,16 @@ export function hasReachedOthers({ messages }: MessageChecker): boolean {
   });
 }
 
+/** Names a room whose only known member is the sender of all its messages. Other members may have got nothing. */
+export function findRoomWithoutOthers({ rooms }: MessageChecker): string | undefined {
+  for (const { name, clients, messages } of rooms.values()) {
+    const notRejected = messages.filter(({ outcome }) => outcome !== 'rejected');
+    if (clients.length !== 1 || notRejected.length === 0) continue;
+    if (notRejected.every(({ sender, wasRead }) => sender === clients[0] && !wasRead)) return name;
+  }
+  return undefined;
+}
+
 /**
  * Finds a loss that only a local echo can explain:
  *

@@ -284,7 +284,11 @@ describe('a node without deliveries', () => {
     ['a client that only sends', fromC, 'c'],
     ['a peer that has stopped', `${peers}; c stopped; ${toBoth(1)}`, 'c'],
     ['a peer that joins later', `${peers}; ${toBoth(1)}; c joined`, 'c'],
-    ['a peer of another room', `${peers}; ${toBoth(1)}; c broadcast 2 in x; c delivered 2`, 'c in general'],
+    [
+      'a peer of another room',
+      `${peers}; ${toBoth(1)}; c broadcast 2 in x; c delivered 2; a delivered 2`,
+      'c in general',
+    ],
   ])('is named as %s', (_, events, name) => {
     const { verdict, skippedChecks } = checkLine(events);
     expect(verdict).toBe('passed');
@@ -301,6 +305,7 @@ describe('a message that only its sender got', () => {
     ['inconclusive', 'without an outcome', skipped, false],
     ['inconclusive', 'if it is skipped in an unfinished log', skipped, true],
     ['inconclusive', 'if the log shows nobody else', 'a broadcast 1; a delivered 1', false],
+    ['inconclusive', 'beside a healthy room', `${toBoth(1)}; a broadcast 2 in x; a delivered 2`, false],
     ['failed', 'if it is acknowledged', `${last}; 2 acknowledged`, false],
     ['passed', 'if it is rejected', `${last}; 2 rejected`, false],
     ['passed', 'if it may be in flight', last, true],
