@@ -27,7 +27,12 @@ export function inputsOf(graph: HopGraph, { hops }: MessagePath, node: NodeId, i
  * only the message's id, without its text.
  */
 export function acknowledgementOf(graph: HopGraph, path: MessagePath): ReadHop | undefined {
-  return inputsOf(graph, path, path.sender, graph.outcomes.get(path.id) ?? 0).at(-1);
+  const index = graph.outcomes.get(path.id);
+  if (index === undefined) return undefined;
+  const entry = graph.at(index);
+  // The client's own timeout reports `unknown`, without any answer.
+  if (entry.what === 'observe' && entry.name === 'outcome' && entry.detail[2] === 'unknown') return undefined;
+  return inputsOf(graph, path, path.sender, index).at(-1);
 }
 
 /**

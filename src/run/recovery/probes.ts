@@ -18,8 +18,9 @@ export const probeGapUs = 20_000;
 
 const firstBackoffUs = 1_000_000;
 
-/** In a room with more members than this, only one member and those that lack an acknowledgement send probes. */
 const maxProbersPerRoom = 50;
+/** Each probe reaches every member, so a larger room has fewer probers. */
+const deliveriesPerRound = maxProbersPerRoom ** 2;
 
 const never = Number.POSITIVE_INFINITY;
 
@@ -187,13 +188,15 @@ export class Probes {
     const senders = members.filter(({ node }) => room.senders.has(node));
     const substitute = senders.length > 0 ? undefined : this.#substituteAmong(members);
     if (substitute !== undefined) senders.push(substitute);
-    const probers = members.length > maxProbersPerRoom ? this.#probersOfLargeRoom(room, senders) : senders;
+    const probers = this.#probersAmong(senders, room, members.length);
     return { room, members, senders: new Set(senders), probers, probes: [], candidates: members };
   }
 
-  #probersOfLargeRoom(room: Readonly<Room>, senders: readonly Receiver[]): readonly Receiver[] {
+  /** The senders that one round can afford, and those that lack an acknowledgement. */
+  #probersAmong(senders: readonly Receiver[], room: Readonly<Room>, memberCount: number): readonly Receiver[] {
     const unanswered = new Set(this.#unanswered.filter((message) => message.room === room).map(({ sender }) => sender));
-    return senders.filter(({ node }, index) => index === 0 || unanswered.has(node)).slice(0, maxProbersPerRoom);
+    const affordable = Math.max(1, Math.floor(deliveriesPerRound / memberCount));
+    return senders.filter(({ node }, index) => index < affordable || unanswered.has(node)).slice(0, maxProbersPerRoom);
   }
 
   /**

@@ -24,8 +24,9 @@ describe('probes', () => {
     expect(requestsOf(sending(50, 'c1, c3')).probes).toEqual(['probe-general-c1', 'probe-general-c3']);
   });
 
-  it('come from one sender in a large room', () => {
-    expect(requestsOf(sending(51, 'c2, c3')).probes).toEqual(['probe-general-c2']);
+  it('come from fewer senders in a larger room', () => {
+    expect(requestsOf(sending(51, 'c2, c3')).probes).toEqual(['probe-general-c2', 'probe-general-c3']);
+    expect(requestsOf(sending(1_251, 'c2, c3')).probes).toEqual(['probe-general-c2']);
   });
 
   it('come from one member if nobody has sent a message', () => {
