@@ -31,7 +31,7 @@ const quick = [
 /** Whole searches and large tables of runs. All files that are neither quick nor nightly form the commit set. */
 const nightly = 'test/**/*.nightly.test.ts';
 /** The nightly set repeats these files of the commit set with more cases: see `test/support/thorough.ts`. */
-const thorough = ['test/property/**/*.test.ts', 'test/e2e/play.test.ts'];
+const thorough = ['test/property/**/*.test.ts', 'test/linux/systems.test.ts'];
 /** These tests of the commit set mock modules, install the guard or send signals. Mocks work only on the source. */
 const isolated = 'test/**/*.isolated.test.ts';
 

@@ -40,7 +40,7 @@ describe('the scenario', () => {
     it(`${scenario.name} ends as it expects, with the pinned digest and the faults of the catalogue`, () => {
       const { digest, ...result } = simulate(path);
       expect(result).toMatchObject({ verdict: 'passed', unmet: [] });
-      // What programs send also depends on Node and their packages. See programs/examples.test.ts.
+      // What programs send also depends on Node and their packages. See programs/examples.nightly.test.ts.
       if (scenario.programs === undefined) check(scenario.name, digest);
       for (const fault of faults) {
         expect(result.faults.get(fault.name) ?? 0, fault.name).toBeGreaterThan(0);

@@ -124,7 +124,7 @@ describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-co
     });
     expect(await run('replay', 'failure.json')).toMatchObject({ code: 1, out: expect.stringContaining('code 42') });
 
-    await run('shrink', 'unhealthy.yaml', '--out', 'stuck.json');
+    await run('shrink', 'unhealthy.yaml', '--runs', '1', '--out', 'stuck.json');
     const stuck = readFileSync(join(folder, 'stuck.json'), 'utf8');
     expect(JSON.parse(stuck).violation.check).toBe('not-ready');
     expect(stuck).not.toContain('hunter');

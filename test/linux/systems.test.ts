@@ -2,11 +2,14 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
+import { isThorough } from '../support/thorough.ts';
 import { describeLinux } from './compare.ts';
 
 const systems = [
   { name: 'redis', binary: 'redis-server', hasUnsyncedTwin: true },
   { name: 'postgres', binary: 'postgres', hasUnsyncedTwin: true },
+];
+const nightlySystems = [
   { name: 'sqlite', binary: 'python3', hasUnsyncedTwin: true },
   { name: 'python', binary: 'python3', hasUnsyncedTwin: true },
   { name: 'java', binary: 'javac', hasUnsyncedTwin: true },
@@ -15,7 +18,7 @@ const systems = [
   { name: 'node-cluster', binary: 'node' },
 ];
 
-for (const { name, binary, hasUnsyncedTwin } of systems) {
+for (const { name, binary, hasUnsyncedTwin } of isThorough ? [...systems, ...nightlySystems] : systems) {
   const run = (suffix = '') => simulate(join(import.meta.dirname, 'systems', name, `${name}${suffix}.yaml`));
 
   describeLinux(name, [binary], () => {

@@ -1,4 +1,4 @@
-/** Broken twins of the shipped chat with an SDK. `examples.test.ts` shows that the chat itself passes. */
+/** Broken twins of the shipped chat with an SDK. `examples.nightly.test.ts` shows that the chat itself passes. */
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';

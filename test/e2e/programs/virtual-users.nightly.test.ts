@@ -1,4 +1,4 @@
-/** Many users in one process. `test/linux/client-libraries.test.ts` runs them in each language. */
+/** Many users in one process. `test/linux/client-libraries.nightly.test.ts` runs them in each language. */
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { shrink, simulate } from '../../../src/api/index.ts';

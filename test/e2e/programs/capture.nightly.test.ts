@@ -1,4 +1,4 @@
-/** The file of `--pcap`. `test/linux/capture.test.ts` has tshark check its content. */
+/** The file of `--pcap`. `test/linux/capture.nightly.test.ts` has tshark check its content. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';

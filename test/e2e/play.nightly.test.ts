@@ -11,7 +11,6 @@ import { chromiumPath } from '../support/executables.ts';
 import { openPlayPage } from '../support/play-page.ts';
 import { shippedFile, shippedFiles } from '../support/shipped.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
-import { isThorough } from '../support/thorough.ts';
 
 const ownProtocol = `import { relay } from './relay.ts';
 export default relay('own', (_host, { message }) => {
@@ -112,7 +111,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     expect(await texts('.is-sent span')).toContain('Hello');
   });
 
-  it.each(isThorough ? smallScenarios : ['tiny', 'rot-of-last-batch'])('%s has the digest of Node', async (name) => {
+  it.each(smallScenarios)('%s has the digest of Node', async (name) => {
     const prepared = prepareScenario(shippedFile(name), {});
     const schedule = scheduleOfSeed(prepared.scenario.seed);
     const base = baseRunOf(

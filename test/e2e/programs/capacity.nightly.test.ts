@@ -1,4 +1,4 @@
-/** A program's `capacity`. `examples.test.ts` runs both shipped storms as they are. */
+/** A program's `capacity`. `examples.nightly.test.ts` runs both shipped storms as they are. */
 
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';

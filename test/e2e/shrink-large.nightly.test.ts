@@ -10,13 +10,9 @@ it('a failure in an election among thousands of events shrinks to a minimal one'
   expectMinimal('leader-isolated', 'state-kept-over-election', '2', 6);
 });
 
-// The large run has the first key. Two clients show it only with exact timing, so shrinking ends before a minimum.
-it.each([
-  ['connected-client', false],
-  ['reconnected-client', true],
-] as const)(
+it.each(['connected-client', 'reconnected-client'] as const)(
   'a shrunk failure at a %s has a few clients even if the original has a hundred thousand',
-  (at, isMinimal) => {
+  (at) => {
     const prepared = preparedOf('room-100k', { mutant: 'drop-when-full', set: ['settings.window=64'] });
     // As it is found there, which takes a minute; it is not run again.
     const { failure } = failing(forgets, '1');
@@ -30,7 +26,7 @@ it.each([
     const small = shrink(prepared, { ...failure, schedule: scheduleOfSeed('1'), violation }) as Failure;
     expect(small.violation.key).toEqual(violation.key);
     expect(prepareWith(prepared, small.scenario)?.scenario.topology.clients).toBeLessThanOrEqual(3);
-    expect(small.counterexample?.isMinimal).toBe(isMinimal);
+    expect(small.counterexample?.isMinimal).toBe(true);
     expect(small.counterexample?.size ?? small.counterexample?.elements.length).toBeLessThanOrEqual(12);
   },
 );
