@@ -151,9 +151,12 @@ describe('toPass()', () => {
 
   it('ends explore() before the timeout of the test, and says so', async () => {
     const test = TestRunner.getCurrentTest<RunnerTestCase>();
+    const startTime = test.result!.startTime!;
     // As if the test had used nearly all of its time.
     test.result!.startTime = Date.now() - 0.9 * test.timeout;
     const explored = await explore(twoPeople, { seeds: 1_000_000 });
+    // The list of the slowest files needs the true time.
+    test.result!.startTime = startTime;
     expect(explored).toMatchObject({ isInterrupted: true, batches: [{ runs: [{ seed: '1' }] }] });
     expect(complaintOf(() => expect(explored).toPass())).toContain('stopped early, because vitest ends this test');
   });
