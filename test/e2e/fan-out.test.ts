@@ -43,7 +43,7 @@ it('the smoke tests cut a fan-out', async () => {
   );
 });
 
-/** A fair-loss link keeps the packets of a crashed sender. So a peer must crash between its delivery and its first send. */
+/** Eager broadcast is not uniform: a peer may crash between its delivery and its first send. */
 const eagerAsUniform = {
   protocol: 'eager-reliable',
   topology: { clients: 3, rooms: 1 },
