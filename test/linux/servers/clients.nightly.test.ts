@@ -15,27 +15,28 @@ import { whyNotInstalled } from './catalogue.ts';
 interface Client {
   readonly name: string;
   readonly needs: readonly Requirement[];
+  /** Fewer for a costly server: one seed takes ten seconds with Mosquitto, and minutes with Kafka. */
   readonly seeds: number;
   /** The setting, and the class of faults, with which the server loses a message. */
   readonly unsafe: readonly [setting: string, faults: string];
 }
 
 const clients: readonly Client[] = [
-  { name: 'redis', needs: ['redis-server'], seeds: 20, unsafe: ['redis.env.FSYNC=everysec', 'power-loss'] },
-  { name: 'mqtt', needs: ['mosquitto'], seeds: 20, unsafe: ['broker.env.PERSISTENCE="false"', 'deploys'] },
-  { name: 'postgres', needs: ['postgres'], seeds: 20, unsafe: ['db.env.SYNC="off"', 'power-loss'] },
-  { name: 'nats', needs: ['nats-server', whyNatsIsTooOld], seeds: 20, unsafe: ['nats.env.SYNC="2m"', 'power-loss'] },
-  { name: 'mongodb', needs: ['mongod'], seeds: 20, unsafe: ['init.env.JOURNAL="no"', 'power-loss'] },
+  { name: 'redis', needs: ['redis-server'], seeds: 5, unsafe: ['redis.env.FSYNC=everysec', 'power-loss'] },
+  { name: 'mqtt', needs: ['mosquitto'], seeds: 5, unsafe: ['broker.env.PERSISTENCE="false"', 'deploys'] },
+  { name: 'postgres', needs: ['postgres'], seeds: 3, unsafe: ['db.env.SYNC="off"', 'power-loss'] },
+  { name: 'nats', needs: ['nats-server', whyNatsIsTooOld], seeds: 3, unsafe: ['nats.env.SYNC="2m"', 'power-loss'] },
+  { name: 'mongodb', needs: ['mongod'], seeds: 2, unsafe: ['init.env.JOURNAL="no"', 'power-loss'] },
   {
     name: 'kafka',
     needs: ['java', () => whyNotInstalled('kafka')],
-    seeds: 8,
+    seeds: 1,
     unsafe: ['kafka.env.FLUSH="1000000"', 'power-loss'],
   },
   {
     name: 'rabbitmq',
     needs: ['rabbitmq-server'],
-    seeds: 8,
+    seeds: 1,
     unsafe: ['rabbit.tmpfs=[/var/lib/rabbitmq/mnesia]', 'power-loss'],
   },
 ];
