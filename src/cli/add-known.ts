@@ -8,7 +8,7 @@ import { Document, isMap, isNode, isScalar, isSeq, parseDocument, visit, YAMLSeq
 import { assert } from '../base/assert.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import { InputError } from '../scenario/errors.ts';
-import { type AcceptedFaults, joinFaults, type KnownFinding } from '../scenario/known.ts';
+import { type AcceptedFaults, acceptedFaultsOf, accepts, faultSetsOf, type KnownFinding } from '../scenario/known.ts';
 import { readSections } from '../scenario/parse.ts';
 import { sections } from '../scenario/schema.ts';
 
@@ -54,9 +54,11 @@ function dataOf(text: string, file: string): Readonly<Record<string, unknown>> {
 }
 
 function missingFaults(entries: readonly KnownFinding[], wanted: AcceptedFaults): AcceptedFaults {
-  const accepted = entries.flatMap(({ faults }) => faults);
-  if (accepted.includes('any')) return [];
-  return wanted === 'any' ? 'any' : wanted.filter((name) => !accepted.includes(name));
+  return acceptedFaultsOf(faultSetsOf(wanted).filter((set) => !entries.some(({ faults }) => accepts(faults, set))));
+}
+
+function joinFaults(one: AcceptedFaults, other: AcceptedFaults): AcceptedFaults {
+  return one === 'any' || other === 'any' ? 'any' : [...one, ...other];
 }
 
 /** Formats an entry of `known` as YAML lines, without the leading dash of a list item. */

@@ -1,22 +1,19 @@
 /** Replays a failure for `tutti accept`, to get the finding's key and the fault classes for its entry in `known`. */
-import { isSameKey } from '../contract/finding-key.ts';
 import { changesSinceRecording } from '../failures/changes.ts';
 import { asFound } from '../failures/failure.ts';
 import { asRegression } from '../failures/regressions.ts';
 import { replayOptionsOf } from '../failures/replay.ts';
-import { controlsOf } from '../harness/controls.ts';
-import { neededFaults } from '../judge/known.ts';
+import { type Finding, hasKey } from '../judge/index.ts';
 import { runWithDetails } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
-import type { KnownFinding } from '../scenario/index.ts';
 import { openFailure, type PreparedFailure, withErrorsInFile } from './inputs.ts';
 
 /**
- * Returns the entry for the scenario's `known` list that matches the finding in a failure file. `set` holds the `--set`
- * overrides to apply to the scenario.
- * @throws InputError if the finding no longer occurs, or if the fault classes that cause it cannot be determined.
+ * Returns the key and the fault classes of the finding in a failure file. `set` holds the `--set` overrides to apply to
+ * the scenario.
+ * @throws InputError if the finding no longer occurs.
  */
-export function entryToAccept(file: string, set: readonly string[]): Pick<KnownFinding, 'finding' | 'faults'> {
+export function entryToAccept(file: string, set: readonly string[]): Pick<Finding, 'key' | 'faults'> {
   const opened = openFailure(file, {});
   const { failure, prepared } = opened;
   // After a code change, the shrunk run may miss a bug that still exists. So also try the run as it was before
@@ -38,26 +35,12 @@ export function entryToAccept(file: string, set: readonly string[]): Pick<KnownF
       'delete the file if the bug is fixed, or else pass the same --set values as you gave to explore',
     );
   }
-  // Prefer the fault classes stored in the failure file. The search determined them from the run before shrinking,
-  // where the finding may depend on more fault classes than in the shrunk run.
-  const faults = (shown.isRecordedRun ? failure.faults : undefined) ?? shown.testFaults();
-  if (faults !== undefined) return { finding: current.failure.violation.key, faults };
-  throw InputError.of(
-    file,
-    'tutti cannot tell whether the finding depends on faults, because the control run without faults hit a limit',
-    'raise `limits`, and explore again',
-  );
+  return { key: current.failure.violation.key, faults: shown.faults };
 }
 
-/** Replays the failure. Returns undefined if the recorded finding does not occur. */
-function showFinding(opened: PreparedFailure) {
+/** Replays the failure. Returns the recorded finding if it still occurs. */
+function showFinding(opened: PreparedFailure): Finding | undefined {
   const { failure, prepared } = opened;
-  const options = withErrorsInFile(opened, () => replayOptionsOf(failure, prepared));
-  const ran = withErrorsInFile(opened, () => runWithDetails(options, {}));
-  const finding = ran.result.findings.find(({ key }) => isSameKey(key, failure.violation.key));
-  if (finding === undefined) return undefined;
-  return {
-    isRecordedRun: ran.result.digest === failure.digest,
-    testFaults: () => neededFaults(finding, controlsOf(options, ran)),
-  };
+  const { result } = withErrorsInFile(opened, () => runWithDetails(replayOptionsOf(failure, prepared), {}));
+  return hasKey(result, failure.violation.key) ? failure.violation : undefined;
 }

@@ -4,9 +4,8 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { InputError } from '../api/inputs.ts';
-import { type Failure, withFaults } from '../failures/failure.ts';
+import type { Failure } from '../failures/failure.ts';
 import { availableFileName, isSameRunAsFound } from '../failures/file-names.ts';
 import { failureText, readFailure } from '../failures/file-text.ts';
 import { FileError } from '../files/file-error.ts';
@@ -153,8 +152,7 @@ export function saveFailure(output: OutputFolder, preferredName: string, failure
   const name = availableFileName(output.path, preferredName, failure);
   const existing = readExisting(join(output.path, name));
   const hasSmaller = existing !== undefined && isSmaller(existing, failure);
-  const saved = hasSmaller ? withFaults(existing, failure.faults) : failure;
-  if (!hasSmaller || !isDeepStrictEqual(saved, existing)) output.write(name, failureText(saved));
+  if (!hasSmaller) output.write(name, failureText(failure));
   return name;
 }
 

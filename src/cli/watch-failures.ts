@@ -14,8 +14,8 @@ export function watchFailures(output: OutputFolder, terminal: Terminal, json = f
   return {
     onFailure: save,
     onNotice: (text, { name }) => terminal.log(`${name}: ${text}`),
-    onShow(block) {
-      const saved = block.map((found) => ({ ...found, name: save(found.recorded, found.suite) }));
+    onShow(block, suite) {
+      const saved = block.map((recorded) => ({ recorded, suite, name: save(recorded, suite) }));
       terminal[json ? 'log' : 'print'](foundText(saved, options));
     },
   };

@@ -9,7 +9,6 @@ import type { Role } from '../contract/index.ts';
 import { withExplanations } from '../explain/index.ts';
 import { withForwardSlashes } from '../files/folders.ts';
 import { describeMachine, idsOf } from '../harness/builds.ts';
-import { controlsOf, withKnownWaivers } from '../harness/controls.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
 import { type Finding, findingsToReport, otherKeysOf, type VariationCounts } from '../judge/index.ts';
@@ -25,7 +24,6 @@ import {
 import { withKeyFirst } from '../run/result.ts';
 import { replicasOf } from '../scenario/compose/project.ts';
 import type { Translation } from '../scenario/compose/translate.ts';
-import type { AcceptedFaults } from '../scenario/index.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence } from '../simulator/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
 
@@ -71,11 +69,6 @@ export interface Failure {
   readonly schedule: Schedule;
   /** The recorded finding. */
   readonly violation: Finding;
-  /**
-   * The fault classes without which the finding disappears, as shown by control runs. `any` means that it occurs
-   * without any fault. Undefined if this was not tested.
-   */
-  readonly faults?: AcceptedFaults;
   /** The number of nodes of each role. A failure file may omit it. */
   readonly cluster?: NodeCounts;
   /** The keys of the run's other findings, if it has any. */
@@ -142,7 +135,7 @@ export function runToFailure(
   const prepared = scenarioForSchedule(given, schedule);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing };
   const ran = withExplanations(runWithDetails(options, { checkpoints: { every: 1 } }));
-  const result = withUnwaivedFirst(withKnownWaivers(ran.result, prepared.scenario, controlsOf(options, ran)));
+  const result = withUnwaivedFirst(ran.result);
   return { result, failure: failureOfRun(prepared, schedule, toolVersion, { ...ran, result }) };
 }
 
@@ -151,22 +144,6 @@ export function withUnwaivedFirst(result: RunResult, preferred?: FindingKey): Ru
   const unwaived = findingsToReport(result);
   const leading = unwaived.find(({ key }) => isSameKey(key, preferred)) ?? unwaived[0];
   return { ...result, findings: withKeyFirst(result.findings, leading?.key, leading) };
-}
-
-/** Records which fault classes the finding needs, unless the failure's own run shows that it needs no fault. */
-export function withFaults(failure: Failure, faults: AcceptedFaults | undefined): Failure {
-  if (faults === undefined || faults.length === 0 || failure.faults === 'any') return failure;
-  // Keep `checkpoints` as the last key in the failure file.
-  const { checkpoints, ...fields } = failure;
-  return { ...fields, faults, ...(checkpoints && { checkpoints }) };
-}
-
-/**
- * Whether a shrunk run had faults, but none of the fault classes that the original finding needs. The run then shows a
- * different bug with the same finding key, perhaps a known bug.
- */
-export function hasOtherCause({ faults }: Finding, needed: Failure['faults']): boolean {
-  return typeof needed === 'object' && faults.length > 0 && !faults.some((faultClass) => needed.includes(faultClass));
 }
 
 /** Runs the schedule and returns its failure, or undefined if the run has no violation. */
@@ -210,7 +187,6 @@ export function failureOfRun(
     ...(services && { services: serviceCountsOf(services) }),
     schedule,
     violation: { ...violation, waiver: null },
-    ...(violation.faults.length === 0 && { faults: 'any' }),
     ...(otherKeys.length > 0 && { otherKeys }),
     ...(injectedRules.length > 0 && { injectedRules }),
     cluster: details.nodeCounts,

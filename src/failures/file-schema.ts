@@ -2,7 +2,6 @@
 
 import { z } from 'zod';
 import { roles } from '../contract/index.ts';
-import { faultClasses } from '../scenario/index.ts';
 import { quoteValue } from '../values/wording.ts';
 import { failureFormat } from './failure.ts';
 import { findingKeySchema, findingSchema } from './finding-schema.ts';
@@ -93,10 +92,6 @@ export const failureSchema = z.strictObject({
     .describe('number of instances of each service of the compose file'),
   schedule: scheduleSchema.describe('the faults, operations and random decisions of the run'),
   violation: findingSchema,
-  faults: z
-    .union([z.literal('any'), z.array(z.enum(faultClasses)).min(1)])
-    .optional()
-    .describe('the fault classes without which the finding disappears; `any` if it occurs without faults'),
   otherKeys: otherKeysSchema.optional(),
   injectedRules: injectedRulesSchema.optional(),
   cluster: clusterSchema.optional(),

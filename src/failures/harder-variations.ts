@@ -75,7 +75,7 @@ export function* harderScenariosOf(
  * fault in the finding's test. If shrinking has kept some of that test's faults, only those are considered.
  */
 function decidingRulesOf(failure: Failure, neededFaults: readonly string[], { faults }: Scenario) {
-  if (failure.faults === 'any') return [];
+  if (failure.violation.faults.length === 0) return [];
   const { violation, injectedRules = [] } = failure;
   const labels = ruleIdsOf(faults).map(ruleName);
   const injected = faults

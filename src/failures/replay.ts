@@ -9,9 +9,7 @@ import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import { withExplanations, withTimeline } from '../explain/index.ts';
 import { stepOf } from '../explain/trace/event-list.ts';
 import { maskedEntries } from '../explain/trace/masked-trace.ts';
-import { controlsOf } from '../harness/controls.ts';
 import { type PreparedScenario, runOptionsOf, withLeadingKey } from '../harness/prepare.ts';
-import type { ControlRuns } from '../judge/control-runs.ts';
 import {
   awaitsVariations,
   countsOfVariations,
@@ -168,8 +166,7 @@ export function replay(
     }),
   );
   const { result, details } = ran;
-  const controls = controlsOf(options, ran);
-  const judged = asRecordedRun({ result, details, controls }, failure, prepared);
+  const judged = asRecordedRun(ran, failure, prepared);
   const { key } = failure.violation;
   const reordered = withUnwaivedFirst(judged, key);
   const shown = reordered.findings.length > 0 ? withStates(options, details) : details;
@@ -197,7 +194,7 @@ export function replay(
     hasRecordedFinding: hasFinding,
     isReproduced,
     isOtherFinding: !hasFinding,
-    isKnown: isKnown(prepared.scenario.known, key, result, controls),
+    isKnown: isKnown(prepared.scenario.known, key, result),
     variations: undefined,
     failure,
     recordedAgain:
@@ -231,9 +228,9 @@ function isOtherSetup({ otherMachine, changedBinaries, sets }: Changes): boolean
   return otherMachine !== undefined || changedBinaries.length + sets.length > 0;
 }
 
-function isKnown(known: readonly KnownFinding[], key: FindingKey, { findings }: RunResult, controls: ControlRuns) {
+function isKnown(known: readonly KnownFinding[], key: FindingKey, { findings }: RunResult) {
   const recorded = findings.find((finding) => isSameKey(finding.key, key));
-  if (recorded !== undefined) return knownWaiver(known, recorded, controls) !== null;
+  if (recorded !== undefined) return knownWaiver(known, recorded) !== null;
   return known.some(({ finding }) => isSameKey(finding, key));
 }
 

@@ -31,7 +31,7 @@ export const variationCount = 8;
  * from which it was derived.
  */
 export function asRecordedRun(
-  { result, details, controls }: Pick<ExecutedRun, 'result' | 'details' | 'controls'>,
+  { result, details }: Pick<ExecutedRun, 'result' | 'details'>,
   failure: Failure,
   { scenario }: PreparedScenario,
   varied?: Failure,
@@ -53,7 +53,6 @@ export function asRecordedRun(
     otherKeys,
     shownBefore: failure.expect === 'passed' ? [] : keysShownBefore(failure),
     known: scenario.known,
-    controls,
   });
   return { ...result, ...judgement };
 }
@@ -105,7 +104,7 @@ export function runVariation(
     base: { seed: variationSeed(failure, nth) },
     overrides: varied.schedule.overrides.filter(({ decision }) => isOfFault(decision)),
   };
-  const options = { ...extra, keepGoing: keepsGoing(varied, own), defersControls: true };
+  const options = { ...extra, keepGoing: keepsGoing(varied, own) };
   const ran = executePrepared(withLeadingKey(own, varied.violation), schedule, options);
   const result = asRecordedRun(ran, failure, own, varied);
   return { ...ran, result, schedule };
@@ -119,7 +118,7 @@ export function* harderRuns(
 ): Generator<VariationRun, void> {
   const [varied, own] = toVary(failure, prepared);
   const { schedule } = varied;
-  const options = { ...extra, keepGoing: keepsGoing(varied, own), defersControls: true };
+  const options = { ...extra, keepGoing: keepsGoing(varied, own) };
   const measure = (changed: PreparedScenario) => executePrepared(changed, schedule, { ...options, keepsTrace: true });
   // In these runs, also tolerate the findings that the unfixed code already had in its harder variations.
   const judged = {

@@ -48,11 +48,6 @@ export type FaultRule = FaultAction &
     readonly through?: number;
     /** The minimum number of times that this fault must be injected. With fewer injections, the run is inconclusive. */
     readonly atLeast: AtLeast | undefined;
-    /**
-     * Set in a control run (a rerun with fewer faults) to disable this rule. Test phases do not wait for a disabled
-     * rule.
-     */
-    readonly isSkipped?: boolean;
   };
 
 export const faultKinds: readonly FaultKind<FaultAction>[] = records;

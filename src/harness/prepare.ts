@@ -4,17 +4,16 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import { defined } from '../base/assert.ts';
 import type { Profile } from '../chaos/index.ts';
-import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
+import type { FindingKey } from '../contract/finding-key.ts';
 import type { ContractViolation, Protocol } from '../contract/index.ts';
 import { frequentTrafficLines } from '../explain/frequent-traffic.ts';
 import { withExplanations, withTimeline } from '../explain/index.ts';
 import { kindOf } from '../files/read.ts';
-import type { ControlRuns } from '../judge/control-runs.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
 import {
   type FinishedRun,
-  firstKeyOf,
   knownNamesOf,
+  observe,
   protocolSystem,
   type RunOptions,
   type RunResult,
@@ -23,7 +22,7 @@ import {
   type Trace,
   withStates,
 } from '../run/index.ts';
-import type { ExecutionOptions, RepetitionSupervisor } from '../run/options.ts';
+import type { RepetitionSupervisor } from '../run/options.ts';
 import type { FindingPlace } from '../run/result.ts';
 import type { ComposeReader } from '../scenario/compose/merge.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
@@ -43,7 +42,6 @@ import { rejectBrokenOpen, rejectBrokenSteps } from './broken-page.ts';
 import { type Build, buildsOf } from './builds.ts';
 import { registry } from './built-in-protocols.ts';
 import { readCompose } from './compose.ts';
-import { controlsOf, withKnownWaivers } from './controls.ts';
 import { credentialFinder, withMaskedErrors } from './credentials.ts';
 import { unlessAborted } from './deadline.ts';
 import { builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
@@ -372,15 +370,8 @@ export interface ExtraRunOptions
   extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onProgress' | 'onNotice' | 'onMilestone'> {
   /** Keeps the trace even for a system whose runs do not keep one by default. */
   readonly keepsTrace?: boolean | undefined;
-  /**
-   * Skips the extra runs that decide whether `known` accepts a finding. The caller can make them later, by passing the
-   * run's `controls` to `knownWaiver`.
-   */
-  readonly defersControls?: boolean | undefined;
-  /**
-   * Called before each extra run: a control run with fewer faults, or a repetition of a long run to record its trace.
-   */
-  readonly onControlRun?: (() => void) | undefined;
+  /** Called before the run is repeated to record its trace. */
+  readonly onExtraRun?: (() => void) | undefined;
 }
 
 export interface ExecutedRun extends FinishedRun {
@@ -388,8 +379,6 @@ export interface ExecutedRun extends FinishedRun {
   readonly prepared: PreparedScenario;
   /** The result without a timeline and without explanations. `withTimeline` and `withExplanations` add them. */
   readonly result: RunResult;
-  /** Repeats the run with fewer fault classes on demand, using the same `onProgress`. */
-  readonly controls: ControlRuns;
   /**
    * Adds the timeline of the first finding to `result`, which may be a copy of this run's result with its findings
    * reordered. May repeat the run to record its trace.
@@ -426,7 +415,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   // If the deadline passes while the run is repeated for its trace, keep the finding and give up only the timeline.
   const superviseRepetition: RepetitionSupervisor = (repeat) =>
     unlessAborted(() => {
-      extra.onControlRun?.();
+      extra.onExtraRun?.();
       return repeat(onProgress);
     });
   const startedMs = performance.now();
@@ -441,14 +430,12 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   if (result.verdict !== 'passed')
     rejectBrokenOpen(prepared.system, details, (script) => controlOptionsOf(prepared, script));
   const wallMs = performance.now() - startedMs;
-  const controls = controlsOf(options, finished, extra.onControlRun);
   let trace: Trace | undefined;
   return {
     ...finished,
     prepared,
-    controls,
     result: {
-      ...(extra.defersControls ? result : withKnownWaivers(result, prepared.scenario, controls)),
+      ...result,
       generatedScenario: prepared.isGenerated ? prepared.data : null,
       notes: notesOf(prepared, finished),
       warnings: [...result.warnings, ...(prepared.services?.warnings ?? [])],
@@ -458,17 +445,13 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     withTimeline(failed) {
       const focusEvent = failed.findings[0]?.event;
       if (focusEvent === undefined) return failed;
-      const repetition = { focusEvent, superviseRepetition };
-      trace ??= withStates(options, details, repetition).trace ?? traceOfRepetition(options, repetition, result);
+      const observers = { keepsTrace: true, focusEvent, superviseRepetition };
+      const record = () =>
+        withStates(options, details, observers).trace ?? observe(options, details.digest, observers).details?.trace;
+      trace ??= superviseRepetition(record) ?? details.trace;
       return trace === undefined ? failed : withTimeline(trace, failed);
     },
   };
-}
-
-/** Repeats the run to record its trace. Returns undefined if the repetition does not have the same first finding. */
-function traceOfRepetition(options: RunOptions, tracing: ExecutionOptions, original: RunResult): Trace | undefined {
-  const { result, details } = runWithDetails(options, { ...tracing, keepsTrace: true });
-  return isSameKey(firstKeyOf(result), firstKeyOf(original)) ? details.trace : undefined;
 }
 
 /** The result of a schedule, with explanations, and the timeline of its first finding. */

@@ -5,7 +5,7 @@
  */
 import type { Violation } from '../contract/index.ts';
 import { findFirstDifference } from '../explain/divergence.ts';
-import { runUnjudged } from '../run/index.ts';
+import { observe } from '../run/index.ts';
 import type { SelfCheck } from '../run/non-determinism.ts';
 import type { RunOptions } from '../run/options.ts';
 import type { RunResult } from '../run/result.ts';
@@ -18,10 +18,10 @@ export function checkDeterminism(
   { seed, digest, findings, limit, endedEarly }: CheckedResult,
 ): SelfCheck | undefined {
   if (findings.some(exceedsLimit) || (limit !== null && endedEarly)) return undefined;
-  const repeated = digestOf(options, true);
-  if (repeated === undefined) return undefined;
-  if (repeated === digest) return { seed, divergence: undefined };
-  const isShared = digestOf(options, false) === digest;
+  const { outcome } = observe(options, digest, { isolateProcesses: true });
+  if (outcome === 'cut-off') return undefined;
+  if (outcome === 'same') return { seed, divergence: undefined };
+  const isShared = observe(options, digest, { isolateProcesses: false }).outcome === 'same';
   return {
     seed,
     divergence: {
@@ -30,14 +30,6 @@ export function checkDeterminism(
       likelyCause: options.system.explainDivergence?.(),
     },
   };
-}
-
-/**
- * Runs again and returns the run's hash, or undefined if a wall-time or memory limit ended it, as on a busy machine.
- */
-function digestOf(options: RunOptions, isolateProcesses: boolean): string | undefined {
-  const { end, digest } = runUnjudged(options, { isolateProcesses });
-  return end === 'resources' || end === 'event-timeout' ? undefined : digest;
 }
 
 function exceedsLimit({ property, check }: Violation): boolean {

@@ -4,7 +4,6 @@
  */
 import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { KnownFinding } from '../scenario/index.ts';
-import type { ControlRuns } from './control-runs.ts';
 import { allRunsPpm, questionOfUnmet, type UnmetExpectation, unmet } from './expectations.ts';
 import { knownWaiver } from './known.ts';
 import { doubtsOf, isHalted, judgeRun, type RunFacts } from './run.ts';
@@ -42,8 +41,6 @@ export interface Recording {
    */
   readonly shownBefore: readonly FindingKey[];
   readonly known: readonly KnownFinding[];
-  /** Reruns the scenario with fewer faults. If absent, only `known` entries with `faults: any` can waive a finding. */
-  readonly controls?: ControlRuns;
 }
 
 /** The verdict is `passed` if the run shows that the recorded finding is gone, and has no new finding. */
@@ -56,13 +53,13 @@ export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement
 }
 
 /** The recorded finding is never waived, even if the scenario lists it under `known`. */
-function waiverOf(finding: Finding, { key, known, controls, shownBefore }: Recording): Waiver | null {
+function waiverOf(finding: Finding, { key, known, shownBefore }: Recording): Waiver | null {
   if (isSameKey(finding.key, key)) return null;
   const isOtherBug = !isSameKey(atAnyMember(finding.key), atAnyMember(key));
   const wasShown = isOtherBug
     ? includesKey(shownBefore.map(atAnyMember), atAnyMember(finding.key))
     : includesKey(shownBefore, finding.key);
-  return knownWaiver(known, finding, controls) ?? (wasShown ? { by: 'recorded' } : null);
+  return knownWaiver(known, finding) ?? (wasShown ? { by: 'recorded' } : null);
 }
 
 /**

@@ -27,8 +27,8 @@ export interface Finding extends Violation {
   /** The name of the test that the finding is attributed to. Null outside of tests. */
   readonly test: string | null;
   /**
-   * The fault classes that could have caused the finding: all that were injected before it was detected for its last
-   * affected message. Empty if it was detected before any fault.
+   * The fault classes that were injected before the finding was first detected. If only the final crash of all servers
+   * reveals the finding, this is `crashes`, or else the classes of earlier power losses and disk errors.
    */
   readonly faults: readonly FaultClass[];
   /** For the kind `not-delivered`: the name of the client that lacks the message. */

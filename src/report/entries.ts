@@ -14,7 +14,7 @@ import {
 } from '../search/entries.ts';
 import type { ExplorationResults, Suite } from '../search/results.ts';
 import { resultInWords, sidesText } from './base.ts';
-import { commandLine, pathInFolder, repeatCall } from './command.ts';
+import { commandLine, pathInFolder } from './command.ts';
 import { relationText } from './finding.ts';
 import { type Colors, pluralize } from './format.ts';
 import { failureTitle, neededLines } from './violation.ts';
@@ -147,9 +147,6 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
   const remarks = [
     occurrenceText(found),
     ...namesakes.map(({ number }) => `${knownLabel(number)} accepts it only under other faults`),
-    ...(found.needsOthers
-      ? ['the finding does not occur when its test runs alone; to reproduce it, replay the failure file']
-      : []),
   ];
   const isPartlyShrunk = counterexample?.isMinimal === false;
   const fileLine = isPartlyShrunk ? `to shrink further: ${commandLine({ command: 'shrink', file })}` : file;
@@ -159,7 +156,6 @@ function detailLines(found: FoundFailure, known: readonly KnownEntry[], options:
     ...linkLines(found),
     remarks.join('; '),
     ...(counterexample === undefined ? [] : neededLines(failureTitle(found.report), counterexample)),
-    ...onlyAloneLines(found),
     ...(unwritten.has(name) ? [] : [fileLine]),
     ...furtherFileLines(found, options),
     ...screensLines(found, options).map((line) => `screens: ${line}`),
@@ -181,30 +177,18 @@ function sentenceLines(found: FoundFailure): string[] {
 function furtherFileLines({ furtherFiles, variants }: FoundFailure, { out, unwritten }: EntryOptions): string[] {
   return furtherFiles
     .filter(({ name }) => !unwritten.has(name) && !variants.some(({ file }) => file.name === name))
-    .map(({ name, causeKey, needs = [] }) => {
-      const faults = needs === 'any' ? 'without a fault' : `under ${needs.join(' with ')}`;
-      return `${causeKey ? 'a likely consequence' : faults}: ${pathInFolder(out, name)}`;
+    .map(({ name, causeKey, faults }) => {
+      const circumstances = faults.length === 0 ? 'without a fault' : `under ${faults.join('+')}`;
+      return `${causeKey ? 'a likely consequence, ' : ''}${circumstances}: ${pathInFolder(out, name)}`;
     });
-}
-
-function onlyAloneLines({ onlyAlone, suite, planned, seed }: FoundFailure): string[] {
-  if (onlyAlone.length === 0) return [];
-  const call = repeatCall(suite.file, { seed, planned: planned.slice(0, 1) }, { set: suite.sets });
-  return [
-    ...onlyAlone.map(
-      (key) => `when run alone, the test also finds: ${escapeLineBreaks(describeKeyUnder(suite.to, key))}`,
-    ),
-    `to get that failure file: ${commandLine(call)}`,
-  ];
 }
 
 /** Says where a finding occurred, such as `in 12 tests and 3 random runs, under crashes, power-loss`. */
 export function occurrenceText(found: FoundFailure): string {
   const { faults, number, letter } = found;
-  if (letter !== '') return `a variant of ${entryLabel({ number })}, ${extentText(found, found.suite)}`;
-  if (faults === null) return extentText(found, found.suite);
   const cause = faults === 'any' ? 'and needs no fault' : `under ${faults.join(', ')}`;
-  return `${extentText(found, found.suite)}, ${cause}`;
+  const variant = letter === '' ? '' : `a variant of ${entryLabel({ number })}, `;
+  return `${variant}${extentText(found, found.suite)}, ${cause}`;
 }
 
 function extentText({ tests, seeds }: Extent, { hasChaos }: Suite): string {

@@ -9,9 +9,8 @@ import { describeKeyUnder } from '../checker/index.ts';
 import { incomplete } from '../judge/index.ts';
 import { nameOfRun, type RunIdentity, type RunResult } from '../run/index.ts';
 import { type FoundFailure, shownFinding } from '../search/entries.ts';
-import type { NumberedFailure } from '../search/failure-announcer.ts';
 import { inBlocks } from '../search/first-failures.ts';
-import type { RunWithoutResult, Suite } from '../search/results.ts';
+import type { RecordedFailure, RunWithoutResult, Suite } from '../search/results.ts';
 import { type ExplorationSummary, questionOfUnfinished } from '../search/summary.ts';
 import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOptionsOf } from './command.ts';
 import { type EntryOptions, entryLabel, entryLines, existingLines } from './entries.ts';
@@ -91,8 +90,11 @@ export function allowedExitsSection(
   return section('allowed', lines, colors.warn);
 }
 
-interface SavedFailure extends NumberedFailure {
-  readonly letter?: string;
+interface SavedFailure {
+  readonly recorded: RecordedFailure;
+  readonly suite: Suite;
+  /** Such as `#2`. A failure has no number until the search has ended, because earlier jobs may still be running. */
+  readonly label?: string;
   /** The name of the failure file. */
   readonly name: string;
 }
@@ -108,12 +110,12 @@ export function foundText(block: readonly SavedFailure[], { colors, out, unwritt
   const others = block
     .slice(1)
     .flatMap((other) => [
-      `${titleOf(other)} (${entryLabel(other)})`,
+      other.label === undefined ? titleOf(other) : `${titleOf(other)} (${other.label})`,
       ...findingHeadline(itemAt(other.recorded.report.findings, 0), colors),
       commandLine(repeatOf(other)),
     ]);
   return [
-    `${colors.bad(entryLabel(first))} ${colors.strong(titleOf(first))}`,
+    `${colors.bad(first.label ?? 'Found:')} ${colors.strong(titleOf(first))}`,
     ...findingLines(first.recorded.report, colors, { source, repeat: repeatOf(first) }),
     ...section('related', others, colors.strong),
     '',
@@ -122,7 +124,7 @@ export function foundText(block: readonly SavedFailure[], { colors, out, unwritt
 
 /** Formats the details of all failures at once, for a report whose findings were not printed during the search. */
 export function foundTexts({ failures }: Pick<ExplorationSummary, 'failures'>, options: EntryOptions): string[] {
-  const saved = failures.map(({ suite, number, letter, file }) => ({ suite, number, letter, ...file }));
+  const saved = failures.map((found) => ({ ...found.file, suite: found.suite, label: entryLabel(found) }));
   return inBlocks(saved, ({ recorded }) => recorded).map((block) => foundText(block, options));
 }
 

@@ -9,7 +9,6 @@ import { changeKinds, findingKinds, guaranteeValues } from '../contract/index.ts
 import { modelValues } from '../contract/model.ts';
 import { comparisonSchema, findingKeySchema, findingSchema, sentenceFields } from '../failures/finding-schema.ts';
 import { questionKinds } from '../judge/index.ts';
-import { faultClasses } from '../scenario/index.ts';
 import { stages } from '../search/plan-table.ts';
 
 const countSchema = z.int().nonnegative();
@@ -30,7 +29,6 @@ const questionsSchema = z
     }),
   )
   .readonly();
-const faultClassesSchema = z.array(z.enum(faultClasses)).readonly();
 const backlogSampleSchema = z.strictObject({
   atUs: countSchema,
   waiting: countSchema.describe('the events that wait for the program'),
@@ -57,7 +55,7 @@ const plannedSchema = z
   .readonly()
   .describe('the tests of the test plan that this run executes; empty if the run is not part of the plan');
 
-const acceptedFaultsSchema = z.union([z.literal('any'), faultClassesSchema]);
+const acceptedFaultsSchema = z.union([z.literal('any'), z.array(z.string()).readonly()]);
 const extentFields = {
   tests: z.array(z.string()).readonly().describe('the planned tests in which the finding occurred'),
   seeds: z
@@ -82,19 +80,14 @@ const failureSchema = z.strictObject({
     'the number of the failure in the report, from 1 in each scenario; 0 for a program exit that the scenario allows',
   ),
   key: findingKeySchema,
-  faults: acceptedFaultsSchema
-    .nullable()
-    .describe('the fault classes that the failure needs; `any` if it needs no fault; null if that was not tested'),
+  faults: acceptedFaultsSchema.describe(
+    'the minimal sets of fault classes that preceded the finding, such as `network+crashes`; `any` if it needs no fault',
+  ),
   ...sentenceFields,
   seed: z.string().describe('the seed of the failure file'),
   planned: plannedSchema,
   ...extentFields,
   comparison: comparisonSchema.optional(),
-  needsOthers: z.boolean().describe('true if the failure does not occur when its test runs alone'),
-  onlyAlone: z
-    .array(findingKeySchema)
-    .readonly()
-    .describe('the keys of findings that occurred only when the test ran alone'),
   file: z.string().nullable().describe('the path of the failure file; null if the file was not written'),
   furtherFiles: z
     .array(z.string())

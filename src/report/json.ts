@@ -173,22 +173,7 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
 }
 
 function failureJson(
-  {
-    suite,
-    number,
-    key,
-    faults,
-    comparison,
-    variants,
-    seed,
-    planned,
-    tests,
-    seeds,
-    needsOthers,
-    onlyAlone,
-    file,
-    furtherFiles,
-  }: FoundFailure,
+  { suite, number, key, faults, comparison, variants, seed, planned, tests, seeds, file, furtherFiles }: FoundFailure,
   { out, unwritten }: ReportContext,
 ): NonNullable<Report['failures']>[number] {
   const pathOf = ({ name }: { readonly name: string }) => (unwritten?.has(name) ? null : pathInFolder(out, name));
@@ -208,8 +193,6 @@ function failureJson(
     planned,
     tests,
     seeds,
-    needsOthers,
-    onlyAlone,
     file: pathOf(file),
     furtherFiles: furtherFiles.flatMap((each) => pathOf(each) ?? []),
     ...(variants.length > 0 && { variants: variants.map(variantJson) }),

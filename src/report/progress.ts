@@ -1,5 +1,7 @@
 /** Progress lines for the terminal, for an exploration and for a single run. */
 
+import { idOfKey } from '../contract/finding-key.ts';
+import { unwaivedKeys } from '../judge/index.ts';
 import { nameOfRun, type Progress, type RunResult } from '../run/index.ts';
 import type { PlanResults } from '../search/results.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
@@ -13,7 +15,7 @@ const longRunFactor = 3;
 const barWidth = 20;
 
 /**
- * The progress line of a search. It shows the tests or runs completed, the speed, the time left, the failures, and the
+ * The progress line of a search. It shows the tests or runs completed, the speed, the time left, the findings, and the
  * latest or a long-running run.
  */
 export class ExplorationProgress {
@@ -28,7 +30,8 @@ export class ExplorationProgress {
   #shrunk: string | undefined;
   #shrinkRuns = 0;
   #isVarying = false;
-  #failedRuns = 0;
+  /** The distinct findings so far, by scenario and key. */
+  readonly #findings = new Set<string>();
   /** The runs in progress by name, oldest first, with their start times. */
   readonly #startsMs = new Map<string, number>();
   readonly #ended = { runs: 0, totalMs: 0 };
@@ -62,9 +65,11 @@ export class ExplorationProgress {
   }
 
   addResult(result: RunResult): void {
-    const { scenario, verdict } = result;
+    const { scenario } = result;
     this.#runs++;
-    if (verdict === 'failed') this.#failedRuns++;
+    // Of a mutant's run, only the first finding is reported.
+    const keys = unwaivedKeys(result).slice(0, result.mutant === null ? undefined : 1);
+    for (const key of keys) this.#findings.add(`${scenario} ${idOfKey(key)}`);
     this.#last = `${scenario} ${nameOfRun(result)}`;
   }
 
@@ -83,7 +88,7 @@ export class ExplorationProgress {
   }
 
   text(): string {
-    const found = this.#failedRuns === 0 ? [] : [pluralize(this.#failedRuns, 'failed run')];
+    const found = this.#findings.size === 0 ? [] : [pluralize(this.#findings.size, 'finding')];
     const elapsedMs = this.#nowMs() - this.#startMs;
     if (this.#shrunk !== undefined) {
       const left = this.#forMs === undefined ? [] : this.#left(elapsedMs);

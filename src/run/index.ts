@@ -11,8 +11,8 @@ export {
   traceOf,
 } from './details.ts';
 export type { SelfCheck } from './non-determinism.ts';
+export { observe, withStates } from './observe.ts';
 export type { LiveRun, Progress, RunOptions } from './options.ts';
-export { withStates } from './process-states.ts';
 export {
   type Backlog,
   type Bounds,

@@ -81,11 +81,6 @@ export interface ExecutionOptions {
    * By default, the rerun reports its progress to the original run's `onProgress`.
    */
   readonly superviseRepetition?: RepetitionSupervisor | undefined;
-  /**
-   * Whether this execution is only a rerun to compare with an earlier one. It then keeps no trace by default, because
-   * nobody would read that trace, and the original trace is still in memory.
-   */
-  readonly isControlRun?: boolean;
   /** Selects the events at which an intermediate digest of the run is saved. */
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Records the decisions that differ from their defaults, and the events that faults waited for. */

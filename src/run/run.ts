@@ -16,11 +16,11 @@ import { boundsOf } from './facts/bounds.ts';
 import { finalReadsOf } from './facts/final-reads.ts';
 import { allowedExitsOf, findingsOf } from './facts/findings.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
+import { withRepeatableTrace } from './observe.ts';
 import type { ExecutionOptions, RunOptions } from './options.ts';
 import { type Histogram, type Percentiles, type RunResult, withKeyFirst } from './result.ts';
 import { maskedResult, maskingErrors } from './secrets.ts';
 import { SetupError } from './setup/layout.ts';
-import { covers, type Trace } from './trace.ts';
 
 /**
  * Executes one run, from scenario and schedule to its verdict. Synchronous, and a pure function of code, scenario and
@@ -55,35 +55,6 @@ export function runWithDetails(
   if (executionOptions.rejectsMisuse) maskingErrors(secrets, () => rejectMisuse(result, execution));
   const details = withRepeatableTrace(detailsOf(execution, executionOptions), options, executionOptions);
   return { result: maskedResult(secrets, result), details, allowedExits: masked(secrets, allowedExits) };
-}
-
-/**
- * Lets an incomplete trace rerun the scenario to record the events around a given event. Only the latest rerun's trace
- * stays in memory.
- */
-function withRepeatableTrace(
-  details: RunDetails,
-  options: RunOptions,
-  { translateAt, superviseRepetition = (repeat) => repeat(options.onProgress) }: ExecutionOptions,
-): RunDetails {
-  const { trace, events, digest, decisions } = details;
-  if (trace === undefined || (trace.firstEvent === 0 && events <= trace.lastEvent)) return details;
-  // `translateAt` is stateful and cannot be reused, so replay the recorded decisions, which already include its effect.
-  const { schedule } = (translateAt && decisions) ?? options;
-  const silent = { ...options, schedule, onNotice: undefined, onMilestone: undefined };
-  let latest: Trace | undefined;
-  let hasFailed = false;
-  const repeatAround = (focusEvent: number) => {
-    if (hasFailed || (latest !== undefined && covers(latest, focusEvent))) return latest;
-    latest = undefined;
-    latest = superviseRepetition((onProgress) => {
-      const repeated = runUnjudged({ ...silent, onProgress }, { keepsTrace: true, focusEvent });
-      return repeated.digest === digest ? repeated.trace : undefined;
-    });
-    hasFailed = latest === undefined;
-    return latest;
-  };
-  return { ...details, trace: { ...trace, repeatAround } };
 }
 
 /** Executes a run without computing findings or a verdict. This saves the checker's pass over the history. */

@@ -3,18 +3,44 @@
 import type { z } from 'zod';
 import { type FindingKey, viewpoints } from '../contract/finding-key.ts';
 import { type FaultClass, faultClasses } from '../faults/index.ts';
-import { count, flag, keyword, list, mapping, oneOf, text, textMatching } from '../values/fields.ts';
+import {
+  count,
+  flag,
+  keyword,
+  keywordIssue,
+  list,
+  mapping,
+  oneOf,
+  scalar,
+  text,
+  textMatching,
+} from '../values/fields.ts';
+
+/** The fault classes that preceded a finding, from mildest to harshest. */
+export type FaultSet = readonly FaultClass[];
 
 /**
- * The fault classes under which a known finding is accepted. `any` accepts it under every fault, and also without
- * faults.
+ * The sets of fault classes under which a known finding is accepted, such as `['crashes', 'network+power-loss']`. `any`
+ * accepts it under every fault, and also without faults.
  */
-export type AcceptedFaults = 'any' | readonly FaultClass[];
+export type AcceptedFaults = 'any' | readonly string[];
 
 const anyFaults: z.ZodType<AcceptedFaults> = keyword(['any'] as const, ', or a list of fault classes');
 
-const someClasses: z.ZodType<AcceptedFaults> = list('fault classes', keyword(faultClasses)).refine(
-  (classes) => classes.length > 0,
+const classPattern = `(${faultClasses.join('|')})`;
+
+const faultSet = scalar<string>(
+  (value) => {
+    const names = typeof value === 'string' ? value.split('+') : [value];
+    const unknown = names.filter((name) => !faultClasses.some((each) => each === name));
+    if (unknown.length === 0) return { value: String(value) };
+    return keywordIssue(unknown[0], faultClasses, ', or several joined by +');
+  },
+  { type: 'string', pattern: `^${classPattern}(\\+${classPattern})*$` },
+);
+
+const someClasses: z.ZodType<AcceptedFaults> = list('fault classes', faultSet).refine(
+  (sets) => sets.length > 0,
   'expected at least one fault class, or any',
 );
 
@@ -40,7 +66,7 @@ const entrySchema = mapping({
     'The fields that identify the finding, as `tutti accept` writes them. All fields must match.',
   ),
   faults: oneOf([anyFaults, someClasses], (value) => (Array.isArray(value) ? someClasses : anyFaults)).describe(
-    'The fault classes under which the finding is accepted, or any.',
+    'The fault classes under which the finding is accepted, or any. network+crashes requires both classes.',
   ),
   reason: text()
     .refine((reason) => reason.trim() !== '', 'expected a reason why this finding is acceptable, found nothing')
@@ -51,7 +77,28 @@ export type KnownFinding = Readonly<z.output<typeof entrySchema>>;
 
 export const knownSchema = list('known findings', entrySchema);
 
-/** Returns the union of two lists of fault classes, in order of first occurrence. */
-export function joinFaults(one: AcceptedFaults, other: AcceptedFaults): AcceptedFaults {
-  return one === 'any' || other === 'any' ? 'any' : [...new Set([...one, ...other])];
+/**
+ * Whether all classes of `set` are among `faults`. A POSIX power loss counts as a power loss too, because it may lose
+ * everything that ext4 loses.
+ */
+export function isAmong(set: FaultSet, faults: FaultSet): boolean {
+  const isInjected = (name: FaultClass) =>
+    faults.includes(name) || (name === 'power-loss' && faults.includes('posix-power-loss'));
+  return set.every(isInjected);
+}
+
+export function faultSetsOf(accepted: AcceptedFaults): readonly FaultSet[] {
+  if (accepted === 'any') return [[]];
+  return accepted.map((set) => faultClasses.filter((name) => set.split('+').includes(name)));
+}
+
+export function accepts(accepted: AcceptedFaults, faults: FaultSet): boolean {
+  return faultSetsOf(accepted).some((set) => isAmong(set, faults));
+}
+
+/** The shortest value for the key `faults` that accepts a finding under each of these sets. */
+export function acceptedFaultsOf(sets: readonly FaultSet[]): AcceptedFaults {
+  if (sets.some(({ length }) => length === 0)) return 'any';
+  const minimal = sets.filter((set) => sets.every((other) => !isAmong(other, set) || isAmong(set, other)));
+  return [...new Set(minimal.map((set) => set.join('+')))];
 }

@@ -45,6 +45,4 @@ export interface Scenario
   readonly atLeast: Sections['at-least'];
   /** Set if the scenario was randomly generated from a seed, as the `chaos` key requests. */
   readonly isDrawn?: true;
-  /** The names of the tests that a control run (a rerun with fewer faults) skips. */
-  readonly skippedTests?: readonly string[];
 }

@@ -4,7 +4,7 @@
  */
 
 import { groupBy, itemAt } from '../base/lists.ts';
-import { distinctKeys, type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
+import { distinctKeys, type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import {
   differenceOf,
   inGroups,
@@ -37,21 +37,14 @@ export interface FoundFailure extends Extent {
   /** `b` or `c` for a variant, which shares the number of its main entry. Empty for a main entry. */
   readonly letter: string;
   readonly key: FindingKey;
-  /** The fault classes that the findings need. `any` if one of them occurs without faults. Null if not tested. */
-  readonly faults: AcceptedFaults | null;
+  /** The minimal sets of fault classes that preceded the findings. `any` if one of them occurs without faults. */
+  readonly faults: AcceptedFaults;
   /** With `--base`: the worst comparison result among the entry's findings. */
   readonly comparison?: BaseComparison | undefined;
   /** The report with the timeline. After shrinking, it describes the shrunk run. */
   readonly report: FailureReport;
   readonly seed: string;
   readonly planned: RecordedFailure['planned'];
-  /** Whether the finding disappears when its test runs without the other tests of its group. */
-  readonly needsOthers: boolean;
-  /**
-   * The keys of findings that occurred only when the test ran alone. They get no report entries, because that extra run
-   * is not part of the results.
-   */
-  readonly onlyAlone: readonly FindingKey[];
   readonly file: { readonly name: string; readonly recorded: RecordedFailure };
   /** Extra failure files for other fault classes, for variants, and for likely consequences. They are not shrunk. */
   readonly furtherFiles: readonly (FilePurpose & { readonly name: string })[];
@@ -90,19 +83,6 @@ export function extentOf({ runs, plans }: Searched, suite: number, isOfEntry: (f
   return {
     tests: isAtFinalCrash ? [...names, finalCrashName] : names,
     seeds: others.filter(({ result }) => hasOccurred(result)).map(({ result }) => labelOfRun(result)),
-  };
-}
-
-export function factsOfRunAlone(
-  { suite, failure, keysAlone }: RecordedFailure,
-  { recorded }: Pick<ExplorationResults, 'recorded'>,
-): Pick<FoundFailure, 'needsOthers' | 'onlyAlone'> {
-  // A mutant has exactly one seeded bug, so any further findings are consequences and need no mention.
-  if (keysAlone === undefined || failure.mutant !== undefined) return { needsOthers: false, onlyAlone: [] };
-  const listed = recorded.flatMap((each) => (each.suite === suite ? each.failure.violation.key : []));
-  return {
-    needsOthers: !includesKey(keysAlone, failure.violation.key),
-    onlyAlone: keysAlone.filter((key) => !includesKey(listed, key)),
   };
 }
 

@@ -68,7 +68,6 @@ export const defaultOptions = {
   shard: undefined,
   selfCheckPpm: 20_000,
   stopOnFirst: false,
-  testsFaults: true,
   buildsTimelines: false,
   shrinkRuns: 2_000,
   workers: 0,
@@ -79,7 +78,8 @@ export const defaultOptions = {
 /** Even a very short time limit allows each scenario one run of this length. */
 const firstRunMs = 5_000;
 
-/** Shrinking gets as much wall time as the search took, but at least this much. `--for` may leave it less. */
+/** Shrinking gets this share of the wall time of the search, and at least `minShrinkMs`. `--for` may leave it less. */
+const shrinkShare = 1 / 4;
 const minShrinkMs = 10_000;
 
 /**
@@ -111,7 +111,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     const regressions = plan.regressions.flatMap((_, suite) => regressionJobs(suite, untimed));
     if (isFirstShard) await loop.run(regressions.values());
     await loop.run(jobsOf(searches, loop, options));
-    const budgetMs = Math.max(minShrinkMs, nowMs() - startedMs);
+    const budgetMs = Math.max(minShrinkMs, shrinkShare * (nowMs() - startedMs));
     if (options.shrinkRuns > 0) {
       const deadline = options.deadline.within(options.deadline.leftMs - drawingMs(loop, options));
       await shrinkFailures(loop, pool, {
@@ -125,7 +125,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     await pool.close();
   }
   const { runs, runsWithoutResult, runsCutOff, setupErrors } = loop.log;
-  const { bug } = loop.dispatcher;
+  const { bug } = loop;
   const missing = missingJobs(searches, options, loop);
   const ended = loop.isInterrupted ? 'interrupted' : loop.order.isStoppedByFailure ? 'first-failure' : 'done';
   const hasError = bug !== undefined || setupErrors.size > 0;

@@ -5,15 +5,14 @@
 
 import { itemAt } from '../base/lists.ts';
 import { failuresToKeep } from './fault-files.ts';
-import { firstFailures, isFinding, numberOf } from './first-failures.ts';
-import type { Job } from './job.ts';
+import { firstFailures, isFinding } from './first-failures.ts';
 import type { JobOrder } from './job-order.ts';
 import type { FilePurpose, JobId, RecordedFailure, Suite } from './results.ts';
 import type { RanReply, RunRequest } from './workers/seed-tasks.ts';
 
 export interface FailureListener {
   /**
-   * Called for the first failure of each finding key, and again whenever shrinking or another rerun updates it. Not
+   * Called for the first failure of each finding key, and again whenever shrinking or an earlier job updates it. Not
    * called for the further failure files of that key.
    */
   onFailure?(recorded: RecordedFailure, suite: Suite): void;
@@ -24,8 +23,6 @@ export class FailureLog {
   readonly #order: JobOrder;
   readonly #listener: FailureListener;
   #recorded: readonly RecordedFailure[] = [];
-  /** The job of each failure that is not shown yet. */
-  readonly #jobsOfFailures = new WeakMap<RecordedFailure, Job>();
 
   constructor(suites: readonly Suite[], order: JobOrder, listener: FailureListener) {
     this.#suites = suites;
@@ -47,19 +44,10 @@ export class FailureLog {
     return earlier.map(({ purpose }) => purpose);
   }
 
-  jobOf(found: RecordedFailure): Job | undefined {
-    return this.#jobsOfFailures.get(found);
-  }
-
-  numberOf(found: RecordedFailure): number {
-    return numberOf(found, this.#recorded);
-  }
-
   /** Ignores the failure if the file of an earlier job already covers the same finding, fault classes and variant. */
-  add(job: Job, found: RecordedFailure): void {
+  add(found: RecordedFailure): void {
     this.#recorded = failuresToKeep([...this.#recorded, found]);
     if (!firstFailures(this.#recorded).includes(found)) return;
-    this.#jobsOfFailures.set(found, job);
     this.#listener.onFailure?.(found, itemAt(this.#suites, found.suite));
   }
 
@@ -67,8 +55,8 @@ export class FailureLog {
   replace(smaller: RecordedFailure): void {
     this.#recorded = this.#recorded.map((known) => {
       if (known.purpose !== smaller.purpose) return known;
-      const { failure, report, planned } = known.original ?? known;
-      return { ...smaller, original: { failure, report, planned } };
+      const { failure, report } = known.original ?? known;
+      return { ...smaller, original: { failure, report } };
     });
     this.#listener.onFailure?.(smaller, itemAt(this.#suites, smaller.suite));
   }

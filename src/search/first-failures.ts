@@ -41,7 +41,7 @@ function asFound(found: RecordedFailure) {
 }
 
 function originOf(found: RecordedFailure): string {
-  return JSON.stringify([found.suite, found.jobIndex, found.seed, asFound(found).planned, isFinding(found)]);
+  return JSON.stringify([found.suite, found.jobIndex, found.seed, found.planned, isFinding(found)]);
 }
 
 export function keyOfFailure({ suite, failure }: RecordedFailure): string {

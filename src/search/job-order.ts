@@ -11,8 +11,6 @@ export class JobOrder {
   readonly #stopOnFirst: boolean;
   /** The position of the first failed job, if `stopOnFirst` is set. */
   #firstFailure = Number.POSITIVE_INFINITY;
-  /** The position of the job whose failure was printed last. */
-  #lastShown = -1;
 
   constructor(suiteCount: number, stopOnFirst: boolean) {
     this.#suiteCount = suiteCount;
@@ -33,16 +31,10 @@ export class JobOrder {
     return this.placeOf(job) >= this.#firstFailure;
   }
 
-  markShown(failure: JobId): void {
-    this.#lastShown = this.placeOf(failure);
-  }
-
-  /**
-   * With `stopOnFirst`, discards all jobs after this failed run. Failures that were already printed are always kept.
-   */
+  /** With `stopOnFirst`, discards all jobs after this failed run. */
   stopAt(run: JobId): void {
     if (!this.#stopOnFirst) return;
-    this.#firstFailure = Math.max(this.#lastShown, Math.min(this.#firstFailure, this.placeOf(run)));
+    this.#firstFailure = Math.min(this.#firstFailure, this.placeOf(run));
   }
 
   /** Drops the items of jobs after the first failure, if the search stopped at that failure. */

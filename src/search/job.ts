@@ -29,8 +29,6 @@ export interface Job extends JobId {
   /** Set for the first job of a test plan, which measures the system profile. */
   readonly measuresProfile?: boolean;
   run(runner: JobRunner): Promise<unknown>;
-  /** Returns the request for a run with only this one of the job's tests. */
-  requestAlone?(test: string): RunRequest | undefined;
 }
 
 export function isSameJob(one: JobId, other: JobId): boolean {

@@ -107,7 +107,7 @@ export class Jobs {
         const context = this.#contextOf(runner, { ...id, seed });
         await decideGroup(job.names, await context.attempt(job.names), context);
       };
-      return { ...id, run, requestAlone: (name) => this.#requestOf([name], { ...id, seed }) };
+      return { ...id, run };
     }
     const seed = String(firstSeed + job.randomRun);
     // A worker generates the random runs of a protocol, because generating each one requires a profiling run.
@@ -139,10 +139,7 @@ export class Jobs {
         await decideGroup(group, isOfGroup ? attempt : await context.attempt(group), context);
       }
     };
-    // The first run may have included a test that the measured profile later removed from the plan.
-    const requestAlone = (name: string) =>
-      this.#plan?.profilingGroups.flat().includes(name) ? this.#requestOf([name], request) : undefined;
-    return { ...id, measuresProfile: true, run, requestAlone };
+    return { ...id, measuresProfile: true, run };
   }
 
   /** Makes the runs that measure the system profile, one per group of tests. Returns fewer if the search ends early. */

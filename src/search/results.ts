@@ -9,7 +9,7 @@ import type { PreparedScenario } from '../harness/prepare.ts';
 import type { Judgement, PathDifference } from '../judge/index.ts';
 import type { RunIdentity, RunResult, RunUsage, SelfCheck, Stuck } from '../run/index.ts';
 import type { Expectation, KnownFinding, ScenarioError } from '../scenario/index.ts';
-import type { AcceptedFaults } from '../scenario/known.ts';
+import type { FaultSet } from '../scenario/known.ts';
 import type { RunCost } from '../simulator/index.ts';
 import type { TestedCode } from './tested-code.ts';
 
@@ -136,8 +136,7 @@ export interface PlanResults {
  */
 export interface FilePurpose {
   readonly key: FindingKey;
-  /** The fault classes that the finding needs. Undefined if they were not tested. */
-  readonly needs?: AcceptedFaults;
+  readonly faults: FaultSet;
   /**
    * Set if the finding is likely a consequence of another: the key of that cause, whose report entry lists this file.
    */
@@ -150,15 +149,13 @@ export interface FilePurpose {
 export interface RecordedFailure extends ExplainedFailure, JobId {
   readonly purpose: FilePurpose;
   readonly seed: string;
-  /** The planned tests that the failure's run contained. The failed test comes first. */
+  /** The planned tests of the run that found the failure. The failed test comes first. */
   readonly planned: readonly string[];
-  /** Set if the failed test was rerun alone: the keys of the unwaived findings of that run. */
-  readonly keysAlone?: readonly FindingKey[];
   /**
    * The failure before shrinking replaced it. When CI shards are merged, this failure may become a sub-entry (variant)
    * of another shard's failure, and sub-entries are reported unshrunk.
    */
-  readonly original?: Pick<RecordedFailure, 'failure' | 'report' | 'planned'>;
+  readonly original?: ExplainedFailure;
 }
 
 /** Wall-clock timing. Unlike the other results, it differs each time the search is run. */

@@ -1,28 +1,46 @@
 /**
- * The loop over the runs of an exploration. It hands jobs to workers, passes on their failures, repeats some runs to
- * check that they are deterministic, and stops at an interrupt or a bug. Its results do not depend on the workers'
- * speed.
+ * The way of a job, from top to bottom: a free worker takes it and makes its runs. Each run is logged, and its new
+ * findings are saved and printed. Some runs are repeated, to check that they are deterministic. Only the order of
+ * printing depends on the speed of the workers.
  */
 
-import { assert } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import { formatDuration } from '../scenario/index.ts';
-import { FailureAnnouncer, type ShowListener } from './failure-announcer.ts';
 import { type FailureListener, FailureLog, recordOf } from './failure-log.ts';
+import { inBlocks, keyOfFailure } from './first-failures.ts';
 import type { Attempt, Job, JobRunner } from './job.ts';
 import { JobOrder } from './job-order.ts';
-import type { RunRecord, RunWithoutResult, Suite } from './results.ts';
-import { type DispatchOptions, RunDispatcher, type RunListener } from './run-dispatcher.ts';
+import type { ExplorationResults, RecordedFailure, RunRecord, RunWithoutResult, Suite } from './results.ts';
 import { RunLog } from './run-log.ts';
 import { onEachWorker, type Pool } from './workers/pool.ts';
 import type { RanReply, RunRequest, SeedReply } from './workers/seed-tasks.ts';
+import type { TaskResult } from './workers/tasks.ts';
 
-export interface SeedListener extends RunListener, FailureListener, ShowListener {
+/** The default timeout of a run is multiplied by its number of tests divided by this value, rounded up. */
+const testsPerTimeout = 7;
+
+export interface SeedListener extends FailureListener {
+  onRunStart?(request: RunRequest, suite: Suite): void;
+  /**
+   * Called during a run with a notice for the user, e.g. that a program failed to start or a client keeps failing. The
+   * first run also reports its progress this way. Each distinct text is reported once.
+   */
+  onNotice?(text: string, suite: Suite): void;
+  /** Called even if the run has no result. */
+  onRunEnd?(request: RunRequest, suite: Suite): void;
   onRun?(ran: RunRecord): void;
+  /** Called to print related failures (see `inBlocks`), after `onFailure` and `onRun`. Each key is printed once. */
+  onShow?(block: readonly RecordedFailure[], suite: Suite): void;
 }
 
-export interface SeedLoopOptions extends DispatchOptions {
+export interface SeedLoopOptions {
+  /** Name and version, for failure files. */
+  readonly toolVersion: string;
+  /** Whether every run keeps its trace, and every failed result gets its timeline. Regressions always do. */
+  readonly buildsTimelines: boolean;
+  /** The wall-time limit of one run. The default depends on the kind of system under test. */
+  readonly timeoutMs?: number | undefined;
   /** The fraction of runs to repeat and compare, in parts per million. Any fraction above 0 includes the first run. */
   readonly selfCheckPpm: number;
   readonly stopOnFirst: boolean;
@@ -35,21 +53,20 @@ export class SeedLoop {
   readonly order: JobOrder;
   readonly log: RunLog;
   readonly failures: FailureLog;
-  readonly dispatcher: RunDispatcher;
-  readonly #announcer: FailureAnnouncer;
+  /** A bug in tutti that a worker has reported. It ends the search. */
+  bug: ExplorationResults['bug'];
   readonly #suites: readonly Suite[];
-  readonly #workers: number;
+  readonly #pool: Pool;
   readonly #options: SeedLoopOptions;
-  readonly #inProgress = new Set<Job>();
+  readonly #notices = new Set<string>();
+  readonly #shownKeys = new Set<string>();
 
   constructor(suites: readonly Suite[], pool: Pool, options: SeedLoopOptions) {
     this.order = new JobOrder(suites.length, options.stopOnFirst);
     this.log = new RunLog(this.order);
     this.failures = new FailureLog(suites, this.order, options.listener);
-    this.dispatcher = new RunDispatcher(suites, pool, options);
-    this.#announcer = new FailureAnnouncer(this.failures, this.order, this.dispatcher, options.listener);
     this.#suites = suites;
-    this.#workers = pool.size;
+    this.#pool = pool;
     this.#options = options;
   }
 
@@ -61,21 +78,11 @@ export class SeedLoop {
    * Runs the jobs on all workers. If the iterator yields a promise, the worker awaits it and then takes the next item.
    */
   async run(jobs: Iterator<Job | Promise<unknown>>): Promise<void> {
-    await onEachWorker(this.#workers, (worker) => {
-      const job = this.isInterrupted || this.dispatcher.bug !== undefined ? undefined : this.#nextOf(jobs);
+    await onEachWorker(this.#pool.size, (worker) => {
+      const job = this.isInterrupted || this.bug !== undefined ? undefined : this.#nextOf(jobs);
       return job === undefined || job instanceof Promise ? job : this.#runAndCheck(worker, job);
     });
-    assert(this.#inProgress.size === 0, 'each job has ended when the workers are idle');
-  }
-
-  /** Repeats each of these runs to check that it is deterministic, unless it was already checked. */
-  async selfCheck(runs: readonly RunRecord[]): Promise<void> {
-    const { deadline } = this.#options;
-    const queue = [...new Set(runs)].filter((ran) => ran.selfCheck === undefined);
-    await onEachWorker(this.#workers, (worker) => {
-      const ran = deadline.hasPassed || this.dispatcher.bug !== undefined ? undefined : queue.shift();
-      return ran && this.#selfCheck(worker, ran, deadline);
-    });
+    this.#showNewFailures();
   }
 
   #nextOf(jobs: Iterator<Job | Promise<unknown>>): Job | Promise<unknown> | undefined {
@@ -88,9 +95,7 @@ export class SeedLoop {
   }
 
   async #runAndCheck(worker: number, job: Job): Promise<void> {
-    this.#inProgress.add(job);
-    await job.run(this.#runnerOf(worker, job)).finally(() => this.#inProgress.delete(job));
-    await this.#announcer.showDue(worker, this.#inProgress);
+    await job.run(this.#runnerOf(worker, job));
     if (itemAt(this.#suites, job.suite).isRegression || !isSelfChecked(job.jobIndex, this.#options.selfCheckPpm))
       return;
     const ran = this.log.lastRunOf(job);
@@ -102,20 +107,17 @@ export class SeedLoop {
   #runnerOf(worker: number, job: Job): JobRunner {
     let runs = 0;
     const hasEnded = ({ deadline }: RunRequest) =>
-      deadline.hasPassed ||
-      this.dispatcher.bug !== undefined ||
-      this.log.setupErrors.has(job.suite) ||
-      this.order.hasStopped(job);
+      deadline.hasPassed || this.bug !== undefined || this.log.setupErrors.has(job.suite) || this.order.hasStopped(job);
     return {
-      attempt: async (request) => (runs++ > 0 && hasEnded(request) ? undefined : this.#attempt(worker, job, request)),
+      attempt: async (request) => (runs++ > 0 && hasEnded(request) ? undefined : this.#attempt(worker, request)),
       reject: (error) => this.log.addSetupError(job, error),
     };
   }
 
-  async #attempt(worker: number, job: Job, request: RunRequest): Promise<Attempt | undefined> {
+  async #attempt(worker: number, request: RunRequest): Promise<Attempt | undefined> {
     const { suite, jobIndex, seed, planned } = request;
-    const reply = await this.dispatcher.run(worker, request, this.failures.purposesUpTo(request), true);
-    if (reply.kind === 'ran') return this.#addRun(job, request, reply);
+    const reply = await this.#send(worker, request);
+    if (reply.kind === 'ran') return this.#addRun(request, reply);
     if (reply.kind === 'timed-out') return this.#addTimedOut(request, reply);
     if (reply.kind === 'worker-died')
       return this.#addRunWithoutResult(request, { suite, jobIndex, seed, planned, why: reply.why });
@@ -123,13 +125,46 @@ export class SeedLoop {
     return undefined;
   }
 
-  #addRun(job: Job, request: RunRequest, reply: RanReply): Attempt {
+  async #send(worker: number, request: RunRequest): Promise<TaskResult> {
+    const suite = itemAt(this.#suites, request.suite);
+    const { toolVersion, buildsTimelines, listener } = this.#options;
+    // The first runs of later scenarios overlap other runs, so their milestones would be mixed up.
+    const isFirstScenario = suite === this.#suites.find(({ isRegression }) => !isRegression);
+    const task = {
+      ...request,
+      toolVersion,
+      buildsTimeline: buildsTimelines,
+      timeoutMs: this.#timeoutMsOf(request),
+      seen: this.failures.purposesUpTo(request),
+      reportsMilestones: suite.hasPrograms && isFirstScenario && request.beginsPlan === true,
+    };
+    listener.onRunStart?.(request, suite);
+    let provisional: RanReply | undefined;
+    const reply = await this.#pool.run({ kind: 'run', ...task }, worker, (status) => {
+      if (status.kind === 'notice') this.#notify(status.text, suite);
+      if (status.kind === 'provisional') provisional = status.reply;
+    });
+    listener.onRunEnd?.(request, suite);
+    if (reply.kind === 'bug') this.bug = reply;
+    return reply.kind === 'given-up' ? (provisional ?? reply) : reply;
+  }
+
+  #addRun(request: RunRequest, reply: RanReply): Attempt {
     const ran = this.log.addRun(request, reply);
     const { result } = ran;
-    for (const found of reply.failures) this.failures.add(job, recordOf(found, request));
+    for (const found of reply.failures) this.failures.add(recordOf(found, request));
     this.#options.listener.onRun?.(ran);
     if (result.verdict === 'failed') this.order.stopAt(request);
+    // A search that stops reports only its earliest failed job, which is known once the other workers are idle.
+    if (reply.failures.length > 0 && !this.order.isStoppedByFailure) this.#showNewFailures();
     return { request, result, profile: reply.profile };
+  }
+
+  #showNewFailures(): void {
+    const unshown = this.failures.shown.filter((found) => !this.#shownKeys.has(keyOfFailure(found)));
+    for (const found of unshown) this.#shownKeys.add(keyOfFailure(found));
+    for (const block of inBlocks(unshown, (found) => found))
+      this.#options.listener.onShow?.(block, itemAt(this.#suites, itemAt(block, 0).suite));
   }
 
   #addRunWithoutResult(request: RunRequest, run: RunWithoutResult): Attempt {
@@ -143,7 +178,7 @@ export class SeedLoop {
     { wallMs, virtualUs, events, usage, output, traffic }: Extract<SeedReply, { kind: 'timed-out' }>,
   ): Attempt | undefined {
     const { suite, jobIndex, seed, planned } = request;
-    const timeoutMs = this.dispatcher.timeoutMsOf(request) ?? Number.POSITIVE_INFINITY;
+    const timeoutMs = this.#timeoutMsOf(request) ?? Number.POSITIVE_INFINITY;
     const seconds = (ms: number) => `${Math.round(ms / 1000)}s`;
     const reached = formatDuration(virtualUs - (virtualUs % 1000));
     const why = `unfinished after ${seconds(wallMs)}, at ${reached} of virtual time`;
@@ -154,11 +189,38 @@ export class SeedLoop {
     return undefined;
   }
 
+  /** Repeats each of these runs to check that it is deterministic, unless it was already checked. */
+  async selfCheck(runs: readonly RunRecord[]): Promise<void> {
+    const { deadline } = this.#options;
+    const queue = [...new Set(runs)].filter((ran) => ran.selfCheck === undefined);
+    await onEachWorker(this.#pool.size, (worker) => {
+      const ran = deadline.hasPassed || this.bug !== undefined ? undefined : queue.shift();
+      return ran && this.#selfCheck(worker, ran, deadline);
+    });
+  }
+
   async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
-    const reply = await this.dispatcher.repeat(worker, ran, this.log.generatedOf(ran), deadline);
+    const { suite, jobIndex } = ran;
+    const { seed, planned, digest, findings, limit, endedEarly } = ran.result;
+    const run = { suite, jobIndex, seed, planned, generated: this.log.generatedOf(ran) };
+    const task = { ...run, digest, findings, limit, endedEarly, deadline, timeoutMs: this.#timeoutMsOf(run) };
+    const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);
+    if (reply.kind === 'bug') this.bug = reply;
     if (reply.kind !== 'checked') return;
     this.log.addSelfCheck(ran, reply.selfCheck);
     if (reply.selfCheck?.divergence !== undefined) this.order.stopAt(ran);
+  }
+
+  #timeoutMsOf({ suite, planned = [] }: Pick<RunRequest, 'suite' | 'planned'>): number | undefined {
+    const usualMs = itemAt(this.#suites, suite).cost.timeoutMs;
+    const factor = Math.max(1, Math.ceil(planned.length / testsPerTimeout));
+    return this.#options.timeoutMs ?? (usualMs === undefined ? undefined : factor * usualMs);
+  }
+
+  #notify(text: string, suite: Suite): void {
+    const key = `${suite.file} ${text}`;
+    if (!this.#notices.has(key)) this.#options.listener.onNotice?.(text, suite);
+    this.#notices.add(key);
   }
 }
 

@@ -251,15 +251,14 @@ function frameSchema(suites: number) {
   const named = z.object({ name: z.string() });
   const timeline = z.array(z.object({ atUs: z.number(), text: z.string() }));
   const key = z.object({ check: z.string() });
-  const needs = z.union([z.literal('any'), z.array(z.string())]);
   const purpose = z.object({
     key,
-    needs: needs.optional(),
+    faults: z.array(z.string()),
     causeKey: key.optional(),
     difference: pathDifferenceSchema.optional(),
   });
   const explained = { failure: z.object({}), report: z.object({ timeline }) };
-  const original = z.strictObject({ ...explained, planned: z.array(z.string()) }).optional();
+  const original = z.strictObject(explained).optional();
   const texts = z.record(z.string(), z.string());
   const code = z.object({ fingerprint: z.string(), binaries: texts, files: texts, folders: texts });
   const shard = z.object({ index: count.min(1), of: count.max(maxShards) }).refine(({ index, of }) => index <= of);

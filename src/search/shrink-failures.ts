@@ -46,11 +46,11 @@ export async function countVariations(loop: SeedLoop, pool: Pool, { deadline, li
       { kind: 'vary', suite: recorded.suite, failure: recorded.failure, deadline: share },
       worker,
     );
-    if (reply.kind === 'bug') loop.dispatcher.bug = reply;
+    if (reply.kind === 'bug') loop.bug = reply;
     if (reply.kind === 'varied') loop.failures.replace({ ...recorded, failure: reply.failure });
   };
   await onEachWorker(pool.size, (worker) => {
-    const recorded = deadline.hasPassed || loop.dispatcher.bug !== undefined ? undefined : queue.shift();
+    const recorded = deadline.hasPassed || loop.bug !== undefined ? undefined : queue.shift();
     return recorded && count(recorded, worker);
   });
 }
@@ -72,18 +72,18 @@ async function shrinkEach(
   const shrink = async (recorded: RecordedFailure, worker: number) => {
     const { suite, failure } = recorded;
     listener.onShrinkProgress?.(done, total);
-    const share = deadline.within(deadline.leftMs * Math.min(1, pool.size / (queue.length + 1)));
-    const task = { suite, failure, runs, enoughElements, deadline: share };
+    const shareMs = deadline.leftMs * Math.min(1, pool.size / (queue.length + 1));
+    const task = { suite, failure, runs, enoughElements, shareMs, deadline };
     const reply = await pool.run({ kind: 'shrink', ...task }, worker, (status) => {
       if (status.kind === 'shrink-run') listener.onShrinkRun?.();
       if (status.kind === 'smaller') loop.failures.replace({ ...recorded, failure: status.failure });
     });
     listener.onShrinkProgress?.(++done, total);
-    if (reply.kind === 'bug') loop.dispatcher.bug = reply;
+    if (reply.kind === 'bug') loop.bug = reply;
     if (reply.kind === 'shrunk' && reply.shrunk !== undefined) loop.failures.replace({ ...recorded, ...reply.shrunk });
   };
   await onEachWorker(pool.size, (worker) => {
-    const recorded = deadline.hasPassed || loop.dispatcher.bug !== undefined ? undefined : queue.shift();
+    const recorded = deadline.hasPassed || loop.bug !== undefined ? undefined : queue.shift();
     return recorded && shrink(recorded, worker);
   });
 }

@@ -25,12 +25,10 @@ import {
   withQuestions,
 } from '../judge/index.ts';
 import { type Batch, batchOf, labelOfRun, nameOfRun } from '../run/index.ts';
-import { distinctClasses } from '../scenario/control.ts';
-import { joinFaults } from '../scenario/known.ts';
+import { acceptedFaultsOf } from '../scenario/known.ts';
 import {
   extentOf,
   type FoundFailure,
-  factsOfRunAlone,
   isNewWith,
   isOfVariant,
   type KnownEntry,
@@ -201,18 +199,20 @@ export function recordedFileName(
 function furtherFileName(
   { failure, purpose }: RecordedFailure,
   { protocol, inputHash }: Suite,
-  letter: string,
+  variant: string | undefined,
 ): string {
-  const { causeKey, needs = [] } = purpose;
-  const words = [...(causeKey ? ['consequence'] : []), ...(needs === 'any' ? ['no-fault'] : needs)];
-  return failureFileName(failure, { protocol, inputHash, run: words.join('-') || `variant-${letter}` });
+  const { causeKey, faults } = purpose;
+  const words = [
+    ...(causeKey ? ['consequence'] : []),
+    ...(variant ? ['variant', variant] : []),
+    ...(faults.length === 0 ? ['no-fault'] : faults),
+  ];
+  return failureFileName(failure, { protocol, inputHash, run: words.join('-') });
 }
 
-function faultsOfEntry({ faults = [] }: Failure, further: readonly FilePurpose[]): FoundFailure['faults'] {
+function faultsOfEntry({ violation }: Failure, further: readonly FilePurpose[]): FoundFailure['faults'] {
   const own = further.filter(({ causeKey }) => causeKey === undefined);
-  const all = own.map(({ needs = [] }) => needs).reduce(joinFaults, faults);
-  if (all === 'any') return all;
-  return all.length === 0 ? null : distinctClasses(all);
+  return acceptedFaultsOf([violation, ...own].map(({ faults }) => faults));
 }
 
 function failuresOf(results: ExplorationResults, save: SaveFailure): readonly FoundFailure[] {
@@ -224,13 +224,12 @@ function failuresOf(results: ExplorationResults, save: SaveFailure): readonly Fo
     const furtherFiles = furtherFailuresOf(first, results.recorded).map(({ isVariant, ...recorded }) => {
       const { purpose } = recorded;
       const letter = String.fromCharCode('b'.charCodeAt(0) + variants.length);
-      const name = save(furtherFileName(recorded, suite, letter), recorded.failure);
+      const name = save(furtherFileName(recorded, suite, isVariant ? letter : undefined), recorded.failure);
       if (isVariant) variants.push({ ...entryOf({ name, recorded }, isOfVariant(purpose), results), letter });
       return { ...purpose, name };
     });
     return {
       ...entryOf(file, isNewWith(failure.violation.key), results),
-      ...factsOfRunAlone(first, results),
       faults: faultsOfEntry(failure, furtherFiles),
       furtherFiles,
       variants,
@@ -238,9 +237,7 @@ function failuresOf(results: ExplorationResults, save: SaveFailure): readonly Fo
   });
 }
 
-/**
- * Builds a report entry, with defaults for the fields that come from extra runs, such as `faults` and `needsOthers`.
- */
+/** Builds the report entry of a single failure file. */
 function entryOf(
   file: FoundFailure['file'],
   isOwn: (finding: Finding) => boolean,
@@ -252,11 +249,9 @@ function entryOf(
     number: numberOf(file.recorded, results.recorded),
     letter: '',
     key: failure.violation.key,
-    faults: null,
+    faults: faultsOfEntry(failure, []),
     comparison: worstComparisonOf(results, suite, isOwn),
     ...extentOf(results, suite, isOwn),
-    needsOthers: false,
-    onlyAlone: [],
     report,
     seed,
     planned,

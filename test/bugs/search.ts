@@ -3,15 +3,10 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type RunResult, type ScenarioData, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import type { FaultClass } from '../../src/faults/define.ts';
 import { Deadline } from '../../src/harness/deadline.ts';
-import { withGenerated } from '../../src/harness/generated.ts';
-import { executePrepared, type PreparedScenario } from '../../src/harness/prepare.ts';
-import type { ControlRuns } from '../../src/judge/control-runs.ts';
 import type { Finding } from '../../src/judge/index.ts';
 import { nameOfRun } from '../../src/run/index.ts';
 import { defaultOptions, explore } from '../../src/search/explore.ts';
-import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { type Bug, folderOf } from './catalogue.ts';
 
 export interface Find {
@@ -41,7 +36,7 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
   const examine = (run: RunResult) => {
     const seconds = usedSeconds() - startSeconds;
     if (find !== undefined || seconds > maxSeconds || kindsOf(run).length === 0) return;
-    const found = findingsOf(bug, run, prepared);
+    const found = findingsOf(bug, run);
     startSeconds = usedSeconds() - seconds;
     if (found.length === 0) return log(`${nameOfRun(run)} is ${kindsOf(run).join(', ')}, with another cause`);
     log(`${found.join(', ')} after ${seconds.toFixed(1)} s, in ${nameOfRun(run)}`);
@@ -60,7 +55,6 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
     seeds: undefined,
     firstSeed,
     shrinkRuns: 0,
-    testsFaults: false,
     selfCheckPpm: 0,
     deadline,
     listener,
@@ -75,21 +69,11 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
 }
 
 /** The findings that the bug can cause, and that go away with its fix. */
-function findingsOf(bug: Bug, run: RunResult, prepared: PreparedScenario): readonly string[] {
+function findingsOf(bug: Bug, run: RunResult): readonly string[] {
   const { kinds, only, needs, fixed } = bug;
-  let controls: ControlRuns | undefined;
-  const controlRun = (finding: Finding, isKept: (name: FaultClass) => boolean) => {
-    controls ??= executePrepared(
-      withGenerated(prepared, { data: run.generatedScenario! }),
-      scheduleOfSeed(run.seed),
-    ).controls;
-    const similar = controls.similarTo(finding, finding.faults.filter(isKept));
-    if (similar === 'cut-off') return similar;
-    return similar.some(({ faults }) => faults.every(isKept)) ? 'recurs' : 'disappears';
-  };
-  const fitsFaults = (finding: Finding) =>
-    (only === undefined || controlRun(finding, (name) => only.includes(name)) === 'recurs') &&
-    (needs === undefined || controlRun(finding, (name) => !needs.includes(name)) === 'disappears');
+  const fitsFaults = ({ faults }: Finding) =>
+    (only === undefined || faults.every((name) => only.includes(name))) &&
+    (needs === undefined || faults.some((name) => needs.includes(name)));
   const ofKinds = run.findings.filter(({ kind }) => kinds?.some((each) => each === kind) ?? true);
   const possible = kindsOf({ findings: ofKinds.filter(fitsFaults) });
   if (fixed === undefined || possible.length === 0) return possible;

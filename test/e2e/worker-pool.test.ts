@@ -10,7 +10,15 @@ const options = {
   heartbeatTimeoutMs: 600_000,
 };
 
-const runTask = (): Task => ({ kind: 'run', suite: 0, jobIndex: 0, seed: '1', deadline: new Deadline() });
+const runTask = (): Task => ({
+  kind: 'run',
+  toolVersion: 't',
+  seen: [],
+  suite: 0,
+  jobIndex: 0,
+  seed: '1',
+  deadline: new Deadline(),
+});
 
 it('gives up a task that does not end after an interrupt', async () => {
   const text = 'summary: Endless.\nprotocol: loops-in-handler\ntopology: { clients: 2 }\nworkload: { broadcasts: 3 }\n';

@@ -42,7 +42,7 @@ export async function findingsOfTests(
 ): Promise<readonly Finding[]> {
   const prepared = prepareScenario(file, { set });
   const plan = { regressions: [], scenarios: [{ input: prepared.input, prepared }] };
-  const { runs, errors, bug } = await runExploration(plan, { seeds: 'default', tests, testsFaults: false });
+  const { runs, errors, bug } = await runExploration(plan, { seeds: 'default', tests });
   expect({ errors, bug }).toEqual({ errors: [] });
   return runs.flatMap(({ result }) => result.findings);
 }

@@ -14,7 +14,7 @@ import { isUsersFile, trustProjectAround } from '../../harness/trust.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { isAllowedExit } from '../../run/allowed-exits.ts';
 import { InputError } from '../../scenario/errors.ts';
-import type { KnownFinding } from '../../scenario/index.ts';
+import { acceptedFaultsOf, type KnownFinding } from '../../scenario/known.ts';
 import { type AddedKnown, addKnown, entryLines } from '../add-known.ts';
 import { entryToAccept } from '../entry-to-accept.ts';
 import { defineCommand, type OptionValues, setOption } from '../options.ts';
@@ -32,7 +32,7 @@ export const acceptCommand = defineCommand({
   arguments: [{ syntax: '<files...>', help: 'failure files of bugs that you will not fix now' }],
   options: acceptOptions,
   example: "tutti accept failures/FILE.json --reason 'ticket 123'",
-  details: `Replays each failure, and adds its finding to \`known\` in its scenario, with the fault classes that it needs.
+  details: `Replays each failure, and adds its finding to \`known\` in its scenario, with the fault classes that preceded it.
 Comments in the scenario are kept. If the finding is already listed, only the missing fault classes are added.
 If there is an error, no file is changed.
 
@@ -53,10 +53,13 @@ function acceptFailures(
     throw InputError.of('--reason', message, "for example: --reason 'ticket 123'");
   }
   const failures = withoutAllowedExits(files.map((file) => ({ file, failure: readAcceptable(file) })));
+  // Small sets of fault classes come first, because they make the larger ones needless.
+  failures.sort((one, other) => one.failure.violation.faults.length - other.failure.violation.faults.length);
   const additions = failures.map(({ file, failure }): Addition => {
     const scenarioFile = writableScenarioOf(failure, file);
     terminal.progress(`${file}  replaying`);
-    const entry = { ...entryToAccept(file, set), reason: reason.trim() };
+    const { key, faults } = entryToAccept(file, set);
+    const entry = { finding: key, faults: acceptedFaultsOf([faults]), reason: reason.trim() };
     return { scenarioFile, path: realpathSync(scenarioFile), entry };
   });
   const paths = new Set(additions.map(({ path }) => path));

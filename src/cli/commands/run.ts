@@ -166,9 +166,6 @@ function runScenario(
     ...defaultOptions,
     seeds: runs,
     shrinkRuns: 0,
-    // For a single run, skip the control runs that find out which fault classes a finding needs, so that the result
-    // comes sooner. `tutti accept` makes these runs when it needs them.
-    testsFaults: runs.length > 1,
     buildsTimelines: true,
     // The determinism check repeats a sample of the runs. The lowest rate, 1 per million, repeats only the first run.
     selfCheckPpm: runs.length > 1 ? 1 : 0,

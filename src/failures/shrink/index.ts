@@ -21,13 +21,13 @@ import {
   type FailureAsFound,
   failureOfRun,
   lastEventOf,
-  withFaults,
 } from '../failure.ts';
 import { describeElements } from './describe-elements.ts';
 import { isChoice, type ScheduleElement } from './elements.ts';
 import { runsWithFewerUsers } from './fewer-users.ts';
 import { Shrinker } from './shrinker.ts';
 import { smallClusters } from './smaller-scenario.ts';
+import { withTestAlone } from './test-alone.ts';
 import { type FailingRun, type TrialLimits, Trials } from './trials.ts';
 
 /** The smallest failure so far. */
@@ -73,15 +73,17 @@ export function shrinkAndExplain(
   return { failure: shrunk.failure, report: failureReportOf(explained) };
 }
 
-function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSettings) {
-  const prepared = withLeadingKey(scenarioForSchedule(given, failure.schedule), failure.violation);
+function shrinkRun(given: PreparedScenario, recorded: Failure, settings: ShrinkSettings) {
+  const prepared = withLeadingKey(scenarioForSchedule(given, recorded.schedule), recorded.violation);
   // Every run with a handler that never returns takes as long as the time limit.
-  const isEndless = endsAtRealLimit(failure.violation);
-  const trials = new Trials(failure, settings);
+  const isEndless = endsAtRealLimit(recorded.violation);
+  const trials = new Trials(recorded, settings);
   const original = isEndless ? withShortTimeLimit(prepared) : prepared;
-  const smallerRuns = runsWithFewerUsers(original, failure.schedule, trials);
-  const withFewerUsers = smallerRuns.next().value;
-  let first = withFewerUsers ?? firstRun(original, failure, trials);
+  const alone = withTestAlone(original, recorded, trials);
+  const failure = alone?.failure ?? recorded;
+  const smallerRuns = runsWithFewerUsers(alone?.run.prepared ?? original, failure.schedule, trials);
+  const smallerStart = smallerRuns.next().value ?? alone?.run;
+  let first = smallerStart ?? firstRun(original, failure, trials);
   if (first === undefined) return undefined;
   // Shrinking works on an explicit schedule, which does not check each test separately. It misses a finding if a later
   // test repairs the damage. In that case, return the failure unshrunk.
@@ -103,7 +105,7 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
       runs: trials.runs,
       failure: () => failureOf(run),
     });
-  if (withFewerUsers !== undefined) onImprovement(withFewerUsers);
+  if (smallerStart !== undefined) onImprovement(smallerStart);
   for (const smaller of smallerRuns) {
     first = smaller;
     onImprovement(smaller);
@@ -176,7 +178,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const counterexample = { elements, ...(size !== elements.length && { size }), ...effort, isMinimal };
   const failure = failureOfRun(run.prepared, run.schedule, original.toolVersion, withExplanations(run));
   // Keep `checkpoints` as the last key in the failure file.
-  const { checkpoints, ...fields } = withFaults(defined(failure, 'the failure of a failing run'), original.faults);
+  const { checkpoints, ...fields } = defined(failure, 'the failure of a failing run');
   // Keep the original run's file hashes, because it may have read more files. Drop them if the code has changed since.
   const isSameCode = !isCodeChanged(original, run.prepared);
   const files = isSameCode && original.files ? { ...original.files, ...fields.files } : fields.files;

@@ -22,8 +22,9 @@ import {
   traceOf,
 } from '../../run/index.ts';
 import type { RepetitionSupervisor } from '../../run/options.ts';
+import { isAmong } from '../../scenario/known.ts';
 import { faultName, idOf, type Schedule } from '../../simulator/random/index.ts';
-import { type Failure, hasOtherCause, lastEventOf } from '../failure.ts';
+import { type Failure, lastEventOf } from '../failure.ts';
 import { Alignment, type Occurrences } from './alignment.ts';
 import { type Departures, DepartureWatch, departuresOf } from './departures.ts';
 import { elementOf, elementsOf, operationName, type ScheduleElement } from './elements.ts';
@@ -95,7 +96,6 @@ export class Trials {
   keepGoing = false;
   readonly #limits: TrialLimits;
   readonly #found: Finding;
-  readonly #neededFaults: Failure['faults'];
   readonly #otherKeys: readonly FindingKey[];
   readonly #maxTotalEvents: number;
   #maxEvents: number;
@@ -109,7 +109,6 @@ export class Trials {
   constructor(failure: Failure, limits: TrialLimits) {
     this.#limits = limits;
     this.#found = failure.violation;
-    this.#neededFaults = failure.faults;
     this.#otherKeys = failure.otherKeys ?? [];
     this.#maxEvents = 2 * lastEventOf(failure) + extraEvents;
     this.#maxTotalEvents = fullRuns * this.#maxEvents;
@@ -120,14 +119,19 @@ export class Trials {
     return this.runs >= runs || this.events >= this.#maxTotalEvents || deadline?.hasPassed === true;
   }
 
-  /** Runs the candidate. Returns undefined unless it fails like the original. */
-  reproduce(candidate: Candidate): FailingRun | undefined {
+  /** Runs the candidate. Returns undefined unless it fails like the original, and `isWanted` accepts its run. */
+  reproduce(candidate: Candidate, isWanted: (run: RecordedRun) => boolean = () => true): FailingRun | undefined {
     const hash = hashOf(candidate, this.keepGoing);
     if (this.isOver || this.#verdicts.has(hash)) return undefined;
     return unlessAborted(() => {
       const run = this.#run(candidate);
       const violation = typeof run === 'string' ? undefined : run.result.findings[0];
-      if (typeof run === 'string' || violation === undefined || !this.#isSameFailure(run, violation)) {
+      if (
+        typeof run === 'string' ||
+        violation === undefined ||
+        !this.#isSameFailure(run, violation) ||
+        !isWanted(run)
+      ) {
         this.#verdicts.set(hash, typeof run === 'string' ? run : this.#endOf(run.result));
         return undefined;
       }
@@ -168,9 +172,11 @@ export class Trials {
   #isSameFailure({ prepared, result, details }: RecordedRun, violation: Finding): boolean {
     const { key, isAboutProbes } = this.#found;
     if (!isSameKey(violation.key, key)) return false;
-    if (this.#original === undefined) return true;
     if (violation.causedBy !== undefined && this.#found.causedBy === undefined) return false;
-    if (hasOtherCause(violation, this.#neededFaults)) return false;
+    // Under another fault class, the key may stand for another bug. Also, accepting the shrunk failure must waive the
+    // original finding.
+    if (!isAmong(violation.faults, this.#found.faults)) return false;
+    if (this.#original === undefined) return true;
     const { prepared: original, damage, where } = this.#original;
     // Finding keys omit line numbers so that they survive code edits. The code does not change during shrinking, so a
     // different line means a different bug.

@@ -1,7 +1,4 @@
-/**
- * Lists the fault classes that were injected before a timestamp. Reruns with fewer faults later show which of them a
- * finding needs.
- */
+/** Lists the fault classes that were injected before a timestamp, without the final crash of all servers. */
 import { getOrCreate } from '../../base/maps.ts';
 import type { Violation } from '../../contract/index.ts';
 import { classOfOperation, distinctClasses, hasWrongClocks } from '../../scenario/control.ts';
@@ -26,8 +23,5 @@ export function earlierFaultsOf({
       ...counted.filter(([, event]) => event <= timestamp.event).map(([faultClass]) => faultClass),
       ...[...firstOperationsUs].filter(([, atUs]) => atUs <= timestamp.atUs).map(([faultClass]) => faultClass),
       hasWrongClocks(scenario) ? 'clocks' : undefined,
-      // Use `<` and not `<=`: the end-of-run crash of all servers happens in the microsecond in which the history read
-      // ends, and must not count as a cause of that read's findings.
-      phases.finalReads.firstCrashUs < timestamp.atUs ? 'crashes' : undefined,
     ]);
 }

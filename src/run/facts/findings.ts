@@ -8,10 +8,10 @@ import { asConsequence, consequencesLast, mergeViolations, type RunFindings } fr
 import { isSameKey } from '../../contract/finding-key.ts';
 import type { Violation } from '../../contract/index.ts';
 import type { Finding } from '../../judge/index.ts';
-import { distinctClasses } from '../../scenario/control.ts';
 import type { Execution } from '../execution.ts';
 import type { StuckReason } from '../stuck.ts';
 import { earlierFaultsOf } from './earlier-faults.ts';
+import { classesAtFinalCrash, isRevealedByFinalCrash } from './final-crash.ts';
 import { testOf } from './test.ts';
 
 interface ExecutionFindings extends Omit<RunFindings, 'violations'> {
@@ -41,16 +41,15 @@ export function findingsOf(execution: Execution): ExecutionFindings {
 }
 
 /**
- * Merges a group of similar findings into the first one. The result lists the fault classes of all of them, because
- * later messages may be affected by later faults. But if any of them occurred without a fault, the result lists no
- * fault class, to show that the bug needs none.
+ * Merges a group of similar findings into the first one. The result has the fewest fault classes that preceded any of
+ * them, so that a `known` entry for a later fault cannot waive the damage before that fault.
  */
 function asOneFinding(group: readonly Finding[]): Finding {
-  const needsNoFault = group.some(({ faults }) => faults.length === 0);
+  const faultSets = group.map(({ faults }) => faults).sort((one, other) => one.length - other.length);
   const first = itemAt(group, 0);
   return {
     ...first,
-    faults: needsNoFault ? [] : distinctClasses(group.flatMap(({ faults }) => faults)),
+    faults: itemAt(faultSets, 0),
     ...(first.check === 'threw' && group.length > 1 && { exitCount: group.length }),
   };
 }
@@ -70,7 +69,9 @@ function identifierOf(execution: Execution) {
   const faultsBefore = earlierFaultsOf(execution);
   return (violation: Violation, shown: Pick<Violation, 'event' | 'atUs'> = violation): Finding => {
     const test = testOf(violation, shown.atUs, tests, execution);
-    return { ...violation, test, faults: faultsBefore(shown), waiver: null };
+    const earlier = faultsBefore(shown);
+    const faults = isRevealedByFinalCrash(violation, shown.atUs, execution) ? classesAtFinalCrash(earlier) : earlier;
+    return { ...violation, test, faults, waiver: null };
   };
 }
 

@@ -313,7 +313,7 @@ export class Nemesis {
   }
 
   #endsProcessOf(node: NodeId, rule: number, injection: InjectionContext): boolean {
-    if (!this.#mayInject(rule)) return false;
+    if (!this.#mayInject) return false;
     const faultRule = itemAt(this.#rules, rule);
     const victims = kindOf(faultRule).victims?.(faultRule, injection) ?? [];
     return victims.some(({ id }) => id === node) && this.#context.admitsFailure(victims);
@@ -339,7 +339,7 @@ export class Nemesis {
     when: FaultTime,
     injection = this.#injectionOf(this.#decisionsOf(rule, nth)),
   ): void {
-    if (!this.#mayInject(rule)) return;
+    if (!this.#mayInject) return;
     const eventCountBefore = this.#simulator.events;
     const faultRule = this.#rules[rule] as FaultRule;
     const refusalCountBefore = this.#context.refusalCount;
@@ -361,8 +361,8 @@ export class Nemesis {
     this.onChange();
   }
 
-  #mayInject(rule: number): boolean {
-    return this.#state === 'injecting' && !itemAt(this.#rules, rule).isSkipped;
+  get #mayInject(): boolean {
+    return this.#state === 'injecting';
   }
 
   #happens(rule: number, nth: number): boolean {

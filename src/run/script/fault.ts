@@ -85,7 +85,7 @@ export class ScriptFault {
   }
 
   get #isRequired(): boolean {
-    return this.#rule.atLeast?.count !== 0 && !this.#rule.isSkipped;
+    return this.#rule.atLeast?.count !== 0;
   }
 
   get #isInjected(): boolean {

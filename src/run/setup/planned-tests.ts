@@ -34,8 +34,7 @@ export interface PlannedPhase extends Pick<PhasePlan, 'until' | 'patienceUs'> {
 }
 
 export function plannedTestsOf(scenario: Scenario): readonly PlannedTest[] {
-  const names = scenario.tests.filter((name) => !scenario.skippedTests?.includes(name));
-  return names.map((name) => {
+  return scenario.tests.map((name) => {
     const stated = scenario.phases.filter(({ test }) => test === name);
     const phases = stated.map((phase, index) => statedPhaseOf(phase, index + 1, scenario));
     return { name, phases: phases.length > 0 ? phases : [timetablePhaseOf(name, scenario)] };

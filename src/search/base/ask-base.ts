@@ -32,9 +32,9 @@ interface AskOptions extends BaseRunsOptions {
  * @throws SetupError if the base does not work even without a fault.
  */
 export function askBase(options: AskOptions): RunResult {
-  const { result, prepared, controls } = options.ran;
+  const { result, prepared } = options.ran;
   const runs = new BaseRuns(options);
-  const isKnown = (finding: Finding) => knownWaiver(prepared.scenario.known, finding, controls) !== null;
+  const isKnown = (finding: Finding) => knownWaiver(prepared.scenario.known, finding) !== null;
   const comparisons = new Map<Finding, BaseComparison>();
   const questions: OpenQuestion[] = [];
   const failingKeys: FindingKey[] = [];

@@ -22,7 +22,7 @@ export interface BaseRunsOptions extends Pick<RunOptions, 'onProgress'> {
   /** For a run of the test plan: for each of its tests, a scenario with only that test. */
   readonly scenariosAlone?: ReadonlyMap<string, GeneratedScenario> | undefined;
   /** Called before each extra run that the comparison with the base version makes. */
-  onControlRun(): void;
+  onExtraRun(): void;
 }
 
 /** Why a scenario cannot run, or why its run cannot be compared. */
@@ -144,10 +144,10 @@ export class BaseRuns {
   }
 
   #stepsLike(test: string | null): readonly (readonly [string, Variations])[] {
-    const { base, ran, scenariosAlone, onProgress, onControlRun } = this.#options;
+    const { base, ran, scenariosAlone, onProgress, onExtraRun } = this.#options;
     const isTriggered = ran.prepared.scenario.faults.some((rule) => rule.test === test && rule.timing.kind === 'after');
     if (test === null || !isTriggered || scenariosAlone === undefined) return [];
-    onControlRun();
+    onExtraRun();
     const plan = getOrCreate(plansOfBases, base, () => planOf(base.prepared, { onProgress }));
     return plan.stepsLike(withRenames(test, base.renames)).map((name) => {
       const create = () => this.#variationsOf(withGenerated(base.prepared, plan.scenarioOf([name])));
@@ -162,10 +162,10 @@ export class BaseRuns {
   }
 
   #run(script: PreparedScenario, nth: number): RunResult | Obstacle {
-    const { ran, onProgress, onControlRun } = this.#options;
+    const { ran, onProgress, onExtraRun } = this.#options;
     const { seed } = ran.result;
     const options = runOptionsOf(script, scheduleOfSeed(nth === 0 ? seed : `${seed}-v${nth}`));
-    onControlRun();
+    onExtraRun();
     try {
       return runWithDetails({ ...options, keepGoing: ran.details.keepGoing, onProgress }, {}).result;
     } catch (error) {

@@ -122,10 +122,7 @@ export async function compare(
 async function runRound(scenarios: readonly ExploredScenario[], options: ComparisonOptions): Promise<readonly Round[]> {
   const { firstSeed = 1 } = options;
   const seeds = Array.from({ length: options.seeds }, (_, index) => ({ seed: String(firstSeed + index) }));
-  const results = await explore(
-    { regressions: [], scenarios },
-    { ...options, seeds, shrinkRuns: 0, testsFaults: false },
-  );
+  const results = await explore({ regressions: [], scenarios }, { ...options, seeds, shrinkRuns: 0 });
   if (results.bug !== undefined) throw Object.assign(new Error(), results.bug);
   if (results.errors.length > 0) throw new InputError(results.errors);
   return scenarios.map((_, index) => {

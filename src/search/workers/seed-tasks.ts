@@ -3,17 +3,16 @@
  * are plain data, so they can be sent between threads.
  */
 
-import { assert } from '../../base/assert.ts';
+import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { GeneratedScenario, Profile } from '../../chaos/index.ts';
 import { isSameKey } from '../../contract/finding-key.ts';
 import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';
 import { withExplanations } from '../../explain/index.ts';
-import { type ExplainedFailure, failureOfRun, withFaults, withUnwaivedFirst } from '../../failures/failure.ts';
+import { type ExplainedFailure, failureOfRun, withUnwaivedFirst } from '../../failures/failure.ts';
 import type { Regression } from '../../failures/regressions.ts';
 import { asRecordedRun, keepsGoing, runVariation } from '../../failures/variations.ts';
 import type { Base } from '../../harness/base.ts';
-import { withWaiversUntilAbort } from '../../harness/controls.ts';
 import { type Deadline, nowMs, unlessAborted } from '../../harness/deadline.ts';
 import { withGenerated } from '../../harness/generated.ts';
 import {
@@ -27,7 +26,7 @@ import {
 } from '../../harness/prepare.ts';
 import type { CheckedResult } from '../../harness/self-check.ts';
 import { checkDeterminism } from '../../harness/self-check.ts';
-import { type Finding, isUnwaived } from '../../judge/index.ts';
+import type { Finding } from '../../judge/index.ts';
 import { resultsOfAllowedExits } from '../../run/allowed-exits.ts';
 import { failureReportOf, type Progress, type RunResult, type SelfCheck, type Stuck } from '../../run/index.ts';
 import { firstRunReporter } from '../../run/milestones.ts';
@@ -46,7 +45,7 @@ export interface RunRequest extends PlannedRun, JobId {
   /** For a run of the test plan with `--base`: for each of its tests, a scenario with only that test. */
   readonly scenariosAlone?: ReadonlyMap<string, GeneratedScenario>;
   readonly deadline: Deadline;
-  /** The wall-time limit of a single run, in addition to `deadline`. It restarts for each control run. */
+  /** The wall-time limit of a single run, in addition to `deadline`. It restarts for each extra run. */
   readonly timeoutMs?: number | undefined;
   /**
    * If set, a run whose faults have ended may finish after `deadline`; only `timeoutMs` or an interrupt aborts it. This
@@ -60,16 +59,11 @@ interface RunTask extends RunRequest {
   readonly kind: 'run';
   /** Whether the run keeps its trace, and a failed result gets its timeline. */
   readonly buildsTimeline?: boolean;
-  /** Whether the run's findings are compared with the base version. */
-  readonly asksBase?: boolean;
   /** Whether to send a progress notice at each milestone of the run. */
   readonly reportsMilestones?: boolean;
-  /** If set, the reply includes the run's failures, except those that the existing files in `seen` already cover. */
-  readonly recording?: {
-    readonly toolVersion: string;
-    readonly seen: readonly FilePurpose[];
-    readonly testsFaults: boolean;
-  };
+  readonly toolVersion: string;
+  /** The failure files so far. The reply has only the failures that these do not cover. */
+  readonly seen: readonly FilePurpose[];
 }
 
 interface SelfCheckTask extends RunRequest, CheckedResult {
@@ -115,58 +109,57 @@ interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
   onProvisional?(reply: RanReply): void;
 }
 
-interface RunHooks extends TaskHooks {
-  onControlRun(): void;
-  /**
-   * Aborts if the task's deadline has passed, unless `finishesIfHealed` has lifted that deadline. Ignores the timeout
-   * of a single run.
-   */
-  abortIfTimeIsOver(): void;
-  /** Aborts `action` at the task's deadline, even with `finishesIfHealed`. Used for runs that affect no verdict. */
-  withinDeadline<Value>(action: () => Value): Value;
-}
-
 /** Wraps a task so that the caller can supply its own hooks. Works only in the main thread. */
 export type TaskWrapper = (task: SeedTask, perform: (hooks: TaskHooks) => SeedReply) => SeedReply;
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function runSeedTask(task: SeedTask, loaded: LoadedSuite, hooks: TaskHooks): SeedReply {
-  let startedMs = nowMs();
-  // The deadline of the entire task. `timeoutMs` limits each of its runs.
-  let end = task.deadline;
-  let mayFinish = task.finishesIfHealed;
   const suite = task.generated === undefined ? loaded : { ...loaded, prepared: scenarioOfRun(loaded.prepared, task) };
-  let reached: Reached = { virtualUs: 0, events: 0, usage: undefined, output: [] };
-  const onProgress = (progress: Progress) => {
-    hooks.onProgress(progress);
-    if (mayFinish && progress.isHealed) end = end.endingIn(Number.POSITIVE_INFINITY);
-    const deadline = end.within(startedMs + (task.timeoutMs ?? Number.POSITIVE_INFINITY) - nowMs());
-    if (!deadline.hasPassed) return;
+  const limit = new TimeLimit(task, hooks);
+  const reply = unlessAborted(() => {
+    if (task.kind === 'self-check') return selfCheck(task, suite, limit);
+    if ('failureFile' in suite) return runRegression(suite, task.jobIndex, { ...hooks, ...limit });
+    return run(task, suite, hooks, limit);
+  });
+  return reply ?? (task.deadline.isInterrupted ? { kind: 'given-up' } : limit.timedOut());
+}
+
+type Limits = Pick<RunRequest, 'deadline' | 'timeoutMs' | 'finishesIfHealed'>;
+
+/** The hooks that abort runs at the task's deadline, and each single run at its timeout. */
+class TimeLimit {
+  readonly #limits: Limits;
+  readonly #hooks: TaskHooks;
+  #deadline: Deadline;
+  #startedMs = nowMs();
+  #reached: Reached = { virtualUs: 0, events: 0, usage: undefined, output: [] };
+
+  constructor(limits: Limits, hooks: TaskHooks) {
+    this.#limits = limits;
+    this.#hooks = hooks;
+    this.#deadline = limits.deadline;
+  }
+
+  readonly onProgress = (progress: Progress): void => {
+    const { finishesIfHealed, timeoutMs = Number.POSITIVE_INFINITY } = this.#limits;
+    this.#hooks.onProgress(progress);
+    if (finishesIfHealed && progress.isHealed) this.#deadline = this.#deadline.endingIn(Number.POSITIVE_INFINITY);
+    const ofRun = this.#deadline.within(this.#startedMs + timeoutMs - nowMs());
+    if (!ofRun.hasPassed) return;
     const { virtualUs, events, usage, lastOutput } = progress;
     const traffic = progress.traffic && frequentTrafficLines(progress.traffic());
-    reached = { virtualUs, events, traffic, usage: usage?.(), output: lastOutput?.() ?? [] };
-    deadline.abortIfPassed();
+    this.#reached = { virtualUs, events, traffic, usage: usage?.(), output: lastOutput?.() ?? [] };
+    ofRun.abortIfPassed();
   };
-  const onControlRun = () => {
-    startedMs = nowMs();
-    end.abortIfPassed();
+
+  readonly onExtraRun = (): void => {
+    this.#startedMs = nowMs();
+    this.#deadline.abortIfPassed();
   };
-  const abortIfTimeIsOver = () => end.abortIfPassed();
-  const withinDeadline = <Value>(action: () => Value) => {
-    const before = end;
-    mayFinish = false;
-    end = task.deadline;
-    const value = action();
-    end = before;
-    startedMs = nowMs();
-    return value;
-  };
-  const limited = { ...hooks, onProgress, onControlRun, abortIfTimeIsOver, withinDeadline };
-  const reply = unlessAborted(() =>
-    task.kind === 'run' ? run(task, suite, limited) : selfCheck(task, suite, limited),
-  );
-  if (reply !== undefined) return reply;
-  return end.isInterrupted ? { kind: 'given-up' } : { kind: 'timed-out', wallMs: nowMs() - startedMs, ...reached };
+
+  timedOut(): SeedReply {
+    return { kind: 'timed-out', wallMs: nowMs() - this.#startedMs, ...this.#reached };
+  }
 }
 
 /** The scenario of one run, as `chaos` has generated it. */
@@ -174,89 +167,54 @@ export function scenarioOfRun(prepared: PreparedScenario, { seed, generated }: P
   return generated ? withGenerated(prepared, generated) : scenarioForSchedule(prepared, scheduleOfSeed(seed));
 }
 
-function run(task: RunTask, suite: LoadedSuite, hooks: RunHooks): SeedReply {
-  const { seed, planned = [], buildsTimeline, measuresProfile, recording } = task;
-  if ('failureFile' in suite) return runRegression(suite, task.jobIndex, hooks);
-  const schedule = scheduleOfSeed(seed);
-  const onMilestone = task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined;
-  const executed = executePrepared(suite.prepared, schedule, {
+function run(task: RunTask, suite: LoadedSuite, hooks: TaskHooks, limit: TimeLimit): RanReply {
+  const { seed, buildsTimeline, measuresProfile } = task;
+  const { prepared, base } = suite;
+  const executed = executePrepared(prepared, scheduleOfSeed(seed), {
     ...hooks,
-    onMilestone,
+    ...limit,
+    onMilestone: task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined,
     keepsTrace: buildsTimeline || measuresProfile,
     keepGoing: keepsGoingForBase(suite),
-    defersControls: true,
   });
   const ran = withExplanations(executed);
-  const provisional = provisionalReply(task, suite, ran);
-  if (provisional !== undefined) hooks.onProvisional?.(provisional);
-  const judged = judgeFindings(task, suite, ran, hooks);
-  const result = { ...(buildsTimeline ? ran.withTimeline(judged) : judged), planned };
-  // Announce the finding now, because its full report has to wait for the other runs of the first job. Users
-  // press Ctrl-C at this line, so it must follow the provisional reply.
-  const finding = result.findings.find(isUnwaived);
-  if (finding !== undefined && task.reportsMilestones) hooks.onNotice?.(`first run: failed: ${finding.description}`);
-  const { filesRead } = ran.details;
-  if (recording === undefined) return { kind: 'ran', result, failures: [], filesRead };
+
+  // The comparison and the timelines may need further runs, and an interrupt abandons the whole task.
+  const warnings = [...ran.result.warnings, ...(base ? [uncomparedWarning] : [])];
+  const provisional = replyOf(task, { ...ran, result: { ...ran.result, warnings } }, (failed) => failed);
+  if (provisional.failures.length > 0) hooks.onProvisional?.(provisional);
+
   const profile = measuresProfile ? ran.profile() : undefined;
-  const { seen, testsFaults } = recording;
-  const replyWith = (findings: FindingsToRecord): RanReply => {
-    const ofFindings = findings.map(({ finding, purpose }) => ({ failed: withFindingFirst(result, finding), purpose }));
-    const ofExits: typeof ofFindings = resultsOfAllowedExits({ ...ran, result })
-      .map((failed) => ({ failed, purpose: { key: itemAt(failed.findings, 0).key } }))
-      .filter(({ purpose }) => !seen.some(({ key }) => isSameKey(key, purpose.key)));
-    const failures = [...ofFindings, ...ofExits].map(({ failed, purpose }) => {
-      const hasTimeline = buildsTimeline && failed.findings[0] === result.findings[0];
-      const explained = hasTimeline ? failed : ran.withTimeline(failed);
-      const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: explained });
-      assert(failure !== undefined, 'a result with a finding has a failure');
-      return { purpose, failure: withFaults(failure, purpose.needs), report: failureReportOf(explained) };
-    });
-    return { kind: 'ran', result, failures, filesRead, profile };
-  };
-  // The control runs for the fault classes may take minutes, and an interrupt abandons the whole task.
-  const untested = testsFaults ? findingsToRecord(result, seen, undefined) : [];
-  if (untested.length > 0) hooks.onProvisional?.(replyWith(untested));
-  return replyWith(hooks.withinDeadline(() => findingsToRecord(result, seen, testsFaults ? ran.controls : undefined)));
+  const judged = base ? compare(task, base, ran, hooks) : ran.result;
+  const result = buildsTimeline ? ran.withTimeline(judged) : judged;
+  return { ...replyOf(task, { ...ran, result }, ran.withTimeline), profile };
 }
 
-type FindingsToRecord = ReturnType<typeof findingsToRecord>;
+const uncomparedWarning = 'the interrupt came before all findings were compared with the base, so some may be old';
 
-const unjudgedWarning =
-  'the interrupt came before all findings were compared with `known` or the base, so some may be old';
-
-/**
- * The new findings of a run that has just ended, if it has any. Waivers and timelines may need further runs, so this
- * reply does not wait for them.
- */
-function provisionalReply(task: RunTask, { base }: LoadedSuite, ran: ExecutedRun): RanReply | undefined {
-  const { seed, planned = [], recording } = task;
-  if (recording === undefined) return undefined;
-  const findings = findingsToRecord(ran.result, recording.seen, undefined);
-  if (findings.length === 0) return undefined;
-  const mayBeWaived = base !== undefined || ran.prepared.scenario.known.length > 0;
-  const warnings = [...ran.result.warnings, ...(mayBeWaived ? [unjudgedWarning] : [])];
-  const result = { ...ran.result, planned, warnings };
-  const failures = findings.map(({ finding, purpose }) => {
-    const failed = withFindingFirst(result, finding);
-    const failure = failureOfRun(ran.prepared, scheduleOfSeed(seed), recording.toolVersion, { ...ran, result: failed });
-    assert(failure !== undefined, 'a result with a finding has a failure');
-    return { purpose, failure, report: failureReportOf(failed) };
-  });
-  return { kind: 'ran', result, failures, filesRead: ran.details.filesRead };
-}
-
-/** Makes the extra runs that decide whether the base version has the findings too, or whether `known` accepts them. */
-function judgeFindings(task: RunTask, { base }: LoadedSuite, ran: ExecutedRun, hooks: RunHooks): RunResult {
-  const { result, prepared, controls } = ran;
-  if (base !== undefined && !task.asksBase) return result;
+function compare(task: RunTask, base: Base, ran: ExecutedRun, hooks: TaskHooks): RunResult {
+  const limit = new TimeLimit({ ...task, finishesIfHealed: false }, hooks);
   const provesBase = task.measuresProfile ? task.beginsPlan === true : task.jobIndex === 0;
-  const judged = base
-    ? askBase({ ...hooks, base, ran, scenariosAlone: task.scenariosAlone, provesBase })
-    : withWaiversUntilAbort(result, prepared.scenario, controls);
-  // If the time budget cut the comparison runs short, discard this run instead of reporting it as inconclusive.
-  // After an interrupt, the provisional reply takes its place.
-  if (result.verdict === 'failed' && judged.verdict === 'inconclusive') hooks.abortIfTimeIsOver();
-  return judged;
+  return askBase({ ...limit, base, ran, scenariosAlone: task.scenariosAlone, provesBase });
+}
+
+/** The run's result, with a failure for each finding and each allowed exit that needs a file. */
+function replyOf(task: RunTask, ran: ExecutedRun, withTimeline: ExecutedRun['withTimeline']): RanReply {
+  const { seed, planned = [], seen, toolVersion } = task;
+  const result = { ...ran.result, planned };
+  const failureOf = (failed: RunResult, purpose: FilePurpose) => {
+    const failure = failureOfRun(ran.prepared, scheduleOfSeed(seed), toolVersion, { ...ran, result: failed });
+    return { purpose, failure: defined(failure, 'the failure of a finding'), report: failureReportOf(failed) };
+  };
+  const ofFindings = findingsToRecord(result, seen).map(({ finding, purpose, isShown }) => {
+    const failed = withFindingFirst(result, finding);
+    return failureOf(isShown ? withTimeline(failed) : failed, purpose);
+  });
+  const ofExits = resultsOfAllowedExits({ ...ran, result }).flatMap((failed) => {
+    const { key } = itemAt(failed.findings, 0);
+    return seen.some((each) => isSameKey(each.key, key)) ? [] : failureOf(withTimeline(failed), { key, faults: [] });
+  });
+  return { kind: 'ran', result, failures: [...ofFindings, ...ofExits], filesRead: ran.details.filesRead };
 }
 
 function withFindingFirst(result: RunResult, first: Finding): RunResult {
@@ -274,7 +232,6 @@ function runRegression(
     const ran = executePrepared(withLeadingKey(prepared, failure.violation), failure.schedule, {
       ...hooks,
       keepGoing,
-      defersControls: true,
     });
     return { ...ran, result: asRecordedRun(ran, failure, prepared) };
   };

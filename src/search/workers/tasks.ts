@@ -48,6 +48,7 @@ interface ShrinkTask {
   readonly failure: Failure;
   readonly runs: number;
   readonly enoughElements: number | undefined;
+  readonly shareMs: number;
   /** When this deadline passes, shrinking returns the smallest failure so far. */
   readonly deadline: Deadline;
 }
@@ -138,7 +139,8 @@ function shrink(task: ShrinkTask, { prepared }: LoadedSuite, report: (status: Ta
     report({ kind: runs > reportedRuns ? 'shrink-run' : 'alive' });
     reportedRuns = runs;
   };
-  const limits = { runs: task.runs, enoughElements: task.enoughElements, deadline: task.deadline, onRunProgress };
+  const { runs, enoughElements, shareMs, deadline } = task;
+  const limits = { runs, enoughElements, shareMs, deadline, onRunProgress };
   // The failure's scenario may differ from the suite's, because `chaos` generated it or earlier shrinking changed it.
   const own = defined(prepareWith(prepared, task.failure.scenario), 'the scenario of a failure');
   const shrunk = shrinkAndSave(own, task.failure, limits, (failure) => report({ kind: 'smaller', failure }));

@@ -47,7 +47,7 @@ export function hasFinding(runs: readonly Run[], { key }: Finding): boolean {
 }
 
 /**
- * The share of `elapsedMs` in runs that search. `runs.ndjson` lists only those: no control runs, tests alone,
+ * The share of `elapsedMs` in runs that search. `runs.ndjson` lists only those: no timelines,
  * determinism checks or shrinking.
  */
 export function searchShare(runs: readonly Run[], printed: Finding, elapsedMs: number): number {

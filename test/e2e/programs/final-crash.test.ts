@@ -1,9 +1,9 @@
 /** The final crash owns the findings that no other fault explains, and a removal must last through it. */
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import type { RunResult } from '../../../src/api/index.ts';
 import { simulate } from '../../../src/api/index.ts';
 import { tutti } from '../../support/command.ts';
-import { type Simulated, withNeededFaults } from '../../support/needed-faults.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const source = (name: string) => resolve(`test/seeded-bugs/editable-chat/${name}.mjs`);
@@ -17,13 +17,13 @@ function folderOf(MISTAKE: string, keys: object): string {
   return temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
 }
 
-function run(mistake: string, operations: readonly object[], faults: readonly object[] = []): Simulated {
+function run(mistake: string, operations: readonly object[], faults: readonly object[] = []): RunResult {
   const keys = { tests: ['a'], operations, faults, 'final-reads': { crash: true } };
   return simulate(resolve(folderOf(mistake, keys), 'tutti.yaml'));
 }
 
-const findingsOf = (result: Simulated) =>
-  withNeededFaults(result)
+const findingsOf = (result: RunResult) =>
+  result.findings
     .filter(({ causedBy }) => causedBy === undefined)
     .map(({ test, kind, faults }) => [`${test}:`, kind, ...faults].join(' '));
 

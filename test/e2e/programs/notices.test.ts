@@ -30,7 +30,15 @@ async function noticesOf(keys: object, options: Partial<PoolOptions> = {}) {
     ...options,
   });
   const notices: string[] = [];
-  const task = { kind: 'run', suite: 0, seed: '1', jobIndex: 0, deadline: new Deadline() } as const;
+  const task = {
+    kind: 'run',
+    toolVersion: 't',
+    seen: [],
+    suite: 0,
+    seed: '1',
+    jobIndex: 0,
+    deadline: new Deadline(),
+  } as const;
   const reply = await pool.run(task, 0, (status) => status.kind === 'notice' && notices.push(status.text));
   await pool.close();
   expect(reply.kind).toMatch(/ran|setup-error/);

@@ -1,12 +1,12 @@
 /** A run goes on after a finding, and has one finding for each test and key. */
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import type { RunResult } from '../../../src/api/index.ts';
 import { simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { runOptionsOf } from '../../../src/harness/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { expectSameFindings } from '../../support/exported-history.ts';
-import { type Simulated, withNeededFaults } from '../../support/needed-faults.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const fixture = (name: string) => resolve(`test/fixtures/programs/${name}.mjs`);
@@ -21,7 +21,7 @@ function scenarioFile(programs: object, keys: object): string {
   return resolve(temporaryFolder({ 'tutti.yaml': JSON.stringify({ ...scenario, ...keys }) }), 'tutti.yaml');
 }
 
-function run(programs: object, keys: object = {}): Simulated {
+function run(programs: object, keys: object = {}): RunResult {
   return simulate(scenarioFile(programs, keys));
 }
 
@@ -35,27 +35,27 @@ function feedPrograms(mistakes: object, env: object = {}): object {
   return { server, client };
 }
 
-function runFeed(mistakes: object, keys: object = {}, env: object = {}): Simulated {
+function runFeed(mistakes: object, keys: object = {}, env: object = {}): RunResult {
   return run(feedPrograms(mistakes, env), { guarantees: { to: 'connected' }, ...keys });
 }
 
-function runChat(bugs: string, faults: readonly object[], keys: object = {}): Simulated {
+function runChat(bugs: string, faults: readonly object[], keys: object = {}): RunResult {
   const server = { run: fixture('sabotage/server'), restart: '1s', files: { '/data/': '' }, env: { BUGS: bugs } };
   const client = { run: fixture('sabotage/client'), role: 'client', count: 3, after: ['server'] };
   return run({ server, client }, { faults, ...keys });
 }
 
-function runPlanted(variant: string, faults: readonly object[]): Simulated {
+function runPlanted(variant: string, faults: readonly object[]): RunResult {
   const planted = (name: string) => ({ run: resolve(`test/bugs/planted/${name}.mjs`), env: { VARIANT: variant } });
   const server = { ...planted('server'), restart: '300ms', files: { '/data/': '' } };
   return run({ server, client: { ...planted('client'), role: 'client', count: 2 } }, { faults });
 }
 
-const findingsOf = (result: Simulated) =>
-  withNeededFaults(result)
+const findingsOf = (result: RunResult) =>
+  result.findings
     .filter(({ causedBy }) => causedBy === undefined)
     .map(({ test, kind = 'exit', faults }) => [`${test}:`, kind, ...faults].join(' '));
-const recovered = (result: Simulated) => result.tests.filter((each) => each.hasRecovered).map(({ name }) => name);
+const recovered = (result: RunResult) => result.tests.filter((each) => each.hasRecovered).map(({ name }) => name);
 
 describe('a run goes on', () => {
   it.each([

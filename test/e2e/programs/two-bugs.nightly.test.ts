@@ -76,12 +76,12 @@ it('each of two bugs has one file for all seeds, and shrinks to its own message'
   await run('2');
   expect(failureFiles()).toHaveLength(2);
   const found = loadFailure(fileOf('c1-3'));
-  const small = shrink({ ...found, faults: ['crashes'] });
+  const small = shrink(found);
   expect(small.violation.key).toEqual(found.violation.key);
   expect(small.counterexample?.elements).toMatchObject([
     { description: expect.stringContaining('c1-3'), resultWithout: 'passed' },
   ]);
-  expect(small.faults).toBe('any');
+  expect(small.violation.faults).toEqual([]);
   expect(small.variations?.others).toEqual([{ key: found.otherKeys?.[0], count: 8 }]);
 });
 

@@ -37,11 +37,6 @@ describe('a failure file of the same name', () => {
     for (const other of others) expect(keptOf(other, fresh)).toBe(failureText(other));
   });
 
-  it('gets the fault classes that a later search has tested, and stays shrunk', () => {
-    const kept = JSON.parse(keptOf({ ...shrunk, faults: ['crashes'] }, { ...fresh, faults: ['deploys'] }));
-    expect(kept).toMatchObject({ faults: ['deploys'], counterexample: shrunk.counterexample });
-  });
-
   it('of a regression is replaced only by the same regression', () => {
     const regression = { ...fresh, expect: 'passed' as const };
     expect(keptOf(regression, { ...regression, digest: 'e'.repeat(16) })).toBe(failureText(regression));

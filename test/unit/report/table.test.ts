@@ -91,7 +91,7 @@ function summaryOf(
     ...random.map((run, nth) => ranAt(100 + nth, { seed: `${nth + 1}`, sometimes: new Map(), ...run })),
   ];
   const failed = runs.flatMap((ran) =>
-    findingsToRecord(ran.result, [], undefined).map(({ finding }) => ({
+    findingsToRecord(ran.result, []).map(({ finding }) => ({
       ...ran,
       result: { ...ran.result, findings: [finding] },
     })),
@@ -252,17 +252,6 @@ describe('the list of findings', () => {
       'in 2 tests (restarts/client, is-paused/db), and needs no fault',
       'FILE',
     ]);
-  });
-
-  it('names a finding that only the run of one test has shown', () => {
-    const states = { 'is-paused/db': 'lost' } as const;
-    const recorded = summaryOf(states).results.recorded.map((each) => ({
-      ...each,
-      keysAlone: [{ check: 'another bug' }],
-    }));
-    expect(textOf(states, [], { recorded })).toMatch(
-      /does not occur when its test runs alone.*\n.*also finds: a node violates another bug\n.*tutti run chat.yaml --test is-paused\/db/,
-    );
   });
 
   it('has one annotation for each key', () => {

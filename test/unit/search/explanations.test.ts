@@ -22,7 +22,7 @@ function findingOf(check: string, step: string | undefined, messageId = 'm1'): F
 }
 
 function failuresOf(ran: RunRecord) {
-  return findingsToRecord(ran.result, [], undefined).map(({ finding, purpose }) => {
+  return findingsToRecord(ran.result, []).map(({ finding, purpose }) => {
     const findings = [...new Set([finding, ...ran.result.findings])];
     const recorded = recordedAt({ ...ran, result: { ...ran.result, findings } });
     return { ...recorded, purpose, failure: { ...recorded.failure, violation: finding } };

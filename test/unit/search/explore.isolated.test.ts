@@ -186,7 +186,7 @@ describe('an exploration', () => {
     });
     const listener: ExplorationOptions['listener'] = {
       onFailure: ({ failure }) => heard.push(failure.counterexample === undefined ? 'saves' : 'saves shrunk'),
-      onShow: ([found]) => heard.push(found?.recorded.report.timeline.length ? 'shows' : 'no timeline'),
+      onShow: ([found]) => heard.push(found?.report.timeline.length ? 'shows' : 'no timeline'),
     };
     const plan = {
       regressions: [],

@@ -16,8 +16,7 @@ const duplicated = {
   key: { check: 'twice' },
 };
 
-const recordedChecks = (result: RunResult) =>
-  findingsToRecord(result, [], undefined).map(({ purpose }) => purpose.key.check);
+const recordedChecks = (result: RunResult) => findingsToRecord(result, []).map(({ purpose }) => purpose.key.check);
 
 it('a run has a failure for each key, also of one kind', () => {
   const result = resultWith({ findings: [lostAs('a'), duplicated, lostAs('b'), lostAs('a')] });

@@ -7,7 +7,6 @@ import { shrinkFailures } from '../../../src/search/shrink-failures.ts';
 import type { Pool } from '../../../src/search/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
 import { failingAt, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
-import { violationOf } from '../../support/results.ts';
 import { stopWallTime } from '../../support/wall-time.ts';
 
 /** A pool of two workers that answers when the test says so, in any order. */
@@ -35,7 +34,6 @@ const suites = [suiteWith()];
 
 const options = {
   buildsTimelines: false,
-  testsFaults: true,
   toolVersion: 't',
   selfCheckPpm: 0,
   stopOnFirst: false,
@@ -137,74 +135,32 @@ describe('a seed loop', () => {
     expect(loop.log.runs.map(({ result }) => result.seed)).toEqual(['3']);
   });
 
-  it('saves a failure at once, and shows it when no earlier seed can fail in the same way', async () => {
+  it('saves and shows a failure when its run ends, and reports that of the earliest seed', async () => {
     const pool = new HeldPool();
     const heard: string[] = [];
     const loop = loopOn(pool, false, {
       onFailure: ({ seed }) => heard.push(`saves ${seed}`),
-      onShow: ([found]) => heard.push(`shows ${found?.recorded.seed}`),
+      onShow: ([found]) => heard.push(`shows ${found?.seed}`),
     });
     const done = loop.run([...seedJobs(6)].slice(2).values());
     await pool.answer(1, replyTo);
-    expect(heard).toEqual(['saves 4']);
+    expect(heard).toEqual(['saves 4', 'shows 4']);
     await pool.answer(0, replyTo);
-    expect(heard).toEqual(['saves 4', 'saves 3', 'shows 3']);
+    expect(heard).toEqual(['saves 4', 'shows 4', 'saves 3']);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
     expect([heard.length, loop.failures.recorded.map(({ seed }) => seed)]).toEqual([3, ['3']]);
   });
 
-  it('shows a failure when an earlier run is given up', async () => {
+  it('shows only the earliest failure if it stops at the first', async () => {
     const pool = new HeldPool();
     const shown: string[] = [];
-    const loop = loopOn(pool, false, { onShow: (block) => shown.push(...block.map(({ recorded }) => recorded.seed)) });
+    const loop = loopOn(pool, true, { onShow: (block) => shown.push(...block.map(({ seed }) => seed)) });
     const done = loop.run([...seedJobs(4)].slice(2).values());
     await pool.answer(1, replyTo);
-    await pool.answer(0, () => ({ kind: 'given-up' }));
+    await pool.answer(0, replyTo);
     await done;
-    expect(shown).toEqual(['4']);
-  });
-
-  it('tries only the first finding of a key alone, once for each test, and does not count that run', async () => {
-    const pool = new HeldPool();
-    const shown: string[] = [];
-    const loop = loopOn(pool, false, {
-      onShow(block) {
-        for (const {
-          recorded: { planned, keysAlone },
-          number,
-        } of block)
-          shown.push(`#${number} ${planned.join('')} ${keysAlone?.map(({ check }) => check)}`);
-      },
-    });
-    const jobs = ['ab', 'cd'].map((group, jobIndex): Job => {
-      const request = { suite: 0, jobIndex, seed: '1', deadline };
-      const run = (runner: JobRunner) => runner.attempt({ ...request, planned: [...group] });
-      return { ...request, run, requestAlone: (name) => ({ ...request, planned: [name] }) };
-    });
-    const runs: string[] = [];
-    // The last test of each run has two findings, of which only one shows alone.
-    const reply = (task: Task): TaskResult => {
-      if (task.kind !== 'run') throw new Error(task.kind);
-      const { planned = [], jobIndex } = task;
-      runs.push(planned.join(''));
-      const failed = ['ordered/alone', 'ordered/shared']
-        .slice(0, planned.length)
-        .map((rule) => ranAt(jobIndex, { findings: [{ ...violationOf(rule), test: planned.at(-1)! }] }));
-      return {
-        kind: 'ran',
-        result: failed[0]!.result,
-        failures: failed.map((ran) => recordedAt(ran)),
-        filesRead: new Set(),
-      };
-    };
-    const done = loop.run(jobs.values());
-    await pool.answer(1, reply);
-    while (pool.open.length > 0) await pool.answer(0, reply);
-    await done;
-    expect(runs).toEqual(['cd', 'ab', 'b']);
-    expect(shown).toEqual(['#1 b ordered/alone', '#2 ba ordered/alone']);
-    expect(loop.log.runs).toHaveLength(2);
+    expect(shown).toEqual(['3']);
   });
 
   it('gives each failure an equal share of the time for shrinking', async () => {
@@ -212,12 +168,12 @@ describe('a seed loop', () => {
     const pool = new HeldPool();
     const loop = await loopWithFailuresAt([100, 100, 100, 100], pool);
     const done = shrinkFailures(loop, pool, { shrinkRuns: 9, deadline: deadline.within(48_000), listener: {} });
-    const shares = () => pool.open.map(({ task }) => Math.round(task.deadline.leftMs));
+    const shares = () => pool.open.map(({ task }) => task.kind === 'shrink' && Math.round(task.shareMs));
     // Two at once, of four and then of three.
     expect(shares()).toEqual([24_000, 32_000]);
     advance(30_000);
     await pool.answer(0, replyTo);
-    expect(shares()).toEqual([2_000, 18_000]);
+    expect(shares()).toEqual([32_000, 18_000]);
     advance(18_000);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;

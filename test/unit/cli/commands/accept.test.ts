@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file-text.ts';
+import type { FaultSet } from '../../../../src/scenario/known.ts';
 import { allowedExitProperty } from '../../../../src/simulator/diagnosis.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
 import { isWindows } from '../../../support/platform.ts';
@@ -31,15 +32,15 @@ function project(...changes: readonly Partial<Failure>[]) {
   };
 }
 
-it('writes the tested classes of all files, prints them, and changes nothing the second time', async () => {
-  // The first file has no classes, so `accept` tests them.
-  const { accept, text } = project({}, { faults: ['deploys'] });
+it('writes the minimal sets of classes of all files, prints them, and changes nothing the second time', async () => {
+  const under = (...faults: FaultSet) => ({ violation: { ...found.violation, faults } });
+  const { accept, text } = project(under('network', 'power-loss'), {}, under('network', 'deploys'));
   const first = await accept();
   const key = stringify(found.violation.key, { collectionStyle: 'flow' }).trim();
   expect(first.out).toContain(`chat.yaml has a new known finding:\n  finding: ${key}\n  faults: [power-loss]\n`);
   const written = `${scenario}known:
   - finding: ${key}
-    faults: [power-loss, deploys]
+    faults: [power-loss, network+deploys]
     reason: ticket 1
 `;
   expect([first.code, text()]).toEqual([0, written]);

@@ -1,0 +1,39 @@
+/** A run may end by crashing all servers, to check persistence. These rules say what that crash is charged with. */
+
+import type { Violation } from '../../contract/index.ts';
+import type { FaultClass } from '../../scenario/index.ts';
+import type { Execution } from '../execution.ts';
+
+const never = Number.POSITIVE_INFINITY;
+
+/** These faults may damage a server's files in a way that shows only when the server restarts later. */
+export function isStorageClass(faultClass: FaultClass | undefined): boolean {
+  return faultClass === 'power-loss' || faultClass === 'posix-power-loss' || faultClass === 'disk-errors';
+}
+
+/** The fault classes of a finding that only the final crash reveals. `earlier` were injected before that crash. */
+export function classesAtFinalCrash(earlier: readonly FaultClass[]): readonly FaultClass[] {
+  return earlier.some(isStorageClass) ? earlier.filter(isStorageClass) : ['crashes'];
+}
+
+/** `shownUs` is the time at which the run detected the violation. */
+export function isRevealedByFinalCrash(violation: Violation, shownUs: number, execution: Execution): boolean {
+  const { checker, phases, simulator } = execution;
+  const { firstCrashUs } = phases.finalReads;
+  // Equal times mean "before the crash": it happens in the microsecond in which the history read before it ends.
+  if (shownUs <= firstCrashUs) return false;
+  const sentUs = checker.messages.messages.get(violation.messageId ?? '')?.sentUs ?? shownUs;
+  if (sentUs > firstCrashUs || violation.check === 'overwritten') return true;
+  const isAtFreshClient = simulator.standbyNodes.some(({ id }) => id === violation.nodes[0]);
+  return isAtFreshClient || shownUs < membersEndUs(execution);
+}
+
+/**
+ * Returns the time of the crash of all servers that precedes the last history read, or the current time if there was
+ * none. Room members receive nothing after that crash. So a later violation at a member is only an old timeout that
+ * expired, and was not caused by the crash.
+ */
+function membersEndUs({ checker, simulator }: Execution): number {
+  const { finalCrashSeq } = checker.messages.faults;
+  return finalCrashSeq === never ? simulator.nowUs : checker.history.eventTimes.of(finalCrashSeq).atUs;
+}
