@@ -58,7 +58,6 @@ export type {
   TimelineStep,
 } from '../run/result.ts';
 export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
-export type { AcceptedFaults } from '../scenario/known.ts';
 export type { LossLimit } from '../scenario/lost-servers.ts';
 export type { ModelPlan } from '../scenario/model.ts';
 export type { NodeOutput, ProgramUsage, RealUsage, RootCause } from '../simulator/diagnosis.ts';

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { loadFailure } from '../../src/api/index.ts';
 import { type Report, reportSchema } from '../../src/report/index.ts';
 import { tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -96,6 +97,38 @@ it('an accepted finding passes, and hides no other', async () => {
   expect(await reportOf(folder, ...search, '--set', 'guarantees.order=total')).toMatchObject({ exitCode: 1 });
 });
 
+it('each fault class has a file, and an accepted class waives no other', async () => {
+  const folder = folderWith({ ...lossy, chaos: ['disconnects', 'crashes', 'power-loss'] });
+  const search = ['explore', 'chat.yaml', '--test', 'smoke', '--workers', '0', '--no-shrink'];
+  const classesOf = ({ failures = [] }: Report) => failures.flatMap(({ faults }) => faults);
+  const first = await reportOf(folder, ...search);
+  const files = readdirSync(join(folder, 'failures')).map((name) => `failures/${name}`);
+  const ofPowerLoss = files.filter((file) => loadFailure(join(folder, file)).violation.faults.includes('power-loss'));
+  expect(classesOf(first)).toEqual(expect.arrayContaining(['crashes', 'power-loss']));
+
+  await tutti(folder, ['accept', ...ofPowerLoss, '--reason', 'Ticket 7.']);
+  const others = classesOf(first).filter((set) => !set.includes('power-loss'));
+  expect(classesOf(await reportOf(folder, ...search))).toEqual(others);
+
+  await tutti(folder, ['accept', ...files, '--reason', 'Ticket 8.']);
+  const last = await reportOf(folder, ...search);
+  expect(last.failures).toEqual([]);
+  expect(last.runs.map(({ digest }) => digest)).toEqual(first.runs.map(({ digest }) => digest));
+});
+
+it('the first run of shrinking has the failed test alone, and replaces the run as it was found', async () => {
+  const tests = ['a', 'b', 'c'];
+  const operations = tests.map((name) => ({ in: name, at: '2s', client: 'c1', broadcast: 'general' }));
+  const faults = [{ in: 'b', at: '1s', disconnect: 'c2', for: '8s' }];
+  const topology = { clients: 3, rooms: ['general'] };
+  const folder = folderWith({ ...lossy, chaos: undefined, topology, tests, operations, faults });
+  const { failures } = await reportOf(folder, 'run', 'chat.yaml');
+  await tutti(folder, ['shrink', failures![0]!.file!, '--runs', '1', '--out', 'alone.json']);
+  expect(loadFailure(join(folder, 'alone.json')).found?.scenario.tests).toEqual(['b']);
+  for (const options of [[], ['--found']])
+    expect((await tutti(folder, ['replay', 'alone.json', ...options])).code).toBe(1);
+});
+
 const withKnown = (entry: string) =>
   temporaryFolder({ 'tutti.yaml': `protocol: chat-server\nchaos: []\nknown: [{ ${entry} }]` });
 
@@ -107,6 +140,7 @@ it('a stale entry only warns', async () => {
 
 it.each([
   ['finding: { check: late }, faults: [crash], reason: x', 'did you mean "crashes"?'],
+  ['finding: { check: late }, faults: [network+clock], reason: x', 'did you mean "clocks"?'],
   ['finding: { check: late }, faults: [], reason: x', 'expected at least one fault class, or any'],
   ['finding: { check: late }, faults: crashes, reason: x', 'expected any, or a list of fault classes'],
   ['finding: { check: late }, reason: x', 'faults'],

@@ -14,8 +14,7 @@ it('explore finds that a chat in memory survives no crash, and the failure repla
     'chat: first run: the programs have started',
     'chat: first run: 2 of 2 clients have logged in',
     'chat: first run: the first message is delivered',
-    expect.stringMatching(/^chat: first run: failed: /),
-    expect.stringMatching(/^#1 /),
+    expect.stringMatching(/^Found: /),
   ]);
   expect(tests.find(({ name }) => name === 'single-messages')?.verdict).toBe('passed');
   const file = failures.find((failure) => failure.tests.includes('crashes-when-idle/server'))?.file ?? '';

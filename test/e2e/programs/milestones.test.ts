@@ -31,7 +31,7 @@ it('a run reports its milestones, and stays the same run', () => {
 
 it.each(['0', '1'])('Ctrl-C keeps the finding that the first run has announced, with %s workers', async (workers) => {
   const folder = chaosChat('double no-dedupe');
-  const interruptAt = () => command.err().includes('first run: failed');
+  const interruptAt = () => command.out().includes('Found: ');
   const command = startTutti(folder, ['explore', 'chat.yaml', '-w', workers, '--reporter', 'junit'], { interruptAt });
   expect((await command.ended).code).toBe(130);
   expect(readdirSync(join(folder, 'failures'))).toContainEqual(expect.stringMatching(/duplicated.*\.json$/));

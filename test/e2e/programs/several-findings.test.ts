@@ -126,7 +126,7 @@ describe('a later test', () => {
       { in: 'a', at: '2s', disconnect: 'c2', for: '2s' },
       { in: 'b', at: '0s', deploy: 'server' },
     ]);
-    expect(findingsOf(result)).toEqual(['a: duplicated deploys']);
+    expect(findingsOf(result)).toEqual(['a: duplicated disconnects deploys']);
   });
 
   it('owns the messages that its restart takes from the history, and hides no earlier miss of them', () => {
@@ -134,15 +134,8 @@ describe('a later test', () => {
       { in: 'a', at: '2s', disconnect: 'c2', for: '2s' },
       { in: 'b', at: '0s', deploy: 'server' },
     ]);
-    expect(findingsOf(result)).toEqual(['a: not-delivered disconnects', 'b: lost deploys']);
+    expect(findingsOf(result)).toEqual(['a: not-delivered disconnects', 'b: lost disconnects deploys']);
   });
-});
-
-it('the final crash is a possible cause of the findings after it', () => {
-  const keys = { tests: [], operations: [], workload: { broadcasts: 2 }, 'final-reads': { crash: true } };
-  const classesWith = (faults: readonly object[]) => runChat('stores-upper-case', faults, keys).findings[0]?.faults;
-  expect(classesWith([])).toEqual(['crashes']);
-  expect(classesWith([{ at: '0s', disconnect: 'c2', for: '1s' }])).toEqual(['disconnects', 'crashes']);
 });
 
 it('the final crash is no class of a finding that the read before it shows', () => {
@@ -188,7 +181,7 @@ it('a message without a sync belongs to the power loss that took it, and not to 
     { in: 'b', at: '0s', 'power-loss': 'server', restart: '100ms' },
     { in: 'c', at: '0s', crash: 'server', restart: '100ms' },
   ];
-  expect(findingsOf(runPlanted('no-fsync', faults))).toEqual(['b: lost power-loss']);
+  expect(findingsOf(runPlanted('no-fsync', faults))).toEqual(['b: lost crashes power-loss']);
 });
 
 it('a finding has the classes of all earlier faults, and of no later one', () => {

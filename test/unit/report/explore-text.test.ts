@@ -204,7 +204,7 @@ describe('progress', () => {
     expect(progress.text()).toBe('50 of 200 runs  25/s  6s left  leader-crash seed 25');
     progress.addResult(resultWith({ findings: [violationOf('ordered/gap')] }));
     progress.addResult(resultWith(stuckFor('no leader')));
-    expect(progress.text()).toContain('  2 failed runs  ');
+    expect(progress.text()).toContain('  2 findings  ');
     progress.setShrunk(1, 2);
     for (let nth = 0; nth < 40; nth++) progress.addShrinkRun();
     expect(progress.text()).toBe(

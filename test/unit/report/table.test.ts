@@ -245,9 +245,9 @@ describe('the list of findings', () => {
     const lines = textOf(states, random).split('\n').slice(-7);
     expect(lines.map((line) => line.trim().replace(/f\/.*json$/, 'FILE'))).toEqual([
       '#2  a node violates lost/y',
-      'in 3 random runs, under deploys, crashes, power-loss',
+      'in 3 random runs, under crashes, deploys+power-loss',
       'FILE',
-      'under deploys with power-loss: FILE',
+      'under deploys+power-loss: FILE',
       '#1  a node violates duplicated/x',
       'in 2 tests (restarts/client, is-paused/db), and needs no fault',
       'FILE',

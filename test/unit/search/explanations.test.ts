@@ -54,9 +54,9 @@ it('a variant is the same if a shard has shrunk it as its first failure', () => 
   const whole = resultsOf([findingOf('a', 'x')], [findingOf('a', 'y')]);
   const shardOf = (job: number) => {
     const found = whole.recorded[job]!;
-    const { failure, report, planned } = found;
+    const { failure, report } = found;
     const smaller = { ...found, failure: { ...failure, violation: findingOf('a', 'x') } };
-    const recorded = [{ ...smaller, original: { failure, report, planned } }];
+    const recorded = [{ ...smaller, original: { failure, report } }];
     const read = readBlob(blobLines({ ...whole, runs: [whole.runs[job]!], recorded }), 'blob') as ExplorationResults;
     return { file: 'blob', results: { ...read, shard: { index: job + 1, of: 2 } } };
   };

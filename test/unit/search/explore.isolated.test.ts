@@ -273,7 +273,7 @@ describe('a run that does not finish', () => {
 });
 
 it.each([
-  [100_000, undefined, 100_000],
+  [100_000, undefined, 25_000],
   [1_000, undefined, 10_000],
   // The other half is for variations.
   [100_000, 120_000, 10_000],
