@@ -5,7 +5,7 @@
  */
 
 import { defined } from '../base/assert.ts';
-import { itemAt, lastOf } from '../base/lists.ts';
+import { itemAt } from '../base/lists.ts';
 import { changes } from './generators/changes.ts';
 import { causes, injectionsOf, pairsRow, type Test, testsAt, trafficTests } from './generators/combine.ts';
 import { conditions } from './generators/conditions.ts';
@@ -14,12 +14,10 @@ import { crashes, events, reconnects } from './generators/events.ts';
 import { injectionPoints, whenIdle } from './generators/injection-points.ts';
 import { restOf, smokeTestsOf } from './generators/order.ts';
 import { largeMessages, similarRooms, singleMessages, traffic } from './generators/traffic.ts';
+import { type Group, groupingOf, groupsOf, runCostOf } from './groups.ts';
 import { omissionsOf } from './omissions.ts';
-import { browserStartsOf } from './pages.ts';
-import type { Profile } from './profile.ts';
 import { maxRandomRunCost } from './random-run.ts';
 import type { GeneratedScenario, ScenarioBuilder } from './scenario-builder.ts';
-import type { Script } from './script.ts';
 
 export const stages = ['smoke', 'steps', 'pairs'] as const;
 
@@ -67,33 +65,6 @@ export const generators: Readonly<Record<string, readonly PlanGenerator[]>> = {
   events: [...events, changes],
   'injection points': injectionPoints,
 };
-
-/** The fixed cost of a run (booting, and reading the history at the end), measured in restarts of all servers. */
-const restartsPerRun = 4;
-
-/**
- * How tests are batched into runs. Longer runs spread the fixed cost of a run over more tests. But they report later,
- * replay more slowly, and keep fewer workers busy.
- */
-interface Grouping {
-  readonly maxSize: number;
-  /**
-   * The CPU cost limit for the tests of the first run, the second run, and so on. The unit is the fixed cost of a run
-   * (booting and final reads). The last number applies to all later runs.
-   */
-  readonly costsInRuns: readonly number[];
-  /**
-   * Applies to a test that must be the last in its run. If true, the test is appended to the latest run that does not
-   * yet end with such a test, even if that run has reached its size or cost limit.
-   */
-  readonly fillsEnds: boolean;
-}
-
-const groupings = {
-  long: { maxSize: 20, costsInRuns: [3, 9, 18, 27], fillsEnds: true },
-  short: { maxSize: 8, costsInRuns: [2, 3, 3, 4, 4, 5, 6], fillsEnds: false },
-  pages: { maxSize: 12, costsInRuns: [2, 3, 3, 4, 4, 5, 6], fillsEnds: false },
-} satisfies Record<string, Grouping>;
 
 /** The CPU time of a search if the user sets no budget. */
 const defaultBudgetUs = 300_000_000;
@@ -248,11 +219,6 @@ export class Plan {
   }
 }
 
-/** The fixed cost of a run (booting, and reading the history at the end), in simulator events. */
-function runCostOf(profile: Profile): number {
-  return restartsPerRun * profile.events.restart + browserStartsOf(profile);
-}
-
 /** The maximum number of random runs if the user selects only random runs and sets no budget. */
 const defaultRandomRuns = 100;
 
@@ -272,8 +238,6 @@ export function isMeant({ name, stage }: Pick<PlanEntry, 'name' | 'stage'>, give
 function withoutVariant(name: string): string {
   return name.replace(/#\d+/, '').replace(/^([^/+]+\/[^+]+)\/[^/+]+/, '$1/');
 }
-
-type Group = readonly Test[];
 
 function namesOf(group: Group): readonly string[] {
   return group.map(({ name }) => name);
@@ -327,79 +291,10 @@ function laterGroupsOf(builder: ScenarioBuilder, profiling: Group, selection: re
   return { smoke: wantedGroupsOf(smoke, 'smoke'), rest: wantedGroupsOf(rest, 'rest'), stageOf };
 }
 
-/**
- * Smoke tests are batched into long runs, because all of them run in any case. Later tests get short runs, because they
- * alternate with random runs until the budget is spent.
- */
-function groupingOf(part: 'smoke' | 'rest', { system }: ScenarioBuilder): Grouping {
-  if (system.pages.length > 0) return groupings.pages;
-  const { history } = system.scenario.guarantees;
-  // If the service keeps only a limited history, reading it at the end of a long run would not cover the early tests.
-  const hasLimitedHistory = history !== 'all' && history !== 'none';
-  return part === 'smoke' && !hasLimitedHistory ? groupings.long : groupings.short;
-}
-
 /** Inserts `undefined` placeholders for random runs, so that they take `gaps` of every four positions. */
 function withGaps(groups: readonly Group[], gaps: number): readonly (Group | undefined)[] {
   const groupsInTurn = 4 - gaps;
   return groups.flatMap((group, index) =>
     index % groupsInTurn === groupsInTurn - 1 ? [group, ...Array<undefined>(gaps).fill(undefined)] : [group],
   );
-}
-
-interface OpenGroup {
-  readonly tests: Test[];
-  readonly world: string;
-  readonly maxCost: number;
-  cost: number;
-  virtualUs: number;
-  hasEnd: boolean;
-}
-
-/**
- * Except as `fillsEnds` allows, a test may be added only to one of the most recent runs, this many at most. Otherwise
- * it could run much earlier than its priority says.
- */
-const maxOvertakenGroups = 2;
-
-function groupsOf(
-  tests: Group,
-  builder: ScenarioBuilder,
-  { maxSize, costsInRuns, fillsEnds }: Grouping,
-): readonly Group[] {
-  const { limits, system } = builder;
-  const maxCostAt = (place: number) => (costsInRuns[place] ?? lastOf(costsInRuns)) * runCostOf(system.profile);
-  const hasRoom = (group: OpenGroup) => group.tests.length < maxSize && group.cost < group.maxCost;
-  const fits = (group: OpenGroup, script: Script) => {
-    const isWithinLimits =
-      group.cost + builder.costOf(script) <= limits.events && group.virtualUs + script.endUs <= limits.virtualUs;
-    const hasPlace = script.placeInRun === 'any' || (script.placeInRun === 'last' && !group.hasEnd);
-    return isWithinLimits && hasPlace && group.world === JSON.stringify(script.world);
-  };
-  const groups: OpenGroup[] = [];
-  const shared: OpenGroup[] = [];
-  for (const test of tests) {
-    const script = builder.scriptOf(test);
-    let group =
-      fillsEnds && script.placeInRun === 'last'
-        ? shared.findLast((each) => fits(each, script))
-        : shared.slice(-maxOvertakenGroups).find((each) => hasRoom(each) && fits(each, script));
-    if (group === undefined) {
-      const maxCost = maxCostAt(groups.length);
-      group = { tests: [], world: JSON.stringify(script.world), maxCost, cost: 0, virtualUs: 0, hasEnd: false };
-      groups.push(group);
-      if (script.placeInRun !== 'alone') shared.push(group);
-    }
-    group.tests.push(test);
-    group.cost += builder.costOf(script);
-    group.virtualUs += script.endUs;
-    group.hasEnd ||= script.placeInRun !== 'any';
-  }
-  // Within a run, put the tests without faults first. A program that exits soon after a fault does not fail the run, so
-  // an earlier test's fault could hide such an exit.
-  const placeOf = (test: Test) => {
-    const { placeInRun, faults } = builder.scriptOf(test);
-    return placeInRun === 'last' ? 2 : Number(faults.length > 0);
-  };
-  return groups.map((group) => group.tests.toSorted((one, other) => placeOf(one) - placeOf(other)));
 }

@@ -2,11 +2,31 @@
  * Converts the phases, operations and faults of a test script to the format of a scenario file. Failure files and
  * `tutti plan --print` use this format. Only the scenario parser reads it back.
  */
-import { formatDuration, formatFraction } from '../scenario/index.ts';
+import { classOfOperation, distinctClasses } from '../scenario/control.ts';
+import { classOfFault } from '../scenario/fault-catalogue.ts';
+import { type FaultClass, formatDuration, formatFraction } from '../scenario/index.ts';
 import { startupTest } from '../values/timing.ts';
 import { formatSize } from '../values/units.ts';
 import type { ScenarioFragment } from './random-stream.ts';
-import type { Fault, ScriptPhase, ScriptTime, TimedFault, TimedOperation } from './script.ts';
+import type { Fault, Script, ScriptPhase, ScriptTime, TimedFault, TimedOperation } from './script.ts';
+
+/**
+ * Returns the fault classes that a run counts for this script. They may exceed the classes of its generators: for
+ * example, a power loss follows a failed sync.
+ */
+export function injectedClassesOf({ faults, operations }: Script): readonly FaultClass[] {
+  const counters = faults.flatMap(({ fault }) => countersOf(fault));
+  return distinctClasses([...counters.map(classOfFault), ...operations.map(classOfOperation)]);
+}
+
+/** Returns the names under which the fault catalogue lists the fault. */
+function countersOf(fault: Fault): readonly string[] {
+  const { verb } = fault;
+  if (verb === 'silent-disconnect') return ['disconnect'];
+  if (verb === 'failing-syncs' || verb === 'failing-writes') return ['disk-fail'];
+  const isPermanent = 'forUs' in fault && fault.forUs === Number.POSITIVE_INFINITY;
+  return isPermanent ? [verb, 'retire'] : [verb];
+}
 
 export function operationData(operation: TimedOperation): ScenarioFragment {
   const time = timeData(operation);

@@ -120,7 +120,7 @@ describe('a plan', () => {
 
   it('has long runs in its smoke tests, unless the final reads cover only the newest messages', () => {
     const longestOf = ({ groups }: typeof usual.plan) => Math.max(...groups.map(({ length }) => length));
-    expect(longestOf(usual.plan)).toBeGreaterThan(15);
+    expect(longestOf(usual.plan)).toBeGreaterThan(8);
     expect(longestOf(chaosWith({ guarantees: { history: 100 } }).plan)).toBe(8);
   });
 
@@ -130,16 +130,21 @@ describe('a plan', () => {
     expectTypeOf<Extract<Misspelt, Priority['kind']>>().toBeNever();
   });
 
-  it('begins each run with its faultless tests, since an earlier fault would exempt an exit', () => {
-    const { entries, groups, profilingGroups } = usual.plan;
-    const faulty = new Set(entries.filter(({ hasFaults }) => hasFaults).map(({ name }) => name));
-    // The last test may be one that has to end the run.
-    const runs = groups
-      .slice(profilingGroups.length)
-      .map((names) => names.slice(0, -1).map((name) => faulty.has(name)));
-    const mixed = runs.filter((run) => run.includes(true) && run.includes(false));
-    expect(mixed).not.toEqual([]);
-    for (const run of mixed) expect(run.lastIndexOf(false)).toBeLessThan(run.indexOf(true));
+  it('lets tests share a run only if they inject the same fault classes', () => {
+    for (const names of usual.groups.slice(usual.plan.profilingGroups.length)) {
+      const scenario = usual.scenarioOf(names);
+      const sets = names.map((name) => {
+        const faults = scenario.faults.filter(({ test }) => test === name);
+        return new Set(classesIn({ ...scenario, faults }));
+      });
+      for (const set of sets) expect(set, names.join()).toEqual(sets[0]);
+    }
+  });
+
+  it('gives commands in the run of deploys, and first, since an earlier fault would exempt an exit', () => {
+    const { select } = chaosWith({ chaos: ['deploys'] }, { commands: { compact: 'request' } });
+    const { groups } = select('line-breaks', 'is-deployed/db', 'runs-commands/db1');
+    expect(groups.slice(-2)).toEqual([['line-breaks'], ['runs-commands/db1', 'is-deployed/db']]);
   });
 
   it('ends by default after the smoke tests and about five minutes, and a dear system gets less', () => {
@@ -230,8 +235,8 @@ describe('a plan', () => {
       expect(usual.select(...names).groups.slice(profilingGroups.length)).toEqual([names]);
   });
 
-  it('cuts off the leader of a cluster within the first six runs', () => {
-    const names = usual.plan.groups.slice(0, 6).flat();
+  it('cuts off the leader of a cluster in its first run with network faults', () => {
+    const names = usual.groups.find((group) => classesIn(usual.scenarioOf(group)).includes('network'));
     expect(names).toContainEqual(expect.stringMatching(/^is-split-off\/db$/));
   });
 
