@@ -536,20 +536,8 @@ export interface ScenarioKeys {
       /** The name of the file that contains the innermost function of your code, without its folder. */
       readonly file?: string;
     };
-    /** The fault classes under which the finding is accepted, or any. */
-    readonly faults:
-      | 'any'
-      | readonly (
-          | 'network'
-          | 'disconnects'
-          | 'tabs'
-          | 'deploys'
-          | 'crashes'
-          | 'power-loss'
-          | 'posix-power-loss'
-          | 'disk-errors'
-          | 'clocks'
-        )[];
+    /** The fault classes under which the finding is accepted, or any. network+crashes requires both classes. */
+    readonly faults: 'any' | readonly string[];
     /** Why the finding is acceptable, or its ticket. */
     readonly reason: string;
   }[];
