@@ -7,15 +7,13 @@ import { findProgramsFolder, withRenameHint } from '../failures/file.ts';
 import { availableFileName } from '../failures/file-names.ts';
 import { failureText, readFailure } from '../failures/file-text.ts';
 import { withCurrentScenario } from '../failures/regressions.ts';
-import { needsVariations, type Replay, replay as replayOf, tryVariations, withVariations } from '../failures/replay.ts';
+import { type Replay, replay as replayOf } from '../failures/replay.ts';
 import { type ShrinkOptions, shrink as shrinkFailure } from '../failures/shrink/index.ts';
-import { withVariationCounts } from '../failures/variations.ts';
 import { markOutputPath } from '../files/output-marker.ts';
 import { createFolder, writeAtomically } from '../files/write.ts';
 import { registry } from '../harness/built-in-protocols.ts';
 import { isProtocolFile, type PreparedScenario, prepare } from '../harness/prepare.ts';
 import { refusalOfProtocol } from '../harness/trust.ts';
-import { toolVersion } from '../installation/version.ts';
 import {
   InputError,
   type ProtocolSource,
@@ -49,8 +47,8 @@ export function loadFailure(file: string | URL): Failure {
 }
 
 /**
- * Repeats the run of a failure. `isReproduced` is true if the run fails in the same way. If the run passes after a code
- * change, `replay` also runs variations of it (other seeds and harder scenarios) to decide whether the bug is fixed.
+ * Repeats the run of a failure. `isReproduced` is true if the run fails in the same way. One passing run proves
+ * little, because any edit can hide a race. The command `tutti keep` proves a fix.
  *
  * @throws InputError if the protocol is missing, or if the scenario, protocol and recorded run no longer match.
  * @example
@@ -60,11 +58,7 @@ export function replay(failure: Failure | string | URL, options: FailureOptions 
   rejectUnknownOptions('replay', options, { protocol: true });
   const loaded = typeof failure === 'string' || failure instanceof URL ? loadFailure(failure) : failure;
   const prepared = prepareFailure(loaded, options);
-  return withInputErrors(prepared, () => {
-    const replayed = replayOf(loaded, prepared);
-    if (!needsVariations(replayed)) return replayed;
-    return withVariations(replayed, [...tryVariations(replayed, prepared, toolVersion)]);
-  });
+  return withInputErrors(prepared, () => replayOf(loaded, prepared));
 }
 
 /**
@@ -83,7 +77,7 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
   const prepared = 'prepared' in failing ? failing.prepared : prepareFailure(failing, options);
   const deadline = currentTimeLimit()?.deadline;
   const shrunkFailure = withInputErrors(prepared, () => shrinkFailure(prepared, failure, { ...options, deadline }));
-  if (shrunkFailure !== undefined) return withVariationCounts(shrunkFailure, { ...prepared, sets: [] }, { deadline });
+  if (shrunkFailure !== undefined) return shrunkFailure;
   const remedy = 'replay it to see where the run differs';
   throw InputError.of('shrink', `the run no longer has the finding "${describeKey(failure.violation.key)}"`, remedy);
 }

@@ -13,12 +13,11 @@ export type {
   Counterexample,
   CounterexampleElement,
   EncodedRunHashes,
-  ExplainedFailure,
   Failure,
   FailureAsFound,
   NodeCounts,
 } from '../failures/failure.ts';
-export type { HarderVariation, Replay, ReplayDivergence, Variations } from '../failures/replay.ts';
+export type { Replay, ReplayDivergence } from '../failures/replay.ts';
 export type { ShrinkOptions, ShrinkProgress } from '../failures/shrink/index.ts';
 export type { FaultClass } from '../faults/define.ts';
 export type { ChangedEntry } from '../harness/fingerprint.ts';
@@ -27,7 +26,6 @@ export type { BatchDimension } from '../judge/batch.ts';
 export type { BaseComparison, SideCounts } from '../judge/comparison.ts';
 export type { UnmetExpectation } from '../judge/expectations.ts';
 export type { ReachedLimit } from '../judge/run.ts';
-export type { VariationCounts } from '../judge/variation-counts.ts';
 export type {
   Explanation,
   Finding,
@@ -46,7 +44,6 @@ export type {
   BacklogSample,
   Bounds,
   ChangeCounts,
-  FailureReport,
   FinalReads,
   PacketCounts,
   Percentiles,

@@ -170,9 +170,8 @@ function readExisting(file: string): Failure | undefined {
  * Whether `existing` is the same run as `failure`, but shrunk further. Only a shrunk failure has a `counterexample`.
  */
 function isSmaller(existing: Failure, failure: Failure): boolean {
-  const { counterexample, fingerprint, files = {}, variations } = failure;
+  const { counterexample, fingerprint, files = {} } = failure;
   if (Object.entries(files).some(([path, hash]) => (existing.files?.[path] ?? hash) !== hash)) return false;
-  if ((existing.variations?.tried ?? 0) < (variations?.tried ?? 0)) return false;
   if (existing.fingerprint !== fingerprint || !isSameRunAsFound(existing, failure)) return false;
   if (counterexample === undefined) return existing.counterexample !== undefined;
   if (existing.counterexample === undefined || counterexample.isMinimal) return false;
@@ -189,7 +188,6 @@ function hasSameFailure(file: string, shrunk: Failure): boolean {
   const existing = readExisting(file);
   return (
     existing !== undefined &&
-    existing.variations?.tried === shrunk.variations?.tried &&
     existing.counterexample?.isMinimal === shrunk.counterexample?.isMinimal &&
     reproductionKey(existing) === reproductionKey(shrunk)
   );

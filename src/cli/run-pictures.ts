@@ -23,7 +23,7 @@ export type DrawnRun = PageRun & RunToDraw;
 export function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): DrawnRun[] {
   // A regression test consists of a recorded run and variations of it with other timing. Only the recorded run can be
   // drawn here, because each variation has its own scenario and schedule. To draw a failing variation, use the failure
-  // file that `tutti replay` saves for it.
+  // file that `tutti keep` saves for it.
   const drawable = one.regression === undefined ? runs : runs.filter(({ seed }) => seed === one.runs[0]?.seed);
   const findings = drawable.flatMap((run, nth) => {
     const planned = defined(one.runs[nth], 'the plan of a run');

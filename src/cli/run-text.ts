@@ -2,7 +2,7 @@
 
 import { itemAt } from '../base/lists.ts';
 import { linkLines, screensLines } from '../report/entries.ts';
-import { allowedExitsSection, variantTexts } from '../report/explore-text.ts';
+import { allowedExitsSection, regressionCall, variantTexts } from '../report/explore-text.ts';
 import {
   batchesSummary,
   batchText,
@@ -81,7 +81,7 @@ export function rerunOf(
   result: RunResult,
   options: RunRequest,
 ): CommandCall {
-  if (regression !== undefined) return { command: 'replay', file };
+  if (regression !== undefined) return regressionCall(file, result);
   const repeated = Object.entries(options).filter(([name]) => name in scenarioOptions);
   return repeatCall(file, result, Object.fromEntries(repeated));
 }

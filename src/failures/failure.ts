@@ -11,7 +11,7 @@ import { withForwardSlashes } from '../files/folders.ts';
 import { describeMachine, idsOf } from '../harness/builds.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
-import { type Finding, findingsToReport, otherKeysOf, type VariationCounts } from '../judge/index.ts';
+import { type Finding, findingsToReport, isUnwaived, otherKeysOf } from '../judge/index.ts';
 import {
   endsAtRealLimit,
   type FailureReport,
@@ -81,10 +81,6 @@ export interface Failure {
   readonly events?: number;
   /** The hash that identifies the run. Undefined for a `limit-exceeded` finding, which may depend on wall time. */
   readonly digest?: string;
-  /** How often the failure recurred with other seeds in the unfixed code. This is the baseline for verifying a fix. */
-  readonly variations?: VariationCounts;
-  /** The keys of other findings that the unfixed code had in harder variations, such as with more messages. */
-  readonly harderKeys?: readonly FindingKey[];
   /** Set by `tutti keep`: the verdict must be `passed`. The file is then a regression test. */
   readonly expect?: 'passed';
   /** What remains of the run after shrinking. Undefined if the failure was not shrunk. */
@@ -139,10 +135,13 @@ export function runToFailure(
   return { result, failure: failureOfRun(prepared, schedule, toolVersion, { ...ran, result }) };
 }
 
-/** Reorders the findings so that an unwaived one comes first, if possible one with the `preferred` key. */
+/**
+ * Reorders the findings so that an unwaived one comes first. One with the `preferred` key comes even before its likely
+ * cause.
+ */
 export function withUnwaivedFirst(result: RunResult, preferred?: FindingKey): RunResult {
-  const unwaived = findingsToReport(result);
-  const leading = unwaived.find(({ key }) => isSameKey(key, preferred)) ?? unwaived[0];
+  const isPreferred = ({ key, causedBy }: Finding) => isSameKey(key, preferred) && !causedBy?.isCertain;
+  const leading = result.findings.filter(isUnwaived).find(isPreferred) ?? findingsToReport(result)[0];
   return { ...result, findings: withKeyFirst(result.findings, leading?.key, leading) };
 }
 

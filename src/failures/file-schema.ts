@@ -36,20 +36,6 @@ const keepGoingSchema = z.literal(true).describe('the run continued to its end a
 const eventsSchema = countSchema.describe('total number of events, if the run continued after the violation');
 const digestSchema = z.string().describe('hash of the run: 16 hex digits');
 
-const variationsSchema = z
-  .strictObject({
-    tried: countSchema.max(100),
-    counted: countSchema,
-    failed: countSchema,
-    others: z.array(z.strictObject({ key: findingKeySchema, count: countSchema })),
-  })
-  .refine(({ counted, failed }) => failed <= counted, 'more variations have failed than were counted')
-  .refine(
-    ({ tried, counted, others }) => counted <= tried && others.every(({ count }) => count <= tried),
-    'more variations were counted than tried',
-  )
-  .describe('how often this finding and others occurred when the unfixed code was rerun with other seeds');
-
 export const failureSchema = z.strictObject({
   format: z.literal(failureFormat).describe('version of this format'),
   toolVersion: z.string().describe('name and version of tutti'),
@@ -98,13 +84,6 @@ export const failureSchema = z.strictObject({
   keepGoing: keepGoingSchema.optional(),
   events: eventsSchema.optional(),
   digest: digestSchema.optional(),
-  variations: variationsSchema.optional(),
-  harderKeys: z
-    .array(findingKeySchema)
-    .optional()
-    .describe(
-      'other findings that the unfixed code had in harder versions of the scenario, such as with more messages',
-    ),
   expect: z
     .literal('passed', { error: ({ input }) => `expected passed, found ${quoteValue(input)}` })
     .optional()

@@ -21,7 +21,7 @@ export const findingKeySchema = z
   .describe("the key that identifies a finding, as used in a scenario's `known` list");
 
 const waiverSchema = z.union([
-  z.strictObject({ by: z.enum(['expect', 'base', 'recorded']) }),
+  z.strictObject({ by: z.enum(['expect', 'base']) }),
   z.strictObject({ by: z.literal('known'), entry: countSchema.describe('index in `known`') }),
 ]);
 

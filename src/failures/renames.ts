@@ -40,14 +40,11 @@ export function withCurrentNames(failure: Failure, current: Data, folder: string
     const scenario = { ...run.scenario, programs: updatedPrograms(run.scenario, current, pairs, staleWords) };
     return renameInRun({ ...run, scenario }, before, programsOf(scenario, services), renameKey);
   };
-  const { found, variations, harderKeys } = failure;
-  const others = variations?.others.map(({ key, count }) => ({ key: renameKey(key), count })) ?? [];
+  const { found } = failure;
   return {
     ...update(failure),
     ...(services && { services }),
     ...(found && { found: update(found) }),
-    ...(variations && { variations: { ...variations, others } }),
-    ...(harderKeys && { harderKeys: harderKeys.map(renameKey) }),
   };
 }
 

@@ -11,23 +11,17 @@ import { stepOf } from '../explain/trace/event-list.ts';
 import { maskedEntries } from '../explain/trace/masked-trace.ts';
 import { type PreparedScenario, runOptionsOf, withLeadingKey } from '../harness/prepare.ts';
 import {
-  awaitsVariations,
-  countsOfVariations,
   type Finding,
   hasKey,
-  isCounted,
-  isWeakEvidence,
+  isInDoubt,
   type Judgement,
-  judgeFix,
   judgementOf,
-  type VariationCounts,
-  type Verdict,
+  withOnlyEnvironmentChanged,
   withUnexplainedDifference,
 } from '../judge/index.ts';
 import { knownWaiver } from '../judge/known.ts';
 import {
   type FinishedRun,
-  failureReportOf,
   nodeNamerOf,
   type RunDetails,
   type RunResult,
@@ -45,7 +39,6 @@ import { faultName, idOf, patternOf } from '../simulator/random/index.ts';
 import { type Changes, changesSinceRecording, isCodeChanged } from './changes.ts';
 import {
   compressCheckpoints,
-  type ExplainedFailure,
   eventCount,
   type Failure,
   failureOfRun,
@@ -53,29 +46,20 @@ import {
   lastEventOf,
   withUnwaivedFirst,
 } from './failure.ts';
-import {
-  asRecordedRun,
-  harderRuns,
-  keepsGoing,
-  runVariation,
-  type VariationRun,
-  variationCount,
-} from './variations.ts';
+import { asRecordedRun, keepsGoing } from './variations.ts';
 
 /**
  * The result of a replay. The verdict is `passed` if the recorded finding has disappeared after a change to the code or
- * scenario, also with other seeds (variations), and no new finding has appeared.
+ * scenario, and `known` covers all other findings. A replay is one run, so it proves no fix: `tutti keep` does.
  */
 export interface Replay extends Changes, Judgement {
-  /** Whether the replayed run itself has the recorded finding. Variations are not considered. */
+  /** Whether the run has a finding with the recorded key. */
   readonly hasRecordedFinding: boolean;
   /**
    * Whether the run has the recorded finding and is identical to the recorded run. In another environment or with
    * `--set`, the same finding is enough.
    */
   readonly isReproduced: boolean;
-  /** True if the recorded finding has disappeared, both from the replayed run and from all its variations. */
-  readonly isOtherFinding: boolean;
   /**
    * Whether the scenario's `known` list has an entry for the recorded finding. If the finding no longer occurs, only
    * its key is compared. This does not affect the verdict: a replay never waives the recorded finding.
@@ -95,31 +79,8 @@ export interface Replay extends Changes, Judgement {
    * with `--set`, or on another CPU architecture.
    */
   readonly divergence: ReplayDivergence | undefined;
-  /** The results of reruns with other seeds. Set only if the replay passes after a change to the code or its setup. */
-  readonly variations: Variations | undefined;
   /** Decisions and faults in the file that this run never used. */
   readonly unusedDecisions: readonly string[];
-}
-
-/** The results of a failure's variations with the current code. `Failure.variations` has those of the unfixed code. */
-export interface Variations extends VariationCounts {
-  /** Whether passing variations are weak evidence of a fix, because few are known to have failed before the fix. */
-  readonly isWeak: boolean;
-  /** Why the first inconclusive variation was not counted. Null if all were counted. */
-  readonly whyNotCounted: string | null;
-  /** Variations with a harder scenario. They run only if no ordinary variation has the recorded finding. */
-  readonly harder: readonly HarderVariation[];
-  /** The first variation that failed with the recorded finding, and the first that failed with a new finding. */
-  readonly sameFinding: ExplainedFailure | undefined;
-  readonly newFinding: ExplainedFailure | undefined;
-}
-
-export interface HarderVariation {
-  /** Describes the variation, such as `10 times the message counts and durations`. */
-  readonly change: string;
-  readonly verdict: Verdict;
-  /** The reason for an `inconclusive` verdict. Null for other verdicts. */
-  readonly whyNotCounted: string | null;
 }
 
 /** The first difference between the two runs is later than event `after`, and no later than event `by`. */
@@ -143,7 +104,7 @@ export function replayOptionsOf(failure: Failure, prepared: PreparedScenario): R
 }
 
 /**
- * Repeats only the recorded run, without variations (see `needsVariations`). `tracer` gets each event of the run once.
+ * Repeats the recorded run. `tracer` gets each event of the run once.
  *
  * @throws SetupError if scenario, protocol and schedule no longer fit each other.
  */
@@ -187,15 +148,15 @@ export function replay(
   const isReproduced = hasFinding && (isExact || isOtherSetup(changes));
   const isRegression = failure.expect === 'passed';
   const isExplained = hasFinding ? isReproduced || changes.isChanged : hasChange(failure, changes);
-  // A run that is `inconclusive` does not show that the finding is absent.
-  const differs = !isRegression && !isExplained && judged.verdict !== 'inconclusive';
+  // A run that ends at a limit, for example, does not show that the finding is absent.
+  const isUndecided = judged.verdict === 'inconclusive' && isInDoubt(judged);
+  const differs = !isRegression && !isExplained && !isUndecided;
+  const compared = judgementOf(differs ? withUnexplainedDifference(judged) : judged);
   return {
-    ...judgementOf(differs ? withUnexplainedDifference(judged) : judged),
+    ...(changes.isOnlyEnvironment && !hasFinding ? withOnlyEnvironmentChanged(compared) : compared),
     hasRecordedFinding: hasFinding,
     isReproduced,
-    isOtherFinding: !hasFinding,
     isKnown: isKnown(prepared.scenario.known, key, result),
-    variations: undefined,
     failure,
     recordedAgain:
       hasFinding && !isExact && changes.isOnlyEnvironment
@@ -214,13 +175,12 @@ export function replay(
 
 /** Records the replay as a new failure. It keeps the unshrunk run (`found`), from which variations start. */
 function recordAgain(failure: Failure, prepared: PreparedScenario, run: FinishedRun): Failure {
-  const { schedule, toolVersion, found, counterexample, variations } = failure;
+  const { schedule, toolVersion, found, counterexample } = failure;
   const recorded = defined(failureOfRun(prepared, schedule, toolVersion, run), 'the failure of the replay');
   return {
     ...recorded,
     ...(found && { found }),
     ...(counterexample && { counterexample }),
-    ...(variations && { variations }),
   };
 }
 
@@ -234,99 +194,12 @@ function isKnown(known: readonly KnownFinding[], key: FindingKey, { findings }: 
   return known.some(({ finding }) => isSameKey(finding, key));
 }
 
-/** Whether a change to the code or its setup made the finding disappear, so that other seeds must confirm the fix. */
-export function needsVariations(replayed: Replay): boolean {
-  const { failure } = replayed;
-  return awaitsVariations(replayed) && (failure.expect === 'passed' || hasChange(failure, replayed));
-}
-
 /**
  * Whether the code or its environment may differ from the recording. Code without a recorded hash counts as changed,
  * because it cannot be compared.
  */
 function hasChange({ fingerprint }: Failure, changes: Changes): boolean {
   return changes.isChanged || isOtherSetup(changes) || fingerprint === '';
-}
-
-/** The result of one variation. */
-export interface TriedVariation {
-  readonly result: Judgement;
-  /** Describes a harder variation. Undefined for an ordinary one, which changes only the seed. */
-  readonly change: string | undefined;
-  /** Set if the variation failed: with the recorded finding if present, or else with a new one. */
-  readonly found: ExplainedFailure | undefined;
-}
-
-/**
- * Runs the failure's variations lazily, one per iteration: first other seeds, then harder scenarios. The harder ones
- * are skipped as soon as any variation has shown the recorded finding.
- *
- * @throws SetupError
- */
-export function* tryVariations(
-  { failure }: Replay,
-  prepared: PreparedScenario,
-  toolVersion: string,
-): Generator<TriedVariation, void> {
-  let hasFailed = false;
-  const tried = (ran: VariationRun) => {
-    hasFailed ||= hasKey(ran.result, failure.violation.key);
-    return triedVariationOf(ran, failure, toolVersion);
-  };
-  for (let nth = 1; nth <= variationCount; nth++) yield tried(runVariation(failure, prepared, nth));
-  if (hasFailed) return;
-  for (const ran of harderRuns(failure, prepared)) {
-    yield tried(ran);
-    if (hasFailed) return;
-  }
-}
-
-function triedVariationOf(ran: VariationRun, failure: Failure, toolVersion: string): TriedVariation {
-  const { change } = ran;
-  if (ran.result.verdict !== 'failed') return { result: judgementOf(ran.result), change, found: undefined };
-  const { result } = withExplanations(ran);
-  const failed = withUnwaivedFirst(result, failure.violation.key);
-  const found = defined(
-    failureOfRun(ran.prepared, ran.schedule, toolVersion, { ...ran, result: failed }),
-    'the failure of a variation',
-  );
-  const report = failureReportOf(ran.withTimeline(failed));
-  return { result: judgementOf(result), change, found: { failure: found, report } };
-}
-
-/** Computes the final verdict of the replay from the results of its variations. */
-export function withVariations(replayed: Replay, tried: readonly TriedVariation[], isInterrupted = false): Replay {
-  const { failure } = replayed;
-  const { key } = failure.violation;
-  const results = tried.flatMap(({ result, change }) => (change === undefined ? result : []));
-  const harder = tried.flatMap(({ result, change }) => (change === undefined ? [] : { ...result, change }));
-  const counts = countsOfVariations(results, key);
-  const allFound = tried.flatMap(({ found }) => found ?? []);
-  const same = allFound.find((found) => isSameKey(found.failure.violation.key, key));
-  const variations: Variations = {
-    ...counts,
-    isWeak: isWeakEvidence(failure.variations, counts.counted),
-    whyNotCounted: results.find((result) => !isCounted(result, key))?.questions[0]?.reason ?? null,
-    harder: harder.map(({ change, verdict, questions }) => ({
-      change,
-      verdict,
-      whyNotCounted: verdict === 'inconclusive' ? (questions[0]?.reason ?? null) : null,
-    })),
-    // The bug is still present and the scenario is the same, so these counts are the baseline for the next fix.
-    sameFinding: same && harder.length === 0 ? { ...same, failure: { ...same.failure, variations: counts } } : same,
-    newFinding: allFound.find((found) => !isSameKey(found.failure.violation.key, key)),
-  };
-  const judgement = judgeFix({
-    recorded: replayed,
-    variations: results,
-    harder,
-    before: failure.variations,
-    now: counts,
-    isInterrupted,
-    isRegression: failure.expect === 'passed',
-    isOnlyEnvironment: replayed.isOnlyEnvironment,
-  });
-  return { ...replayed, ...judgement, variations, isOtherFinding: replayed.isOtherFinding && same === undefined };
 }
 
 /**

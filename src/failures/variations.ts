@@ -7,9 +7,8 @@
  * so it easily misses the race after a code change.
  */
 
-import { assert } from '../base/assert.ts';
-import type { FindingKey } from '../contract/finding-key.ts';
-import { type Deadline, unlessAborted } from '../harness/deadline.ts';
+import { defined } from '../base/assert.ts';
+import { withExplanations } from '../explain/index.ts';
 import {
   type ExecutedRun,
   type ExtraRunOptions,
@@ -18,10 +17,10 @@ import {
   prepareWith,
   withLeadingKey,
 } from '../harness/prepare.ts';
-import { countsOfVariations, type Finding, type Judgement, judgementOf, judgeRecordedRun } from '../judge/index.ts';
-import type { RunResult } from '../run/index.ts';
+import { type Finding, hasKey, type Judgement, judgementOf, judgeRecordedRun } from '../judge/index.ts';
+import { failureReportOf, type RunResult } from '../run/index.ts';
 import { isOfFault, type Schedule, seedOf } from '../simulator/random/index.ts';
-import { asFound, type Failure } from './failure.ts';
+import { asFound, type ExplainedFailure, type Failure, failureOfRun, withUnwaivedFirst } from './failure.ts';
 import { harderScenariosOf } from './harder-variations.ts';
 
 export const variationCount = 8;
@@ -47,11 +46,9 @@ export function asRecordedRun(
     lacksFaults: plannedFaults > 0 && faultRules.every(({ count }) => count === 0),
     missedFault: faultRules.find(({ label, count }) => injectedRules.includes(label) && count === 0)?.label,
     isMessageUntested: isMessageUntested(violation, { result, details }),
-    isVariation: varied !== undefined,
     key: failure.violation.key,
     test: violation.test,
     otherKeys,
-    shownBefore: failure.expect === 'passed' ? [] : keysShownBefore(failure),
     known: scenario.known,
   });
   return { ...result, ...judgement };
@@ -66,26 +63,19 @@ function isMessageUntested(
   return isUnread || !details.arrivedMessages.includes(messageId);
 }
 
-/**
- * The keys of the other findings that occurred before any fix: in the recorded run, the unshrunk run and variations.
- */
-export function keysShownBefore({ otherKeys = [], found, variations }: Failure): readonly FindingKey[] {
-  const ofVariations = variations?.others.map(({ key }) => key) ?? [];
-  return [...otherKeys, ...(found?.otherKeys ?? []), ...ofVariations];
-}
+const seedSuffix = /-v\d$/;
 
-/** Whether all variations were run before any fix, so that there are counts to compare a fix with. */
-export function hasBaseline({ variations, harderKeys }: Failure): boolean {
-  return variations?.tried === variationCount && harderKeys !== undefined;
+export function isVariationSeed(seed: string): boolean {
+  return seedSuffix.test(seed);
 }
 
 /** Returns the seed of variation `nth` (from 1), such as `7-v2` for seed `7`. An existing suffix is replaced. */
 export function variationSeed(failure: Failure, nth: number): string {
   const seed = seedOf(asFound(failure).schedule) ?? 'defaults';
-  return `${seed.replace(/-v\d$/, '')}-v${nth}`;
+  return `${seed.replace(seedSuffix, '')}-v${nth}`;
 }
 
-export interface VariationRun extends ExecutedRun {
+interface VariationRun extends ExecutedRun {
   readonly schedule: Schedule;
   /** How a harder variation differs from the failure. */
   readonly change?: string;
@@ -111,23 +101,14 @@ export function runVariation(
 }
 
 /** Runs the harder variations lazily, one per iteration, with the failure's own seed. @throws SetupError */
-export function* harderRuns(
-  failure: Failure,
-  prepared: PreparedScenario,
-  extra: ExtraRunOptions = {},
-): Generator<VariationRun, void> {
+function* harderRuns(failure: Failure, prepared: PreparedScenario): Generator<VariationRun, void> {
   const [varied, own] = toVary(failure, prepared);
   const { schedule } = varied;
-  const options = { ...extra, keepGoing: keepsGoing(varied, own) };
+  const options = { keepGoing: keepsGoing(varied, own) };
   const measure = (changed: PreparedScenario) => executePrepared(changed, schedule, { ...options, keepsTrace: true });
-  // In these runs, also tolerate the findings that the unfixed code already had in its harder variations.
-  const judged = {
-    ...failure,
-    otherKeys: [failure.otherKeys ?? [], failure.harderKeys ?? []].flat(),
-  };
   for (const { change, prepared: changed } of harderScenariosOf(varied, failure.injectedRules ?? [], own, measure)) {
     const ran = executePrepared(withLeadingKey(changed, varied.violation), schedule, options);
-    yield { ...ran, result: asRecordedRun(ran, judged, own, varied), schedule, change };
+    yield { ...ran, result: asRecordedRun(ran, failure, own, varied), schedule, change };
   }
 }
 
@@ -146,45 +127,34 @@ export function keepsGoing({ keepGoing }: Failure, { scenario }: PreparedScenari
   return keepGoing === true || scenario.known.length > 0;
 }
 
+export interface TriedVariation extends Judgement {
+  /** Describes a harder variation. Undefined for an ordinary one, which changes only the seed. */
+  readonly change: string | undefined;
+  /** Set if the variation failed: with the recorded finding if present, or else with another one. */
+  readonly found: ExplainedFailure | undefined;
+}
+
 /**
- * Runs the variations of an unfixed failure and adds their counts to it. At the deadline, it adds the counts so far.
+ * Runs the failure's variations lazily, one per iteration: first other seeds, then harder scenarios. Ends as soon as one
+ * has the recorded finding.
  *
  * @throws SetupError
  */
-export function withVariationCounts(
-  failure: Failure,
-  prepared: PreparedScenario,
-  { deadline, onProgress }: { readonly deadline?: Deadline | undefined; readonly onProgress?: (nth: number) => void },
-): Failure {
-  // A missing digest means that the run exceeded a limit, such as on wall time. Each variation could take as long.
-  if (hasBaseline(failure) || failure.digest === undefined) return failure;
-  const all: Judgement[] = [];
-  const harder: Judgement[] = [];
-  const poll = () => {
-    onProgress?.(all.length + harder.length + 1);
-    deadline?.abortIfPassed();
-  };
-  const isComplete = unlessAborted(() => {
-    for (let nth = 1; nth <= variationCount; nth++) {
-      poll();
-      all.push(judgementOf(runVariation(failure, prepared, nth, { onProgress: poll }).result));
-    }
-    for (const { result } of harderRuns(failure, prepared, { onProgress: poll })) harder.push(judgementOf(result));
-    return true;
-  });
-  assert(harder.length === 0 || all.length === variationCount, 'harder variations follow all ordinary ones');
-  if (!isComplete && all.length <= (failure.variations?.tried ?? 0)) return failure;
-  // Keep `checkpoints` as the last key in the failure file.
-  const { checkpoints, ...fields } = failure;
-  const { key } = failure.violation;
-  const harderKeys = countsOfVariations(harder, key).others.map((other) => other.key);
-  const variations = countsOfVariations(all, key);
-  // `readFailure` rejects a file in which more variations failed than were counted.
-  assert(variations.failed <= variations.counted, 'each failed variation is counted');
-  return {
-    ...fields,
-    variations,
-    ...(isComplete && { harderKeys }),
-    ...(checkpoints && { checkpoints }),
-  };
+export function* tryVariations(failure: Failure, prepared: PreparedScenario): Generator<TriedVariation, void> {
+  for (const ran of allRuns(failure, prepared)) {
+    const { result, change } = ran;
+    yield { ...judgementOf(result), change, found: result.verdict === 'failed' ? explain(ran, failure) : undefined };
+    if (hasKey(result, failure.violation.key)) return;
+  }
+}
+
+function* allRuns(failure: Failure, prepared: PreparedScenario): Generator<VariationRun, void> {
+  for (let nth = 1; nth <= variationCount; nth++) yield runVariation(failure, prepared, nth);
+  yield* harderRuns(failure, prepared);
+}
+
+function explain(ran: VariationRun, { violation, toolVersion }: Failure): ExplainedFailure {
+  const result = withUnwaivedFirst(withExplanations(ran).result, violation.key);
+  const failure = failureOfRun(ran.prepared, ran.schedule, toolVersion, { ...ran, result });
+  return { failure: defined(failure, 'the failure of a variation'), report: failureReportOf(ran.withTimeline(result)) };
 }

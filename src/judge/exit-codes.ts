@@ -55,9 +55,9 @@ export function exitCodeOf({ verdict, questions }: Judgement, mishaps: Mishaps =
  * `failed`.
  */
 export function exitCodeOfReplay(
-  replay: Judgement & { readonly isOtherFinding: boolean },
+  replay: Judgement & { readonly hasRecordedFinding: boolean },
   mishaps: Mishaps = {},
 ): ExitCode {
   const code = exitCodeOf(replay, mishaps);
-  return code === ExitCode.failed && replay.isOtherFinding ? ExitCode.diverged : code;
+  return code === ExitCode.failed && !replay.hasRecordedFinding ? ExitCode.diverged : code;
 }

@@ -8,9 +8,9 @@ import { allRunsPpm, questionOfUnmet, type UnmetExpectation, unmet } from './exp
 import { knownWaiver } from './known.ts';
 import { doubtsOf, isHalted, judgeRun, type RunFacts } from './run.ts';
 import { questionsOfScript } from './test.ts';
-import { hasBecomeFrequent, type VariationCounts } from './variation-counts.ts';
 import {
   type Finding,
+  hasKey,
   isCoverageGap,
   type Judgement,
   merge,
@@ -30,20 +30,15 @@ export interface Recording {
   readonly missedFault: string | undefined;
   /** Whether the message of the recorded finding has not reached all receivers, or no reader has looked for it. */
   readonly isMessageUntested: boolean;
-  readonly isVariation: boolean;
   /** The key of the recorded finding. */
   readonly key: FindingKey;
   readonly test?: string | null;
   /** The keys of the other findings in the recorded run. */
   readonly otherKeys: readonly FindingKey[];
-  /**
-   * The keys of all findings that the unfixed code showed in any run of this failure file. Empty for a regression test.
-   */
-  readonly shownBefore: readonly FindingKey[];
   readonly known: readonly KnownFinding[];
 }
 
-/** The verdict is `passed` if the run shows that the recorded finding is gone, and has no new finding. */
+/** The verdict is `passed` if the run shows that the recorded finding is gone, and `known` covers all others. */
 export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement {
   const { findings } = judgeRun(run, { kind: 'passed' });
   const isEarlier = recording.missedFault !== undefined || recording.isMessageUntested;
@@ -53,21 +48,9 @@ export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement
 }
 
 /** The recorded finding is never waived, even if the scenario lists it under `known`. */
-function waiverOf(finding: Finding, { key, known, shownBefore }: Recording): Waiver | null {
+function waiverOf(finding: Finding, { key, known }: Recording): Waiver | null {
   if (isSameKey(finding.key, key)) return null;
-  const isOtherBug = !isSameKey(atAnyMember(finding.key), atAnyMember(key));
-  const wasShown = isOtherBug
-    ? includesKey(shownBefore.map(atAnyMember), atAnyMember(finding.key))
-    : includesKey(shownBefore, finding.key);
-  return knownWaiver(known, finding) ?? (wasShown ? { by: 'recorded' } : null);
-}
-
-/**
- * Makes a finding at the sender equal to the same finding at any other connected client. Only timing decides which of
- * these clients a bug hits.
- */
-function atAnyMember(key: FindingKey): FindingKey {
-  return key.at === 'sender' ? { ...key, at: 'connected-client' } : key;
+  return knownWaiver(known, finding);
 }
 
 /**
@@ -85,7 +68,7 @@ function mayHaltHideFinding(run: RunFacts, otherKeys: readonly FindingKey[], isE
 }
 
 function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuestion[] {
-  const { schedule, lacksFaults, missedFault, isVariation } = recording;
+  const { schedule, lacksFaults, missedFault } = recording;
   if (lacksFaults) return [unmet('none of the faults in the file happened', exploreAgain)];
   const isRequired = ({ kind, ofPpm }: UnmetExpectation) => {
     const isGoalOfSearch = kind === 'sometimes' || kind === 'at-least';
@@ -96,19 +79,20 @@ function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuest
   // A script that has timed out may have stopped before the phase that exposes the finding.
   const ofScript = run.tests.filter(({ name }) => name === recording.test).flatMap(questionsOfScript);
   const gaps = [...run.unmet.filter(isRequired).map(questionOfUnmet), ...ofScript];
-  if (!isVariation || missedFault === undefined) return gaps;
+  if (missedFault === undefined) return gaps;
   return [...gaps, unmet(`fault "${missedFault}" did not happen`, exploreAgain)];
 }
 
 /**
  * Judges a run of the shrinker in which the finding did not occur. `otherKeys` identify the other findings of the run
- * that is being shrunk. The shrinker removes faults and messages on purpose, so coverage gaps do not count.
+ * that is being shrunk, which do not count. Nor do coverage gaps, because the shrinker removes faults and messages on
+ * purpose.
  */
 export function judgeTrial(run: RunFacts, otherKeys: readonly FindingKey[]): Judgement {
   const { findings } = judgeRun(run, { kind: 'passed' });
   const mayHide = mayHaltHideFinding(run, otherKeys);
-  const judgement = merge({ findings, questions: mayHide ? [haltedByOther] : doubtsOf(run) });
-  return waive(judgement, ({ key }) => (includesKey(otherKeys, key) ? { by: 'recorded' } : null));
+  const isNew = ({ key, causedBy }: Finding) => !causedBy?.isCertain && !includesKey(otherKeys, key);
+  return merge({ findings: findings.filter(isNew), questions: mayHide ? [haltedByOther] : doubtsOf(run) });
 }
 
 const exploreAgain = 'explore the scenario again';
@@ -129,11 +113,22 @@ export function withUnexplainedDifference<Judged extends Judgement>(judged: Judg
 }
 
 /**
- * Whether runs with other seeds must decide if the bug is gone. A shrunk run ties its faults to exact events, which a
- * code change may remove. The replay then has a coverage gap, but the runs with other seeds still inject the faults.
+ * Marks a result without the recorded finding, if only Node.js, an installed binary or the machine differs. The bug is
+ * then still there.
  */
-export function awaitsVariations({ verdict, questions }: Judgement): boolean {
-  return verdict !== 'failed' && questions.every(isCoverageGap);
+export function withOnlyEnvironmentChanged(judged: Judgement): Judgement {
+  const reason = 'the finding does not occur, but only the environment has changed, so the bug is not fixed';
+  const remedy =
+    'restore the recorded environment, or explore the unfixed code on this machine to record the failure again';
+  return withQuestions(judged, [{ kind: 'undecided', reason, remedy }]);
+}
+
+/**
+ * Whether a replay is inconclusive in a way that no variation can resolve. A coverage gap is no such doubt. A shrunk run
+ * ties its faults to exact events, which a code change may remove, but the variations still inject the faults.
+ */
+export function isInDoubt({ questions }: Judgement): boolean {
+  return !questions.every(isCoverageGap);
 }
 
 /**
@@ -143,67 +138,33 @@ export function awaitsVariations({ verdict, questions }: Judgement): boolean {
  * verdict.
  */
 export function conclusiveRuns<Run extends Judgement>(runs: readonly Run[]): readonly Run[] {
-  const isInDoubt = (run: Run) => !awaitsVariations(run);
   const counted = runs.filter((run, index) => run.verdict !== 'inconclusive' || (index === 0 && isInDoubt(run)));
   return counted.length === 0 ? runs.slice(0, 1) : counted;
 }
 
-export interface FixFacts {
-  readonly recorded: Judgement;
+interface FixFacts {
+  /** The key of the recorded finding. */
+  readonly key: FindingKey;
+  readonly replayed: Judgement;
   readonly variations: readonly Judgement[];
-  /**
-   * Runs with a harsher scenario. They are not comparable with `variations`, so `before` and `now` do not count them.
-   */
+  /** A regression test does not repeat the harder variations, so they cannot stand in for the ordinary ones. */
   readonly harder: readonly Judgement[];
-  /**
-   * How often each finding occurred in the variations: `before` with the unfixed code, if recorded, and `now` with the
-   * current code.
-   */
-  readonly before: VariationCounts | undefined;
-  readonly now: VariationCounts;
   readonly isInterrupted: boolean;
-  /** The fix of a regression test was verified when the test was saved, so the replay alone is enough. */
-  readonly isRegression: boolean;
-  /**
-   * Whether only Node.js, an installed binary or the machine differs. The bug is then still there, even if no run shows
-   * it.
-   */
   readonly isOnlyEnvironment: boolean;
 }
 
-const noFixInOtherEnvironment: OpenQuestion = {
-  kind: 'undecided',
-  reason: 'no run shows the finding, but only the environment has changed, so the bug is not fixed',
-  remedy: 'restore the recorded environment, or explore the unfixed code on this machine to record the failure again',
+/** A bug is fixed if no run fails, and at least one variation has tested the fix. */
+export function judgeFix({ key, replayed, variations, harder, isInterrupted, isOnlyEnvironment }: FixFacts): Judgement {
+  const judgement = merge(...conclusiveRuns([replayed, ...variations, ...harder]));
+  if (hasKey(judgement, key)) return judgement;
+  if (isInterrupted) return withQuestions(judgement, [interrupted]);
+  if (isOnlyEnvironment) return withOnlyEnvironmentChanged(judgement);
+  if (judgement.verdict !== 'passed' || variations.some(({ verdict }) => verdict === 'passed')) return judgement;
+  return withQuestions(judgement, [unmet('no variation was conclusive', exploreAgain)]);
+}
+
+const interrupted: OpenQuestion = {
+  kind: 'no-result',
+  reason: 'interrupted during the variations',
+  remedy: 'run the command again',
 };
-
-export function judgeFix(facts: FixFacts): Judgement {
-  const { recorded, isInterrupted, isRegression } = facts;
-  const variations = facts.variations.map((variation) => withoutOutgrownWaivers(variation, facts));
-  const questions: OpenQuestion[] = [];
-  const hasConclusiveVariation = variations.some(({ verdict }) => verdict !== 'inconclusive');
-  if (isInterrupted) {
-    questions.push({ kind: 'no-result', reason: 'interrupted during the variations', remedy: 'replay it again' });
-  } else if (facts.isOnlyEnvironment) {
-    const runs = [...variations, ...facts.harder];
-    if (runs.every(({ verdict }) => verdict !== 'failed')) questions.push(noFixInOtherEnvironment);
-  } else if (!hasConclusiveVariation && !isRegression) {
-    questions.push(unmet('no rerun with another seed was conclusive', exploreAgain));
-  }
-  return merge(...conclusiveRuns([recorded, ...variations, ...facts.harder]), { questions });
-}
-
-/**
- * Withdraws the waiver of a finding that the old code also had, if that finding has become much more frequent. A bad
- * fix may only turn one symptom into another:
- *
- * 1. The old code exits with an error for every seed, and loses a message for one seed.
- * 2. A change swallows the error.
- * 3. Now every seed loses a message. The single earlier loss must not exempt these losses.
- */
-function withoutOutgrownWaivers(variation: Judgement, { before, now }: FixFacts): Judgement {
-  if (before === undefined) return variation;
-  const isOutgrown = ({ waiver, key }: Finding) => waiver?.by === 'recorded' && hasBecomeFrequent(key, before, now);
-  const findings = variation.findings.map((finding) => (isOutgrown(finding) ? { ...finding, waiver: null } : finding));
-  return merge({ findings, questions: variation.questions });
-}

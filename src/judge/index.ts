@@ -3,11 +3,12 @@
 export { type BatchDimension, judgeBatch } from './batch.ts';
 export { allRunsPpm, anyRunPpm, type UnmetExpectation } from './expectations.ts';
 export {
-  awaitsVariations,
   conclusiveRuns,
+  isInDoubt,
   judgeFix,
   judgeRecordedRun,
   judgeTrial,
+  withOnlyEnvironmentChanged,
   withUnexplainedDifference,
 } from './fix.ts';
 export {
@@ -33,16 +34,9 @@ export {
 } from './search.ts';
 export { judgeTest, notRun, notStarted } from './test.ts';
 export {
-  countOfOther,
-  countsOfVariations,
-  hasKey,
-  isCounted,
-  isWeakEvidence,
-  type VariationCounts,
-} from './variation-counts.ts';
-export {
   type Finding,
   findingsToReport,
+  hasKey,
   isUnwaived,
   type Judgement,
   judgementOf,

@@ -1,6 +1,6 @@
 /** The three verdicts, and the one function that decides between them. Source: Jepsen's `merge-valid`. */
 
-import { distinctKeys, type FindingKey, isSameKey } from '../contract/finding-key.ts';
+import { distinctKeys, type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { Violation } from '../contract/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
 import type { BaseComparison } from './comparison.ts';
@@ -16,9 +16,8 @@ export type Verdict = 'passed' | 'failed' | 'inconclusive';
  * - `expect`: the scenario's `expect` names the finding.
  * - `known`: this entry of the scenario's `known` list accepts it. Entries count from 0.
  * - `base`: the comparison with the base revision has not shown that it is new or worse.
- * - `recorded`: a replay tests the fix of another finding, and the unfixed code had this finding too.
  */
-export type Waiver = { readonly by: 'expect' | 'base' | 'recorded' } | { readonly by: 'known'; readonly entry: number };
+export type Waiver = { readonly by: 'expect' | 'base' } | { readonly by: 'known'; readonly entry: number };
 
 /**
  * A violation with its context in the run, as plain data. Results, failure files and JSON reports all use this form.
@@ -157,14 +156,11 @@ export function keysOf({ findings }: Pick<Judgement, 'findings'>): readonly Find
   return distinctKeys(findings.filter(({ causedBy }) => !causedBy?.isCertain));
 }
 
-/**
- * Returns the keys of findings that point to bugs other than the `recorded` one. Likely consequences of the recorded
- * finding are left out too:
- *
- * 1. A replica overwrites a log entry, so a client misses that message.
- * 2. A bad fix only keeps the invariant check from noticing the overwrite.
- * 3. The missed message must not be tolerated as an unrelated bug that the old code had too.
- */
+export function hasKey(judgement: Pick<Judgement, 'findings'>, key: FindingKey): boolean {
+  return includesKey(keysOf(judgement), key);
+}
+
+/** Returns the keys of findings that point to bugs other than the `recorded` one, so not its likely consequences. */
 export function otherKeysOf({ findings }: Pick<Judgement, 'findings'>, recorded: FindingKey): readonly FindingKey[] {
   const isOfRecorded = ({ key, causedBy }: Finding) => isSameKey(key, recorded) || isSameKey(causedBy?.key, recorded);
   return keysOf({ findings: findings.filter((finding) => !isOfRecorded(finding)) });

@@ -3,7 +3,15 @@
  * one JUnit test case, with a batch of runs, and so is each test of a plan.
  */
 
-import { findingsToReport, incomplete, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
+import { includesKey } from '../contract/finding-key.ts';
+import {
+  findingsToReport,
+  incomplete,
+  type OpenQuestion,
+  outOfTime,
+  unwaivedKeys,
+  withoutCoverageGaps,
+} from '../judge/index.ts';
 import { type FoundFailure, listedEntries, shownFinding } from '../search/entries.ts';
 import { entriesOf, type PlanTable, type TriedTest } from '../search/plan-table.ts';
 import type { Suite } from '../search/results.ts';
@@ -11,6 +19,7 @@ import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../s
 import { checkedText, uncheckedEntryLines } from './checked-lines.ts';
 import { commandLine, pathInFolder } from './command.ts';
 import { entryLabel, entryLines, entryTitle, existingLines, linkLines, occurrenceText, sidesLines } from './entries.ts';
+import { regressionCall } from './explore-text.ts';
 import { explanationLines, findingHeadline } from './finding.ts';
 import { colorsAt, pluralize } from './format.ts';
 import { gapsOfPass, inconclusiveCounts } from './gaps.ts';
@@ -324,10 +333,11 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Suit
         ],
       });
     }
-    const replayLines = suite.isRegression ? [replayLine(suite.file)] : [];
     // A failing regression test writes no new failure file, so take its findings from the scenario's combined result.
     for (const finding of own.length === 0 ? findingsToReport(batch) : []) {
-      const { description } = finding;
+      const { description, key } = finding;
+      const run = batch.runs.find((each) => includesKey(unwaivedKeys(each), key));
+      const replayLines = suite.isRegression && run ? [commandLine(regressionCall(suite.file, run))] : [];
       problems.push({
         suite,
         kind: 'failure',

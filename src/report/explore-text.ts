@@ -6,6 +6,7 @@
 import { escapeLineBreaks } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
 import { describeKeyUnder } from '../checker/index.ts';
+import { isVariationSeed } from '../failures/variations.ts';
 import { incomplete } from '../judge/index.ts';
 import { nameOfRun, type RunIdentity, type RunResult } from '../run/index.ts';
 import { type FoundFailure, shownFinding } from '../search/entries.ts';
@@ -139,7 +140,12 @@ export function variantTexts(failures: readonly FoundFailure[], options: EntryOp
 /** Returns the CLI command that repeats a run. */
 function rerunOf(suite: Suite, run: RunIdentity): CommandCall {
   const { file, isRegression } = suite;
-  return isRegression ? { command: 'replay', file } : repeatCall(file, run, scenarioOptionsOf(suite));
+  return isRegression ? regressionCall(file, run) : repeatCall(file, run, scenarioOptionsOf(suite));
+}
+
+/** A replay may pass although a variation of the regression fails. `keep` repeats that variation, and saves it. */
+export function regressionCall(file: string, { seed }: RunIdentity): CommandCall {
+  return { command: isVariationSeed(seed) ? 'keep' : 'replay', file };
 }
 
 function summaryLines(

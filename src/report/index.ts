@@ -8,6 +8,7 @@ export { explorationText, foundText, foundTexts } from './explore-text.ts';
 export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
 export { explorationReport, joinLines, reportChunks, reportOf, runLine } from './json.ts';
 export { type ErrorJson, type Report, reportJsonSchema, reportSchema } from './json-schema.ts';
+export { keepText } from './keep-text.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
 export { replayHeadline, replayText, shrinkText } from './replay-text.ts';
 export {

@@ -29,7 +29,6 @@ export class ExplorationProgress {
   #last = '';
   #shrunk: string | undefined;
   #shrinkRuns = 0;
-  #isVarying = false;
   /** The distinct findings so far, by scenario and key. */
   readonly #findings = new Set<string>();
   /** The runs in progress by name, oldest first, with their start times. */
@@ -83,18 +82,12 @@ export class ExplorationProgress {
     this.#shrinkRuns++;
   }
 
-  startVariations(): void {
-    this.#isVarying = true;
-  }
-
   text(): string {
     const found = this.#findings.size === 0 ? [] : [pluralize(this.#findings.size, 'finding')];
     const elapsedMs = this.#nowMs() - this.#startMs;
     if (this.#shrunk !== undefined) {
       const left = this.#forMs === undefined ? [] : this.#left(elapsedMs);
-      const shrinking = this.#isVarying
-        ? 'counting how many timing variations fail, as a baseline for a fix'
-        : `shrinking: ${this.#shrunk}, ${pluralize(this.#shrinkRuns, 'run')}`;
+      const shrinking = `shrinking: ${this.#shrunk}, ${pluralize(this.#shrinkRuns, 'run')}`;
       return [shrinking, ...left, 'Ctrl-C skips the rest and prints the report'].join('  ');
     }
     const longRun = this.#longRun();

@@ -2,11 +2,10 @@
 
 import { describeKeyUnder } from '../checker/index.ts';
 import { isSameKey } from '../contract/finding-key.ts';
-import { asFound, type ExplainedFailure } from '../failures/failure.ts';
+import type { ExplainedFailure } from '../failures/failure.ts';
 import type { Replay } from '../failures/replay.ts';
-import { unwaivedKeys, type VariationCounts } from '../judge/index.ts';
-import { firstKeyOf, type TimelineStep } from '../run/index.ts';
-import { describeSeed, seedOf } from '../simulator/random/index.ts';
+import { isInDoubt, type Judgement, unwaivedKeys } from '../judge/index.ts';
+import { firstKeyOf, type RunResult, type TimelineStep } from '../run/index.ts';
 import { type ChangesSinceRecording, changesSinceRecordingSection } from './changes-text.ts';
 import { checkedLines } from './checked-lines.ts';
 import { commandLine } from './command.ts';
@@ -30,8 +29,6 @@ export interface ReplayTextOptions {
   readonly toolVersion: string;
   /** Events that the user asked to list. They are printed instead of the failure's timeline. */
   readonly listing?: readonly TimelineStep[] | undefined;
-  /** The path of the failure file that was saved for each failing variation (a rerun with other timing). */
-  readonly saved?: ReadonlyMap<ExplainedFailure, string>;
   readonly isVerbose?: boolean | undefined;
   /** A text to print instead of the default advice on what to do next. */
   readonly next?: string | undefined;
@@ -40,26 +37,21 @@ export interface ReplayTextOptions {
 /** Formats the report of a replay, without a trailing newline. */
 export function replayText(
   replay: Replay,
-  { colors, file, protocol, found, toolVersion, listing, saved, next, isVerbose = false }: ReplayTextOptions,
+  { colors, file, protocol, found, toolVersion, listing, next, isVerbose = false }: ReplayTextOptions,
 ): string {
-  const { failure, result, otherFindings, sets: set } = replay;
+  const { failure, result, sets: set } = replay;
   const repeat = commandLine({ command: 'replay', file, options: { protocol, found, set } });
+  const keep = commandLine({ command: 'keep', file, options: { protocol } });
   const isSameRun = result.digest === failure.digest;
   const lines = [
     replayHeadline(replay, colors),
     ...(replay.verdict === 'inconclusive' ? questionLines(replay, colors) : []),
     '',
   ];
-  const unwaived = unwaivedKeys(result);
-  const shown = [result, ...otherFindings].filter((one) => unwaived.some((each) => isSameKey(each, firstKeyOf(one))));
+  const shown = shownFindings(replay);
   for (const one of shown)
     lines.push(...findingLines(listing === undefined ? one : { ...one, timeline: [] }, colors), '');
   if (shown.length > 0) lines.push(...countsSection(result, colors));
-  for (const [variation, path] of saved ?? []) {
-    const isHarder = seedOf(variation.failure.schedule) === seedOf(asFound(failure).schedule);
-    const source = isHarder ? 'a harder variation' : `variation ${describeSeed(variation.failure.schedule)}`;
-    lines.push(...findingLines(variation.report, colors, { source, repeat: { command: 'replay', file: path } }), '');
-  }
   if (listing !== undefined && listing.length > 0) lines.push('', ...timelineStepLines(listing, colors), '');
   lines.push(
     ...section(
@@ -67,11 +59,8 @@ export function replayText(
       replay.hasRecordedFinding ? [describeKeyUnder(result.guarantees.to, failure.violation.key)] : [],
       colors.strong,
     ),
-    ...section('variations', variationLines(replay), colors.strong),
-    ...section('harder', harderLines(replay), colors.strong),
-    ...section('weak', weakLines(replay), colors.warn),
-    ...section('also', otherFindingLines(replay, file), colors.warn),
-    ...section('known', knownLines(replay), colors.warn),
+    ...section('also', otherFindingLines(replay, replay), colors.warn),
+    ...section('known', replay.isKnown ? knownLines(replay) : [], colors.warn),
     ...section('checked', checkedLines([result], isVerbose), colors.strong),
     ...section('recorded', recordedLines(replay), colors.strong),
     ...section('differs', divergenceLines(replay), colors.bad),
@@ -79,12 +68,19 @@ export function replayText(
     ...changesSinceRecordingSection({ ...replay, toolVersion }, file, colors),
     ...section('restore', isSameRun ? [] : restoreCommands(replay, repeat), colors.strong),
     ...section('unused', unusedDecisionLines(replay), colors.warn),
-    ...section('next', next === undefined ? nextStepLines(replay, file) : [next], colors.good),
-    ...(replay.variations === undefined ? counterexampleSection(failure, colors) : []),
+    ...section('next', next === undefined ? nextStepLines(replay, keep) : [next], colors.good),
+    ...(replay.verdict === 'passed' ? [] : counterexampleSection(failure, colors)),
     ...section('digest', [describeDigest(replay)], colors.strong),
     ...section('repeat', [repeat], colors.strong),
   );
   return lines.join('\n');
+}
+
+/** Chooses the findings that get a timeline: the recorded one, or else all that fail the run. */
+export function shownFindings({ hasRecordedFinding, result, otherFindings }: Replay): readonly RunResult[] {
+  if (hasRecordedFinding) return [result];
+  const unwaived = unwaivedKeys(result);
+  return [result, ...otherFindings].filter((one) => unwaived.some((each) => isSameKey(each, firstKeyOf(one))));
 }
 
 /** Formats timeline steps, with the time and the event number in columns. */
@@ -99,33 +95,21 @@ export function timelineStepLines(listed: readonly TimelineStep[], colors: Color
 }
 
 /**
- * Says whether the recorded finding was reproduced or fixed. Returns an empty string if the reasons for an inconclusive
+ * Says whether the recorded finding was reproduced. Returns an empty string if the reasons for an inconclusive
  * verdict already say that.
  */
 function describeOutcome(replay: Replay): string {
-  const { verdict, failure, divergence, variations, sets } = replay;
+  const { verdict, failure, divergence, sets } = replay;
   const isRegression = failure.expect === 'passed';
   const range = divergence === undefined ? '' : ` ${describeRange(divergence)}`;
-  if (verdict === 'passed') return isRegression ? 'still fixed' : describeFix(replay);
-  if (replay.isOnlyEnvironment && variations?.sameFinding !== undefined)
-    return 'reproduced by a variation, in another environment';
-  if (replay.isOnlyEnvironment && variations?.newFinding !== undefined)
-    return 'not reproduced in another environment, but a variation has another finding';
+  if (verdict === 'passed') return 'this run no longer fails';
   if (replay.recordedAgain !== undefined) return 'reproduced, in another environment';
-  if (variations?.sameFinding !== undefined) return 'not fixed: the recorded run passes, but a variation fails';
-  if (variations?.newFinding !== undefined) return 'the recorded finding is gone, but a variation has another one';
   if (verdict === 'inconclusive' && !hasDiverged(replay)) return '';
-  if (variations !== undefined) return 'not fixed: another finding has become more frequent';
-  if (isRegression) return replay.hasRecordedFinding ? 'fails again' : 'fails with another finding';
+  if (isRegression && replay.hasRecordedFinding) return 'fails again';
   if (replay.isReproduced) return sets.length > 0 ? 'still fails' : 'reproduced';
   if (replay.hasRecordedFinding) return `reproduced, but the run differs${range}`;
-  if (!hasDiverged(replay)) return 'not reproduced, but there is a new finding';
+  if (!hasDiverged(replay)) return 'the recorded finding does not occur, but another one does';
   return range === '' ? 'not reproduced' : `not reproduced, the run differs${range}`;
-}
-
-function describeFix({ findings, variations }: Replay): string {
-  const weak = variations?.isWeak ? ', but the evidence is weak' : '';
-  return findings.length === 0 ? `no longer fails${weak}` : `the recorded finding is gone${weak}; others remain`;
 }
 
 function hasDiverged({ questions }: Replay): boolean {
@@ -140,14 +124,13 @@ function describeRange({ after, by }: NonNullable<Replay['divergence']>): string
 }
 
 export function replayHeadline(replay: Replay, colors: Colors): string {
-  const { mark, color } = verdictStyles[replay.verdict];
-  const paint = isFixed(replay) && replay.variations?.isWeak ? colors.warn : colors[color];
-  const words = [mark, replay.verdict, describeOutcome(replay)].filter(Boolean);
-  return [...words.map((word) => paint(word)), runTitle(replay.result, colors)].join('  ');
+  return headline(replay, describeOutcome(replay), replay.result, colors);
 }
 
-function isFixed({ verdict, failure }: Replay): boolean {
-  return verdict === 'passed' && failure.expect === undefined;
+export function headline({ verdict }: Judgement, outcome: string, result: RunResult, colors: Colors): string {
+  const { mark, color } = verdictStyles[verdict];
+  const words = [mark, verdict, outcome].filter(Boolean);
+  return [...words.map((word) => colors[color](word)), runTitle(result, colors)].join('  ');
 }
 
 /**
@@ -156,60 +139,25 @@ function isFixed({ verdict, failure }: Replay): boolean {
  */
 function hasDifference(replay: Replay): boolean {
   const isOtherRun = replay.sets.length > 0 || replay.isOtherArchitecture || replay.failure.expect === 'passed';
-  const isDecided = replay.isReproduced || replay.verdict === 'passed' || replay.variations !== undefined;
+  const isDecided = replay.isReproduced || replay.verdict === 'passed';
   return !isOtherRun && !isDecided;
 }
 
-function countsText({ failed, counted }: VariationCounts): string {
-  return `${failed} of ${counted}`;
-}
-
-export function variationLines({ variations, failure }: Replay): string[] {
-  if (variations === undefined) return [];
-  const { whyNotCounted, tried, counted } = variations;
-  const before = failure.variations === undefined ? '' : `${countsText(failure.variations)} failed before, `;
-  if (counted === 0) return [`none of the ${tried} counted: ${whyNotCounted}`];
-  return [
-    `${before}${countsText(variations)} ${before === '' ? 'fail now' : 'now'} (the same faults, with other timing)`,
-    ...(counted < tried ? [`${tried - counted} more did not count: ${whyNotCounted}`] : []),
-  ];
-}
-
-function harderLines({ variations }: Replay): string[] {
-  const outcomes = { passed: 'passed', inconclusive: 'did not count', failed: 'failed' } as const;
-  const lines = (variations?.harder ?? []).map(
-    ({ change, verdict, whyNotCounted }) =>
-      `${change}: ${[outcomes[verdict], whyNotCounted ?? []].flat().join(', since ')}`,
-  );
-  return [...new Set(lines)].map((line) => {
-    const count = lines.filter((each) => each === line).length;
-    return count === 1 ? line : `${line} (${count} runs)`;
-  });
-}
-
-function weakLines({ variations, failure, verdict }: Replay): string[] {
-  if (!variations?.isWeak || verdict !== 'passed') return [];
-  return [
-    failure.variations === undefined
-      ? 'it is unknown how many variations failed before; run `tutti shrink` on the unfixed code to record that'
-      : 'so few variations failed before that the bug may still be there',
-    'explore the scenario again',
-  ];
-}
-
-function knownLines({ isKnown, verdict }: Replay): string[] {
-  if (!isKnown) return [];
+export function knownLines({ verdict }: Judgement): string[] {
   if (verdict === 'passed')
     return ['remove this finding from `known` once a complete search reports its entry as stale'];
   return ['the recorded finding is known, so a search without --base accepts it; a replay still reports it'];
 }
 
-function nextStepLines(replay: Replay, file: string): string[] {
-  const { findings, sets } = replay;
-  const hasOnlyKnownFindings = findings.every(({ waiver }) => waiver?.by === 'known');
-  if (!isFixed(replay) || !hasOnlyKnownFindings) return [];
-  const keep = `keep it as a regression: ${commandLine({ command: 'keep', file })}`;
-  return [sets.length > 0 ? `copy the --set values into your scenario, and ${keep}` : keep];
+function nextStepLines(replay: Replay, keep: string): string[] {
+  if (replay.hasRecordedFinding) return [];
+  if (replay.isOnlyEnvironment) return [`to look for the finding with other timing: ${keep}`];
+  if (isInDoubt(replay)) return [];
+  return [
+    'one run proves little, because any edit can change the timing and hide a race',
+    ...(replay.sets.length > 0 ? ['copy the --set values into your scenario'] : []),
+    `prove the fix with variations of this run, and keep it as a regression: ${keep}`,
+  ];
 }
 
 /**
@@ -217,21 +165,22 @@ function nextStepLines(replay: Replay, file: string): string[] {
  * the file is a regression test or `--set` was given.
  */
 function recordedLines(replay: Replay): string[] {
-  const { failure, violation, sets, variations } = replay;
+  const { failure, violation, sets } = replay;
   const isRegression = failure.expect === 'passed';
   if (replay.isReproduced && !isRegression && sets.length === 0) return [];
   const { key, description, explanation, event, atUs } = failure.violation;
-  const hasSameKey = isSameKey(violation?.key, key);
   const lines = [
     `${describeKeyUnder(replay.result.guarantees.to, key)} at ${formatTimestamp(atUs)}, event ${formatCount(event)}`,
     description,
     ...(explanation ? [explanation.text] : []),
   ];
   const isOpen = replay.verdict === 'inconclusive' && !hasDiverged(replay);
-  if (isOpen || variations !== undefined) return lines;
-  if (replay.hasRecordedFinding || isRegression)
-    return hasSameKey && violation?.description === description ? lines.slice(0, 1) : lines;
-  return [...lines, violation === undefined ? 'now there is no violation' : 'now there is another violation'];
+  if (isOpen || replay.verdict === 'passed') return lines;
+  if (replay.hasRecordedFinding) return violation?.description === description ? lines.slice(0, 1) : lines;
+  if (violation === undefined) return [...lines, 'now there is no violation'];
+  const [question] = replay.questions;
+  const doubt = question ? [`the recorded bug may still be there, since ${question.reason}`] : [];
+  return [...lines, 'now there is another violation', ...doubt];
 }
 
 function divergenceLines(replay: Replay): string[] {
@@ -259,11 +208,11 @@ function divergenceSteps(replay: Replay, colors: Colors): string[] {
 const maxUnusedDecisions = 3;
 
 /**
- * Lists the random decisions in the failure file that the replay never used. Returns no lines if the replay was testing
- * a fix by rerunning with other timing, because unused decisions are normal then.
+ * Lists the random decisions in the failure file that the replay never used. Returns no lines if the replay has passed,
+ * because unused decisions are normal after a fix.
  */
-function unusedDecisionLines({ unusedDecisions: all, variations }: Replay): string[] {
-  if (all.length === 0 || variations !== undefined) return [];
+function unusedDecisionLines({ unusedDecisions: all, verdict }: Replay): string[] {
+  if (all.length === 0 || verdict === 'passed') return [];
   const [one = ''] = all;
   if (all.length === 1) return [`this run never used a decision in the failure file: ${one}`];
   const more = all.length > maxUnusedDecisions ? [`and ${formatCount(all.length - maxUnusedDecisions)} more`] : [];
@@ -309,7 +258,6 @@ export function shrinkText(
     ...(report === undefined ? [] : [...violationLines(report, colors), ...checkedSection(report, colors)]),
     ...changesSinceRecordingSection(changes, out, colors),
     ...counterexampleSection(failure, colors),
-    ...section('variations', failure.variations ? [`${countsText(failure.variations)} fail too`] : [], colors.strong),
     ...section('digest', [failure.digest ?? 'none, because a time limit ended the run'], colors.strong),
     ...(file === 'unwritten' ? [] : fileSections),
   ].join('\n');

@@ -48,7 +48,7 @@ export function questionText({ reason, remedy }: OpenQuestion): string {
   return `${reason}; ${remedy}`;
 }
 
-const waiverWords = { expect: 'expected', known: 'known', base: 'existing', recorded: 'as recorded' } as const;
+const waiverWords = { expect: 'expected', known: 'known', base: 'existing' } as const;
 
 /**
  * Returns a finding's short label, such as `not delivered`. A waived finding gets a prefix, as in `known: not

@@ -19,7 +19,7 @@ import { isSameJob, type Job, type JobRunner } from './job.ts';
 import { type JobOptions, Jobs, type PlanListener } from './jobs.ts';
 import { type ExplorationResults, isInShard, type Shard, type Suite, suiteOf, unsharded } from './results.ts';
 import { type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
-import { countVariations, type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
+import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
 import { type TestedCode, testedCodeOf } from './tested-code.ts';
 import { openPool, type PoolOptions } from './workers/pool.ts';
 import type { SuiteSource } from './workers/tasks.ts';
@@ -82,12 +82,6 @@ const firstRunMs = 5_000;
 const shrinkShare = 1 / 4;
 const minShrinkMs = 10_000;
 
-/**
- * The time for rerunning failures with other seeds, which gives the baseline for verifying a fix. These reruns get as
- * much time as the search took, but at least this much. `--for` may leave them less.
- */
-const minVariationsMs = 30_000;
-
 /** The time to reserve for shrinking one failure. It is enough for most failures. */
 const shrinkMs = 60_000;
 const minDrawingMs = 2_000;
@@ -114,11 +108,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     const budgetMs = Math.max(minShrinkMs, shrinkShare * (nowMs() - startedMs));
     if (options.shrinkRuns > 0) {
       const deadline = options.deadline.within(options.deadline.leftMs - drawingMs(loop, options));
-      await shrinkFailures(loop, pool, {
-        ...options,
-        deadline: deadline.within(Math.min(budgetMs, deadline.leftMs / 2)),
-      });
-      await countVariations(loop, pool, { ...options, deadline: deadline.within(Math.max(minVariationsMs, budgetMs)) });
+      await shrinkFailures(loop, pool, { ...options, deadline: deadline.within(budgetMs) });
     }
     await loop.selfCheck(runsToRepeat(loop, searches, options));
   } finally {

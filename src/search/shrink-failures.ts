@@ -1,7 +1,4 @@
-/**
- * Shrinks the failures that a search has printed, and counts how many of their variations fail, on the search's
- * workers.
- */
+/** Shrinks the failures that a search has printed, on the search's workers. */
 
 import type { Deadline } from '../harness/deadline.ts';
 import { isWorseThanBase } from './first-failures.ts';
@@ -12,8 +9,6 @@ import { onEachWorker, type Pool } from './workers/pool.ts';
 export interface ShrinkListener {
   onShrinkProgress?(done: number, total: number): void;
   onShrinkRun?(): void;
-  /** Called when tutti starts to rerun a failure with other seeds, which happens after shrinking. */
-  onVariations?(): void;
 }
 
 interface ShrinkLimits {
@@ -34,25 +29,6 @@ export async function shrinkFailures(loop: SeedLoop, pool: Pool, limits: ShrinkL
   await shrinkEach(shrinkable, fewElements, loop, pool, limits);
   const unfinished = loop.failures.shown.filter(({ failure }) => failure.counterexample?.isMinimal === false);
   await shrinkEach(unfinished, undefined, loop, pool, limits);
-}
-
-/** Records for each shown failure how many of its variations fail. Each gets an equal share of the time. */
-export async function countVariations(loop: SeedLoop, pool: Pool, { deadline, listener }: ShrinkLimits): Promise<void> {
-  const queue = [...loop.failures.shown];
-  const count = async (recorded: RecordedFailure, worker: number) => {
-    const share = deadline.within(deadline.leftMs * Math.min(1, pool.size / (queue.length + 1)));
-    listener.onVariations?.();
-    const reply = await pool.run(
-      { kind: 'vary', suite: recorded.suite, failure: recorded.failure, deadline: share },
-      worker,
-    );
-    if (reply.kind === 'bug') loop.bug = reply;
-    if (reply.kind === 'varied') loop.failures.replace({ ...recorded, failure: reply.failure });
-  };
-  await onEachWorker(pool.size, (worker) => {
-    const recorded = deadline.hasPassed || loop.bug !== undefined ? undefined : queue.shift();
-    return recorded && count(recorded, worker);
-  });
 }
 
 /**

@@ -36,8 +36,6 @@ async function replayed(given: string | Failure, options: ReplayRequest = {}) {
   return { code, printed: printed.join('\n') };
 }
 
-const countsOf = (failed: number, counted: number) => ({ tried: 8, counted, failed, others: [] });
-
 /** What is wrong with a file, without its folder. */
 async function refused(given: string | Failure, options: ReplayRequest = {}): Promise<string> {
   const file = written(given);
@@ -69,15 +67,15 @@ describe('tutti replay', () => {
   it('replays with the protocol of --protocol', async () => {
     const { mutant: _, ...sound } = failure;
     const { code, printed } = await replayed(sound, { protocol: 'newsfeed' });
-    // The newsfeed sends no acknowledgement, so the power fails only in the variations that move the fault.
-    expect(code).toBe(4);
+    // The newsfeed sends no acknowledgement, so the power never fails.
+    expect(code).toBe(3);
     expect(printed).toMatch(/power-loss {2}newsfeed /);
     expect(printed).toMatch(/repeat +npx tutti replay \S+failure\.json --protocol newsfeed$/);
     expect(await refused(failure, { protocol: 'newsfed' })).toMatch(/^--protocol: there is no protocol "newsfed"/);
   });
 
   it.each([
-    ['the finding is gone', 'faults=[]', 0, /^✓ {2}passed {2}no longer fails.*variations +0 of 8 fail now/s],
+    ['the finding is gone', 'faults=[]', 0, /^✓ {2}passed {2}this run no longer fails.*copy the --set values/s],
     ['the finding is still there', 'faults.0.restart=40ms', 1, /^✗ {2}failed {2}still fails /],
     ['a limit ends the run', 'limits.events=30', 3, /^\? {2}inconclusive .*the limit of 30 events/s],
   ])('changes the scenario under --set, and says that %s', async (_, setting, exitCode, message) => {
@@ -89,16 +87,10 @@ describe('tutti replay', () => {
     expect(readFileSync(file, 'utf8')).toBe(text);
   });
 
-  it('is no pass if the fault never happens, and finds the bug at another step while it is there', async () => {
-    const { mutant: _, ...sound } = failure;
-    const set = ['faults.0.nth=999'];
-    expect(await replayed(sound, { set })).toMatchObject({
+  it('is no pass if the fault never happens', async () => {
+    expect(await replayed(failure, { set: ['faults.0.nth=999'] })).toMatchObject({
       code: 3,
-      printed: expect.stringMatching(/none of the faults/),
-    });
-    expect(await replayed(failure, { set })).toMatchObject({
-      code: 1,
-      printed: expect.stringMatching(/during the delivery of/),
+      printed: expect.stringMatching(/none of the faults.*tutti keep /s),
     });
   });
 
@@ -121,7 +113,7 @@ describe('tutti replay', () => {
     for (const [at, content] of files.entries()) {
       const { code, printed } = await replayed(content);
       expect([code, printed.match(/^ {2}✗ +\d/gm)?.length]).toEqual([1, 1]);
-      expect(printed.match(/as before: /g)).toHaveLength(files.length - 1);
+      expect(printed.match(/also in the recorded run/g)).toHaveLength(files.length - 1);
       expect(printed.split('\n')[2]).toContain(findings[at]!.description);
     }
     const first = findings.reduce((one, other) => (one.event < other.event ? one : other));
@@ -196,68 +188,41 @@ describe('tutti replay', () => {
   it('exits with 4 if changed code has another violation', async () => {
     const violation = { ...failure.violation, key: { check: 'ordered/gap' }, kind: 'out-of-order' as const };
     const { code, printed } = await replayed({ ...failure, fingerprint: '0'.repeat(16), violation });
-    expect([code, printed]).toEqual([4, expect.stringContaining('now there is another violation')]);
+    expect([code, printed]).toEqual([
+      4,
+      expect.stringMatching(/but another one does.*tutti accept.*may still be there/s),
+    ]);
   });
 
   const { mutant: _, ...repaired } = { ...failure, fingerprint: '0'.repeat(16) };
 
-  it('exits with 0 if the code has changed, and the run and its variations pass', async () => {
-    const { code, printed } = await replayed({ ...repaired, variations: countsOf(4, 8) });
+  it('exits with 0 if the code has changed, and says that one run proves little', async () => {
+    const { code, printed } = await replayed(repaired);
     expect(code).toBe(0);
-    expect(printed).toMatch(/^✓ {2}passed {2}no longer fails {2}power-loss /);
-    expect(printed).toContain('variations  4 of 8 failed before, 0 of 8 now');
-    expect(printed).toMatch(/next +keep it as a regression: npx tutti keep \S+failure\.json/);
-    expect(printed).not.toMatch(/^ {2}(differs|weak) /m);
+    expect(printed).toMatch(/^✓ {2}passed {2}this run no longer fails {2}power-loss /);
+    expect(printed).toMatch(/one run proves little.*npx tutti keep \S+failure\.json/s);
+    expect(printed).not.toMatch(/^ {2}(differs|variations) /m);
   });
 
-  it.each([
-    [undefined, 'it is unknown how many variations failed before'],
-    [countsOf(3, 8), 'so few variations failed before'],
-    [countsOf(1, 1), 'so few variations failed before'],
-  ])('calls a fix weak if the variations before it were %j', async (variations, reason) => {
-    const { code, printed } = await replayed({ ...repaired, ...(variations && { variations }) });
-    expect(code).toBe(0);
-    expect(printed).toMatch(/^✓ {2}passed {2}no longer fails, but the evidence is weak /);
-    expect(printed).toContain(reason);
+  it('is no pass if only the environment has changed', async () => {
+    const { code, printed } = await replayed({ ...repaired, fingerprint: failure.fingerprint, machine: 'Plan 9' });
+    expect([code, printed]).toEqual([3, expect.stringContaining('only the environment has changed')]);
   });
 
-  it('exits with 1 if a change only moves the failure to a variation, and saves that', async () => {
-    const moved = { ...failure, fingerprint: '0'.repeat(16), schedule: { ...failure.schedule, base: 'defaults' } };
-    const { code, printed } = await replayed(moved as Failure, { json: true });
-    const { verdict, variations } = JSON.parse(printed);
-    expect([code, verdict, variations.counted]).toEqual([1, 'failed', 8]);
-    const again = fakeTerminal();
-    expect(await replayFailure(variations.sameFinding.file, {}, again.terminal)).toBe(1);
-    expect(again.printed[0]).toMatch(/^✗ {2}failed {2}reproduced .* seed defaults-v\d/);
-  });
-
-  it('exits with 4 if a variation has another finding', async () => {
-    const violation = { ...failure.violation, key: { check: 'ordered/gap' }, kind: 'out-of-order' };
-    const schedule = { ...failure.schedule, base: 'defaults' };
-    const { code, printed } = await replayed({
-      ...failure,
-      fingerprint: '0'.repeat(16),
-      violation,
-      schedule,
-    } as Failure);
-    expect(code).toBe(4);
-    expect(printed).toMatch(/a variation has another one .*✗ lost /s);
-  });
-
-  it('counts no variation that lacks a fault of the recorded run', async () => {
+  it('is no pass if one of the recorded faults does not happen', async () => {
     const pause = { at: '1ms', pause: 'chat1', for: '1ms' };
     const powerLoss = { ...(failure.scenario.faults as object[])[0], nth: 999, 'at-least': 0 };
     const scenario = { ...failure.scenario, faults: [pause, powerLoss] };
     const { code, printed } = await replayed({ ...repaired, scenario });
     expect(code).toBe(3);
-    expect(printed).toMatch(/none of the 8 counted: fault "power-loss.*" did not happen/);
+    expect(printed).toMatch(/fault "power-loss.*" did not happen/);
   });
 
   it('replays several files, and exits with the most severe code', async () => {
     const files = [written(repaired), written(failure)];
     const { terminal, printed } = fakeTerminal();
     expect(await replayFailures(files, {}, terminal)).toBe(1);
-    expect(printed.join('\n')).toMatch(/^✓ {2}passed {2}no longer fails.*\n✗ {2}failed {2}reproduced/s);
+    expect(printed.join('\n')).toMatch(/^✓ {2}passed {2}this run no longer fails.*\n✗ {2}failed {2}reproduced/s);
     await expect(replayFailures(files, { logs: true }, terminal)).rejects.toThrow('needs one failure file, found 2');
   });
 
@@ -270,7 +235,7 @@ describe('tutti replay', () => {
   it('exits with 0 for a regression file that passes, and says so', async () => {
     const { code, printed } = await replayed({ ...repaired, expect: 'passed' });
     expect(code).toBe(0);
-    expect(printed).toMatch(/^✓ {2}passed {2}still fixed {2}/);
+    expect(printed).toMatch(/^✓ {2}passed {2}this run no longer fails {2}/);
   });
 
   it('says what changed since the failure was recorded', async () => {

@@ -25,5 +25,5 @@ it('`npm start` shows the table of a plan, a lost message, its replay, a fix tha
   const [, options, server = ''] = /pass (.*) to appendFileSync in (.*)\./.exec(out)!;
   writeFileSync(server, readFileSync(server, 'utf8').replace('(log, record)', `(log, record, ${options})`));
   const words = ['dist/cli/main.js', 'replay', /npx tutti replay "?([^"\n]*)/.exec(out)![1]!];
-  expect(execFileSync('node', words, { env, encoding: 'utf8' })).toMatch(/✓ +passed +no longer fails/);
+  expect(execFileSync('node', words, { env, encoding: 'utf8' })).toMatch(/✓ +passed +this run no longer fails/);
 });

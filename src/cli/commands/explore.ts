@@ -145,7 +145,6 @@ export async function exploreScenarios(
           progress.setPlan({ ...results, entries: due.filter(({ job }) => job === 0 || isInShard(job, shard)) });
         },
         onShrinkProgress: (done, total) => progress.setShrunk(done, total),
-        onVariations: () => progress.startVariations(),
         onShrinkRun: () => {
           progress.addShrinkRun();
           show();

@@ -1,18 +1,25 @@
-/** `tutti keep`: replays a failure with the current scenario to verify a fix, and saves it as a regression test. */
+/** `tutti keep`: proves a fix with the current scenario, and saves the failure as a regression test. */
 import { basename, dirname, join, relative, sep } from 'node:path';
-import { changesSinceRecording } from '../../failures/changes.ts';
+import { isSameKey } from '../../contract/finding-key.ts';
+import { type Changes, changesSinceRecording } from '../../failures/changes.ts';
+import type { Failure } from '../../failures/failure.ts';
 import { isInRegressionFolder, regressionFolderName, regressionFoldersOf } from '../../failures/file.ts';
 import { availableFileName } from '../../failures/file-names.ts';
 import { failureText } from '../../failures/file-text.ts';
 import { asRegression } from '../../failures/regressions.ts';
 import { replay } from '../../failures/replay.ts';
+import { type TriedVariation, tryVariations } from '../../failures/variations.ts';
 import { createFolder, writeAtomically } from '../../files/write.ts';
-import { ExitCode, mostSevere } from '../../judge/exit-codes.ts';
-import { commandLine, replayText } from '../../report/index.ts';
-import { openFailure, withErrorsInFile } from '../inputs.ts';
-import { defineCommand, type OptionValues, protocolOption } from '../options.ts';
-import { type Terminal, toolVersion } from '../terminal.ts';
-import { decideReplay } from '../variations.ts';
+import { ExitCode, exitCodeOfReplay, mostSevere } from '../../judge/exit-codes.ts';
+import { hasKey, isInDoubt, judgeFix } from '../../judge/index.ts';
+import { commandLine, keepText } from '../../report/index.ts';
+import type { SavedVariation } from '../../report/keep-text.ts';
+import { describeSeed } from '../../simulator/random/index.ts';
+import { openFailure, type PreparedFailure, withErrorsInFile } from '../inputs.ts';
+import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
+import { defaultFolder, defineCommand, type OptionValues, protocolOption } from '../options.ts';
+import { RerunFiles } from '../rerun-files.ts';
+import type { Terminal } from '../terminal.ts';
 
 const keepOptions = { protocol: protocolOption } as const;
 
@@ -22,7 +29,8 @@ export const keepCommand = defineCommand({
   arguments: [{ syntax: '<files...>', help: 'failure files of fixed bugs' }],
   options: keepOptions,
   example: 'tutti keep failures/FILE.json',
-  details: `Replays the failure with the scenario's current programs, and then runs variations: the same faults with other timing.
+  details: `Replays the failure with the scenario's current programs, and then runs eight variations: the same faults with other timing.
+Harder variations then move the fault to each step of a message's path, and raise counts, lengths and sizes.
 If all pass, it saves the failure in regressions/ beside the scenario, where tutti explore picks it up.
 
 Exit codes:
@@ -30,7 +38,7 @@ Exit codes:
   1    failed: the recorded finding still occurs, in the run or in a variation
   2    wrong options, or a file that cannot be replayed
   3    inconclusive: the runs do not show that the bug is gone
-  4    there is a different finding, which is not listed as known
+  4    there is only another finding that is not listed as known
   70   a bug in tutti
   130  interrupted`,
   action: keepFailures,
@@ -51,38 +59,82 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
   const opened = openFailure(given, { ...(protocol !== undefined && { protocol }) }, asRegression);
   const { file, failure, prepared } = opened;
   terminal.progress(`${file}  replaying`);
-  const recorded = withErrorsInFile(opened, () => replay(failure, prepared));
-  // If the replay passes although only the environment has changed, that does not prove a fix. To detect this case,
-  // compare with the original failure file, because a regression file does not record the environment.
-  const changes = changesSinceRecording(opened.original, prepared);
+  const replayed = withErrorsInFile(opened, () => replay(failure, prepared));
+  const isDecided = replayed.hasRecordedFinding || isInDoubt(replayed);
+  const { tried, isInterrupted } = isDecided
+    ? { tried: [], isInterrupted: false }
+    : await tryUntilInterrupt(opened, terminal);
+  const { key } = failure.violation;
+  const variations = tried.filter(({ change }) => change === undefined);
+  const harder = tried.filter(({ change }) => change !== undefined);
+  const changes = changesOf(opened.original, opened);
+  const { isOnlyEnvironment } = changes;
+  const judgement = judgeFix({ key, replayed, variations, harder, isInterrupted, isOnlyEnvironment });
+  const files = new RerunFiles(defaultFolder, prepared, terminal);
+  const saved = saveFirstOfEachKey(tried, files);
+  const next = judgement.verdict === 'passed' ? writeRegression(opened, protocol) : 'nothing was kept';
+  const repeat = commandLine({ command: 'keep', file, options: { protocol } });
+  terminal.print(keepText({ judgement, replayed, variations, harder, changes, saved, next, repeat }, terminal.colors));
+  const hasRecordedFinding = hasKey(judgement, key);
+  return exitCodeOfReplay({ ...judgement, hasRecordedFinding }, { isInterrupted, hasErrors: files.hasErrors });
+}
+
+/**
+ * Compares with the original failure, because a regression does not record its environment. Unlike a replay, `keep` runs
+ * the scenario's current programs, so a change to them may be a fix.
+ */
+function changesOf(original: Failure, { prepared }: PreparedFailure): Changes {
+  const changes = changesSinceRecording(original, prepared);
   const hasOtherPrograms = changes.changedScenario?.sections.some((name) => name === 'programs' || name === 'compose');
-  const isUnfixed = changes.isOnlyEnvironment && !hasOtherPrograms;
-  const { replayed, saved, exitCode } = await decideReplay(
-    opened,
-    { ...recorded, ...(isUnfixed && changes) },
-    terminal,
-  );
-  let next = 'nothing was kept';
-  if (exitCode === ExitCode.ok) {
-    const scenarioFile = ownScenarioFile(prepared.scenarioFile);
-    const folder =
-      scenarioFile === undefined ? join('scenarios', regressionFolderName) : regressionFoldersOf(scenarioFile)[0];
-    const { scenarioFile: _, ...withoutScenario } = failure;
-    const regression = {
-      ...(scenarioFile === undefined ? withoutScenario : failure),
-      ...(protocol !== undefined && { protocol }),
-    };
-    const kept = isInRegressionFolder(file)
-      ? file
-      : join(folder, availableFileName(folder, basename(file).replace(/(\.json)?$/, '.json'), regression));
-    // Unlike the files in `failures`, a regression file is part of the project's source. So do not mark its path as
-    // tutti's output.
-    createFolder(dirname(kept));
-    writeAtomically(kept, [failureText(regression)]);
-    next = `kept as ${kept}: commit it; it runs with ${commandLine({ command: 'explore', file: scenarioFile ?? 'scenarios' })}`;
+  return { ...changes, isOnlyEnvironment: changes.isOnlyEnvironment && !hasOtherPrograms };
+}
+
+async function tryUntilInterrupt(opened: PreparedFailure, terminal: Terminal) {
+  const interrupts = await watchInterruptsDuringRuns();
+  const variations = tryVariations(opened.failure, opened.prepared);
+  const tried: TriedVariation[] = [];
+  try {
+    for (;;) {
+      terminal.progress(`${opened.file}  variation ${tried.length + 1}`);
+      const step = interrupts.withInterrupts(() => withErrorsInFile(opened, () => variations.next()));
+      if (step === undefined || step.done) return { tried, isInterrupted: step === undefined };
+      tried.push(step.value);
+    }
+  } finally {
+    interrupts.stop();
   }
-  terminal.print(replayText(replayed, { colors: terminal.colors, file, protocol, toolVersion, saved, next }));
-  return exitCode;
+}
+
+function saveFirstOfEachKey(tried: readonly TriedVariation[], files: RerunFiles): readonly SavedVariation[] {
+  const saved: SavedVariation[] = [];
+  for (const { found, change } of tried) {
+    if (found === undefined) continue;
+    const { violation, schedule } = found.failure;
+    if (saved.some(({ failure }) => isSameKey(failure.violation.key, violation.key))) continue;
+    const seed = describeSeed(schedule);
+    saved.push({ ...found, source: change ?? `variation ${seed}`, file: files.save(found.failure, seed) });
+  }
+  return saved;
+}
+
+/** Returns the advice on what to do with the new file. */
+function writeRegression({ file, failure, prepared }: PreparedFailure, protocol: string | undefined): string {
+  const scenarioFile = ownScenarioFile(prepared.scenarioFile);
+  const folder =
+    scenarioFile === undefined ? join('scenarios', regressionFolderName) : regressionFoldersOf(scenarioFile)[0];
+  const { scenarioFile: _, ...withoutScenario } = failure;
+  const regression = {
+    ...(scenarioFile === undefined ? withoutScenario : failure),
+    ...(protocol !== undefined && { protocol }),
+  };
+  const kept = isInRegressionFolder(file)
+    ? file
+    : join(folder, availableFileName(folder, basename(file).replace(/(\.json)?$/, '.json'), regression));
+  // Unlike the files in `failures`, a regression file is part of the project's source. So do not mark its path as
+  // tutti's output.
+  createFolder(dirname(kept));
+  writeAtomically(kept, [failureText(regression)]);
+  return `kept as ${kept}: commit it; it runs with ${commandLine({ command: 'explore', file: scenarioFile ?? 'scenarios' })}`;
 }
 
 /** Returns undefined for a scenario inside `node_modules`, because a regression saved there would be lost. */

@@ -1,10 +1,10 @@
+import { dirname } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { EventFilter } from '../../explain/trace/event-list.ts';
-import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
-import { type Replay, replay, replayOptionsOf, type Variations } from '../../failures/replay.ts';
+import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
-import { ExitCode, mostSevere } from '../../judge/exit-codes.ts';
+import { ExitCode, exitCodeOfReplay, mostSevere } from '../../judge/exit-codes.ts';
 import { judgementOf, kindOfFinding } from '../../judge/index.ts';
 import { optionFlag } from '../../report/command.ts';
 import { sentencesOf } from '../../report/finding.ts';
@@ -47,9 +47,9 @@ import {
 } from '../pictures.ts';
 import { replayLogs } from '../replay-logs.ts';
 import { replaySeed } from '../replay-seed.ts';
+import { RerunFiles } from '../rerun-files.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 import { traceFiles, traceOptions, withTrace } from '../trace-file.ts';
-import { type DecidedReplay, decideReplay } from '../variations.ts';
 
 const replayOptions = {
   ...optionGroup('Run:', {
@@ -84,16 +84,15 @@ export const replayCommand = defineCommand({
   arguments: [{ syntax: '<files...>', help: `failure files, saved runs of tutti play, or ${scenarioRunSyntax}` }],
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
-  details: `If the recorded run passes after a change, eight variations follow: the same faults, with other timing.
-Harder variations then move the fault to each step of a message's path, and raise counts, lengths and sizes.
+  details: `A replay is one run. If it passes after a change, prove the fix with tutti keep.
 If you give a scenario and its run passes, replay shows each fault and the messages sent around that time.
 
 Exit codes:
-  0   passed: the finding is gone, also from the variations, and there is no new one
-  1   failed: the recorded finding occurs in the run or in a variation, even if it is listed as known
+  0   passed: this run does not have the recorded finding, and all other findings are listed as known
+  1   failed: the recorded finding occurs, even if it is listed as known
   2   wrong options, or a file that cannot be replayed
-  3   inconclusive: the runs do not show whether the finding is gone
-  4   there is a new finding that is not listed as known, or the run differs although the code has not changed
+  3   inconclusive: the run does not show whether the finding is gone, for example because a fault did not happen
+  4   there is only another finding that is not listed as known, or the run differs although the code has not changed
   70  a bug in tutti
   130 interrupted
 
@@ -149,11 +148,13 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   await inspectIfAsked(openedFailure, options, terminal);
   terminal.progress(`${file}  replaying`);
   const runOptions = withErrorsInFile(openedFailure, () => replayOptionsOf(failure, prepared));
-  const recorded = withErrorsInFile(openedFailure, () =>
+  const result = withErrorsInFile(openedFailure, () =>
     withTrace(options, runOptions, (tracer) => replay(failure, prepared, tracer)),
   );
-  const listing = listEvents(runOptions, recorded.violation?.event, listingOptions, terminal);
-  const { replayed: result, saved, recordedAgain, exitCode } = await decideReplay(openedFailure, recorded, terminal);
+  const listing = listEvents(runOptions, result.violation?.event, listingOptions, terminal);
+  const files = new RerunFiles(dirname(file), prepared, terminal);
+  const recordedAgain = result.recordedAgain && files.save(result.recordedAgain, result.result.digest.slice(0, 8));
+  const exitCode = exitCodeOfReplay(result, { hasErrors: files.hasErrors });
   const command = commandLine({ command: 'replay', file, options: { found, protocol, set } });
   if (!json) {
     const { colors } = terminal;
@@ -168,7 +169,6 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
         found,
         toolVersion,
         listing,
-        saved,
         next,
         isVerbose: options.verbose,
       }),
@@ -178,7 +178,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   // only object that `--json` prints.
   writePictures({ ...failureToDraw(failure, prepared, command), file }, options, terminal);
   if (json)
-    terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing, saved, recordedAgain }), undefined, 2));
+    terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing, recordedAgain }), undefined, 2));
   return exitCode;
 }
 
@@ -194,15 +194,17 @@ function parseUntil(until: string): NonNullable<EventFilter['until']> {
   );
 }
 
+interface ReplayOutput {
+  readonly file: string;
+  readonly exitCode: ExitCode;
+  readonly listing: readonly TimelineStep[] | undefined;
+  /** The path of the file for `Replay.recordedAgain`. */
+  readonly recordedAgain: string | undefined;
+}
+
 function replayJson(
   { failure, result, violation: found, divergence, isChanged, unusedDecisions, ...changes }: Replay,
-  {
-    file,
-    exitCode,
-    listing,
-    saved,
-    recordedAgain,
-  }: { file: string; listing: readonly TimelineStep[] | undefined } & Omit<DecidedReplay, 'replayed'>,
+  { file, exitCode, listing, recordedAgain }: ReplayOutput,
 ): object {
   const { verdict, digest, events, scenario, protocol, mutant, timeline } = result;
   const { violation, schedule, counterexample = null } = failure;
@@ -221,7 +223,6 @@ function replayJson(
     recorded: { ...violation, digest: failure.digest ?? null, toolVersion: failure.toolVersion },
     replayed: { verdict, violation: found ?? null, digest, events },
     divergence: divergence ?? null,
-    variations: changes.variations ? variationsJson(changes.variations, failure, saved) : null,
     codeChanged: isChanged,
     ...(failure.files && { changedFiles: changes.changedFiles }),
     ...(failure.folders && { changedEntries: changes.changedEntries }),
@@ -238,17 +239,5 @@ function replayJson(
       const { key } = violation;
       return { kind: kindOfFinding(violation), key, ...sentencesOf(violation), timeline: stepsJson(timeline) };
     }),
-  };
-}
-
-function variationsJson(variations: Variations, failure: Failure, saved: DecidedReplay['saved']): object {
-  const { sameFinding, newFinding, ...counts } = variations;
-  const findingJson = (found: ExplainedFailure | undefined) =>
-    found === undefined ? null : { ...found.failure.violation, file: saved.get(found) };
-  return {
-    ...counts,
-    before: failure.variations ?? null,
-    sameFinding: findingJson(sameFinding),
-    newFinding: findingJson(newFinding),
   };
 }

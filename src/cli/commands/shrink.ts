@@ -6,7 +6,6 @@ import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { failureText } from '../../failures/file-text.ts';
 import { replay } from '../../failures/replay.ts';
 import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
-import { withVariationCounts } from '../../failures/variations.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { removeIfPossible, requireWritable } from '../../files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
@@ -151,10 +150,7 @@ function shrinkUntilInterrupted(
     tryWrite(target, failureText(smaller));
   };
   const shrunk = withInterrupts(() => shrinkAndSave(prepared, failure, { runs, deadline, onRunProgress }, save));
-  if (shrunk === undefined) return smallest && { failure: smallest };
-  const onProgress = (nth: number) => terminal.progress(`${file}  variation ${nth}`);
-  const counted = withInterrupts(() => withVariationCounts(shrunk.failure, prepared, { deadline, onProgress }));
-  return { ...shrunk, failure: counted ?? shrunk.failure };
+  return shrunk ?? (smallest && { failure: smallest });
 }
 
 function printJson(value: object, terminal: Terminal): void {

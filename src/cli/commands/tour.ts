@@ -129,7 +129,7 @@ async function showReplay(folder: string, failure: Failure, terminal: Terminal):
   await showTitle('4. A replay repeats the failure exactly.', terminal);
   terminal.print(`  ${replayHeadline(replay(failure), terminal.colors)}\n`);
   terminal.print(`  To try a fix, pass { flush: true } to appendFileSync in ${join(folder, 'server.mjs')}.`);
-  terminal.print('  Then run the replay command above. It also tries other timing.\n');
+  terminal.print('  Then run the replay command above. If it passes, it names the command that proves the fix.\n');
 }
 
 async function showLargeRoom(terminal: Terminal): Promise<void> {

@@ -183,14 +183,10 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const isSameCode = !isCodeChanged(original, run.prepared);
   const files = isSameCode && original.files ? { ...original.files, ...fields.files } : fields.files;
   const folders = isSameCode && original.folders ? { ...original.folders, ...fields.folders } : fields.folders;
-  const variations = isSameCode ? original.variations : undefined;
-  const harderKeys = isSameCode ? original.harderKeys : undefined;
   return {
     ...fields,
     ...(files && { files }),
     ...(folders && { folders }),
-    ...(variations && { variations }),
-    ...(harderKeys && { harderKeys }),
     counterexample,
     found: failureAsFound(original),
     ...(checkpoints && { checkpoints }),

@@ -9,7 +9,6 @@ import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { setupErrorIn } from '../../failures/file.ts';
 import { prepareRegression, type Regression, readRegression } from '../../failures/regressions.ts';
 import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
-import { withVariationCounts } from '../../failures/variations.ts';
 import { loadBase } from '../../harness/base.ts';
 import type { Deadline } from '../../harness/deadline.ts';
 import {
@@ -53,17 +52,11 @@ interface ShrinkTask {
   readonly deadline: Deadline;
 }
 
-/** Counts how many variations of a failure also fail. When the deadline passes, it returns the counts so far. */
-interface VaryTask extends Pick<ShrinkTask, 'suite' | 'failure' | 'deadline'> {
-  readonly kind: 'vary';
-}
-
 /** `suite` is an index into the list of sources. */
-export type Task = SeedTask | ShrinkTask | VaryTask;
+export type Task = SeedTask | ShrinkTask;
 
 export type TaskResult =
   | SeedReply
-  | { readonly kind: 'varied'; readonly failure: Failure }
   /** Undefined if the run did not fail again. */
   | { readonly kind: 'shrunk'; readonly shrunk: ExplainedFailure | undefined };
 
@@ -123,11 +116,6 @@ function runTask(
   wrapTask: TaskWrapper = (_, perform) => perform({ onProgress: () => report({ kind: 'alive' }) }),
 ): TaskResult {
   if (task.kind === 'shrink') return shrink(task, suite, report);
-  if (task.kind === 'vary') {
-    const limits = { deadline: task.deadline, onProgress: () => report({ kind: 'alive' }) };
-    // The `--set` values are already applied to the failure's scenario.
-    return { kind: 'varied', failure: withVariationCounts(task.failure, { ...suite.prepared, sets: [] }, limits) };
-  }
   const onNotice = (text: string) => report({ kind: 'notice', text });
   const onProvisional = (reply: RanReply) => report({ kind: 'provisional', reply });
   return wrapTask(task, (hooks) => runSeedTask(task, suite, { onNotice, onProvisional, ...hooks }));

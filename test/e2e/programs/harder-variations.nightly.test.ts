@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { tuttiHere } from '../../support/scenario-folder.ts';
+import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
@@ -24,17 +24,21 @@ ${keys}
   });
   const scenario = join(folder, 'tutti.yaml');
   const out = join(folder, 'failures');
-  expect((await tuttiHere('run', scenario, '--out', out)).code).toBe(1);
+  expect((await tutti(folder, ['run'])).code).toBe(1);
   const file = join(out, readdirSync(out).find((name) => name.endsWith('.json'))!);
   return {
-    replayWith: (setting: string) => tuttiHere('replay', file, '--set', `programs.server.env.${setting}`),
+    keepWith: (env: object) => {
+      const line = `env: ${JSON.stringify({ BUGS: bug, EXTENT: extent, ...env })}`;
+      writeFileSync(scenario, readFileSync(scenario, 'utf8').replace(/env: .*/, line));
+      return tutti(folder, ['keep', file]);
+    },
     addToScenario: (line: string) => writeFileSync(scenario, `${readFileSync(scenario, 'utf8')}${line}\n`),
   };
 }
 
 const notFixed = (change: string) => ({
   code: 1,
-  out: expect.stringMatching(new RegExp(`not fixed.*0 of 8 fail now.*${change}: failed`, 's')),
+  out: expect.stringMatching(new RegExp(`not fixed.*other timing: passed \\(8 runs\\).*${change}: failed`, 's')),
 });
 
 const message = 'operations: [{ at: 1s, client: c1, broadcast: general, text: hi }]';
@@ -46,9 +50,9 @@ it.each([
     '{ after: { sent: data, from: server }, from: 1s, until: 2s, wait: 200ms, crash: it, restart: 100ms }',
   ],
 ])('a fault %s moves to each step of the message', async (_, fault) => {
-  const { replayWith } = await failureWith('saves-late', 500, `${message}\nfaults: [${fault}]`);
-  expect(await replayWith('EXTENT=1')).toMatchObject(notFixed('crash-\\w+ during the delivery of c1-s1'));
-  expect(await replayWith('BUGS=none')).toMatchObject({
+  const { keepWith } = await failureWith('saves-late', 500, `${message}\nfaults: [${fault}]`);
+  expect(await keepWith({ EXTENT: 1 })).toMatchObject(notFixed('crash-\\w+ during the delivery of c1-s1'));
+  expect(await keepWith({ BUGS: 'none' })).toMatchObject({
     code: 0,
     out: expect.stringMatching(
       /during the delivery of c1-s1: passed \(\d runs\).*10 times the message counts and durations: passed/s,
@@ -65,9 +69,9 @@ phases:
   - { in: late, until: { reconnected: [c2] } }
 operations: [{ in: late, phase: 2, at: 0s, trips: 2, client: c1, broadcast: general, text: hi }]
 faults: [{ in: late, phase: 3, at: 200ms, trips: 1, crash: server, restart: 100ms, through: 3 }]`;
-  const { replayWith } = await failureWith('saves-late', 500, script);
-  expect(await replayWith('EXTENT=1')).toMatchObject(notFixed('crash-server during the delivery of c1-s1-2-1'));
-  expect(await replayWith('BUGS=none')).toMatchObject({
+  const { keepWith } = await failureWith('saves-late', 500, script);
+  expect(await keepWith({ EXTENT: 1 })).toMatchObject(notFixed('crash-server during the delivery of c1-s1-2-1'));
+  expect(await keepWith({ BUGS: 'none' })).toMatchObject({
     code: 0,
     out: expect.stringMatching(
       /during the delivery of \S+: passed \(\d runs\).*10 times the message counts and durations: passed/s,
@@ -77,21 +81,21 @@ faults: [{ in: late, phase: 3, at: 200ms, trips: 1, crash: server, restart: 100m
 
 it('counts and lengths grow, also default ones, within the limits of the current scenario', async () => {
   const backlog = 'workload: { broadcasts: 40, every: 30ms, senders: [c1] }\nfaults: [{ at: 0.1s, disconnect: c2 }]';
-  const { replayWith, addToScenario } = await failureWith('replays-only-the-newest', 2, backlog);
-  expect(await replayWith('EXTENT=45')).toMatchObject(notFixed('10 times the message counts and durations'));
+  const { keepWith, addToScenario } = await failureWith('replays-only-the-newest', 2, backlog);
+  expect(await keepWith({ EXTENT: 45 })).toMatchObject(notFixed('10 times the message counts and durations'));
   addToScenario('limits: { absence: 1s }');
-  expect((await replayWith('EXTENT=45')).code).toBe(0);
+  expect((await keepWith({ EXTENT: 45 })).code).toBe(0);
 });
 
 it('a large size grows, up to the one that the current scenario states', async () => {
   const large =
     'operations: [{ at: 1s, client: c1, broadcast: general, size: 10kB }]\nfaults: [{ at: 2s, disconnect: c2 }]';
-  const { replayWith, addToScenario } = await failureWith('drops-large-messages', 8_000, large);
+  const { keepWith, addToScenario } = await failureWith('drops-large-messages', 8_000, large);
   addToScenario('limits: { absence: 3s }');
-  const replayed = await replayWith('EXTENT=16000');
-  expect(replayed).toMatchObject(notFixed('larger messages'));
+  const refused = await keepWith({ EXTENT: 16000 });
+  expect(refused).toMatchObject(notFixed('larger messages'));
   // The message comes after a silence of one second.
-  expect(replayed.out).toContain('3 times the message counts and durations: passed');
+  expect(refused.out).toContain('3 times the message counts and durations: passed');
   addToScenario('workload: { size: 16B..12kB }');
-  expect((await replayWith('EXTENT=16000')).code).toBe(0);
+  expect((await keepWith({ EXTENT: 16000 })).code).toBe(0);
 });

@@ -7,7 +7,7 @@ import { fakeTerminal } from '../../support/fake-terminal.ts';
 import { chaosChat, oneSender } from '../../support/fixture-chat.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-it('a replay exits with 0 if its finding is gone, although another one of the same run remains', async () => {
+it('a replay exits with 4 if its finding is gone, and another one of the same run remains', async () => {
   const out = temporaryFolder();
   const keys = { chaos: undefined, topology: { rooms: ['general'] }, ...oneSender };
   await runScenarios([join(chaosChat('skip double no-dedupe', keys), 'chat.yaml')], { out }, fakeTerminal().terminal);
@@ -15,5 +15,5 @@ it('a replay exits with 0 if its finding is gone, although another one of the sa
     const file = join(out, readdirSync(out).find((name) => name.includes(kind))!);
     return replayFailure(file, { set: ['programs.client.env.TRAITS=plain'] }, fakeTerminal().terminal);
   };
-  expect([await replayWithFix('duplicated'), await replayWithFix('not-delivered')]).toEqual([0, 1]);
+  expect([await replayWithFix('duplicated'), await replayWithFix('not-delivered')]).toEqual([4, 1]);
 });

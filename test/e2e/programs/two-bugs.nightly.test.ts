@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure, shrink } from '../../../src/api/index.ts';
 import { describeKey } from '../../../src/checker/index.ts';
-import { failureText } from '../../../src/failures/file-text.ts';
+import { tutti } from '../../support/command.ts';
 import { tuttiHere } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -56,11 +56,12 @@ async function projectWith(bugs: string) {
   const scenarioFile = join(folder, 'tutti.yaml');
   const out = join(folder, 'failures');
   const failureFiles = () => readdirSync(out).flatMap((name) => (name.endsWith('.json') ? join(out, name) : []));
-  const run = (seed: string) => tuttiHere('run', scenarioFile, '--seed', seed, '--out', out);
+  const run = (seed: string) => tutti(folder, ['run', '--seed', seed]);
   await run('1');
   return {
     folder,
     run,
+    keep: (file: string) => tutti(folder, ['keep', file]),
     failureFiles,
     fileOf: (text: string) => failureFiles().find((file) => loadFailure(file).violation.description.includes(text))!,
     setBugs: (now: string) =>
@@ -82,27 +83,29 @@ it('each of two bugs has one file for all seeds, and shrinks to its own message'
     { description: expect.stringContaining('c1-3'), resultWithout: 'passed' },
   ]);
   expect(small.violation.faults).toEqual([]);
-  expect(small.variations?.others).toEqual([{ key: found.otherKeys?.[0], count: 8 }]);
 });
 
-it('a fix of one bug is proved beside the other, and kept once the other is known', async () => {
-  const { folder, fileOf, setBugs } = await projectWith('drops alters');
+it('a fix of one bug is kept once the other is known', async () => {
+  const { folder, fileOf, setBugs, keep } = await projectWith('drops alters');
   const dropped = fileOf('c1-2');
   const altered = fileOf('c1-3');
   expect((await replayWith(altered, 'alters')).code).toBe(1);
   expect(await replayWith(dropped, 'alters')).toMatchObject({
-    code: 0,
-    out: expect.stringContaining(`as before: ${describeKey(loadFailure(altered).violation.key)}`),
+    code: 4,
+    out: expect.stringContaining(`not known: ${describeKey(loadFailure(altered).violation.key)}`),
   });
 
   await tuttiHere('accept', dropped, '--reason', 'ticket 1');
   expect(await tuttiHere('replay', dropped)).toMatchObject({ code: 1, out: expect.stringContaining('is known') });
   setBugs('alters');
-  expect(await tuttiHere('keep', dropped)).toMatchObject({ code: 4, out: expect.stringContaining('not known: ') });
+  expect(await keep(dropped)).toMatchObject({ code: 4, out: expect.stringContaining('not known: ') });
   expect(existsSync(join(folder, 'regressions'))).toBe(false);
 
-  await tuttiHere('accept', altered, '--reason', 'ticket 2');
-  expect(await tuttiHere('keep', dropped)).toMatchObject({
+  // Only the shrunk file shows that the other bug needs no crash.
+  const shrunk = join(folder, 'shrunk.json');
+  await tuttiHere('shrink', altered, '--out', shrunk);
+  await tuttiHere('accept', shrunk, '--reason', 'ticket 2');
+  expect(await keep(dropped)).toMatchObject({
     code: 0,
     out: expect.stringContaining('remove this finding from `known`'),
   });
@@ -112,41 +115,20 @@ it('a fix of one bug is proved beside the other, and kept once the other is know
 });
 
 it('a halt that moves before the message of a finding fixes nothing', async () => {
-  const { fileOf } = await projectWith('drops hangs-from-c1-3');
+  const { fileOf, failureFiles } = await projectWith('drops hangs-from-c1-3');
   const file = fileOf('c1-2');
+  await tuttiHere('accept', ...failureFiles(), '--reason', 'ticket 1');
   expect((await replayWith(file, 'hangs-from-c1-3')).code).toBe(0);
   expect((await replayWith(file, 'drops hangs-from-c1-2')).code).toBe(3);
 });
 
 it('swallowing an error fixes nothing', async () => {
-  const { fileOf, setBugs } = await projectWith('throws');
+  const { fileOf, setBugs, keep } = await projectWith('throws');
   const file = fileOf('cannot store');
   expect(await replayWith(file, 'throws swallows')).toMatchObject({
     code: 4,
-    out: expect.stringMatching(/there is a new finding.*✗ lost.*also +new: /s),
+    out: expect.stringMatching(/but another one does.*✗ lost.*not in the recorded run/s),
   });
   setBugs('throws swallows');
-  expect((await tuttiHere('keep', file)).code).toBe(4);
-});
-
-it('a finding that only variations have is old if they were recorded, and else tutti says that it cannot tell', async () => {
-  const { fileOf } = await projectWith('drops alters');
-  const file = fileOf('c1-2');
-  const small = shrink(loadFailure(file));
-  // The run as it was found has missed the other bug, as a race may.
-  const { otherKeys: _, ...found } = small.found!;
-  const { variations, ...uncounted } = { ...small, found, folder: loadFailure(file).folder! };
-  writeFileSync(file, failureText(uncounted));
-  expect(await replayWith(file, 'alters')).toMatchObject({
-    code: 4,
-    out: expect.stringMatching(/new or old: .*tutti cannot tell.*tutti shrink /s),
-  });
-  writeFileSync(file, failureText({ ...uncounted, variations: variations! }));
-  expect((await replayWith(file, 'alters')).code).toBe(0);
-  const rare = variations!.others.map((other) => ({ ...other, count: 1 }));
-  writeFileSync(file, failureText({ ...uncounted, variations: { ...variations!, others: rare } }));
-  expect(await replayWith(file, 'alters')).toMatchObject({
-    code: 4,
-    out: expect.stringMatching(/more often: .* \(in 1 of 8 variations before, 8 of 8 now\)/),
-  });
+  expect((await keep(file)).code).toBe(4);
 });

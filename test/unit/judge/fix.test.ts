@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Recording } from '../../../src/judge/fix.ts';
-import { countsOfVariations, isWeakEvidence, judgeFix, judgeRecordedRun } from '../../../src/judge/index.ts';
+import { judgeFix, judgeRecordedRun, otherKeysOf } from '../../../src/judge/index.ts';
 import type { RunResult } from '../../../src/run/index.ts';
 import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
 
@@ -9,10 +9,8 @@ const recording: Recording = {
   lacksFaults: false,
   missedFault: undefined,
   isMessageUntested: false,
-  isVariation: false,
   key: { check: 'recorded' },
   otherKeys: [],
-  shownBefore: [],
   known: [],
 };
 
@@ -32,7 +30,7 @@ it.each<[string, string, Partial<Recording>, string]>([
   ['the recorded finding, also if it is known', 'recorded', known('recorded'), 'failed'],
   ['a new finding of the same kind', 'other', {}, 'failed'],
   ['a known finding of the same kind', 'other', known('other'), 'passed'],
-  ['a finding that the old code showed', 'other', { shownBefore: [{ check: 'other' }] }, 'passed'],
+  ['a finding that the recorded run had too', 'other', { otherKeys: [{ check: 'other' }] }, 'failed'],
 ])('a run with %s', (_, key, changes, verdict) => {
   expect(judged(losses(key), changes).verdict).toBe(verdict);
 });
@@ -40,8 +38,7 @@ it.each<[string, string, Partial<Recording>, string]>([
 it('a likely consequence of the recorded finding is no other bug of the old code', () => {
   const findings = losses('recorded', 'effect', 'other').findings!;
   const effect = { ...findings[1]!, causedBy: { key: recording.key, isCertain: false } };
-  const { others } = countsOfVariations([judged({ findings: findings.with(1, effect) })], recording.key);
-  expect(others).toEqual([{ key: { check: 'other' }, count: 1 }]);
+  expect(otherKeysOf({ findings: findings.with(1, effect) }, recording.key)).toEqual([{ check: 'other' }]);
 });
 
 describe('a known finding that halts the run', () => {
@@ -66,50 +63,27 @@ describe('a known finding that halts the run', () => {
   });
 });
 
-describe('another finding in variations', () => {
-  const variationsWith = (count: number, changes: Partial<Recording>) =>
-    Array.from({ length: 8 }, (_, nth) => judged(nth < count ? losses('other') : {}, changes));
+describe('a fix', () => {
+  const passed = judged({});
+  const untested = judged({}, { missedFault: 'crash-server' });
+  const facts = {
+    key: recording.key,
+    replayed: passed,
+    variations: [passed],
+    harder: [passed],
+    isInterrupted: false,
+    isOnlyEnvironment: false,
+  };
 
-  function verdictOf(
-    countBefore: number,
-    countNow: number,
-    changes: Partial<Recording> = { shownBefore: [{ check: 'other' }] },
-  ) {
-    const variations = variationsWith(countNow, changes);
-    const before = countsOfVariations(variationsWith(countBefore, {}), { check: 'recorded' });
-    const now = countsOfVariations(variations, { check: 'recorded' });
-    return judgeFix({
-      recorded: judged({}),
-      variations,
-      harder: [],
-      before,
-      now,
-      isInterrupted: false,
-      isRegression: false,
-      isOnlyEnvironment: false,
-    }).verdict;
-  }
-
-  it.each([
-    [8, 8, 'passed'],
-    [3, 6, 'passed'],
-    [1, 5, 'passed'],
-    [1, 6, 'failed'],
-    [3, 8, 'failed'],
-  ])('%i times before and %i times now is %s', (before, now, verdict) => {
-    expect(verdictOf(before, now)).toBe(verdict);
-  });
-
-  it('may become frequent if it is known', () => {
-    expect(verdictOf(1, 8, known('other'))).toBe('passed');
-  });
-
-  it('does not keep a variation from counting', () => {
-    const counts = countsOfVariations([judged(losses('other', 'recorded')), judged(losses('other'))], {
-      check: 'recorded',
-    });
-    expect(counts).toEqual({ tried: 2, counted: 2, failed: 1, others: [{ key: { check: 'other' }, count: 2 }] });
-    expect(isWeakEvidence(counts, 8)).toBe(true);
+  it.each<[string, string, Partial<typeof facts>]>([
+    ['passed', 'only one variation has its faults', { replayed: untested, variations: [untested, passed] }],
+    ['inconclusive', 'no variation has its faults', { variations: [untested] }],
+    ['inconclusive', 'it is interrupted', { isInterrupted: true }],
+    ['inconclusive', 'only the environment has changed', { isOnlyEnvironment: true }],
+    ['failed', 'a variation has another finding', { variations: [passed, judged(losses('other'))] }],
+    ['failed', 'a harder variation has the finding', { harder: [judged(losses('recorded'))] }],
+  ])('is %s if %s', (verdict, _, changes) => {
+    expect(judgeFix({ ...facts, ...changes }).verdict).toBe(verdict);
   });
 });
 

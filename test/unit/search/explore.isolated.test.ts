@@ -275,8 +275,7 @@ describe('a run that does not finish', () => {
 it.each([
   [100_000, undefined, 25_000],
   [1_000, undefined, 10_000],
-  // The other half is for variations.
-  [100_000, 120_000, 10_000],
+  [100_000, 120_000, 20_000],
 ])('after a search of %i ms with a limit of %s ms, shrinking gets %i ms', async (searchMs, forMs, budgetMs) => {
   const advance = stopWallTime();
   let leftMs = 0;

@@ -89,8 +89,7 @@ describe('tutti shrink', () => {
     expect(printed).toMatch(/\n {2}file {8}f-shrunk\.json\n {2}repeat {6}npx tutti replay f-shrunk\.json$/);
     expect(kept('f.json')).toBe(failureText(failure));
     const first = kept('f-shrunk.json');
-    const variations = { tried: 8, counted: expect.any(Number), failed: expect.any(Number), others: expect.any(Array) };
-    expect(JSON.parse(first)).toEqual({ ...JSON.parse(failureText(minimal)), variations, harderKeys: [] });
+    expect(JSON.parse(first)).toEqual(JSON.parse(failureText(minimal)));
     const again = async (name: string, options: ShrinkRequest = {}) => {
       const { terminal, printed } = fakeTerminal();
       await shrinkFailure(join(folder, name), { json: true, ...options }, terminal);

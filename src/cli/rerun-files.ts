@@ -1,0 +1,27 @@
+/** Saves the new failures of `tutti replay` and `tutti keep`, without overwriting the failure that they repeat. */
+import type { Failure } from '../failures/failure.ts';
+import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
+import type { PreparedScenario } from '../harness/prepare.ts';
+import { formatError } from '../scenario/index.ts';
+import { OutputFolder, saveFailure } from './output-folder.ts';
+import { type Terminal, toolVersion } from './terminal.ts';
+
+export class RerunFiles {
+  readonly #output: OutputFolder;
+  readonly #prepared: PreparedScenario;
+
+  constructor(folder: string, prepared: PreparedScenario, terminal: Terminal) {
+    this.#output = new OutputFolder(folder, (problem) => terminal.log(formatError(problem)), prepared.system.projects);
+    this.#prepared = prepared;
+  }
+
+  get hasErrors(): boolean {
+    return this.#output.problems.length > 0;
+  }
+
+  /** Returns the path of the file. `run` becomes part of its name. */
+  save(failure: Failure, run: string): string {
+    const name = failureFileName(failure, { ...fileNamePartsOf(this.#prepared), run });
+    return this.#output.pathOf(saveFailure(this.#output, name, { ...failure, toolVersion }));
+  }
+}

@@ -1,0 +1,67 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import type { Failure } from '../../src/failures/failure.ts';
+import { failureText } from '../../src/failures/file-text.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { tutti } from '../support/command.ts';
+import { ackBeforeSync, failing, failureOfSeed, powerLoss } from '../support/failures.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+const found = failing(powerLoss, '1', ackBeforeSync);
+const { scenarioFile: _, ...failure } = found.failure;
+const seeds = Array.from({ length: 30 }, (_, nth) => String(nth + 1));
+const luckySeed = seeds.find((seed) => failureOfSeed(found.prepared, seed) === undefined)!;
+
+/** The code has changed and still has the race, but the recorded run misses it. */
+const hidden: Failure = { ...failure, fingerprint: '0'.repeat(16), schedule: scheduleOfSeed(luckySeed) };
+
+function projectWith(given: Failure, file = 'failure.json') {
+  const folder = temporaryFolder({ 'package.json': '{}', [file]: failureText(given) });
+  return {
+    folder,
+    command: (name: string, ...options: string[]) => tutti(folder, [name, file, ...options]),
+    isKept: () => existsSync(join(folder, 'scenarios/regressions', file)),
+  };
+}
+
+it('keeps a fix that passes all variations', async () => {
+  const { mutant: _, ...fixed } = failure;
+  const { command, isKept } = projectWith(fixed);
+  const { code, out } = await command('keep');
+  expect(out).toMatch(/passed {2}fixed.*other timing: passed \(8 runs\).*during the delivery of/s);
+  expect([code, isKept()]).toEqual([0, true]);
+});
+
+it('refuses a change that only hides a race from the replay, and saves the variation that shows it', async () => {
+  const { folder, command, isKept } = projectWith(hidden);
+  expect((await command('replay')).code).toBe(0);
+  const { code, out } = await command('keep');
+  expect([code, isKept()]).toEqual([1, false]);
+  const again = await tutti(folder, ['replay', /tutti replay (\S+)/.exec(out)![1]!]);
+  expect(again.out).toMatch(/^✗ {2}failed {2}reproduced .* seed \d+-v\d/);
+});
+
+it('finds the bug at another step if its fault no longer happens', async () => {
+  const faults = [{ ...(failure.scenario.faults as object[])[0], nth: 999 }];
+  const { code, out } = await projectWith({ ...failure, scenario: { ...failure.scenario, faults } }).command('keep');
+  expect([code, out]).toEqual([1, expect.stringMatching(/during the delivery of \S+: failed/)]);
+});
+
+it('exits with 4 if a variation has only another finding, and names the remedy', async () => {
+  const { command, isKept } = projectWith({
+    ...hidden,
+    violation: { ...hidden.violation, key: { check: 'ordered/gap' } },
+  });
+  const { code, out } = await command('keep');
+  expect(out).toMatch(/but there is another finding.*✗ lost .*not known: .*tutti accept/s);
+  expect([code, isKept()]).toEqual([4, false]);
+});
+
+it('is the command that repeats a regression whose race returns only in a variation', async () => {
+  const { command } = projectWith({ ...hidden, expect: 'passed' }, 'regressions/old.json');
+  const failed = { code: 1, out: expect.stringContaining('npx tutti keep regressions/old.json') };
+  expect(await command('run')).toMatchObject(failed);
+  expect(await command('explore', '--workers', '0', '--reporter', 'github')).toMatchObject(failed);
+  expect((await command('keep')).code).toBe(1);
+});
