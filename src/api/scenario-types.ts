@@ -467,7 +467,7 @@ export interface ScenarioKeys {
     readonly size?: SizeRange;
     /** The largest message that the system must acknowledge or reject; it may ignore larger ones. `chaos` sets this when it tries sizes that you have not configured. */
     readonly 'guaranteed-size'?: Size;
-    /** The characters in generated message bodies. Each value includes the previous ones: ascii, unicode (up to four bytes in UTF-8), punctuation (quotes, backslashes, equal bodies), multiline. Default: ascii. */
+    /** The characters in generated message bodies. Each value includes the previous ones: ascii, unicode (up to four bytes in UTF-8), punctuation (all ASCII symbols, tabs, invisible characters, equal bodies), multiline (LF, U+0085, U+2028, U+2029). Default: ascii. */
     readonly alphabet?: 'ascii' | 'unicode' | 'punctuation' | 'multiline';
     /** Number of history reads, spread over the same period as the broadcasts. Default: 0. */
     readonly reads?: number;

@@ -28,6 +28,11 @@ export function escapeLineBreaks(text: string): string {
   return text.replaceAll('\n', escapeCharacter);
 }
 
+/** For a message text. Also escapes the characters that a reader would overlook, or would take for a space. */
+export function escapeInvisible(text: string): string {
+  return escapeControls(text).replace(/[\u0300-\u036f\t\u00a0\ufeff\u200b-\u200d]/g, escapeCharacter);
+}
+
 function escapeCharacter(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }

@@ -21,14 +21,14 @@ export type Group = readonly Test[];
 interface Grouping {
   readonly maxSize: number;
   /**
-   * The CPU cost limit for the tests of the first run with given fault classes, of the second such run, and so on. The
-   * unit is the fixed cost of a run. The last number applies to all later runs.
+   * The CPU cost limit for the tests of the first run, the second run, and so on. The unit is the fixed cost of a run.
+   * The last number applies to all later runs.
    */
   readonly costsInRuns: readonly number[];
 }
 
 const groupings = {
-  long: { maxSize: 20, costsInRuns: [4, 27] },
+  long: { maxSize: 20, costsInRuns: [3, 6, 6, 6, 6, 6, 27] },
   short: { maxSize: 8, costsInRuns: [3, 4, 5, 6, 7] },
   pages: { maxSize: 12, costsInRuns: [3, 4, 5, 6, 7] },
 } satisfies Record<string, Grouping>;
@@ -81,7 +81,7 @@ export function groupsOf(tests: Group, builder: ScenarioBuilder, { maxSize, cost
     const candidates = placeInRun === 'alone' ? [] : getOrCreate(groupsByKey, sharingKeyOf(script), () => []);
     let group = candidates.find((each) => hasPlace(each) && canAfford(each));
     if (group === undefined) {
-      group = { tests: [], maxCost: maxCostAt(candidates.length), cost: 0, virtualUs: 0, hasEnd: false };
+      group = { tests: [], maxCost: maxCostAt(groups.length), cost: 0, virtualUs: 0, hasEnd: false };
       groups.push(group);
       candidates.push(group);
     }

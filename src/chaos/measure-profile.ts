@@ -12,7 +12,15 @@ import { whenIdle } from './generators/injection-points.ts';
 import { idleGapUs, similarRooms, singleMessages } from './generators/traffic.ts';
 import { pageCostsUs, pageLimits } from './pages.ts';
 import { guessProfile, type Profile, type ProfiledNode, smallBytes } from './profile.ts';
-import { bootStepsOf, hasPayload, messageStepsOf, programOf, reconnectStepsOf } from './steps.ts';
+import {
+  answeredIdOf,
+  bootStepsOf,
+  hasPayload,
+  type MessagePath,
+  messageStepsOf,
+  programOf,
+  reconnectStepsOf,
+} from './steps.ts';
 
 type Trace = readonly TraceEntry[];
 
@@ -53,7 +61,7 @@ export function measureProfile(first: RunDetails, further: readonly RunDetails[]
   const nodes = nodesOf(first).filter((node) => !node.isFreshClient && isProfiled(node) && !isFinishedJob(node));
   const [messages = []] = tracesIn(singleMessages.name);
   const [restart = []] = tracesIn(allCrash);
-  const path = pathOf(messages, -1);
+  const path = pathOf(messages, -1)?.entries ?? [];
   const catchUps = tracesIn(kindAt(reconnects, whenIdle)).map(catchUpOf);
   const recovery = recoveryOf(restart);
   const bootEndUs = times.setupStartUs ?? times.workloadStartUs ?? 0;
@@ -94,7 +102,9 @@ function sampledStepsOf(
   { messages, catchUps, startup }: { messages: Trace; catchUps: readonly CatchUp[]; startup: Trace },
   nodes: readonly RunNode[],
 ) {
-  const ofMessage = messageStepsOf(pathOf(messages, -1), pathOf(messages, -2), nodes);
+  const path = pathOf(messages, -1);
+  const earlierPath = pathOf(messages, -2)?.entries ?? [];
+  const ofMessage = path === undefined ? { steps: [], total: 0 } : messageStepsOf(path, earlierPath, nodes);
   const ofReconnects = catchUps.map(({ entries }) => reconnectStepsOf(entries, nodes));
   const ofBoot = bootStepsOf(startup, nodes);
   return {
@@ -237,13 +247,6 @@ function isProbe({ what, detail }: TraceEntry): boolean {
   return what === 'operation' && detail.kind === 'broadcast' && detail.isProbe === true;
 }
 
-/** Returns the id of the message that this trace entry acknowledges or delivers, if any. */
-function answeredIdOf({ what, name, detail }: TraceEntry): MessageId | undefined {
-  if (what !== 'observe') return undefined;
-  if (name === 'outcome') return detail[2] === 'acknowledged' ? detail[1] : undefined;
-  return name === 'delivered' ? detail[2].id : undefined;
-}
-
 function deliveredBytesOf({ what, name, detail }: TraceEntry): number {
   return what === 'observe' && name === 'delivered' ? detail[2].bytes.length - detail[2].id.length - 1 : 0;
 }
@@ -258,17 +261,16 @@ const afterAnswerUs = 3_000;
 
 /**
  * Returns the trace entries from the sending of a message until its last delivery or acknowledgement. `place` selects
- * the message: -1 is the test's last message, and -2 the one before.
+ * the message: -1 is the test's last message, and -2 the one before. Returns undefined if it got no answer.
  */
-function pathOf(test: Trace, place: number): Trace {
+function pathOf(test: Trace, place: number): MessagePath | undefined {
   const entries = withoutProbes(test);
   const sending = entries.filter((entry) => sentIdOf(entry) !== undefined).at(place);
   const path = sending === undefined ? [] : entries.slice(entries.indexOf(sending));
   const id = path[0] && sentIdOf(path[0]);
   const lastAnswer = path.findLast((entry) => answeredIdOf(entry) === id);
-  return id === undefined || lastAnswer === undefined
-    ? []
-    : path.filter(({ atUs }) => atUs <= lastAnswer.atUs + afterAnswerUs);
+  if (id === undefined || lastAnswer === undefined) return undefined;
+  return { id, entries: path.filter(({ atUs }) => atUs <= lastAnswer.atUs + afterAnswerUs) };
 }
 
 function idleEventsPerSecond(test: Trace): number {

@@ -112,21 +112,30 @@ interface Timed {
   readonly scenario: Scenario;
 }
 
-/** Tests use only this many of the system's timers. The rest mostly belong to libraries that never handle messages. */
+/** Tests with faults use only this many of the system's timers, because each is combined with every fault. */
 const maxTimers = 4;
 
 /**
- * Returns the durations of the system's timers, from half a second to `limits.absence`, that cost at most `maxEvents`
- * simulator events to wait for, in the order of `Profile.timersUs`.
+ * Returns the durations of the system's timers, up to `limits.absence`, that cost at most `maxEvents` simulator events
+ * to wait for, in the order of `Profile.timersUs`.
  */
 function timersWithin(maxEvents: number, { profile, scenario }: Timed): readonly number[] {
   const isAffordable = (us: number) => (us / secondUs) * profile.events.idleSecond <= maxEvents;
-  return profile.timersUs.filter((us) => us >= secondUs / 2 && us <= scenario.limits.absenceUs && isAffordable(us));
+  return profile.timersUs.filter((us) => us <= scenario.limits.absenceUs && isAffordable(us));
 }
 
 /** Returns the timer durations that are cheap enough for a test to wait for them many times. */
 export function affordableTimers(system: Timed): readonly number[] {
-  return timersWithin(500, system).slice(0, maxTimers);
+  return timersWithin(500, system);
+}
+
+/** Returns the timer durations around which faults are injected. */
+export function timersForFaults(system: Timed): readonly number[] {
+  return affordableTimers(system).filter(isOutageLength).slice(0, maxTimers);
+}
+
+function isOutageLength(us: number): boolean {
+  return us >= secondUs / 2;
 }
 
 /**
@@ -148,7 +157,12 @@ const retriesUs = [secondUs / 2, 1.5 * secondUs, 3.5 * secondUs, 7.5 * secondUs]
  * is kept.
  */
 export function ladderOf(system: Timed): readonly number[] {
-  const waitsUs = [...retriesUs, ...timersWithin(1_500, system).slice(0, 2 * maxTimers)];
+  const waitsUs = [
+    ...retriesUs,
+    ...timersWithin(1_500, system)
+      .filter(isOutageLength)
+      .slice(0, 2 * maxTimers),
+  ];
   const lengthsUs = waitsUs.map((us) => Number((1.1 * us).toPrecision(2))).sort((one, other) => other - one);
   const rungsUs: number[] = [];
   for (const us of lengthsUs) if (us < 0.7 * (rungsUs[0] ?? system.scenario.limits.absenceUs)) rungsUs.unshift(us);

@@ -297,8 +297,8 @@ export class Script {
   sendNamed(
     { client, room }: Sender,
     { sizeBytes, alphabet }: Partial<Pick<Broadcasts, 'sizeBytes' | 'alphabet'>> = {},
+    name = `m${++this.#namedCount}`,
   ): string {
-    const name = `m${++this.#namedCount}`;
     const message = {
       count: 1,
       everyUs: 0,

@@ -4,7 +4,8 @@
  * event type is numbered separately, so an additional database query does not change the names of the write steps.
  */
 import { groupBy, itemAt, lastOf } from '../base/lists.ts';
-import type { NodeId } from '../contract/index.ts';
+import type { MessageId, NodeId } from '../contract/index.ts';
+import { mentions } from '../explain/trace/mentions.ts';
 import { diskOperationOf } from '../faults/match-event.ts';
 import type { RunNode } from '../run/index.ts';
 import type { TraceEntry } from '../simulator/index.ts';
@@ -16,7 +17,7 @@ type Trace = readonly TraceEntry[];
 
 /**
  * If a trace has many sends or disk calls of one type, faults are injected only at this many of the first and of the
- * last. Those in between are mostly iterations of a loop.
+ * last, and around the sends of the message itself. The others are mostly iterations of a loop.
  */
 const stepsAtEachEnd = 2;
 const maxBootSteps = 6;
@@ -46,20 +47,29 @@ interface StepSample {
   readonly total: number;
 }
 
+export interface MessagePath {
+  readonly id: MessageId;
+  /** All events from the sending of the message until its arrival. */
+  readonly entries: Trace;
+}
+
 /**
- * Returns the sends, receives and disk calls (steps) that deliver one message. `path` holds all events from its sending
- * until its arrival. `earlierPath` holds the same for an earlier message, or is empty. A step that did not also occur
- * for the earlier message is treated as background traffic, and is left out.
+ * Returns the sends, receives and disk calls (steps) that deliver one message. `earlierPath` holds the events of an
+ * earlier message, or is empty. A step that did not also occur for the earlier message is treated as background
+ * traffic, and is left out.
  */
-export function messageStepsOf(path: Trace, earlierPath: Trace, nodes: readonly RunNode[]): StepSample {
+export function messageStepsOf(path: MessagePath, earlierPath: Trace, nodes: readonly RunNode[]): StepSample {
   const earlierCounts = new Map(stepsOf(earlierPath, nodes).map(({ series, step }) => [series, step.nth]));
-  const isCommon = ({ series, step }: TracedStep) => step.nth <= (earlierCounts.get(series) ?? 0);
-  const steps = stepsOf(path, nodes).filter((each) => earlierCounts.size === 0 || isCommon(each));
-  const fanOutsByProgram = groupBy(fanOutsOf(path, steps, nodes), ({ last }) => last.step.program);
+  const isCommon = ({ series, step }: TracedStep) =>
+    earlierCounts.size === 0 || step.nth <= (earlierCounts.get(series) ?? 0);
+  const all = stepsOf(path.entries, nodes);
+  const essential = carriersOf(path, all).flatMap((carrier) => withFollowUps(carrier, all));
+  const steps = all.filter((each) => isCommon(each) || essential.includes(each));
+  const fanOutsByProgram = groupBy(fanOutsOf(path.entries, steps, nodes), ({ last }) => last.step.program);
   const fanOuts = fanOutsByProgram.flatMap((own) => own.slice(0, maxFanOuts));
   const cuts = fanOuts.flatMap((fanOut) => [itemAt(fanOut.cuts, 0), lastOf(fanOut.cuts)]);
   const basicCuts = fanOutsByProgram.map((own) => lastOf(itemAt(own, 0).cuts));
-  const kept = new Set([...outerSteps(steps), ...cuts, ...fanOuts.map(({ last }) => last)]);
+  const kept = new Set([...essential, ...outerSteps(steps), ...cuts, ...fanOuts.map(({ last }) => last)]);
   const marked = steps
     .filter((each) => kept.has(each))
     .map((each): Step => {
@@ -95,6 +105,13 @@ export function programOf({ program, role }: Pick<RunNode, 'program' | 'role'>):
 /** Whether a packet carries application data. For programs, only UDP datagrams and TCP segments with data do. */
 export function hasPayload({ kind }: { readonly kind: string }, node: RunNode): boolean {
   return node.program === undefined || kind === 'data' || kind === 'udp';
+}
+
+/** Returns the id of the message that this trace entry acknowledges or delivers, if any. */
+export function answeredIdOf({ what, name, detail }: TraceEntry): MessageId | undefined {
+  if (what !== 'observe') return undefined;
+  if (name === 'outcome') return detail[2] === 'acknowledged' ? detail[1] : undefined;
+  return name === 'delivered' ? detail[2].id : undefined;
 }
 
 function stepsOf(entries: Trace, nodes: readonly RunNode[]): readonly TracedStep[] {
@@ -156,6 +173,40 @@ function outerSteps(steps: readonly TracedStep[]): readonly TracedStep[] {
   const counts = new Map(steps.map(({ series, step }) => [series, step.nth]));
   const isLast = ({ series, step }: TracedStep) => step.nth > (counts.get(series) ?? 0) - stepsAtEachEnd;
   return steps.filter((each) => each.step.nth <= stepsAtEachEnd || isLast(each));
+}
+
+/**
+ * Returns the sends that carry the message. Of a node's sends to several instances of a program, it keeps those to the
+ * first, because fan-outs have their own sample. If the message is compressed or encrypted everywhere, any send before
+ * its first answer may carry it.
+ */
+function carriersOf({ id, entries }: MessagePath, steps: readonly TracedStep[]): readonly TracedStep[] {
+  const sends = steps.filter(({ step }) => 'sent' in step.event);
+  const readable = sends.filter(({ entry }) => mentions(entry.detail, id));
+  const firstAnswerEvent = entries.find((entry) => answeredIdOf(entry) === id)?.event ?? 0;
+  const carriers = readable.length > 0 ? readable : sends.filter(({ entry }) => entry.event < firstAnswerEvent);
+  return groupBy(carriers, ({ entry, series }) => `${entry.node} ${series}`).flatMap((own) =>
+    own.filter(({ entry }) => entry.other === itemAt(own, 0).entry.other),
+  );
+}
+
+/**
+ * Returns a send and the next one on its connection, such as an INSERT and its COMMIT. A request may take several
+ * writes, and a fault of the node hits only after the last. So the ends of both handlers are included too.
+ */
+function withFollowUps(send: TracedStep, steps: readonly TracedStep[]): readonly TracedStep[] {
+  const isOnConnection = ({ entry, step }: TracedStep) =>
+    'sent' in step.event && channelOf(entry) === channelOf(send.entry);
+  const nextAfter = (earlier: TracedStep) => steps.slice(steps.indexOf(earlier) + 1).find(isOnConnection);
+  const handlerEndOf = (first: TracedStep) =>
+    steps.slice(steps.indexOf(first)).find(({ step }) => !step.isInsideHandler) ?? first;
+  const sends = [send, nextAfter(send), nextAfter(handlerEndOf(send))];
+  return sends.flatMap((each) => (each === undefined ? [] : [each, handlerEndOf(each)]));
+}
+
+/** Identifies one direction of a connection, or of a link if its packets use no connection. */
+function channelOf({ what, node, other, detail }: TraceEntry): string {
+  return `${node} ${other} ${what === 'socket' ? detail.connection : ''}`;
 }
 
 /** A series of sends from one node to several others, during which the node receives nothing. */

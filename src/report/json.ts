@@ -85,7 +85,7 @@ function* reportLines({ runs, ...rest }: Report): Generator<string> {
   else {
     yield `${withoutRuns.slice(0, offset)}\n  "runs": [`;
     for (const [index, run] of runs.entries()) {
-      const text = JSON.stringify(run, undefined, 2).replace(/^/gm, '    ');
+      const text = `    ${JSON.stringify(run, undefined, 2).replaceAll('\n', '\n    ')}`;
       yield index < runs.length - 1 ? `${text},` : text;
     }
     yield `  ]${withoutRuns.slice(offset + member.length)}`;

@@ -41,4 +41,4 @@ export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { topologyOf } from './setup/simulator-config.ts';
 export { type NameOf, type Trace, traceAround } from './trace.ts';
-export { usualBodyBytes } from './workload/body.ts';
+export { bodyCycleOf, usualBodyBytes } from './workload/body.ts';

@@ -102,7 +102,7 @@ export const workloadSchema = mapping({
   alphabet: keyword(alphabets)
     .prefault('ascii')
     .describe(
-      'The characters in generated message bodies. Each value includes the previous ones: ascii, unicode (up to four bytes in UTF-8), punctuation (quotes, backslashes, equal bodies), multiline.',
+      'The characters in generated message bodies. Each value includes the previous ones: ascii, unicode (up to four bytes in UTF-8), punctuation (all ASCII symbols, tabs, invisible characters, equal bodies), multiline (LF, U+0085, U+2028, U+2029).',
     ),
   reads: count(0, 1_000_000)
     .prefault(0)

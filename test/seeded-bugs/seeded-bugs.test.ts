@@ -156,6 +156,11 @@ it('the smoke tests cut the fan-out of a server', () => {
   expect(Array.from({ length: maxSeeds }, (_, index) => index + 1).some(isExposedBy)).toBe(true);
 });
 
+it('a removal is followed by an edit of an older message', () => {
+  const { findings } = systemOf('editable').run(['kicks/client'], { mistake: 'leaks-edits', hasFinalCrash: false });
+  expect(findings).toMatchObject([{ check: 'excluded', description: expect.stringContaining('got the edit') }]);
+});
+
 for (const shape of shapes) {
   if (shape === 'page') describeLinux('the page system', ['chromium'], () => testSeededBugs(shape));
   else describe(`the ${shape} system`, () => testSeededBugs(shape));

@@ -74,6 +74,7 @@ export function testsAt(injections: readonly Injection[], point: InjectionPoint,
       isRepeat: subject.isRepeat,
       isAtBasicStep: variant.isAtBasicStep,
       write(context: Context) {
+        cause.prepare?.(context);
         variant.write(context);
         finish(context, injection);
       },
@@ -161,6 +162,7 @@ const burstLeadUs = 1_000;
 function writePair(context: Context, first: Injection, second: Injection): void {
   const { script, parameters, system } = context;
   const isEventFirst = first.cause.role === 'event';
+  for (const { cause } of [first, second]) cause.prepare?.(context);
   script.talk(system.fewTalkers);
   if (isEventFirst) writeRecoveryInCondition(context, first, second);
   else writeEventInCondition(context, first, second);

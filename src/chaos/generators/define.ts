@@ -76,6 +76,8 @@ export interface Cause<Name extends string = string> extends PlanGenerator<Name>
    * follows.
    */
   lengthUs(parameters: Parameters): number;
+  /** Adds steps at the start of the test, which create the state that `expose` needs. */
+  prepare?(context: Context): void;
   /** Starts the condition or event at the script's current time, without advancing that time. */
   begin(context: Context, subject: Subject, lengthUs: number): void;
   /**

@@ -166,7 +166,33 @@ function removalOf(system: System): (Sender & { readonly member: string }) | und
   return removals[0];
 }
 
-/** Removes a member from a room. The other members keep sending after the removal, and after that member reconnects. */
+const removalRounds = ['connected', 'reconnected'] as const;
+
+type RemovalRound = (typeof removalRounds)[number];
+
+/** Returns one change of each kind that a remaining member can make. `name` is the name of the changed message. */
+function changesAfterRemoval(system: System, round: RemovalRound) {
+  const { member, room } = defined(removalOf(system), 'the removal');
+  const removed = devicesOf(member, system.scenario.programs);
+  const senders = system.allSendersIn(room).filter(({ client }) => !removed.includes(client));
+  return (['edit', 'delete'] as const).flatMap((kind) => {
+    const sender = senders.find(({ client }) => system.node(client)?.requests.includes(kind));
+    return sender === undefined ? [] : { sender, kind, name: `${kind}-${round}` };
+  });
+}
+
+function talkAfterRemoval({ script, system }: Context, round: RemovalRound): void {
+  const { room } = defined(removalOf(system), 'the removal');
+  script.talk(system.sendersIn(room));
+  const changes = changesAfterRemoval(system, round);
+  for (const { sender, kind, name } of changes) script.request({ kind, client: sender.client, name });
+  if (changes.length > 0) script.until('delivered');
+}
+
+/**
+ * Removes a member from a room. The other members send messages, and change messages that the member has. They do so
+ * after the removal, and again after that member reconnects.
+ */
 const kicks = defineEvent({
   name: 'kicks',
   seededBug: 'the server checks membership only when a client subscribes',
@@ -180,6 +206,11 @@ const kicks = defineEvent({
     return [{ label: program, program, nodes: [client], target: client, hasClient: true, isRepeat: false }];
   },
   lengthUs: noOutage,
+  prepare({ script, system }) {
+    const changes = removalRounds.flatMap((round) => changesAfterRemoval(system, round));
+    for (const { sender, name } of changes) script.sendNamed(sender, {}, name);
+    if (changes.length > 0) script.until('delivered');
+  },
   begin({ script, system, parameters }) {
     const removal = defined(removalOf(system), 'the removal');
     for (const device of devicesOf(removal.member, system.scenario.programs)) script.silence(device);
@@ -191,12 +222,12 @@ const kicks = defineEvent({
     const { member, room } = defined(removalOf(system), 'the removal');
     const { outageUs } = parameters;
     script.wait(outageUs);
-    script.talk(system.sendersIn(room));
+    talkAfterRemoval(context, 'connected');
     if (!system.allows('disconnects')) return;
     script.fault({ verb: 'disconnect', target: member, forUs: outageUs });
     script.send(system.sendersIn(room));
     script.wait(4 * outageUs);
-    script.talk(system.sendersIn(room));
+    talkAfterRemoval(context, 'reconnected');
   },
 });
 

@@ -4,7 +4,7 @@
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { formatDuration } from '../../scenario/index.ts';
-import { affordableTimers, ladderOf } from '../parameters.ts';
+import { ladderOf, timersForFaults } from '../parameters.ts';
 import type { Step } from '../profile.ts';
 import type { Sender, TimedFault } from '../script.ts';
 import { commandsOf, giveCommand } from './commands.ts';
@@ -436,7 +436,7 @@ export const injectionPoints = [
     seededBug: 'a cleanup timer removes a client that has just reconnected',
     classes: [],
     variants(injection, system) {
-      const timersUs = isRepeatableEvent(injection) && injection.cause.stopsNodes ? affordableTimers(system) : [];
+      const timersUs = isRepeatableEvent(injection) && injection.cause.stopsNodes ? timersForFaults(system) : [];
       return timersUs.flatMap((timerUs) => [
         { label: `${formatDuration(timerUs)}/before`, timerUs, sign: -1 },
         { label: `${formatDuration(timerUs)}/after`, timerUs, sign: 1 },

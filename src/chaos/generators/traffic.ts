@@ -1,5 +1,5 @@
 /** Plain traffic: tests without faults. */
-import { usualBodyBytes } from '../../run/index.ts';
+import { bodyCycleOf, usualBodyBytes } from '../../run/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import { affordableTimers, longestAffordableTimerUs } from '../parameters.ts';
 import { smallBytes } from '../profile.ts';
@@ -113,7 +113,8 @@ export const traffic = [
     seededBug: 'a character that is split between two reads is garbled',
     variants: (system) => onceIf(takesOtherTexts(system)),
     write({ script, parameters: { count, largeBytes }, system: { oneSender } }) {
-      script.talk(oneSender, { count, alphabet: 'punctuation' });
+      // The last body repeats the first.
+      script.talk(oneSender, { count: bodyCycleOf('punctuation') + 1, alphabet: 'punctuation' });
       // These messages span several TCP segments, so a segment boundary may split a character.
       script.talk(oneSender, { count, alphabet: 'punctuation', sizeBytes: Math.ceil(largeBytes / 2) });
       script.talk(oneSender, { count: 2 * count, everyUs: 0, alphabet: 'unicode', sizeBytes: largeBytes });
@@ -124,8 +125,8 @@ export const traffic = [
     name: 'line-breaks',
     seededBug: 'the server truncates a text at its first line break',
     variants: (system) => onceIf(takesOtherTexts(system)),
-    write: ({ script, parameters: { count }, system }) =>
-      script.talk(system.oneSender, { count, alphabet: 'multiline' }),
+    write: ({ script, system }) =>
+      script.talk(system.oneSender, { count: bodyCycleOf('multiline'), alphabet: 'multiline' }),
   }),
 
   defineTraffic({

@@ -45,11 +45,12 @@ export interface Move extends ScriptPlace {
 }
 
 export function atEachStep(scenario: Scenario, index: number, message: TracedMessage): readonly Move[] {
-  const { place, sentUs, path, nodes } = message;
+  const { id, place, sentUs, path, nodes } = message;
   const rule = itemAt(scenario.faults, index);
   const victims = victimsOf(rule);
   const programs = nodes.filter(({ name }) => victims?.includes(name) ?? true).map(programOf);
-  const steps = messageStepsOf(path, [], nodes).steps.filter(({ program }) => programs.includes(program));
+  const sample = messageStepsOf({ id, entries: path }, [], nodes);
+  const steps = sample.steps.filter(({ program }) => programs.includes(program));
   const lengthUs = (path.at(-1)?.atUs ?? 0) - (path[0]?.atUs ?? 0);
   const window = { fromUs: sentUs, untilUs: sentUs + lengthUs + slackUs };
   const through = lastPhaseOf(rule, place, scenario);

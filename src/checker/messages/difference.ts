@@ -1,4 +1,5 @@
 /** Shows how the content of a delivered message differs from the content that was sent. */
+import { escapeInvisible } from '../../base/escape.ts';
 import type { ContentDifference } from '../../contract/index.ts';
 
 const charactersBefore = 12;
@@ -22,5 +23,6 @@ export function firstDifference(sentText: string, gotText: string): ContentDiffe
  */
 export function describeDifference({ offset, sentLength, gotLength, sent, got }: ContentDifference): string {
   const lengths = `${gotLength} characters instead of ${sentLength}`;
-  return `${JSON.stringify(got)} instead of ${JSON.stringify(sent)} (${lengths}; the first difference is at ${offset + 1})`;
+  const quote = (text: string) => escapeInvisible(JSON.stringify(text));
+  return `${quote(got)} instead of ${quote(sent)} (${lengths}; the first difference is at ${offset + 1})`;
 }

@@ -2,7 +2,7 @@
  * Describes the trace entries of a timeline. The timeline rules only select entries, so an entry has the same wording
  * whichever rule selected it.
  */
-import { printable } from '../../base/escape.ts';
+import { escapeInvisible } from '../../base/escape.ts';
 import type { Message, MessageId, Outcome } from '../../contract/index.ts';
 import { unusualCharacters } from '../../run/workload/body.ts';
 import { broadcastOf, type EntryOf, isFault } from '../../simulator/index.ts';
@@ -162,7 +162,7 @@ function describeUnusual({ bytes }: Message): string {
   const samples = unusualCharacters.flatMap(({ pattern }) => text.match(pattern)?.[0].replace('\n', '\\n') ?? []);
   const parts = [
     ...(bytes.length < largeMessageBytes ? [] : [countBytes(bytes.length)]),
-    ...(samples.length === 0 ? [] : [`with the characters ${printable(samples.join(' '))}`]),
+    ...(samples.length === 0 ? [] : [`with the characters ${escapeInvisible(samples.join(' '))}`]),
   ];
   return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
 }

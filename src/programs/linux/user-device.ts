@@ -3,7 +3,9 @@
  * lines of JSON. A report takes effect within its write(2), so no crash can lose it. The device reads like a FIFO, so
  * event loops can wait for it.
  */
+
 import { z } from 'zod';
+import { escapeControls } from '../../base/escape.ts';
 import { tabActions } from '../../simulator/index.ts';
 import type { MachineEvent } from '../machine/guest.ts';
 import { OpenDescription, POLLIN, POLLOUT } from './descriptors/description.ts';
@@ -98,7 +100,9 @@ export class UserDevice implements Subsystem {
 
   onEvent(event: MachineEvent): void {
     if (event.type !== 'request' || !this.#listened.has(event.request.kind)) return;
-    this.unread = Buffer.concat([this.unread, Buffer.from(`${JSON.stringify(event.request)}\n`)]);
+    // JSON leaves U+2028 and U+2029 unescaped, but readers such as Node's `readline` end a line at them.
+    const line = `${escapeControls(JSON.stringify(event.request))}\n`;
+    this.unread = Buffer.concat([this.unread, Buffer.from(line)]);
     for (const description of this.descriptions) description.notify(POLLIN);
   }
 

@@ -12,6 +12,7 @@ import type { Execution } from '../execution.ts';
 import type { StuckReason } from '../stuck.ts';
 import { earlierFaultsOf } from './earlier-faults.ts';
 import { classesAtFinalCrash, isRevealedByFinalCrash } from './final-crash.ts';
+import { onsetFinder } from './onset.ts';
 import { testOf } from './test.ts';
 
 interface ExecutionFindings extends Omit<RunFindings, 'violations'> {
@@ -24,8 +25,8 @@ interface ExecutionFindings extends Omit<RunFindings, 'violations'> {
 
 export function findingsOf(execution: Execution): ExecutionFindings {
   const { checker, phases, scenario } = execution;
-  const identify = identifierOf(execution);
   const { violations, ...facts } = checker.findings(phases.isFinished);
+  const identify = identifierOf(execution, violations);
   const ofChecker = violations.map((violation) => identify(violation));
   const allExits = exitsOf(execution, 'fatal').map((exit) => identify(exit));
   const failures = [...ofChecker, ...allExits].filter(({ property }) => property === 'contract');
@@ -56,7 +57,7 @@ function asOneFinding(group: readonly Finding[]): Finding {
 
 /** Returns the program exits that do not fail the run, in the form of findings. */
 export function allowedExitsOf(execution: Execution): readonly Finding[] {
-  const identify = identifierOf(execution);
+  const identify = identifierOf(execution, []);
   return exitsOf(execution, 'allowed').map((exit) => identify(exit));
 }
 
@@ -64,11 +65,13 @@ export function allowedExitsOf(execution: Execution): readonly Finding[] {
  * Returns a function that turns a violation into a finding, by adding its test and the fault classes injected before
  * it. `shown` is the time at which the run detected the violation.
  */
-function identifierOf(execution: Execution) {
+function identifierOf(execution: Execution, ofChecker: readonly Violation[]) {
+  const onsetOf = onsetFinder(ofChecker, execution);
   const tests = execution.phases.tests.results();
   const faultsBefore = earlierFaultsOf(execution);
   return (violation: Violation, shown: Pick<Violation, 'event' | 'atUs'> = violation): Finding => {
-    const test = testOf(violation, shown.atUs, tests, execution);
+    const times = { beganUs: onsetOf(violation) ?? shown.atUs, shownUs: shown.atUs };
+    const test = testOf(violation, times, tests, execution);
     const earlier = faultsBefore(shown);
     const faults = isRevealedByFinalCrash(violation, shown.atUs, execution) ? classesAtFinalCrash(earlier) : earlier;
     return { ...violation, test, faults, waiver: null };

@@ -1,6 +1,5 @@
 /** Attributes a violation to one test of its run. It uses only the recorded history, and repeats no run. */
 
-import type { MessageRecord } from '../../checker/index.ts';
 import type { Violation } from '../../contract/index.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import type { Execution } from '../execution.ts';
@@ -15,8 +14,7 @@ const storageClasses: readonly unknown[] = ['power-loss', 'posix-power-loss', 'd
  * Returns the name of the test that a violation is blamed on, or null if no test had begun. A run executes several
  * tests in sequence, and may end by crashing all servers to check persistence.
  *
- * - A violation about a message is blamed on the test that was running at the message's `timeOfDamage`.
- * - Any other violation is blamed on the test that was running when it was detected.
+ * - A violation is blamed on the test that was running at `beganUs`, the time at which it became a violation.
  * - A violation that only the final crash reveals is blamed on `final-crash` instead.
  *
  * The last rule does not apply to a message from a test with a storage fault. For example, a disk write of m1 fails in
@@ -24,34 +22,21 @@ const storageClasses: readonly unknown[] = ['power-loss', 'posix-power-loss', 'd
  */
 export function testOf(
   violation: Violation,
-  shownUs: number,
+  { beganUs, shownUs }: { readonly beganUs: number; readonly shownUs: number },
   tests: readonly TestResult[],
   execution: Execution,
 ): string | null {
-  const { checker, phases, simulator } = execution;
-  const message = checker.messages.messages.get(violation.messageId ?? '');
-  const atUs = (message && timeOfDamage(violation, message, execution)) ?? shownUs;
-  const own = tests.findLast(({ startUs }) => startUs <= atUs);
+  const { phases, simulator } = execution;
+  const own = tests.findLast(({ startUs }) => startUs <= beganUs);
   if (own === undefined) return null;
   // Equal times mean "before the crash": the end-of-run crash of all servers happens in the microsecond in which the
   // history read before it ends.
   if (shownUs <= phases.finalReads.firstCrashUs) return own.name;
-  if (atUs > phases.finalReads.firstCrashUs) return finalCrashName;
+  if (beganUs > phases.finalReads.firstCrashUs) return finalCrashName;
   const isAtFreshClient = simulator.standbyNodes.some(({ id }) => id === violation.nodes[0]);
   if (!isAtFreshClient) return shownUs < membersEndUs(execution) ? finalCrashName : own.name;
   const mayBeDamaged = [...own.faults.keys()].some((name) => storageClasses.includes(classOfFault(name)));
   return mayBeDamaged ? own.name : finalCrashName;
-}
-
-/**
- * Returns the time at which the message was lost, if known: when a replica overwrote it, or a restart removed it from
- * the history. Otherwise returns the time at which it was sent.
- */
-function timeOfDamage({ check, kind, atUs }: Violation, message: Readonly<MessageRecord>, { checker }: Execution) {
-  if (check === 'overwritten') return atUs;
-  const isTaken = kind === 'lost' && message.firstReceiver !== undefined;
-  const takenSeq = checker.messages.historyLosses.takenSeqOf(message) ?? never;
-  return isTaken && takenSeq !== never ? checker.history.eventTimes.of(takenSeq).atUs : message.sentUs;
 }
 
 /**

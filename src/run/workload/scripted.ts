@@ -6,7 +6,7 @@
 import { type MessageId, makeMessage, type Operation, type RoomId } from '../../contract/index.ts';
 import type { Alphabet, PlannedOperation } from '../../scenario/types.ts';
 import { hashText } from '../../simulator/random/index.ts';
-import { messageBody } from './body.ts';
+import { bodyCycleOf, messageBody } from './body.ts';
 
 interface ScriptedOptions {
   readonly tests: readonly string[];
@@ -38,8 +38,11 @@ export class ScriptedOperations {
         if (operation.name !== undefined) this.#named.set(`${test} ${operation.name}`, { room, messageId });
         // Derive the body from the test's name and not from its position, so that it is the same in every run with this
         // test.
-        const key = test === undefined ? messageId : this.#next(`${test} ${node} ${sizeBytes} ${alphabet} `);
-        const body = sizeBytes === undefined ? text : messageBody(hashText(key), sizeBytes, alphabet);
+        const series = `${test} ${node} ${sizeBytes} ${alphabet} `;
+        const nth = this.#count(series);
+        const key = test === undefined ? messageId : `${series}${nth}`;
+        const number = bodyCycleOf(alphabet) > 0 ? nth : hashText(key);
+        const body = sizeBytes === undefined ? text : messageBody(number, sizeBytes, alphabet);
         return { kind: 'broadcast', room, message: makeMessage(messageId, body) };
       }
       case 'join':

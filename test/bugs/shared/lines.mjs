@@ -2,7 +2,7 @@
 import { createInterface } from 'node:readline';
 
 export function send(socket, packet) {
-  if (!socket.destroyed) socket.write(`${JSON.stringify(packet)}\n`);
+  if (!socket.destroyed) socket.write(jsonLine(packet));
 }
 
 export function receive(socket, handle) {
@@ -17,4 +17,9 @@ export function receive(socket, handle) {
     }
     handle(packet);
   });
+}
+
+/** In newer versions of Node, `readline` also ends a line at U+2028 and U+2029, which JSON does not escape. */
+function jsonLine(value) {
+  return `${JSON.stringify(value).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`;
 }

@@ -121,12 +121,12 @@ describe('a later test', () => {
     expect(result.findings[0]?.key).toEqual({ check: 'undelivered', at: 'reconnected-client' });
   });
 
-  it('has the cause of a duplicate that shows in it', () => {
+  it('owns a duplicate of an earlier message', () => {
     const result = runChat('repeats-after-restart', [
       { in: 'a', at: '2s', disconnect: 'c2', for: '2s' },
       { in: 'b', at: '0s', deploy: 'server' },
     ]);
-    expect(findingsOf(result)).toEqual(['a: duplicated disconnects deploys']);
+    expect(findingsOf(result)).toEqual(['b: duplicated disconnects deploys']);
   });
 
   it('owns the messages that its restart takes from the history, and hides no earlier miss of them', () => {

@@ -26,7 +26,7 @@ const server = createServer(async (request, response) => {
 server.listen(3000);
 
 function send(listener, id) {
-  listener.write(`id: ${id}\n${messages[id - 1].replace(/^/gm, 'data: ')}\n\n`);
+  listener.write(`id: ${id}\ndata: ${messages[id - 1].replaceAll('\n', '\ndata: ')}\n\n`);
 }
 
 /** Cuts off a last line that is incomplete. */

@@ -14,7 +14,7 @@ const listeners = new Map();
 
 function store(room, messages, text) {
   const message = { room, position: messages.length + 1, text };
-  const line = `${JSON.stringify(message)}\n`;
+  const line = jsonLine(message);
   appendFileSync('log', line, { flush: true });
   log.push(message);
   for (const [listener, followed] of listeners) if (followed === room) listener.write(line);
@@ -35,3 +35,8 @@ createServer(async (request, response) => {
     response.on('close', () => listeners.delete(response)).flushHeaders();
   }
 }).listen(3000);
+
+/** In newer versions of Node, `readline` also ends a line at U+2028 and U+2029, which JSON does not escape. */
+function jsonLine(value) {
+  return `${JSON.stringify(value).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`;
+}

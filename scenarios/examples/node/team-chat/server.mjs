@@ -7,7 +7,7 @@ const heartbeatMs = 5000;
 const service = new Service();
 
 function follow(user, body, response) {
-  const stream = { send: (message) => response.write(`${JSON.stringify(message)}\n`), end: () => response.destroy() };
+  const stream = { send: (message) => response.write(jsonLine(message)), end: () => response.destroy() };
   response.on('close', service.follow(user, body, stream)).flushHeaders();
   const heartbeat = setInterval(() => response.write('\n'), heartbeatMs);
   response.on('close', () => clearInterval(heartbeat));
@@ -25,3 +25,8 @@ createServer(async (request, response) => {
     response.writeHead(403, error.message).end();
   }
 }).listen(3000);
+
+/** In newer versions of Node, `readline` also ends a line at U+2028 and U+2029, which JSON does not escape. */
+function jsonLine(value) {
+  return `${JSON.stringify(value).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`;
+}
