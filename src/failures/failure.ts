@@ -28,7 +28,7 @@ import { type Checkpoints, type DivergenceWindow, findDivergence } from '../simu
 import type { Schedule } from '../simulator/random/index.ts';
 
 /** Incremented when the format changes. */
-export const failureFormat = 5;
+export const failureFormat = 6;
 
 export interface Failure {
   readonly format: number;

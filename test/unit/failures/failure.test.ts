@@ -76,7 +76,7 @@ describe('an invalid failure file', () => {
     ['breaks off', text.slice(0, 400), 'the file is incomplete'],
     ['is something else', '{ "a": 1 }', 'this is not a failure file'],
     ['is no JSON', 'name: x', 'the file is not valid JSON'],
-    ['is newer', changed({ format: 6 }), 'the file has format 6, but this version of tutti reads format 5'],
+    ['is newer', changed({ format: 7 }), 'the file has format 7, but this version of tutti reads format 6'],
     ['was edited: a schedule', changed({ schedule: { base: 'plian', overrides: [] } }), 'schedule.base: Invalid input'],
     ['was edited: an unknown key', changed({ more: 1 }), 'unknown key "more"'],
     ['was edited: a misspelt key', text.replace('"overrides"', '"overides"'), '"overides"; did you mean "overrides"?'],
