@@ -237,17 +237,22 @@ function drawingMs({ log, failures }: SeedLoop, { forMs = 0, isDrawn }: Explorat
   return Math.min(forMs / 4, 2 * count * Math.max(log.longestRunMs, minDrawingMs));
 }
 
+/** The part of `--for` to reserve for shrinking. The search always keeps two thirds. */
+function shrinkingMs({ failures }: SeedLoop, { forMs, shrinkRuns }: ExplorationOptions): number {
+  if (forMs === undefined || shrinkRuns === 0) return 0;
+  const searchMs = forMs / (1 + shrinkShare);
+  const budgetMs = Math.max(minShrinkMs, shrinkShare * searchMs);
+  return Math.min(budgetMs, forMs / 3, failures.shown.length * shrinkMs);
+}
+
 function* jobsOf(
   searches: readonly Jobs[],
   loop: SeedLoop,
   options: ExplorationOptions,
 ): Generator<Job | Promise<unknown>> {
-  const { shard = unsharded, forMs, deadline, shrinkRuns, finishesIfHealed } = options;
+  const { shard = unsharded, deadline, finishesIfHealed } = options;
   // Reserves time for shrinking and drawing the failures found so far.
-  const leftMs = () =>
-    deadline.leftMs -
-    drawingMs(loop, options) -
-    (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.failures.shown.length * shrinkMs) : 0);
+  const leftMs = () => deadline.leftMs - drawingMs(loop, options) - shrinkingMs(loop, options);
   let open = searches;
   for (let jobIndex = 0; open.length > 0; jobIndex++) {
     for (const jobs of open) {

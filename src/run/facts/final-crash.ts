@@ -16,16 +16,26 @@ export function classesAtFinalCrash(earlier: readonly FaultClass[]): readonly Fa
   return earlier.some(isStorageClass) ? earlier.filter(isStorageClass) : ['crashes'];
 }
 
-/** `shownUs` is the time at which the run detected the violation. */
-export function isRevealedByFinalCrash(violation: Violation, shownUs: number, execution: Execution): boolean {
-  const { checker, phases, simulator } = execution;
-  const { firstCrashUs } = phases.finalReads;
+/** When something became a violation, and when the run detected it. */
+export interface ViolationTimes {
+  readonly beganUs: number;
+  readonly shownUs: number;
+}
+
+export function isRevealedByFinalCrash(
+  violation: Violation,
+  { beganUs, shownUs }: ViolationTimes,
+  execution: Execution,
+): boolean {
+  const { firstCrashUs } = execution.phases.finalReads;
   // Equal times mean "before the crash": it happens in the microsecond in which the history read before it ends.
   if (shownUs <= firstCrashUs) return false;
-  const sentUs = checker.messages.messages.get(violation.messageId ?? '')?.sentUs ?? shownUs;
-  if (sentUs > firstCrashUs || violation.check === 'overwritten') return true;
-  const isAtFreshClient = simulator.standbyNodes.some(({ id }) => id === violation.nodes[0]);
-  return isAtFreshClient || shownUs < membersEndUs(execution);
+  if (beganUs > firstCrashUs) return true;
+  return isAtFreshClient(violation, execution) || shownUs < membersEndUs(execution);
+}
+
+export function isAtFreshClient({ nodes }: Violation, { simulator }: Execution): boolean {
+  return simulator.standbyNodes.some(({ id }) => id === nodes[0]);
 }
 
 /**

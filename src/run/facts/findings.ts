@@ -73,7 +73,7 @@ function identifierOf(execution: Execution, ofChecker: readonly Violation[]) {
     const times = { beganUs: onsetOf(violation) ?? shown.atUs, shownUs: shown.atUs };
     const test = testOf(violation, times, tests, execution);
     const earlier = faultsBefore(shown);
-    const faults = isRevealedByFinalCrash(violation, shown.atUs, execution) ? classesAtFinalCrash(earlier) : earlier;
+    const faults = isRevealedByFinalCrash(violation, times, execution) ? classesAtFinalCrash(earlier) : earlier;
     return { ...violation, test, faults, waiver: null };
   };
 }
