@@ -3,6 +3,7 @@ import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, r
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import { getOrCreate } from '../base/maps.ts';
 import { simpleCommandsOf } from '../scenario/command.ts';
+import { debianPackages } from '../scenario/packages.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import { orUndefined } from './machine/files/source-tree.ts';
 
@@ -11,16 +12,6 @@ const postgresFolder = '/usr/lib/postgresql';
 const anyExecuteBit = 0o111;
 /** Enough for a `#!` line, and for the first line of `pyvenv.cfg`. */
 const headBytes = 1_024;
-
-const debianPackages = new Map([
-  ['redis-server', 'redis-server'],
-  ['postgres', 'postgresql'],
-  ['initdb', 'postgresql'],
-  ['nats-server', 'nats-server'],
-  ['etcd', 'etcd-server'],
-  ['python3', 'python3'],
-  ['java', 'default-jre-headless'],
-]);
 
 /** Symbolic links are not resolved, because some programs choose their mode by `argv[0]`. */
 export function findBinary(name: string, cwd: string): string | undefined {

@@ -4,6 +4,7 @@ import { createFolder, removeIfPossible, writeAtomically } from '../../files/wri
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { optionFlag, shellQuoted } from '../../report/command.ts';
 import { InputError } from '../../scenario/errors.ts';
+import { packagesOf } from '../../scenario/packages.ts';
 import { readSource, SourceDocument } from '../../scenario/source.ts';
 import { pickOne, usageError } from '../errors.ts';
 import { installBrowser, skeletons } from '../init/clients.ts';
@@ -187,7 +188,7 @@ export const initCommand = defineCommand({
     const templates = [...start.templates];
     if (ci !== undefined) {
       const prepare = preparationOf(client, folder);
-      templates.push(githubWorkflow(folder, { templates, prepare, hasChaos: hasChaos(start, folder) }));
+      templates.push(githubWorkflow(folder, { templates, prepare, ...factsOfScenario(start, folder) }));
     }
     writeTemplates(templates, terminal);
     terminal.print(`\n${start.next}`);
@@ -195,10 +196,11 @@ export const initCommand = defineCommand({
   },
 });
 
-function hasChaos({ templates }: Start, folder: string): boolean {
+function factsOfScenario({ templates }: Start, folder: string) {
   const file = join(folder, 'tutti.yaml');
   const source = readSource(templates.find(({ path }) => path === file)?.text ?? readText(file), file);
-  return source instanceof SourceDocument && source.has(['chaos']);
+  if (!(source instanceof SourceDocument)) return { hasChaos: false, packages: [] };
+  return { hasChaos: source.has(['chaos']), packages: packagesOf(source) };
 }
 
 /**

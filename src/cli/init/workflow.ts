@@ -12,6 +12,8 @@ interface WorkflowOptions {
   readonly prepare: string | undefined;
   /** Whether the scenario has the key `chaos`. Without it there is no test plan, so `--test smoke` would fail. */
   readonly hasChaos: boolean;
+  /** The Ubuntu packages of the servers that the scenario names. */
+  readonly packages: readonly string[];
 }
 
 /** The parts of the workflow that depend on the project's package manager and its version of Node. */
@@ -61,10 +63,14 @@ on:
   schedule: [{ cron: '17 3 * * *' }]
   workflow_dispatch:
 permissions: { contents: read }
+# A push to a pull request cancels the job of its previous commit.
+concurrency:
+  group: \${{ github.workflow }}-\${{ github.event.pull_request.number || github.run_id }}
+  cancel-in-progress: true
 defaults: { run: { working-directory: ${inRepository('.')} } }
 env:
-  # Add the packages of your exec: lines, such as redis-server.
-  PACKAGES: bubblewrap
+  # Add any other package that your exec: lines need.
+  PACKAGES: ${['bubblewrap', ...options.packages].join(' ')}
   # Runs in each checkout. Add the commands that build your programs, and keep their output inside the checkout.
   # tutti builds each image that has a build: key. For another image of yours: docker build -t "app:latest$TAG_SUFFIX" .
   BUILD: |

@@ -1,15 +1,17 @@
 /** Executes the shell steps of the workflow in a repository, with package managers that only print their calls. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { githubWorkflow } from '../../../src/cli/init/workflow.ts';
+import { packagesOf } from '../../../src/scenario/packages.ts';
+import { readSource, SourceDocument } from '../../../src/scenario/source.ts';
 import { describeLinux } from '../../linux/compare.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 type Files = Record<string, string>;
 
-const options = { templates: [], prepare: undefined, hasChaos: true };
+const options = { templates: [], prepare: undefined, hasChaos: true, packages: [] };
 const withTutti = '{ "devDependencies": { "tutti": "file:tutti.tgz" } }';
 
 /** The base has only `baseFiles`. */
@@ -106,6 +108,25 @@ it.each<[Files, string]>([
   [{ '.nvmrc': '22.11.0' }, `node-version: ${process.versions.node.split('.')[0]}`],
 ])('takes the versions from %j', (files, text) => {
   expect(workflowFor(files)).toContain(text);
+});
+
+it('cancels the superseded job of a pull request, but no nightly job', () => {
+  expect(parse(workflowFor({})).concurrency).toEqual({
+    group: expect.stringContaining('github.event.pull_request.number || github.run_id'),
+    'cancel-in-progress': true,
+  });
+});
+
+it('installs the servers that the scenario names outside of images', () => {
+  const text = `programs:
+  cache: { exec: [/usr/bin/redis-server, --port, 6380] }
+  db: { setup: initdb -D /data, exec: 'cd /data && exec postgres -D .' }
+  app: { exec: ./app nginx, upgrade: { exec: java -jar app.jar } }
+  bus: { image: nats, exec: nats-server }`;
+  const scenario = readSource(text, 'tutti.yaml');
+  assert(scenario instanceof SourceDocument);
+  const workflow = githubWorkflow(temporaryFolder({ '.git': '' }), { ...options, packages: packagesOf(scenario) });
+  expect(parse(workflow.text).env.PACKAGES).toBe('bubblewrap redis-server postgresql default-jre-headless');
 });
 
 describeLinux('actionlint', ['actionlint'], () => {
