@@ -23,7 +23,7 @@ export type { FaultClass } from '../faults/define.ts';
 export type { ChangedEntry } from '../harness/fingerprint.ts';
 export type { ChosenProtocol as LoadedProtocol } from '../harness/prepare.ts';
 export type { BatchDimension } from '../judge/batch.ts';
-export type { BaseComparison, SideCounts } from '../judge/comparison.ts';
+export type { BaseComparison, BaseFacts, FixedHalt, SideCounts } from '../judge/comparison.ts';
 export type { UnmetExpectation } from '../judge/expectations.ts';
 export type { ReachedLimit } from '../judge/run.ts';
 export type {

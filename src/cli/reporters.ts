@@ -12,6 +12,7 @@ import type { Deadline } from '../harness/deadline.ts';
 import { isTrustedPath } from '../harness/trust.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { merge, outOfTime } from '../judge/index.ts';
+import { weakerClaimLines } from '../report/base.ts';
 import { screensFileOf } from '../report/entries.ts';
 import {
   annotations,
@@ -32,6 +33,7 @@ import type { Markup } from '../report/pictures/markup.ts';
 import { questionLines } from '../report/verdict.ts';
 import { nameOfRun } from '../run/index.ts';
 import { formatError } from '../scenario/index.ts';
+import { isJudgedAfterSearch } from '../search/base/rare-findings.ts';
 import { listedEntries } from '../search/entries.ts';
 import { type ExplorationResults, type Shard, unsharded } from '../search/results.ts';
 import { blobLines, blobName } from '../search/shards.ts';
@@ -107,7 +109,8 @@ function printExploration(
   // Print the summary even if nothing ran, unless an error already explains why nothing ran.
   if (batches.length > 0 || (results.errors.length === 0 && results.bug === undefined)) {
     const options = { colors, out: output.path, unwritten: output.failedFiles, screens, isVerbose };
-    if (showsFailures) for (const text of foundTexts(exploration, options)) terminal.print(text);
+    const failures = exploration.failures.filter(({ file }) => showsFailures || isJudgedAfterSearch(file.recorded));
+    for (const text of foundTexts({ failures }, options)) terminal.print(text);
     terminal.print(explorationText(exploration, options));
   }
   if (isOutOfTime(results)) terminal.print(questionLines(merge({ questions: [outOfTime] }), colors).join('\n'));
@@ -181,11 +184,16 @@ function writeFiles(
 
 /** Returns successive versions of the HTML report, each with one more picture. */
 function htmlPages(
-  { batches, failures, known, results, tables: planTables }: ExplorationSummary,
+  exploration: ExplorationSummary,
   errors: readonly string[],
   { output: { path: out }, terminal, screens, otherRuns = [], deadline }: ReportRequest,
 ): Iterable<string> {
-  const notes = [...errors, ...results.runsWithoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`)];
+  const { batches, failures, known, results, tables: planTables } = exploration;
+  const notes = [
+    ...weakerClaimLines(results),
+    ...errors,
+    ...results.runsWithoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`),
+  ];
   const runs = listedEntries(failures).map((entry): ReportedRun => {
     const { file: saved, report, suite, seed, planned } = entry;
     const { name, protocol, mutant } = suite;
@@ -203,7 +211,7 @@ function htmlPages(
       planTables.filter((one) => one.suite === suite).map((one) => [batch, resultTable(one, out)] as const),
     ),
   );
-  const overview = { batches: batches.map(({ batch }) => batch), notes, tables, known, results };
+  const overview = { batches: batches.map(({ batch }) => batch), notes, tables, known, search: { exploration, out } };
   // This path may come from an untrusted shard file, so it is checked below.
   const folder = dirname(results.suites.at(-1)?.file ?? '.');
   return reportPages([...runs, ...otherRuns], overview, {

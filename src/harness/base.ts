@@ -12,6 +12,7 @@ import { InputError } from '../scenario/errors.ts';
 import type { InvalidScenario, ProgramPlan } from '../scenario/index.ts';
 import { matchPrograms, renameInScript, renamesOf } from '../scenario/renames.ts';
 import { readSource, SourceDocument, sourceOfData } from '../scenario/source.ts';
+import { type Claims, claimsOf, type WrittenClaims, weakerClaims } from '../scenario/weaker-claims.ts';
 import {
   type Checkouts,
   checkIsolation,
@@ -37,12 +38,20 @@ export interface Base {
   readonly prepared: PreparedScenario;
   /** Maps a program's name in the version under test to its name in the baseline. Holds only the names that differ. */
   readonly renames: ReadonlyMap<string, string>;
+  /** Describes each kind of claim that is weaker in the version under test. */
+  readonly weakerClaims: readonly string[];
   /**
    * Adapts a written or generated scenario to the baseline version, keeping the test names. Returns a `reason` if the
    * scenario does not fit, for example if a fault hits a program that the baseline lacks. A protocol's node names are
    * checked only when the scenario runs.
    */
   scenarioOf(data: Data): PreparedScenario | { readonly reason: string };
+}
+
+interface BaseSystem {
+  readonly system: PreparedScenario;
+  /** The baseline's own claims. Its runs are checked against those of the version under test instead. */
+  readonly claims: Claims;
 }
 
 const systemKeys = ['compose', 'programs', 'protocol', 'mutant', 'settings'];
@@ -62,7 +71,7 @@ const noWorkload = 'workload.broadcasts=0';
  * @throws InputError if the baseline is missing or invalid, or would run code from the version under test.
  */
 export function loadBase(dir: string, change: PreparedScenario): Base {
-  const system = loadSystem(dir, change);
+  const { system, claims } = loadSystem(dir, change);
   const pairs = matchPrograms(change.scenario.programs ?? [], system.scenario.programs ?? []);
   const scenarioOf: Base['scenarioOf'] = (data) => {
     const parsed = parseChanged(system, withSystem(renameInScript(data, pairs), change, system));
@@ -72,15 +81,22 @@ export function loadBase(dir: string, change: PreparedScenario): Base {
     return { ...system, ...parsed, scenario: { ...parsed.scenario, isDrawn: true }, isGenerated };
   };
   const whole = scenarioOf(change.data);
-  return { dir, prepared: 'reason' in whole ? system : whole, renames: renamesOf(pairs).programs, scenarioOf };
+  const renames = renamesOf(pairs);
+  return {
+    dir,
+    prepared: 'reason' in whole ? system : whole,
+    renames: renames.programs,
+    weakerClaims: weakerClaims(claims, change.scenario, renames),
+    scenarioOf,
+  };
 }
 
 /** Loads the baseline's programs or protocol as a scenario without operations and faults. */
-function loadSystem(dir: string, change: PreparedScenario): PreparedScenario {
+function loadSystem(dir: string, change: PreparedScenario): BaseSystem {
   try {
     const option = protocolOptionOf(change);
     const checkouts = findCheckouts(dir, option !== undefined && isProtocolFile(option) ? option : fileOf(change));
-    const stated = loadAsStated(change, checkouts, option);
+    const { system: stated, claims } = loadAsStated(change, checkouts, option);
     const isOneCheckout = checkouts.base === checkouts.change;
     if (!isOneCheckout) checkIsolation(stated, checkouts);
     const pairs = matchPrograms(change.scenario.programs ?? [], stated.scenario.programs ?? []);
@@ -90,7 +106,7 @@ function loadSystem(dir: string, change: PreparedScenario): PreparedScenario {
     const { file, chosen } = stated;
     const system = valid(prepare({ file, text: sourceOfData(data, file), set: [...set, noWorkload] }, chosen));
     checkDiffers(system, change, isOneCheckout);
-    return { ...system, sets: [] };
+    return { system: { ...system, sets: [] }, claims };
   } catch (error) {
     throw error instanceof FileError ? InputError.of('--base', error.message, checkoutRemedy) : error;
   }
@@ -127,7 +143,7 @@ function protocolIn(source: SourceDocument, file: string): string | undefined {
  * Loads the baseline's own scenario file. Reads only the keys that describe the system, because the other keys may have
  * been written for an older version of tutti.
  */
-function loadAsStated(change: PreparedScenario, checkouts: Checkouts, option: string | undefined): PreparedScenario {
+function loadAsStated(change: PreparedScenario, checkouts: Checkouts, option: string | undefined): BaseSystem {
   const file =
     (change.scenarioFile && formerFileOf(change.scenarioFile, checkouts)) ?? inBase(fileOf(change), checkouts);
   const source = sourceOfBase(change, file);
@@ -139,14 +155,28 @@ function loadAsStated(change: PreparedScenario, checkouts: Checkouts, option: st
       'search without --base',
     );
   source.inlineAliases();
+  const written = writtenClaimsIn(source);
   for (const key of source.keysAt([])) if (![...systemKeys, 'topology'].includes(key)) source.document.delete(key);
   for (const key of source.keysAt(['topology']))
     if (!clusterKeys.includes(key)) source.document.deleteIn(['topology', key]);
   const replacement = option !== undefined && isProtocolFile(option) ? inBase(option, checkouts) : option;
   const protocol = replacement ?? protocolIn(source, file);
-  const chosen = protocol === undefined ? undefined : protocolOfBase(protocol, change);
+  const own = protocol === undefined ? undefined : protocolOfBase(protocol);
+  const { guarantees = {}, model = {} } = change.system;
+  const chosen = own && { ...own, protocol: { ...own.protocol, guarantees, model } };
   if (chosen !== undefined && option === undefined) source.document.set('protocol', chosen.protocol.name);
-  return valid(prepare({ file, text: source, set: [noWorkload] }, chosen));
+  const system = valid(prepare({ file, text: source, set: [noWorkload] }, chosen));
+  return { system, claims: claimsOf(written, own?.protocol ?? system.system, system.scenario.programs) };
+}
+
+function writtenClaimsIn(source: SourceDocument): WrittenClaims {
+  const at = (...path: string[]): unknown => source.nodeAt(path)?.toJSON();
+  return {
+    guarantees: at('guarantees'),
+    model: at('model'),
+    chaos: at('chaos'),
+    retention: at('topology', 'retention'),
+  };
 }
 
 /**
@@ -193,8 +223,7 @@ function sourceOf(file: string): SourceDocument {
   return source;
 }
 
-/** Loads the baseline's protocol, but with the guarantees and the fault model of the version under test. */
-function protocolOfBase(specifier: string, change: PreparedScenario): ChosenProtocol {
+function protocolOfBase(specifier: string): ChosenProtocol {
   if (isProtocolFile(specifier) && kindOf(specifier) !== 'file')
     throw InputError.of('--base', `the base has no protocol file ${specifier}`, checkoutRemedy);
   const chosen = chooseProtocol(specifier, '--base');
@@ -204,8 +233,7 @@ function protocolOfBase(specifier: string, change: PreparedScenario): ChosenProt
       "the base's protocol calls a banned API while it is loaded",
       'search without --base',
     );
-  const { guarantees = {}, model = {} } = change.system;
-  return { ...chosen, protocol: { ...chosen.protocol, guarantees, model } };
+  return chosen;
 }
 
 function valid(prepared: PreparedScenario | InvalidScenario): PreparedScenario {

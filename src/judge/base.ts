@@ -1,190 +1,148 @@
 /**
- * Decides whether a code change has introduced a finding, by comparing the change with its base revision, as CIFuzz
- * does. Both revisions run the same test script, and the judge compares how strongly each shows the finding's symptom,
- * for example how many messages each loses (`symptom.ts`).
- *
- * The judge requests each run only when it needs the result, and stops when further runs cannot change the decision.
- * `scenarios/manual/pull-requests.md` gives the error rates of these thresholds.
+ * Decides whether a code change has introduced the findings of one run, by comparing the change with its base revision,
+ * as CIFuzz does. Both revisions run the same script, and the judge compares how strongly each shows a finding's
+ * symptom, for example how many messages each loses (`symptom.ts`). A run is requested only when its result is needed.
  */
+import { type FindingKey, includesKey } from '../contract/finding-key.ts';
 import type { BaseComparison, SideCounts } from './comparison.ts';
-import { isMoreFrequent } from './samples.ts';
-import type { Finding, OpenQuestion } from './verdict.ts';
+import {
+  type Experiment,
+  firstRecurrence,
+  isWorse,
+  maxVariations,
+  type Observations,
+  type Observed,
+  runSeries,
+  type Series,
+} from './series.ts';
+import { type Finding, type Judgement, type OpenQuestion, waive } from './verdict.ts';
 
-/**
- * The changed code counts as worse if its run has more than `worseFactor` times as many affected messages as the base
- * revision's run.
- */
-export const worseFactor = 2;
-
-const variationCount = 10;
-const minWorseVariations = 8;
-
-/** The base revision is tried with up to this many seeds, so that a rare old bug is not mistaken for a new one. */
-const maxBaseVariations = 30;
-
-/**
- * A rare old bug may show up in any test by coincidence. So if the base revision has the same finding in another test,
- * the changed code may show the finding in this many runs (including the original run) without failing the build.
- */
-const maxRareHits = 2;
-
-/**
- * The significance level in percent. It is low because a search makes dozens of comparisons, and one false alarm fails
- * the build.
- */
-const errorPercent = 0.1;
-
-/**
- * How often the symptom occurred in one run, such as the number of lost messages. Null if the run could not test it.
- */
-export type Observed = number | null;
-
-/** Runs one test script on the changed code or on the base revision. `nth` selects the seed, and counts from 1. */
-export interface Experiment {
-  onChange(nth: number): Observed;
-  onBase(nth: number): Observed;
-}
-
+/** The ways to compare one symptom. Invariant: runs are cached, so asking for a result again is free. */
 export interface Experiments {
   /** The symptom counts of the run that found the problem, and of the same script and seed on the base revision. */
   readonly first: { readonly change: number; readonly base: Observed };
   /** Runs only the test in which the finding occurred, or the entire run if it has no other tests. */
   readonly alone: Experiment;
-  /**
-   * Repeats the entire run, because its other tests may contribute to the finding. Undefined if it has no other tests.
-   */
+  /** Repeats the entire run. Undefined if it has no other tests. */
   readonly whole: Experiment | undefined;
-  /**
-   * For a fault injected at a specific I/O step, such as a write. The base revision may have different steps, so this
-   * experiment injects the fault at the step that harms the base most. Returns undefined if that would add no
-   * information.
-   */
-  atOwnStep(): Experiment | undefined;
-  /** Whether an entry in the scenario's `known` list accepts the finding. */
-  isKnown(): boolean;
-  /** Whether the base revision's runs so far have shown each key of the compared findings, in any test. */
-  hasBaseItsKeys(): boolean;
-  /** Whether another finding of the run already fails the build. If so, the expensive experiments are skipped. */
-  readonly failsAnyway: boolean;
+  /** If the test injects a fault at one step, such as a write: `alone`, with the fault at each step of the base. */
+  atStepsOfBase(): readonly Experiment[];
+  /** Whether the scenario's `known` list accepts the finding. */
+  readonly isKnown: boolean;
+  /** Whether the base halts in the test alone, and the change does not. */
+  isHaltFixed(): boolean;
+  /** The symptom's largest count in any test of the base's runs so far. 0 unless they have shown the finding's key. */
+  countInAnyTest(): number;
 }
 
-export function failsBuild({ result }: BaseComparison): boolean {
-  return result === 'new' || result === 'worse' || result === 'maybe-new';
+/** The numbers of the variations for a short trial of the base, such as whether it halts in a test. */
+export const trialVariations = [1, 2];
+
+/** From the cheapest to the most expensive. A stage returns undefined to leave the decision to the next one. */
+const stages = [byFirstRuns, byFixedHalt, byTestAlone, byWholeRun, bySearchOfBase];
+
+/**
+ * Yields each symptom of a run with its comparison, as soon as that is decided. Ends at the first symptom that is new
+ * or worse, because the run then fails anyway, and one new bug often causes many later findings.
+ */
+export function* compareWithBase<Compared extends Experiments>(
+  symptoms: readonly Compared[],
+): Generator<readonly [Compared, BaseComparison]> {
+  const open = new Set(symptoms);
+  for (const stage of stages) {
+    for (const symptom of open) {
+      const comparison = stage(symptom);
+      if (comparison === undefined) continue;
+      yield [symptom, comparison];
+      if (isNewOrWorse(comparison)) return;
+      open.delete(symptom);
+    }
+  }
 }
 
-export function failsClearly({ result }: BaseComparison): boolean {
-  return result === 'new' || result === 'worse';
+function byFirstRuns({ first }: Experiments): BaseComparison | undefined {
+  return isMatched(first.change, first.base) ? comparisonOf('existing', first) : undefined;
+}
+
+function byFixedHalt({ first, alone, isHaltFixed }: Experiments): BaseComparison | undefined {
+  const hasAnswer = first.base !== null || trialVariations.some((nth) => alone.onBase(nth) !== null);
+  return !hasAnswer && isHaltFixed() ? comparisonOf('uncovered', first) : undefined;
+}
+
+function byTestAlone(experiments: Experiments): BaseComparison | undefined {
+  return bySeries(experiments, runSeries(atMatchingStep(experiments)));
 }
 
 /**
- * Whether more seeds are needed to compare the revisions. They are if the base revision's first run gave no result, or
- * was much less affected than the changed code's.
+ * A bug may need the earlier tests of its run, for example to fill a cache. A series of whole runs is expensive, so the
+ * base first gets a few runs to do as much damage, in any test.
  */
-export function needsVariations({ change, base }: Experiments['first']): boolean {
-  return base === null || isWorse(change, base);
+function byWholeRun(experiments: Experiments): BaseComparison | undefined {
+  const { first, whole } = experiments;
+  if (whole === undefined) return undefined;
+  const base: Observed[] = [];
+  const isOld = () => isMatched(first.change, experiments.countInAnyTest());
+  for (const nth of trialVariations) if (!isOld()) base.push(whole.onBase(nth));
+  const { hits, runs } = countsOf(base);
+  if (isOld()) return hits > 0 ? comparisonOf('existing', first, { change: [], base }) : undefined;
+  return runs > 0 ? bySeries(experiments, runSeries(whole)) : undefined;
 }
 
-export function compareWithBase(experiments: Experiments): BaseComparison {
-  const { first } = experiments;
-  if (!needsVariations(first)) return comparisonOf('existing', first);
-  const { series, deciding } = vary(experiments);
+/** The finding does not recur. It may be a rare old bug, so the base gets more variations to show it. */
+function bySearchOfBase(experiments: Experiments): BaseComparison {
+  const { first, isKnown } = experiments;
+  const alone = atMatchingStep(experiments);
+  const series = runSeries(alone);
+  const base = [...series.base];
+  const hasSymptom = () => countsOf([first.base, ...base]).hits > 0;
+  const isRare = () => isKnown || experiments.countInAnyTest() > 0;
+  while (!hasSymptom() && !isRare() && base.length < maxVariations) base.push(alone.onBase(base.length + 1));
+  const withoutSymptom = isRare() ? 'rare' : 'maybe-new';
+  return comparisonOf(hasSymptom() ? 'existing' : withoutSymptom, first, { ...series, base });
+}
+
+function bySeries(experiments: Experiments, series: Series): BaseComparison | undefined {
+  const { first, isKnown } = experiments;
   const counts = comparisonOf('existing', first, series);
-  if (counts.base.hits > 0) return deciding.isClearlyWorse ? { ...counts, result: 'worse' } : counts;
-  if (deciding.isClearlyWorse) return { ...counts, result: 'new' };
-  if (experiments.isKnown()) return { ...counts, result: 'rare' };
-  if (counts.base.runs === 0) return { ...counts, result: 'unknown' };
-  if (experiments.failsAnyway || !experiments.hasBaseItsKeys()) return { ...counts, result: 'maybe-new' };
-  deciding.completeChange();
-  const all = comparisonOf('rare', first, series);
-  return all.change.hits <= maxRareHits ? all : { ...all, result: 'maybe-new' };
-}
-
-/** Runs the experiments from the cheapest to the most expensive, until one of them has a clear result. */
-function vary(experiments: Experiments): { readonly series: readonly Series[]; readonly deciding: Series } {
-  const decidedBy = (deciding: Series) => ({ series: [deciding], deciding });
-  const alone = new Series(experiments.alone);
-  // The base revision exempts the finding only if it does nearly as much damage as the original run. If it never does
-  // so in the isolated test, the other tests of the original run may contribute to the finding.
-  const exempts = ({ base }: Series) => !isWorse(experiments.first.change, countsOf(base).messages);
-  if (exempts(alone) && !alone.isClearlyWorse) return decidedBy(alone);
-  const atOwnStep = experiments.atOwnStep();
-  const ofStep = atOwnStep && new Series(atOwnStep);
-  const nearest = ofStep?.isConclusive ? ofStep : alone;
-  if (nearest.isClearlyWorse || exempts(nearest) || experiments.failsAnyway) return decidedBy(nearest);
-  const whole = experiments.whole && new Series(experiments.whole);
-  if (whole?.isConclusive) return decidedBy(whole);
-  if (nearest.hasBaseHit) return decidedBy(nearest);
-  if (!experiments.first.base) alone.searchBase(maxBaseVariations);
-  return { series: whole === undefined ? [alone] : [alone, whole], deciding: alone };
-}
-
-/** The results of one experiment with a series of seeds. The constructor executes the runs. */
-class Series {
-  readonly change: Observed[] = [];
-  readonly base: Observed[] = [];
-  readonly #experiment: Experiment;
-  #worseCount = 0;
-
-  constructor(experiment: Experiment) {
-    this.#experiment = experiment;
-    const canBecomeWorse = () => this.#worseCount + variationCount - this.change.length >= minWorseVariations;
-    while (this.#worseCount < minWorseVariations && canBecomeWorse()) this.#addPair();
-    if (!this.isClearlyWorse) this.searchBase(variationCount);
-  }
-
-  get hasBaseHit(): boolean {
-    return countsOf(this.base).hits > 0;
-  }
-
-  get isClearlyWorse(): boolean {
-    if (this.#worseCount >= minWorseVariations) return true;
-    return isMoreFrequent(countsOf(this.change), countsOf(this.base), errorPercent);
-  }
-
-  get isConclusive(): boolean {
-    return this.hasBaseHit || this.isClearlyWorse;
-  }
-
-  /**
-   * Runs further seeds on the base revision only, until a run shows the finding. Does nothing if no run of the base has
-   * had a result so far.
-   */
-  searchBase(maxCount: number): void {
-    if (countsOf(this.base).runs === 0) return;
-    while (!this.hasBaseHit && this.base.length < maxCount)
-      this.base.push(this.#experiment.onBase(this.base.length + 1));
-  }
-
-  /** Runs the changed code with the remaining seeds, which the constructor skipped when it stopped early. */
-  completeChange(): void {
-    while (this.change.length < variationCount) this.change.push(this.#experiment.onChange(this.change.length + 1));
-  }
-
-  #addPair(): void {
-    const nth = this.change.length + 1;
-    const change = this.#experiment.onChange(nth);
-    const base = this.#experiment.onBase(nth);
-    this.change.push(change);
-    this.base.push(base);
-    if (change !== null && base !== null && isWorse(change, base)) this.#worseCount++;
+  switch (series.outcome) {
+    case 'worse':
+      return { ...counts, result: counts.base.hits > 0 ? 'worse' : 'new' };
+    case 'unclear':
+      return { ...counts, result: 'unknown' };
+    case 'no-answer':
+      return { ...counts, result: isKnown ? 'rare' : 'unknown' };
+    case 'not-worse':
+      return isMatched(first.change, counts.base.messages) ? counts : undefined;
   }
 }
 
-function isWorse(change: number, base: number): boolean {
-  return change > worseFactor * base;
+/**
+ * Step numbers shift between revisions: one added query moves a bug from a server's second send to its third. So this
+ * looks for a step at which the fault harms the base as much as the change, or else one that the base has at all.
+ */
+function atMatchingStep({ alone, atStepsOfBase }: Experiments): Experiment {
+  const nth = firstRecurrence(alone) ?? 1;
+  const matches = ({ onChange, onBase }: Experiment) => isMatched(onChange(nth) ?? 0, onBase(nth));
+  if (matches(alone)) return alone;
+  const steps = [alone, ...atStepsOfBase()];
+  return steps.find(matches) ?? steps.find(({ onBase }) => onBase(nth) !== null) ?? alone;
 }
 
-/** Builds a comparison whose counts cover the first run of each revision and all runs in `series`. */
+/** Whether the base is affected about as badly as the change, or more. */
+function isMatched(change: number, base: Observed): boolean {
+  return base !== null && !isWorse(change, base);
+}
+
+export function isNewOrWorse({ result }: BaseComparison): boolean {
+  return result === 'new' || result === 'worse';
+}
+
 export function comparisonOf(
   result: BaseComparison['result'],
   first: Experiments['first'],
-  series: readonly Record<'change' | 'base', readonly Observed[]>[] = [],
+  { change, base }: Observations = { change: [], base: [] },
 ): BaseComparison {
-  return {
-    result,
-    change: countsOf([first.change, ...series.flatMap(({ change }) => change)]),
-    base: countsOf([first.base, ...series.flatMap(({ base }) => base)]),
-  };
+  return { result, change: countsOf([first.change, ...change]), base: countsOf([first.base, ...base]) };
 }
 
 function countsOf(observed: readonly Observed[]): SideCounts {
@@ -192,12 +150,37 @@ function countsOf(observed: readonly Observed[]): SideCounts {
   return { runs: counts.length, hits: counts.filter((count) => count > 0).length, messages: Math.max(0, ...counts) };
 }
 
-/** The reason for an inconclusive verdict if the base revision could not test a finding. `obstacle` says why not. */
-export function notCompared({ description, test }: Finding, obstacle: string): OpenQuestion {
+/** Waives each compared finding unless it `fails`. These waivers replace those of `known`. */
+export function withBaseWaivers<Judged extends Judgement>(judged: Judged, fails = isNewOrWorse): Judged {
+  const findings = judged.findings.map((each) => (each.waiver?.by === 'expect' ? each : { ...each, waiver: null }));
+  return waive({ ...judged, findings }, ({ comparison }) =>
+    comparison === undefined || fails(comparison) ? null : { by: 'base' },
+  );
+}
+
+/**
+ * Decides about the findings that did not recur, which are waived until the search has ended. `keysOfBase` has the keys
+ * from all runs of the base. A finding with one of them is a rare old bug, and any other fails.
+ */
+export function judgeRareFindings<Judged extends Judgement>(judged: Judged, keysOfBase: readonly FindingKey[]): Judged {
+  const findings = judged.findings.map((finding): Finding => {
+    const { comparison, key } = finding;
+    const isOld = comparison?.result === 'maybe-new' && includesKey(keysOfBase, key);
+    return isOld ? { ...finding, comparison: { ...comparison, result: 'rare' } } : finding;
+  });
+  if (findings.every(({ comparison }) => comparison?.result !== 'maybe-new')) return { ...judged, findings };
+  return withBaseWaivers({ ...judged, findings }, (each) => isNewOrWorse(each) || each.result === 'maybe-new');
+}
+
+/** The reason for an inconclusive verdict if a finding could not be compared. */
+export function notCompared(
+  { description, test }: Finding,
+  { reason, remedy }: Pick<OpenQuestion, 'reason' | 'remedy'>,
+): OpenQuestion {
   return {
     kind: 'base',
-    reason: `${description}${test === null ? '' : `, in ${test}`}; the base revision could not be tested (${obstacle})`,
-    remedy: 'search without --base to get a failure file, then fix or accept the finding',
+    reason: `${description}${test === null ? '' : `, in ${test}`}; ${reason}`,
+    remedy,
     ...(test !== null && { test }),
   };
 }

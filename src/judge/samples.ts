@@ -1,6 +1,6 @@
 /** Tests whether a difference between two sets of runs is statistically significant. */
 
-export interface Sample {
+interface Sample {
   readonly hits: number;
   readonly runs: number;
 }
@@ -8,7 +8,7 @@ export interface Sample {
 /**
  * Fisher's exact test, one-sided. If the true rates are equal, it returns true for at most `errorPercent` % of samples.
  */
-export function isMoreFrequent(one: Sample, other: Sample, errorPercent = 5): boolean {
+export function isMoreFrequent(one: Sample, other: Sample, errorPercent: number): boolean {
   const allHits = one.hits + other.hits;
   let waysAsUneven = 0;
   for (let hits = one.hits; hits <= allHits; hits++)

@@ -6,7 +6,7 @@
 import { itemAt } from '../base/lists.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
 import type { MessageId } from '../contract/index.ts';
-import { worseFactor } from './base.ts';
+import { worseFactor } from './series.ts';
 import { type Finding, kindOfFinding } from './verdict.ts';
 
 interface ComparedRun {

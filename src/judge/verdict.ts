@@ -76,7 +76,7 @@ export const questionKinds = [
   'no-result',
   // The search ended before all its smoke tests had run.
   'no-smoke-tests',
-  // The base revision cannot run the test in which a finding occurred.
+  // A finding could not be compared with the base revision.
   'base',
   // Two executions of one run differ.
   'diverged',

@@ -1,6 +1,9 @@
 /** Formats the comparison of a finding between the changed code and the base revision (`--base`). */
+import { escapeLineBreaks } from '../base/escape.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
 import type { BaseComparison, SideCounts } from '../judge/comparison.ts';
+import { fixedHaltsOf } from '../search/base/fixed-halts.ts';
+import type { ExplorationResults } from '../search/results.ts';
 import { formatCount, pluralize } from './format.ts';
 
 const resultWords: Readonly<Record<BaseComparison['result'], string>> = {
@@ -8,6 +11,7 @@ const resultWords: Readonly<Record<BaseComparison['result'], string>> = {
   worse: 'worse',
   'maybe-new': 'new, but may be older',
   unknown: 'not compared',
+  uncovered: 'uncovered',
   rare: 'rare',
   existing: 'existing',
 };
@@ -28,4 +32,21 @@ export function sidesText({ change, base }: BaseComparison, { check }: FindingKe
     return runs === 0 ? 'no answer' : `${formatCount(hits)} of ${pluralize(runs, 'run')}${extent}`;
   };
   return `change: ${textOf(change)}; base: ${textOf(base)}`;
+}
+
+/** One line for each scenario that claims less than in the base revision. */
+export function weakerClaimLines({ suites }: ExplorationResults): string[] {
+  const compared = suites.filter(({ hasBase }) => hasBase);
+  return compared.flatMap(({ name, weakerClaims = [] }) => {
+    const scenario = compared.length > 1 ? ` (${name})` : '';
+    return weakerClaims.length === 0 ? [] : `this change weakens ${weakerClaims.join('; and ')}${scenario}`;
+  });
+}
+
+export function fixedLines(results: ExplorationResults): string[] {
+  const lines = fixedHaltsOf(results).map(
+    ({ scenario, test, description }) =>
+      `  fixed: the base halts in ${test ?? scenario}: ${escapeLineBreaks(description)}`,
+  );
+  return lines.length === 0 ? [] : ['Better than the base:', ...lines];
 }

@@ -16,9 +16,19 @@ import { type FoundFailure, listedEntries, shownFinding } from '../search/entrie
 import { entriesOf, type PlanTable, type TriedTest } from '../search/plan-table.ts';
 import type { Suite } from '../search/results.ts';
 import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
+import { weakerClaimLines } from './base.ts';
 import { checkedText, uncheckedEntryLines } from './checked-lines.ts';
 import { commandLine, pathInFolder } from './command.ts';
-import { entryLabel, entryLines, entryTitle, existingLines, linkLines, occurrenceText, sidesLines } from './entries.ts';
+import {
+  type EntryOptions,
+  entryLabel,
+  entryLines,
+  entryTitle,
+  existingLines,
+  linkLines,
+  occurrenceText,
+  sidesLines,
+} from './entries.ts';
 import { regressionCall } from './explore-text.ts';
 import { explanationLines, findingHeadline } from './finding.ts';
 import { colorsAt, pluralize } from './format.ts';
@@ -72,6 +82,7 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
   return [
     title,
     '',
+    ...weakerClaimLines(results).flatMap((line) => [`${cellMarks.warn} ${escapeMarkdown(line)}`, '']),
     ...differenceMarkdown(exploration, out),
     '| | scenario | protocol | verdict | | checked |',
     '|---|---|---|---|---|---|',
@@ -87,13 +98,18 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
 }
 
 /** Lists the findings compared with the base revision. Returns no lines if there is no base or no finding. */
-function differenceMarkdown({ failures, batches, results }: ExplorationSummary, out: string): string[] {
+function differenceMarkdown(exploration: ExplorationSummary, out: string): string[] {
+  const { failures, batches } = exploration;
   const compared = failures.filter(({ suite }) => suite.hasBase);
   const lines = [
-    ...entryLines(compared, [], batches.length > 1, { colors: noColors, out, unwritten: new Set() }),
-    ...existingLines(results, noColors),
+    ...entryLines(compared, [], batches.length > 1, plainOptions(out)),
+    ...existingLines(exploration, plainOptions(out)),
   ];
   return lines.length === 0 ? [] : ['```text', ...lines.map(escapeFence), '```', ''];
+}
+
+function plainOptions(out: string): EntryOptions {
+  return { colors: noColors, out, unwritten: new Set() };
 }
 
 const cellMarks = { good: '✅', warn: '⚠️', bad: '❌', faint: '' };
@@ -192,7 +208,12 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
     const problem = { kind: 'error', title: 'inconclusive', description: message, details: [] } as const;
     cases.push({ name: file, classname: 'tutti', wallMs: 0, problems: [problem] });
   }
-  return documentOf(cases, [...existingLines(results, noColors), ...gapLines(exploration)], results.timing.wallMs);
+  const notes = [
+    ...weakerClaimLines(results),
+    ...existingLines(exploration, plainOptions(out)),
+    ...gapLines(exploration),
+  ];
+  return documentOf(cases, notes, results.timing.wallMs);
 }
 
 /** The gaps in coverage that have no test case. */

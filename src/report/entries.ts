@@ -4,16 +4,10 @@ import { escapeLineBreaks } from '../base/escape.ts';
 import { describeKeyUnder } from '../checker/index.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import { isOtherDifference } from '../explain/groups.ts';
-import {
-  type Extent,
-  existingEntriesOf,
-  type FoundFailure,
-  type KnownEntry,
-  listedEntries,
-  shownFinding,
-} from '../search/entries.ts';
-import type { ExplorationResults, Suite } from '../search/results.ts';
-import { resultInWords, sidesText } from './base.ts';
+import { type Extent, type FoundFailure, type KnownEntry, listedEntries, shownFinding } from '../search/entries.ts';
+import type { Suite } from '../search/results.ts';
+import type { ExplorationSummary } from '../search/summary.ts';
+import { fixedLines, resultInWords, sidesText } from './base.ts';
 import { commandLine, pathInFolder } from './command.ts';
 import { relationText } from './finding.ts';
 import { type Colors, pluralize } from './format.ts';
@@ -94,8 +88,8 @@ export function entryLines(
     return found.link === undefined ? lines : lines.map((line) => ' '.repeat(labelWidth) + line);
   });
   const accept = `${commandLine({ command: 'accept', file: 'FILE' })} --reason TEXT`;
-  const hasBase = failures.some(({ suite }) => suite.hasBase);
-  const heading = hasBase
+  const isCompared = failures.some(({ comparison }) => comparison !== undefined);
+  const heading = isCompared
     ? 'New or worse than in the base:'
     : `Findings, worst first. To accept one as known: ${accept}`;
   return [
@@ -123,19 +117,24 @@ export function sidesLines({ comparison, key }: FoundFailure): string[] {
   return comparison === undefined ? [] : [sidesText(comparison, key)];
 }
 
-/**
- * Lists, under a heading, the findings that are waived after comparison with the base revision. Returns no lines if
- * there are none.
- */
-export function existingLines(results: ExplorationResults, colors: Colors): string[] {
+/** Lists the halts that a change has fixed, and the findings that the comparison with its base revision has waived. */
+export function existingLines(
+  { results, existing }: ExplorationSummary,
+  { colors, out, unwritten }: EntryOptions,
+): string[] {
   const namesScenarios = results.suites.filter(({ hasBase }) => hasBase).length > 1;
-  const lines = existingEntriesOf(results).map((entry) => {
-    const { suite, comparison } = entry;
+  const lines = existing.flatMap((entry) => {
+    const { suite, comparison, files } = entry;
     const scenario = namesScenarios ? ` of ${suite.name}` : '';
     const text = `  ${escapeLineBreaks(entryTitle(entry, suite))}, ${extentText(entry, suite)}${scenario}`;
-    return comparison.result === 'existing' ? text : colors.warn(`${text}; ${sidesText(comparison, entry.key)}`);
+    if (comparison.result === 'existing') return text;
+    const remark = comparison.result === 'maybe-new' ? '; `tutti merge` decides whether it fails' : '';
+    return [
+      colors.warn(`${text}; ${sidesText(comparison, entry.key)}${remark}`),
+      ...files.filter((name) => !unwritten.has(name)).map((name) => `    ${pathInFolder(out, name)}`),
+    ];
   });
-  return lines.length === 0 ? [] : ['Not attributed to this change:', ...lines];
+  return [...fixedLines(results), ...(lines.length === 0 ? [] : ['Not attributed to this change:', ...lines])];
 }
 
 function detailLines(found: FoundFailure, known: readonly KnownEntry[], options: EntryOptions): string[] {

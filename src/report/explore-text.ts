@@ -13,6 +13,7 @@ import { type FoundFailure, shownFinding } from '../search/entries.ts';
 import { inBlocks } from '../search/first-failures.ts';
 import type { RecordedFailure, RunWithoutResult, Suite } from '../search/results.ts';
 import { type ExplorationSummary, questionOfUnfinished } from '../search/summary.ts';
+import { weakerClaimLines } from './base.ts';
 import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOptionsOf } from './command.ts';
 import { type EntryOptions, entryLabel, entryLines, existingLines } from './entries.ts';
 import { explanationLines, findingHeadline } from './finding.ts';
@@ -65,6 +66,7 @@ export function explorationText(exploration: ExplorationSummary, options: EntryO
   const plain = scenarios.filter(({ table }) => table === undefined);
   const plainRuns = plain.flatMap(({ runs }) => runs);
   const paragraphs = [
+    weakerClaimLines(results).map((line) => colors.warn(line)),
     ...variantTexts(failures, options).map((text) => [text.trimEnd()]),
     plain.map(({ text }) => text),
     summaryLines(exploration, plainRuns, options),
@@ -72,7 +74,7 @@ export function explorationText(exploration: ExplorationSummary, options: EntryO
     allowedExitsSection(exploration.allowedExits, options),
     batches.length === 1 ? [] : [batchesSummary(batches, results.timing.wallMs, colors)],
     entryLines(failures, known, batches.length > 1, options),
-    existingLines(results, colors),
+    existingLines(exploration, options),
   ];
   return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n');
 }

@@ -177,6 +177,23 @@ const explorationFields = {
     .array(failureSchema)
     .optional()
     .describe('error exits of programs that are allowed and so do not fail the run, with their failure files'),
+  base: z
+    .strictObject({
+      weakerClaims: z.array(z.string()),
+      fixedHalts: z.array(
+        z.strictObject({ scenario: z.string(), test: z.string().nullable(), description: z.string() }),
+      ),
+      waived: z.array(
+        z.strictObject({
+          scenario: z.string(),
+          key: findingKeySchema,
+          comparison: comparisonSchema,
+          files: z.array(z.string()),
+        }),
+      ),
+    })
+    .optional()
+    .describe('with --base: the differences and findings that do not fail the change'),
   plans: z.array(planSchema).optional().describe('under `chaos`: the verdict of each test'),
   coverage: coverageSchema.optional(),
   runsWithoutResult: z

@@ -3,10 +3,12 @@
 import type { Counterexample } from '../failures/failure.ts';
 import { type Judgement, judgementOf } from '../judge/index.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
+import { fixedHaltsOf } from '../search/base/fixed-halts.ts';
 import { type FoundFailure, listedEntries } from '../search/entries.ts';
 import { entriesOf, stages } from '../search/plan-table.ts';
 import type { RunWithoutResult } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
+import { weakerClaimLines } from './base.ts';
 import { pathInFolder } from './command.ts';
 import { entryLabel } from './entries.ts';
 import { sentencesOf } from './finding.ts';
@@ -46,7 +48,7 @@ export function runLine(result: RunResult): string {
 
 function runJson(result: RunResult): Report['runs'][number] {
   // Destructuring removes these internal fields from the output.
-  const { limit, unchecked, unmet, endedEarly, usage, ...shown } = result;
+  const { limit, unchecked, unmet, endedEarly, usage, base, ...shown } = result;
   const { crashes, backlogs, ...run } = shown;
   return {
     ...run,
@@ -144,6 +146,7 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     ...(related.length > 0 && { related }),
     ...(allowedExits.length > 0 && { allowedExits: allowedExits.map((exit) => failureJson(exit, context)) }),
     ...(known.length > 0 && { known: known.map(({ suite, ...entry }) => ({ scenario: suite.name, ...entry })) }),
+    ...(suites.some(({ hasBase }) => hasBase) && { base: baseJson(exploration, context) }),
     plans: exploration.tables.map((table) => ({
       scenario: table.suite.name,
       tests: table.tests.map((test) => {
@@ -169,6 +172,17 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     runsNotStarted: results.runsNotStarted,
     shard: shard ?? null,
     measured: explorationTiming(exploration),
+  };
+}
+
+function baseJson({ results, existing }: ExplorationSummary, { out, unwritten }: ReportContext): Report['base'] {
+  return {
+    weakerClaims: weakerClaimLines(results),
+    fixedHalts: fixedHaltsOf(results),
+    waived: existing.map(({ suite, key, comparison, files }) => {
+      const written = files.filter((name) => !unwritten?.has(name));
+      return { scenario: suite.name, key, comparison, files: written.map((name) => pathInFolder(out, name)) };
+    }),
   };
 }
 

@@ -3,8 +3,9 @@
  * each item of the scenario's `known` list.
  */
 
+import { defined } from '../base/assert.ts';
 import { groupBy, itemAt } from '../base/lists.ts';
-import { distinctKeys, type FindingKey, isSameKey } from '../contract/finding-key.ts';
+import { type FindingKey, idOfKey, isSameKey } from '../contract/finding-key.ts';
 import {
   differenceOf,
   inGroups,
@@ -62,12 +63,14 @@ export interface KnownEntry extends KnownFinding, Extent {
   readonly isStale: boolean;
 }
 
-/** The findings of one key that are waived because the base version has them too. */
+/** The findings of one key that the comparison with the base version has waived, with the same result. */
 export interface ExistingEntry extends Extent {
   readonly suite: Suite;
   readonly key: FindingKey;
-  /** The worst comparison result among these findings. */
+  /** The comparison of the first of these findings. */
   readonly comparison: BaseComparison;
+  /** The names of the failure files. Empty if the base version has shown the finding. */
+  readonly files: readonly string[];
 }
 
 type Searched = Pick<ExplorationResults, 'runs' | 'plans'>;
@@ -107,28 +110,38 @@ export function worstComparisonOf(
   return comparisons.sort((one, other) => rankOf(one) - rankOf(other))[0];
 }
 
-export function existingEntriesOf(results: ExplorationResults): readonly ExistingEntry[] {
-  const isExisting = ({ waiver, comparison }: Finding) => waiver !== null && comparison !== undefined;
-  return results.suites.flatMap((suite, index) =>
-    distinctKeys(findingsOf(results, index).filter(isExisting)).flatMap((key) => {
-      const isOfEntry = (finding: Finding) => isExisting(finding) && isSameKey(finding.key, key);
-      const comparison = worstComparisonOf(results, index, isOfEntry);
-      return comparison === undefined ? [] : { suite, key, comparison, ...extentOf(results, index, isOfEntry) };
-    }),
-  );
+/** `save` writes a failure file, and returns its name. */
+export function existingEntriesOf(
+  results: ExplorationResults,
+  suite: Suite,
+  save: (found: RecordedFailure) => string,
+): readonly ExistingEntry[] {
+  const index = results.suites.indexOf(suite);
+  const waived = findingsOf(results, index).filter(({ waiver }) => waiver?.by === 'base');
+  return comparisonResults.flatMap((result) => {
+    const hasResult = ({ comparison }: Finding) => comparison?.result === result;
+    const recorded = results.recorded.filter((found) => found.suite === index && found.purpose.waivedAs === result);
+    return groupBy(waived.filter(hasResult), ({ key }) => idOfKey(key)).map(([{ key, comparison }]) => ({
+      suite,
+      key,
+      comparison: defined(comparison, 'the comparison'),
+      files: recorded.filter(({ purpose }) => isSameKey(purpose.key, key)).map(save),
+      ...extentOf(results, index, (finding) => hasResult(finding) && isSameKey(finding.key, key)),
+    }));
+  });
 }
 
 export function knownEntriesOf(results: ExplorationResults, suite: Suite): readonly KnownEntry[] {
   // A regression test repeats a single run, so it cannot show whether an entry of `known` is still needed.
   if (suite.isRegression) return [];
-  // With `--base`, the comparison with the base version replaces `known`.
-  if (suite.hasBase) return [];
   const index = results.suites.indexOf(suite);
   const isComplete = isSearchComplete(results, index);
-  return suite.known.map((known, entry) => {
+  return suite.known.flatMap((known, entry) => {
     const isAccepted = ({ waiver }: Finding) => waiver?.by === 'known' && waiver.entry === entry;
     const extent = extentOf(results, index, isAccepted);
     const isUsed = extent.tests.length + extent.seeds.length > 0;
+    // The comparison with the base version replaces `known`, unless the base is broken.
+    if (suite.hasBase && !isUsed) return [];
     return { ...known, ...extent, suite, number: entry + 1, isStale: isComplete && !isUsed };
   });
 }

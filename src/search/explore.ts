@@ -39,7 +39,7 @@ export interface ExplorePlan {
  * Loads the checkout in `dir` as the base version, so that only new or worse findings fail a scenario. Regression tests
  * are not compared with it.
  *
- * @throws InputError for a broken base.
+ * @throws InputError if the base is missing or not installed.
  */
 export function withBase<Plan extends ExplorePlan>(plan: Plan, dir: string | undefined): Plan {
   if (dir === undefined) return plan;
@@ -85,6 +85,9 @@ const minShrinkMs = 10_000;
 /** The time to reserve for shrinking one failure. It is enough for most failures. */
 const shrinkMs = 60_000;
 const minDrawingMs = 2_000;
+
+/** With `--base`, no job starts in this last share of `--for`, because an unfinished comparison is inconclusive. */
+const comparisonShare = 0.1;
 
 /** Errors in scenarios and protocols are returned in the results, not thrown. */
 export async function explore(plan: ExplorePlan, given: ExplorationOptions): Promise<ExplorationResults> {
@@ -224,7 +227,10 @@ function suitesOf({ regressions, scenarios }: ExplorePlan): readonly Suite[] {
         ...regressionExpectation,
       };
     }),
-    ...scenarios.map(({ prepared, base }) => ({ ...suiteOf(prepared), ...(base && { hasBase: true as const }) })),
+    ...scenarios.map(({ prepared, base }) => ({
+      ...suiteOf(prepared),
+      ...(base && { hasBase: true as const, weakerClaims: base.weakerClaims }),
+    })),
   ];
 }
 
@@ -250,9 +256,10 @@ function* jobsOf(
   loop: SeedLoop,
   options: ExplorationOptions,
 ): Generator<Job | Promise<unknown>> {
-  const { shard = unsharded, deadline, finishesIfHealed } = options;
+  const { shard = unsharded, forMs, deadline, finishesIfHealed } = options;
   // Reserves time for shrinking and drawing the failures found so far.
   const leftMs = () => deadline.leftMs - drawingMs(loop, options) - shrinkingMs(loop, options);
+  const comparisonMs = forMs && searches.some(({ hasBase }) => hasBase) ? comparisonShare * forMs : 0;
   let open = searches;
   for (let jobIndex = 0; open.length > 0; jobIndex++) {
     for (const jobs of open) {
@@ -262,7 +269,7 @@ function* jobsOf(
       if (jobIndex >= jobs.count || loop.log.setupErrors.has(jobs.suite)) open = open.filter((other) => other !== jobs);
       else if (isOwn) {
         const allowedMs = jobIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
-        if (allowedMs <= 0) return;
+        if (allowedMs <= comparisonMs) return;
         yield jobs.jobAt(jobIndex, { finishesIfHealed, deadline: deadline.endingIn(allowedMs) });
       }
     }

@@ -73,6 +73,10 @@ export class Jobs {
     return this.#chaos !== undefined;
   }
 
+  get hasBase(): boolean {
+    return this.#options.hasBase === true;
+  }
+
   get count(): number {
     const { seeds } = this.#options;
     if (this.#isHopeless) return 1;
@@ -209,7 +213,7 @@ export class Jobs {
 
   #scenariosOf(planned: readonly string[], plan: Plan): Pick<RunRequest, 'generated' | 'scenariosAlone'> {
     const generated = plan.scenarioOf(planned);
-    if (!this.#options.hasBase) return { generated };
+    if (!this.hasBase) return { generated };
     return { generated, scenariosAlone: new Map(planned.map((name) => [name, plan.scenarioOf([name])])) };
   }
 

@@ -39,6 +39,7 @@ export function joinSummaries(
     batches: summaries.flatMap(({ batches }) => batches),
     failures: summaries.flatMap(({ failures }) => failures),
     known: summaries.flatMap(({ known }) => known),
+    existing: [],
     allowedExits: summaries.flatMap(({ allowedExits }) => allowedExits),
     coverage: coverageOf(results),
     tables: [],

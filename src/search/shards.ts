@@ -15,14 +15,15 @@ import { FileError } from '../files/file-error.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { failuresToKeep } from './fault-files.ts';
-import type {
-  ExplorationResults,
-  JobId,
-  PlanResults,
-  RecordedFailure,
-  RunRecord,
-  RunWithoutResult,
-  Shard,
+import {
+  type ExplorationResults,
+  type JobId,
+  type PlanResults,
+  type RecordedFailure,
+  type RunRecord,
+  type RunWithoutResult,
+  resultsWithFile,
+  type Shard,
 } from './results.ts';
 import { differencesBetween } from './tested-code.ts';
 
@@ -254,6 +255,7 @@ function frameSchema(suites: number) {
   const purpose = z.object({
     key,
     faults: z.array(z.string()),
+    waivedAs: z.enum(resultsWithFile).optional(),
     causeKey: key.optional(),
     difference: pathDifferenceSchema.optional(),
   });

@@ -26,7 +26,10 @@ import {
 } from '../judge/index.ts';
 import { type Batch, batchOf, labelOfRun, nameOfRun } from '../run/index.ts';
 import { acceptedFaultsOf } from '../scenario/known.ts';
+import { withRareFindingsJudged } from './base/rare-findings.ts';
 import {
+  type ExistingEntry,
+  existingEntriesOf,
   extentOf,
   type FoundFailure,
   isNewWith,
@@ -55,6 +58,7 @@ export interface ExplorationSummary extends Judgement {
   /** One for each finding key that is not waived, sorted by suite and number. */
   readonly failures: readonly FoundFailure[];
   readonly known: readonly KnownEntry[];
+  readonly existing: readonly ExistingEntry[];
   /** Program exits that the scenario allows. They get failure files, but do not fail a run. */
   readonly allowedExits: readonly FoundFailure[];
   readonly coverage: Coverage;
@@ -66,7 +70,8 @@ export interface ExplorationSummary extends Judgement {
 type SaveFailure = (preferredName: string, failure: Failure) => string;
 
 /** Evaluates the results of a search. If only some seeds were run, unreached coverage points do not fail a suite. */
-export function summarize(results: ExplorationResults, save: SaveFailure = (name) => name): ExplorationSummary {
+export function summarize(searched: ExplorationResults, save: SaveFailure = (name) => name): ExplorationSummary {
+  const results = withRareFindingsJudged(searched);
   const { suites, runs, ended, shard, suitesEndedByError } = results;
   const isPartial = ended !== 'done' || shard !== undefined || results.bug !== undefined;
   const batches = suites.flatMap((suite, index) => {
@@ -95,6 +100,9 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
   const allowedExits = saved.filter(({ file }) => !isFinding(file.recorded));
   const failures = saved.filter((each) => !allowedExits.includes(each));
   const known = batches.flatMap(({ suite }) => knownEntriesOf(results, suite));
+  const existing = suites.flatMap((suite) =>
+    existingEntriesOf(results, suite, (found) => save(furtherFileName(found, suite, undefined), found.failure)),
+  );
   const tables = results.plans.flatMap((plan) => {
     const { suite, batch } = batches.find((each) => each.suite === suites[plan.suite]) ?? {};
     if (suite === undefined || batch === undefined || suitesEndedByError.includes(plan.suite)) return [];
@@ -108,7 +116,17 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     isIncomplete: ended !== 'done' || results.errors.length > 0 || results.bug !== undefined,
   });
   assertEachFindingIsReported(results, judgement);
-  return { ...judgement, results, batches, failures, known, allowedExits, coverage: coverageOf(results), tables };
+  return {
+    ...judgement,
+    results,
+    batches,
+    failures,
+    known,
+    existing,
+    allowedExits,
+    coverage: coverageOf(results),
+    tables,
+  };
 }
 
 /**
@@ -182,10 +200,11 @@ function batchOfRecords(suite: Suite, records: readonly RunRecord[], isPartial: 
   });
 }
 
-export function savedFileNames({ failures, allowedExits }: ExplorationSummary): readonly string[] {
+export function savedFileNames({ failures, existing, allowedExits }: ExplorationSummary): readonly string[] {
   return [...failures, ...allowedExits]
     .flatMap(({ file, furtherFiles }) => [file, ...furtherFiles])
-    .map(({ name }) => name);
+    .map(({ name }) => name)
+    .concat(existing.flatMap(({ files }) => files));
 }
 
 /** The name of the failure file. */
@@ -201,8 +220,9 @@ function furtherFileName(
   { protocol, inputHash }: Suite,
   variant: string | undefined,
 ): string {
-  const { causeKey, faults } = purpose;
+  const { causeKey, faults, waivedAs } = purpose;
   const words = [
+    ...(waivedAs ? [waivedAs] : []),
     ...(causeKey ? ['consequence'] : []),
     ...(variant ? ['variant', variant] : []),
     ...(faults.length === 0 ? ['no-fault'] : faults),

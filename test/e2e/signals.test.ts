@@ -96,7 +96,7 @@ it.each(['0', '1'])('a signal during a run of the base keeps the finding, with %
   const interruptAt = () => command.err().includes('running');
   const command = startTutti(folder, ['explore', '--base', 'old', '--workers', workers], { interruptAt });
   const { code, out, err } = await command.ended;
-  expect([code, out], err).toEqual([130, expect.stringContaining('some may be old')]);
+  expect([code, out], err).toEqual([130, expect.stringMatching(/some may be old|not compared: /)]);
   const [file = ''] = /failures\/\S+\.json/.exec(out) ?? [];
   expect(loadFailure(join(folder, file))).toBeDefined();
 });

@@ -5,7 +5,7 @@
 
 import type { Batch } from '../../run/index.ts';
 import type { KnownEntry } from '../../search/entries.ts';
-import type { ExplorationResults } from '../../search/results.ts';
+import type { ExplorationSummary } from '../../search/summary.ts';
 import { entryLines, existingLines } from '../entries.ts';
 import { pluralize } from '../format.ts';
 import { gapsOfPass } from '../gaps.ts';
@@ -23,8 +23,8 @@ export interface Overview {
   /** The result table of each scenario that has a test plan. */
   readonly tables?: ReadonlyMap<Batch, ResultTable>;
   readonly known: readonly KnownEntry[];
-  /** The results of a search, used to list the findings that the base revision has too. */
-  readonly results?: ExplorationResults;
+  /** A search and the folder of its failure files, used to list the findings that the base revision has too. */
+  readonly search?: { readonly exploration: ExplorationSummary; readonly out: string };
   /** Problems that belong to no scenario. */
   readonly notes: readonly string[];
 }
@@ -50,7 +50,7 @@ ${[...notes, ...questions].map((note) => markup`<p class="warn">${note}</p>`)}
 }
 
 /** Renders the known findings, and each scenario's result table, coverage and advice. */
-export function coverageOf({ batches, tables, known, results }: Overview, linkTo: LinkTo): Markup {
+export function coverageOf({ batches, tables, known, search }: Overview, linkTo: LinkTo): Markup {
   const passed = batches.filter(({ verdict }) => verdict === 'passed');
   const others = batches.filter(({ verdict }) => verdict !== 'passed');
   const parts = [...others, ...passed].map((batch) => {
@@ -63,8 +63,9 @@ export function coverageOf({ batches, tables, known, results }: Overview, linkTo
     return markup`<details${(table !== undefined || batch.verdict !== 'passed') && ' open'}>
 <summary>${verdictOf(batch)} <b>${batch.scenario}</b> <span class="faint">${runs}</span></summary>${bounds}</details>`;
   });
-  const knownLines = entryLines([], known, batches.length > 1, { colors, out: '.', unwritten: new Set() });
-  const waivedLines = [...knownLines, ...(results ? existingLines(results, colors) : [])];
+  const options = { colors, out: search?.out ?? '.', unwritten: new Set<string>() };
+  const knownLines = entryLines([], known, batches.length > 1, options);
+  const waivedLines = [...knownLines, ...(search ? existingLines(search.exploration, options) : [])];
   return markup`${terminalText(waivedLines)}${parts.length > 0 && markup`<h2>Coverage</h2>`}${parts}`;
 }
 

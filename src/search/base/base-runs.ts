@@ -5,13 +5,16 @@
 
 import { getOrCreate } from '../../base/maps.ts';
 import type { GeneratedScenario, Plan } from '../../chaos/index.ts';
-import { type FindingKey, includesKey } from '../../contract/finding-key.ts';
+import { distinctKeys, type FindingKey, includesKey } from '../../contract/finding-key.ts';
 import type { Base } from '../../harness/base.ts';
 import { planOf, withGenerated } from '../../harness/generated.ts';
 import { type ExecutedRun, type PreparedScenario, prepareWith, runOptionsOf } from '../../harness/prepare.ts';
-import type { Experiment, Experiments, Observed } from '../../judge/base.ts';
-import { type Finding, isCutShort, keysOf } from '../../judge/index.ts';
-import { countIn, type Symptom } from '../../judge/symptom.ts';
+import { type Experiments, trialVariations } from '../../judge/base.ts';
+import type { BaseFacts } from '../../judge/comparison.ts';
+import { type Finding, isCutShort, isHalted, keysOf } from '../../judge/index.ts';
+import { knownWaiver } from '../../judge/known.ts';
+import type { Experiment, Observed } from '../../judge/series.ts';
+import { countIn, type Symptom, symptomOf } from '../../judge/symptom.ts';
 import { finalCrashName, type RunOptions, type RunResult, runWithDetails, SetupError } from '../../run/index.ts';
 import { onlyTests } from '../../scenario/only-tests.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
@@ -41,10 +44,12 @@ interface Sides {
 const plansOfBases = new WeakMap<Base, Plan>();
 
 export class BaseRuns {
-  /** Why the most recent unusable run of the base version could not be compared. */
-  lastObstacle = 'the base has no result';
   readonly #options: BaseRunsOptions;
   readonly #runsOfBase = new Set<RunResult>();
+  /** By the findings of a symptom: why the latest unusable run of the base could not test it. */
+  readonly #obstacles = new Map<readonly Finding[], string>();
+  /** By test: how the base halts in it. */
+  readonly #fixedHalts = new Map<string | null, string>();
   /** The cached runs of both versions, by test name. The key null stands for the entire run, with all its tests. */
   readonly #sides = new Map<string | null, Sides>();
   /** Cached runs of the base version with the fault at another step, by the test's name in the base's test plan. */
@@ -54,15 +59,11 @@ export class BaseRuns {
     this.#options = options;
   }
 
-  /** Repeats the run on the base. @throws SetupError if the base does not work even without a fault. */
-  rejectBrokenBase(): void {
+  /** Repeats the run on the base. Returns a reason if the base does not work even without a fault. */
+  whyBroken(): string | undefined {
     const repeated = this.#sidesOf(null).base(0);
-    if (!('reason' in repeated)) {
-      rejectBroken(repeated);
-      return;
-    }
-    // The base may be broken, or may only lack a program that the scenario names. To distinguish these cases, run a
-    // minimal scenario that names no program.
+    if (!('reason' in repeated) && repeated.deliveries > 0) return undefined;
+    // The base may only lack a program that the script names, or suffer from its faults. So try a script with neither.
     const { data, scenario } = this.#options.ran.prepared;
     const rooms = scenario.topology.rooms.map(({ name }) => name);
     const script = this.#options.base.scenarioOf({
@@ -70,49 +71,90 @@ export class BaseRuns {
       topology: { rooms },
       workload: { broadcasts: 2 },
     });
-    if ('reason' in script) return;
-    const run = this.#run(script, 0);
-    if ('reason' in run) throw brokenBase(`cannot run: ${run.reason}`);
-    rejectBroken(run);
+    if ('reason' in script) return undefined;
+    const run = this.#run(script, script.scenario.seed);
+    if ('reason' in run) return `cannot run: ${run.reason}`;
+    return run.deliveries > 0 ? undefined : `delivers nothing, even without a fault${causeOf(run)}`;
   }
 
-  experimentsFor(symptom: Symptom): Pick<Experiments, 'first' | 'alone' | 'whole' | 'atOwnStep'> {
+  /** `group` has the findings of one symptom. */
+  experimentsFor(group: readonly Finding[]): Experiments {
     const { result, prepared } = this.#options.ran;
-    const { tests } = prepared.scenario;
-    const whole = this.#experimentOf(this.#sidesOf(null), symptom);
+    const { tests, known } = prepared.scenario;
+    const symptom = symptomOf(group, result, this.#options.base.renames);
+    const experimentOf = ({ change, base }: Sides, testOfBase = symptom.test): Experiment => ({
+      onChange: (nth) => countOrNull(observe(change(nth), symptom, result)),
+      onBase: (nth) => {
+        const observed = observe(base(nth), { ...symptom, test: testOfBase }, result);
+        if (typeof observed !== 'number') this.#obstacles.set(group, observed.reason);
+        return countOrNull(observed);
+      },
+    });
     // A finding during startup or the final reads belongs to no test. Use the first test then, because any test's run
     // includes these phases.
-    const test = tests.find((name) => name === symptom.test) ?? tests[0];
-    const hasOthers = test !== undefined && tests.length > 1;
-    const alone = hasOthers ? this.#experimentOf(this.#sidesOf(test), symptom) : whole;
+    const test = tests.find((name) => name === symptom.test) ?? tests[0] ?? null;
+    const alone = this.#sidesOf(test);
+    const whole = experimentOf(this.#sidesOf(null));
     return {
       first: { change: countIn(result, symptom), base: whole.onBase(0) },
-      alone,
-      whole: hasOthers ? whole : undefined,
-      atOwnStep: () => this.#atOwnStep(symptom, alone),
+      alone: experimentOf(alone),
+      whole: tests.length > 1 ? whole : undefined,
+      atStepsOfBase: () => this.#stepsLike(symptom.test).map(([name, base]) => experimentOf({ ...alone, base }, name)),
+      isKnown: group.every((finding) => knownWaiver(known, finding) !== null),
+      isHaltFixed: () => this.#checkForFixedHalt(test),
+      countInAnyTest: () => this.#countInAnyTest(group, symptom),
     };
   }
 
-  /** Whether any run of the base version so far has had a finding with this key. */
-  hasBaseShown(key: FindingKey): boolean {
-    return [...this.#runsOfBase].some((run) => includesKey(keysOf(run), key));
+  obstacleTo(group: readonly Finding[]): string | undefined {
+    return this.#obstacles.get(group);
   }
 
-  #experimentOf({ change, base }: Sides, symptom: Symptom): Experiment {
-    return {
-      onChange: (nth) => {
-        const observed = this.#observe(change(nth), symptom);
-        return typeof observed === 'number' ? observed : null;
-      },
-      onBase: (nth) => this.#observeBase(base(nth), symptom),
-    };
+  /** If the base has halted in the repeated run, checks whether the change has fixed that. */
+  lookForFixedHalt(): void {
+    const repeated = this.#sidesOf(null).base(0);
+    if (halts(repeated)) this.#checkForFixedHalt(repeated.tests.at(-1)?.name ?? null);
+  }
+
+  facts(): BaseFacts {
+    const fixedHalts = Array.from(this.#fixedHalts, ([test, description]) => ({ test, description }));
+    return { keys: this.#keysOfBase(), fixedHalts };
+  }
+
+  #keysOfBase(): readonly FindingKey[] {
+    const newNames = new Map(Array.from(this.#options.base.renames, ([name, oldName]) => [oldName, name]));
+    const renamed = [...this.#runsOfBase].flatMap(keysOf).map((key) => {
+      const program = key.program && newNames.get(key.program);
+      return { key: program ? { ...key, program } : key };
+    });
+    return distinctKeys(renamed);
+  }
+
+  #countInAnyTest(group: readonly Finding[], symptom: Symptom): number {
+    const keys = this.#keysOfBase();
+    if (!group.every(({ key }) => includesKey(keys, key))) return 0;
+    const countsIn = (run: RunResult) => run.findings.map(({ test }) => countIn(run, { ...symptom, test }));
+    return Math.max(...[...this.#runsOfBase].flatMap(countsIn));
+  }
+
+  /** Whether the base halts in this test alone, and the change does not. If so, `facts` will list the test. */
+  #checkForFixedHalt(test: string | null): boolean {
+    const { result } = this.#options.ran;
+    const hasChangeHalted = isCutShort(result) && (result.tests.at(-1)?.name ?? test) === test;
+    if (hasChangeHalted) return false;
+    const { change, base } = this.#sidesOf(test);
+    const isFixed = trialVariations.every((nth) => halts(base(nth))) && finishes(change(1));
+    const run = base(1);
+    if (isFixed && halts(run)) this.#fixedHalts.set(test, endOf(run)?.description ?? 'its run ends early');
+    return isFixed;
   }
 
   #sidesOf(test: string | null): Sides {
-    return getOrCreate(this.#sides, test, () => {
-      const { ran, base } = this.#options;
-      const change = test === null ? ran.prepared : this.#scenarioAlone(test);
-      return { change: this.#variationsOf(change), base: this.#variationsOf(base.scenarioOf(change.data)) };
+    const { ran, base } = this.#options;
+    const only = ran.prepared.scenario.tests.length > 1 ? test : null;
+    return getOrCreate(this.#sides, only, () => {
+      const change = only === null ? ran.prepared : this.#scenarioAlone(only);
+      return { change: this.#variationsOf(change), base: this.#variationsOfBase(base.scenarioOf(change.data)) };
     });
   }
 
@@ -127,22 +169,7 @@ export class BaseRuns {
     return prepareWith(prepared, onlyTests(prepared.data, [test])) ?? prepared;
   }
 
-  /**
-   * Looks for the same finding in the base version with the fault injected at a different step, such as another send.
-   * Step numbers shift between versions: one added query moves a bug from a server's second send to its third.
-   */
-  #atOwnStep(symptom: Symptom, alone: Experiment): Experiment | undefined {
-    const steps = this.#stepsLike(symptom.test).flatMap(([test, variations]) => {
-      const onBase = (nth: number) => this.#observeBase(variations(nth), { ...symptom, test });
-      const count = onBase(1);
-      return count === null ? [] : { onBase, count };
-    });
-    const [worst] = steps.sort((one, other) => other.count - one.count);
-    if (worst === undefined) return undefined;
-    const atSameStep = alone.onBase(1);
-    return atSameStep === null || worst.count > atSameStep ? { ...alone, onBase: worst.onBase } : undefined;
-  }
-
+  /** The tests of the base's own plan that inject the fault of this test, each at another step. */
   #stepsLike(test: string | null): readonly (readonly [string, Variations])[] {
     const { base, ran, scenariosAlone, onProgress, onExtraRun } = this.#options;
     const isTriggered = ran.prepared.scenario.faults.some((rule) => rule.test === test && rule.timing.kind === 'after');
@@ -150,21 +177,30 @@ export class BaseRuns {
     onExtraRun();
     const plan = getOrCreate(plansOfBases, base, () => planOf(base.prepared, { onProgress }));
     return plan.stepsLike(withRenames(test, base.renames)).map((name) => {
-      const create = () => this.#variationsOf(withGenerated(base.prepared, plan.scenarioOf([name])));
+      const create = () => this.#variationsOfBase(withGenerated(base.prepared, plan.scenarioOf([name])));
       return [name, getOrCreate(this.#steps, name, create)];
     });
   }
 
-  #variationsOf(script: PreparedScenario | Obstacle): Variations {
+  #variationsOfBase(script: PreparedScenario | Obstacle): Variations {
     if ('reason' in script) return () => script;
-    const runs = new Map<number, RunResult | Obstacle>();
-    return (nth) => getOrCreate(runs, nth, () => this.#run(script, nth));
+    const variations = this.#variationsOf(script);
+    return (nth) => {
+      const run = variations(nth);
+      if (!('reason' in run)) this.#runsOfBase.add(run);
+      return run;
+    };
   }
 
-  #run(script: PreparedScenario, nth: number): RunResult | Obstacle {
+  #variationsOf(script: PreparedScenario): Variations {
+    const { seed } = this.#options.ran.result;
+    const runs = new Map<number, RunResult | Obstacle>();
+    return (nth) => getOrCreate(runs, nth, () => this.#run(script, nth === 0 ? seed : `${seed}-v${nth}`));
+  }
+
+  #run(script: PreparedScenario, seed: string): RunResult | Obstacle {
     const { ran, onProgress, onExtraRun } = this.#options;
-    const { seed } = ran.result;
-    const options = runOptionsOf(script, scheduleOfSeed(nth === 0 ? seed : `${seed}-v${nth}`));
+    const options = runOptionsOf(script, scheduleOfSeed(seed));
     onExtraRun();
     try {
       return runWithDetails({ ...options, keepGoing: ran.details.keepGoing, onProgress }, {}).result;
@@ -173,26 +209,29 @@ export class BaseRuns {
       throw error;
     }
   }
+}
 
-  #observeBase(run: RunResult | Obstacle, symptom: Symptom): Observed {
-    if (!('reason' in run)) this.#runsOfBase.add(run);
-    const observed = this.#observe(run, symptom);
-    if (typeof observed === 'number') return observed;
-    this.lastObstacle = observed.reason;
-    return null;
-  }
+/** Counts the symptom in the run. A count of 0 is valid only if the run got as far as the original run. */
+function observe(run: RunResult | Obstacle, symptom: Symptom, original: RunResult): number | Obstacle {
+  if ('reason' in run) return run;
+  if (run.deliveries === 0 && original.deliveries > 0) return { reason: `it delivers nothing${causeOf(run)}` };
+  const count = countIn(run, symptom);
+  if (count > 0) return count;
+  if (endsEarlier(run, original) || !hasReached(run, symptom)) return { reason: `its run ends early${causeOf(run)}` };
+  const waitedFor = run.tests.find(({ name }) => name === symptom.test)?.waitedFor;
+  return waitedFor ? { reason: `it never gets past waiting for ${waitedFor}` } : 0;
+}
 
-  /** Counts the finding in the run. A count of 0 is valid only if the run got as far as the original run. */
-  #observe(run: RunResult | Obstacle, symptom: Symptom): number | Obstacle {
-    if ('reason' in run) return run;
-    const original = this.#options.ran.result;
-    if (run.deliveries === 0 && original.deliveries > 0) return { reason: `it delivers nothing${causeOf(run)}` };
-    const count = countIn(run, symptom);
-    if (count > 0) return count;
-    if (endsEarlier(run, original) || !hasReached(run, symptom)) return { reason: `its run ends early${causeOf(run)}` };
-    const waitedFor = run.tests.find(({ name }) => name === symptom.test)?.waitedFor;
-    return waitedFor ? { reason: `it never gets past waiting for ${waitedFor}` } : 0;
-  }
+function countOrNull(observed: number | Obstacle): Observed {
+  return typeof observed === 'number' ? observed : null;
+}
+
+function halts(run: RunResult | Obstacle): run is RunResult {
+  return !('reason' in run) && isHalted(run);
+}
+
+function finishes(run: RunResult | Obstacle): boolean {
+  return !('reason' in run) && !isCutShort(run);
 }
 
 /** Whether the run was cut short before the point at which the original ends. */
@@ -211,25 +250,16 @@ function hasReached({ tests, finalReads }: RunResult, { test }: Symptom): boolea
 }
 
 /**
- * Describes why a run ended early: a limit, or else a finding such as a crash, or else the last finding. The last
+ * Returns why a run ended early: a limit, or else a finding such as a crash, or else the last finding. The last
  * finding is the least informative, because it usually says only that the run is stuck.
  */
-function causeOf({ limit, findings }: RunResult): string {
-  const cause: Pick<Finding, 'description' | 'notes'> | undefined =
-    limit ?? findings.find(({ kind }) => kind === undefined) ?? findings.at(-1);
+function endOf({ limit, findings }: RunResult): Pick<Finding, 'description' | 'notes'> | undefined {
+  return limit ?? findings.find(({ kind }) => kind === undefined) ?? findings.at(-1);
+}
+
+function causeOf(run: RunResult): string {
+  const cause = endOf(run);
   return cause === undefined ? '' : `: ${[cause.description, ...(cause.notes ?? [])].join('; ')}`;
-}
-
-/** Throws if the base version delivers nothing even without faults. Any change would look no worse than such a base. */
-function rejectBroken(run: RunResult): void {
-  if (run.deliveries > 0 || run.findings.length === 0) return;
-  if (run.findings.every(({ faults }) => faults.length > 0)) return;
-  throw brokenBase(`delivers nothing, even without a fault${causeOf(run)}`);
-}
-
-function brokenBase(problem: string): SetupError {
-  const remedy = 'Install and build the checkout that --base names, or search without that option';
-  return new SetupError(`the base ${problem}. ${remedy}`, []);
 }
 
 /** Applies program renames to a test's name, whose segments may name a program (`db`) or an instance of it (`db2`). */

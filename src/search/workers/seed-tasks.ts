@@ -26,7 +26,7 @@ import {
 } from '../../harness/prepare.ts';
 import type { CheckedResult } from '../../harness/self-check.ts';
 import { checkDeterminism } from '../../harness/self-check.ts';
-import type { Finding } from '../../judge/index.ts';
+import { type Finding, merge } from '../../judge/index.ts';
 import { resultsOfAllowedExits } from '../../run/allowed-exits.ts';
 import { failureReportOf, type Progress, type RunResult, type SelfCheck, type Stuck } from '../../run/index.ts';
 import { firstRunReporter } from '../../run/milestones.ts';
@@ -217,8 +217,10 @@ function replyOf(task: RunTask, ran: ExecutedRun, withTimeline: ExecutedRun['wit
   return { kind: 'ran', result, failures: [...ofFindings, ...ofExits], filesRead: ran.details.filesRead };
 }
 
+/** A failure file never waives its own finding. */
 function withFindingFirst(result: RunResult, first: Finding): RunResult {
-  return { ...result, findings: [first, ...result.findings.filter((other) => other !== first)] };
+  const others = result.findings.filter((other) => other !== first);
+  return { ...result, ...merge({ findings: [{ ...first, waiver: null }, ...others], questions: result.questions }) };
 }
 
 /** Makes one run of a regression test: the recorded run if `nth` is 0, or else its nth variation. */

@@ -62,19 +62,20 @@ describe('a change of programs', () => {
     const keys = { faults: [{ at: '1ms', pause: 'cache', for: '1ms' }] };
     const { code, out } = await gate(checkout({ programs, keys }));
     expect(out).toMatch(/the base revision could not be tested .*cache/);
+    expect(out).toMatch(/not compared: .*\n +failures\/\S+\.json/);
     expect(code).toBe(3);
   });
 
   it.each([
     ['without a finding', {}],
     ['if the script does not fit it', { mobile: { run: './client.mjs', role: 'client', after: ['server'] } }],
-  ])('does not pass against a broken base, even %s', async (_, programs) => {
-    const { code, err } = await gate(
+  ])('warns of a broken base, even %s', async (_, programs) => {
+    const { code, out } = await gate(
       checkout({ bugs: '', programs }),
       checkout({ code: "throw new Error('not built');" }),
     );
-    expect(err).toMatch(/the base delivers nothing.*not built/);
-    expect(code).toBe(2);
+    expect(out).toMatch(/the base delivers nothing.*not built/);
+    expect(code).toBe(0);
   });
 
   it('is not blamed for a bug that the base halts too early to show', async () => {
@@ -87,13 +88,6 @@ describe('a change of programs', () => {
     const { code, out } = await gate(sideWith(''), sideWith('hangs-after-restart'));
     expect(out).toMatch(/not compared: .*twice/);
     expect(code).toBe(3);
-  });
-
-  it('gets no exemption from a base that never starts', async () => {
-    const broken = { code: "throw new Error('not built');" };
-    const { code, err } = await gate(checkout(broken), checkout(broken));
-    expect(err).toMatch(/the base delivers nothing.*not built/);
-    expect(code).toBe(2);
   });
 });
 

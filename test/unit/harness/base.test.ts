@@ -138,6 +138,37 @@ faults: [{ after: { sent: data, from: ${instance} }, partition: { between: [[${i
   });
 });
 
+describe('weaker claims', () => {
+  const claiming = (claims: string, name = 'web') => withScenario(`${name}: { run: ./server.mjs, count: 3 }`, claims);
+
+  it.each([
+    ['', 'guarantees: { delivery: at-least-once }', 'the guarantees: exactly-once to at-least-once'],
+    [
+      'guarantees: { order: causal }',
+      'guarantees: { order: per-sender }',
+      'the guarantees: order causal to per-sender',
+    ],
+    ['guarantees: { history: 2d }', 'guarantees: { history: 1d }', 'the guarantees: history 2d to 1d'],
+    [
+      '',
+      'guarantees: { to: connected }',
+      'the guarantees: receivers members to connected, no longer persisted, history all to none',
+    ],
+    ['model: { faulty: 1 }', 'model: { failures: none }', 'the fault model: failures crash-recovery to none'],
+    ['', 'model: { faulty: minority }', 'the fault model: faulty all to minority'],
+    ['model: { lost: { of: [web] } }', '', 'the fault model: fewer servers may be lost'],
+    ['chaos: [network, power-loss]', 'chaos: [network]', 'chaos: no power-loss'],
+  ])('are found from "%s" to "%s", but not in reverse', (strong, weak, text) => {
+    expect(load(claiming(strong), claiming(weak)).weakerClaims).toEqual([text]);
+    expect(load(claiming(weak), claiming(strong)).weakerClaims).toEqual([]);
+  });
+
+  it('do not include a renamed server', () => {
+    const named = (name: string) => claiming(`model: { lost: { of: [${name}] } }`, name);
+    expect(load(named('web'), named('edge')).weakerClaims).toEqual([]);
+  });
+});
+
 describe('the base of a protocol', () => {
   it("has its own file, the change's claims, and a plan", () => {
     const claiming = protocolTemplate.replace("name: 'echo-room',", "name: 'next', guarantees: { to: 'connected' },");

@@ -1,12 +1,8 @@
 import seedrandom from 'seedrandom';
 import { describe, expect, it } from 'vitest';
-import {
-  compareWithBase,
-  type Experiment,
-  type Experiments,
-  failsBuild,
-  type Observed,
-} from '../../../src/judge/base.ts';
+import { getOrCreate } from '../../../src/base/maps.ts';
+import { compareWithBase, type Experiments } from '../../../src/judge/base.ts';
+import type { Experiment, Observed } from '../../../src/judge/series.ts';
 
 /** The last value of each list repeats. */
 function experiment(change: readonly Observed[], base: readonly Observed[]): Experiment {
@@ -16,19 +12,29 @@ function experiment(change: readonly Observed[], base: readonly Observed[]): Exp
 
 const unneeded: Experiment = { onChange: () => expect.unreachable(), onBase: () => expect.unreachable() };
 
-function compare(given: Partial<Experiments>) {
-  const defaults = { first: { change: 1, base: 0 }, alone: unneeded, whole: undefined, failsAnyway: false };
-  return compareWithBase({
-    ...defaults,
-    atOwnStep: () => undefined,
-    isKnown: () => false,
-    hasBaseItsKeys: () => false,
-    ...given,
-  });
+const defaults: Experiments = {
+  first: { change: 1, base: 0 },
+  alone: unneeded,
+  whole: undefined,
+  atStepsOfBase: () => [],
+  isKnown: false,
+  isHaltFixed: () => false,
+  countInAnyTest: () => 0,
+};
+
+function compareAll(...symptoms: Partial<Experiments>[]) {
+  return Array.from(
+    compareWithBase(symptoms.map((given) => ({ ...defaults, ...given }))),
+    ([, comparison]) => comparison,
+  );
 }
 
-const isKnown = () => true;
-const hasBaseItsKeys = () => true;
+const compare = (given: Partial<Experiments>) => compareAll(given)[0]!;
+
+const isKnown = true;
+const isHaltFixed = () => true;
+const countInAnyTest = () => 1;
+const unanswered = { change: 1, base: null };
 const never = experiment([0], [0]);
 const always = experiment([1], [0]);
 const lateHit = [...Array<number>(25).fill(0), 1];
@@ -38,13 +44,17 @@ describe('a finding of the change', () => {
     ['existing', 'the first runs agree', { first: { change: 4, base: 2 } }],
     ['existing', 'a variation of the base has it', { alone: experiment([1, 0], [0, 1, 0]), whole: unneeded }],
     ['existing', 'only a late variation of the base has it', { alone: experiment([0], lateHit) }],
-    ['existing', 'it needs other tests on both sides', { alone: never, whole: experiment([0], [0, 1]) }],
-    ['existing', 'the base has it at another step', { alone: always, atOwnStep: () => experiment([1], [1]) }],
+    ['existing', 'it needs other tests on both sides', { alone: never, whole: experiment([1], [0, 1]) }],
+    [
+      'existing',
+      'the base has it at another step',
+      { alone: always, atStepsOfBase: () => [always, experiment([1], [1]), unneeded] },
+    ],
     ['existing', "the base's first run ends early", { first: { change: 1, base: null }, alone: experiment([1], [1]) }],
     ['new', 'only the change has it', { alone: always, whole: unneeded }],
     ['new', 'only the change has it, although it is known', { alone: always, isKnown }],
     ['new', 'only the change has it, beside other tests', { alone: never, whole: always }],
-    ['new', 'it needs a step that the base lacks', { alone: experiment([1], [null]), atOwnStep: () => always }],
+    ['new', 'it needs a step that the base lacks', { alone: experiment([1], [null]), atStepsOfBase: () => [always] }],
     [
       'worse',
       'it affects far more messages',
@@ -56,31 +66,47 @@ describe('a finding of the change', () => {
       { first: { change: 12, base: 1 }, alone: experiment([1], [1]), whole: experiment([12], [1]) },
     ],
     ['worse', 'it is far more frequent', { alone: experiment([1], [0, 1, 0]) }],
-    ['worse', 'it is frequent, and very rare in the base', { alone: experiment([1, 1, 1, 1, 1, 1, 0], lateHit) }],
     [
-      'maybe-new',
-      'it is unclear alone, and its run fails anyway',
-      { alone: never, whole: unneeded, failsAnyway: true },
+      'worse',
+      'eight seeds show it, and the first of them in the base',
+      { alone: experiment([1, 1, 1, 1, 1, 1, 1, 1, 0], [1, 0]), countInAnyTest },
     ],
+    [
+      'new',
+      'every third variation has it, although the base has its key',
+      { alone: { ...never, onChange: (nth) => Number(nth % 3 === 0) }, countInAnyTest },
+    ],
+    ['new', 'the base halts only with some seeds', { alone: experiment([1], [null, null, 0]), isHaltFixed }],
     ['maybe-new', 'neither side repeats it', { alone: never }],
     ['rare', 'neither side repeats it, and it is known', { alone: never, isKnown }],
     [
       'rare',
       'the change repeats it once, and the base has its key',
-      { alone: experiment([1, 0], [0]), hasBaseItsKeys },
+      { alone: experiment([1, 0], [0]), whole: unneeded, countInAnyTest },
     ],
-    [
-      'maybe-new',
-      'late variations repeat it, although the base has its key',
-      { alone: experiment([0, 0, 0, 0, 1, 1, 0], [0]), hasBaseItsKeys },
-    ],
+    ['uncovered', 'only the base halts', { first: unanswered, alone: experiment([1], [null]), isHaltFixed }],
+    ['unknown', 'the base cannot run it', { first: unanswered, alone: experiment([1], [null]), countInAnyTest }],
     [
       'unknown',
-      'the base cannot run it',
-      { first: { change: 1, base: null }, alone: experiment([1], [null]), hasBaseItsKeys },
+      'the counts lean to the end',
+      { alone: { onChange: (nth) => Number(nth % 3 === 1), onBase: (nth) => Number(nth === 20) } },
     ],
   ])('is %s if %s', (result, _, given) => {
     expect(compare(given).result).toBe(result);
+  });
+
+  it('gets no further variations once another finding of its run is new', () => {
+    const comparisons = compareAll(
+      { alone: never, whole: unneeded },
+      { alone: always },
+      {},
+      { first: { change: 1, base: 1 } },
+    );
+    expect(comparisons.map(({ result }) => result)).toEqual(['existing', 'new']);
+  });
+
+  it('needs only two variations if both sides are alike in them', () => {
+    expect(compare({ alone: experiment([1], [1]) })).toMatchObject({ change: { runs: 3 }, base: { runs: 3 } });
   });
 
   it('has the counts of both sides', () => {
@@ -92,41 +118,53 @@ describe('a finding of the change', () => {
 });
 
 describe('the error rates in the manual', () => {
-  /** How often one test fails the build, if its runs have the finding with these probabilities. */
-  function redPercent(baseRate: number, changeRate: number, given: Partial<Experiments> = {}): number {
+  /** How often one test fails or is inconclusive. Each side maps a random fraction to its count. */
+  function redPercent(ofBase: Draw, ofChange: Draw, given: Partial<Experiments> = {}): number {
     const random = seedrandom('1');
-    const alone = { onChange: () => Number(random() < changeRate), onBase: () => Number(random() < baseRate) };
-    const isRed = () =>
-      alone.onChange() > 0 && failsBuild(compare({ first: { change: 1, base: alone.onBase() }, alone, ...given }));
-    return Array.from({ length: 10_000 }).filter(isRed).length / 100;
+    const runsOf = (draw: Draw) => {
+      const counts = new Map<number, number>();
+      return (nth: number) => getOrCreate(counts, nth, () => draw(random()));
+    };
+    const isRed = () => {
+      const alone = { onChange: runsOf(ofChange), onBase: runsOf(ofBase) };
+      const first = { change: alone.onChange(0), base: alone.onBase(0) };
+      return first.change > 0 && !['existing', 'rare'].includes(compare({ first, alone, ...given }).result);
+    };
+    return Array.from({ length: 5_000 }).filter(isRed).length / 50;
   }
 
+  type Draw = (fraction: number) => number;
+  const withRate = (rate: number) => (fraction: number) => Number(fraction < rate);
+
   it.each([
-    [0.01, 1],
+    [0.01, 1.5],
     [0.03, 1.5],
     [0.1, 0.5],
-    [0.25, 0.1],
-    [0.5, 0.1],
+    [0.25, 0.2],
+    [0.5, 0.2],
   ])('an unchanged rate of %d is red in less than %d percent', (rate, percent) => {
-    expect(redPercent(rate, rate)).toBeLessThan(percent);
-    expect(redPercent(rate, rate, { hasBaseItsKeys })).toBeLessThan(0.2);
+    expect(redPercent(withRate(rate), withRate(rate))).toBeLessThan(percent);
+    expect(redPercent(withRate(rate), withRate(rate), { countInAnyTest })).toBeLessThan(0.2);
+  });
+
+  it('an unchanged damage of 1 to 100 messages is red in less than 0.5 percent', () => {
+    const damage = (fraction: number) => Math.round(100 ** fraction);
+    expect(redPercent(damage, damage)).toBeLessThan(0.5);
   });
 
   it.each([
-    [0, 1, 100],
-    [0, 0.5, 50],
-    [0.1, 1, 85],
-    [0.25, 1, 40],
-    [0.5, 1, 3],
-  ])('a rate that grows from %d to %d is red in about %d percent', (baseRate, changeRate, percent) => {
-    expect(Math.abs(redPercent(baseRate, changeRate) - percent)).toBeLessThan(2.5);
-  });
-
-  it.each([
-    [0.5, 50],
-    [0.25, 19],
-    [0.1, 3],
-  ])('a new rate of %d with an old key is red in about %d percent', (rate, percent) => {
-    expect(Math.abs(redPercent(0, rate, { hasBaseItsKeys }) - percent)).toBeLessThan(1.5);
-  });
+    [0, 0.1, 10, 0],
+    [0, 0.25, 25, 11],
+    [0, 0.5, 50, 47],
+    [0, 1, 100, 100],
+    [0.1, 1, 89, 89],
+    [0.25, 1, 67, 67],
+    [0.5, 1, 22, 22],
+  ])(
+    'a rate that grows from %d to %d is red in about %d percent, or %d with an old key',
+    (from, to, percent, ifOld) => {
+      expect(Math.abs(redPercent(withRate(from), withRate(to)) - percent)).toBeLessThan(2);
+      expect(Math.abs(redPercent(withRate(from), withRate(to), { countInAnyTest }) - ifOld)).toBeLessThan(2);
+    },
+  );
 });

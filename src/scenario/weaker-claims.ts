@@ -1,0 +1,90 @@
+/** Finds the claims that a change has weakened. A change is judged by its own claims, so reviewers must see these. */
+import { formatOrder } from '../contract/guarantees.ts';
+import { completeGuarantees, type Guarantees, guaranteeValues, type Protocol } from '../contract/index.ts';
+import { modelValues } from '../contract/model.ts';
+import { formatHistory } from '../values/history.ts';
+import { allowedClasses, chaosSchema } from './chaos.ts';
+import { guaranteesSchema, withRetention } from './guarantees.ts';
+import { completeModel, type ModelPlan, modelSchema } from './model.ts';
+import type { ProgramPlan } from './programs.ts';
+import type { Renames } from './renames.ts';
+import type { Scenario } from './types.ts';
+
+export type Claims = Pick<Scenario, 'guarantees' | 'model' | 'chaos'>;
+
+/** The unchecked values of these keys of a scenario file. */
+export type WrittenClaims = Readonly<Record<keyof Claims | 'retention', unknown>>;
+
+/** An invalid section counts as absent, because it may have been written for an older version of tutti. */
+export function claimsOf(
+  written: WrittenClaims,
+  own: Pick<Protocol, 'guarantees' | 'model'> | undefined,
+  programs: readonly ProgramPlan[] | undefined,
+): Claims {
+  const guarantees = completeGuarantees({ ...own?.guarantees, ...guaranteesSchema.safeParse(written.guarantees).data });
+  return {
+    guarantees: typeof written.retention === 'number' ? withRetention(guarantees, written.retention) : guarantees,
+    model: completeModel(modelSchema.safeParse(written.model).data ?? {}, own?.model, programs),
+    chaos: chaosSchema.safeParse(written.chaos).data,
+  };
+}
+
+/** Returns phrases such as `the guarantees: exactly-once to at-least-once`. `renames` leads from `now` to `old`. */
+export function weakerClaims(old: Claims, now: Claims, renames: Renames): readonly string[] {
+  const classes = allowedClasses(now.chaos ?? []);
+  const dropped = allowedClasses(old.chaos ?? []).filter((name) => !classes.includes(name));
+  const phrase = (subject: string, parts: readonly string[]) =>
+    parts.length === 0 ? [] : [`${subject}: ${parts.join(', ')}`];
+  return [
+    ...phrase('the guarantees', weakerGuarantees(old.guarantees, now.guarantees)),
+    ...phrase('the fault model', weakerModel(old.model, now.model, renames)),
+    ...phrase(
+      'chaos',
+      dropped.map((name) => `no ${name}`),
+    ),
+  ];
+}
+
+function weakerGuarantees(old: Guarantees, now: Guarantees): readonly string[] {
+  return [
+    now.delivery !== old.delivery && now.delivery !== 'exactly-once' && `${old.delivery} to ${now.delivery}`,
+    old.order.some((claim) => !now.order.includes(claim)) &&
+      `order ${formatOrder(old.order)} to ${formatOrder(now.order)}`,
+    old.uniform && !now.uniform && 'no longer uniform',
+    isLater(guaranteeValues.to, old.to, now.to) && `receivers ${old.to} to ${now.to}`,
+    old.persisted && !now.persisted && 'no longer persisted',
+    mayBeLess(old.history, now.history) && `history ${formatHistory(old.history)} to ${formatHistory(now.history)}`,
+  ].filter((text) => text !== false);
+}
+
+function weakerModel(old: ModelPlan, now: ModelPlan, renames: Renames): readonly string[] {
+  return [
+    isLater(modelValues.links, old.links, now.links) && `links ${old.links} to ${now.links}`,
+    isLater(modelValues.failures, old.failures, now.failures) && `failures ${old.failures} to ${now.failures}`,
+    old.failures !== 'none' && mayBeLess(old.faulty, now.faulty) && `faulty ${old.faulty} to ${now.faulty}`,
+    allowsFewerLosses(old.lost, now.lost, renames) && 'fewer servers may be lost',
+    now.damaged < old.damaged && `damaged ${old.damaged} to ${now.damaged}`,
+  ].filter((text) => text !== false);
+}
+
+function isLater<Value>(strongestFirst: readonly Value[], old: Value, now: Value): boolean {
+  return strongestFirst.indexOf(now) > strongestFirst.indexOf(old);
+}
+
+type Amount = Guarantees['history'] | ModelPlan['faulty'];
+
+/** Amounts in different units, such as `minority` and 2, have no order. So a change of the unit is always reported. */
+function mayBeLess(old: Amount, now: Amount): boolean {
+  if (now === 'all' || old === 'none' || old === 0) return false;
+  if (typeof old === 'number' && typeof now === 'number') return now < old;
+  if (typeof old === 'object' && typeof now === 'object') return now.ageUs < old.ageUs;
+  return now !== old;
+}
+
+function allowsFewerLosses(old: ModelPlan['lost'], now: ModelPlan['lost'], renames: Renames): boolean {
+  if (typeof old !== 'object') return typeof now !== 'object' && mayBeLess(old, now);
+  const limits = typeof now === 'object' ? now : [];
+  const countFor = (oldName: string) =>
+    limits.find(({ nodes }) => nodes.some((name) => (renames.nodes.get(name) ?? name) === oldName))?.count ?? 0;
+  return old.some(({ count, nodes }) => nodes.some((name) => countFor(name) < count));
+}
