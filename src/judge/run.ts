@@ -17,10 +17,10 @@ import { type Finding, type Judgement, merge, type OpenQuestion, type Waiver, wa
 
 /**
  * The limit that ended a run. `key` names an entry of the scenario's `limits`, or is null if a physical resource ran
- * out.
+ * out. The limit of `duplicates` is fixed.
  */
 export interface ReachedLimit {
-  readonly key: 'events' | 'virtual' | 'handler' | null;
+  readonly key: 'events' | 'virtual' | 'handler' | 'duplicates' | null;
   readonly description: string;
 }
 
@@ -55,10 +55,7 @@ export function nameOfKind(kind: string): string {
   return kind === 'contract/threw' ? 'crashed' : kind.replace(/^.*\//, '');
 }
 
-/**
- * `expect` and `known` come from the scenario, and can waive findings. A `known` entry that lists fault classes is not
- * applied here, because it needs reruns with fewer faults, which happen later.
- */
+/** `expect` and `known` come from the scenario, and can waive findings. */
 export function judgeRun(run: RunFacts, expect: Expectation, known: readonly KnownFinding[] = []): Judgement {
   const expected = expect.kind === 'violated' ? expect.names : [];
   const findings = run.findings.map((finding) => ({ ...finding, waiver: null }));
@@ -136,6 +133,7 @@ function coverageGapsOf(run: RunFacts): readonly OpenQuestion[] {
 }
 
 function limitQuestion({ key, description }: ReachedLimit): OpenQuestion {
+  if (key === 'duplicates') return { kind: 'limit', reason: description, remedy: 'fix the duplicates first' };
   const remedy =
     key === null
       ? 'make the scenario smaller, or run it on a larger machine'

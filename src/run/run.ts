@@ -255,9 +255,11 @@ function quantilesOf(durations: Histogram): Percentiles {
   return { p50: durations.quantile(500_000), p99: durations.quantile(990_000), max: durations.max };
 }
 
-function limitReached({ end, simulator, scenario: { limits } }: Execution): ReachedLimit | null {
+function limitReached({ end, simulator, checker, scenario: { limits } }: Execution): ReachedLimit | null {
   const { events, nowUs } = simulator;
   if (end === 'resources') return { key: null, description: defined(simulator.exhaustedResource, 'the resource') };
+  if (end === 'duplicates')
+    return { key: 'duplicates', description: defined(checker.messages.duplicateFlood, 'the flood') };
   if (end === 'event-timeout') {
     const slowEvent = `event ${events} took more than ${limits.handlerMs} ms of CPU time`;
     const cause =

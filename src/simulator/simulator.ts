@@ -265,8 +265,8 @@ export class Simulator {
   }
 
   /** Ends the run after the event that is being handled. */
-  stop(): void {
-    this.#endReason ??= 'stopped';
+  stop(reason: EndReason = 'stopped'): void {
+    this.#endReason ??= reason;
   }
 
   /** Calls `callback` at `timeUs`, which is not in the past. */
@@ -404,10 +404,18 @@ export interface SimulatorOptions {
 
 /**
  * Why a run ended: `stop` was called, a violation was found (`violation`), a limit was reached (`events`,
- * `virtual-time`, `resources`), or no event was left (`idle`). `event-timeout`: an event took longer than a handler may, but no
- * handler ran.
+ * `virtual-time`, `resources`, `duplicates`), or no event was left (`idle`). `event-timeout`: an event took longer than
+ * a handler may, but no handler ran.
  */
-export type EndReason = 'stopped' | 'violation' | 'events' | 'virtual-time' | 'resources' | 'idle' | 'event-timeout';
+export type EndReason =
+  | 'stopped'
+  | 'violation'
+  | 'events'
+  | 'virtual-time'
+  | 'resources'
+  | 'duplicates'
+  | 'idle'
+  | 'event-timeout';
 
 function buildNodes(options: SimulatorOptions, context: DiskContext): SimNodes {
   const { layout, initialFiles = [], clocks, startDateUs, decisions } = options;

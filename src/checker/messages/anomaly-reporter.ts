@@ -13,7 +13,17 @@ interface AnomalyObserver {
   readonly extent?: EventOf<'read'>['extent'];
 }
 
+/**
+ * The workload bounds the number of all other anomalies, but duplicates can multiply. A client that opens two streams
+ * for each broken one has a million streams after 20 reconnects, and its run would never end.
+ */
+const maxDuplicates = 100;
+
 export class AnomalyReporter {
+  /** Describes the first client that has exceeded `maxDuplicates` of one message. */
+  duplicateFlood: string | undefined;
+  /** By client and message. */
+  readonly #duplicateCounts = new Map<string, number>();
   readonly #options: MessageCheckerOptions;
   readonly #anomalies: Anomalies;
 
@@ -29,12 +39,21 @@ export class AnomalyReporter {
       this.#anomalies.exempt('duplicated', message, 'at-least-once');
       return;
     }
+    if (receipt.type !== 'read') this.#countDuplicate(message, receipt);
     this.report('delivered-twice', message, receipt, (name, who) => {
       if (receipt.type === 'read')
         return `${receipt.extent === 'final' ? 'the final' : 'a'} read of ${who} returns ${name} twice`;
       if (firstNode === receipt.node) return `${who} got ${name} twice`;
       return `both ${this.#options.nameOfNode(firstNode)} and ${who} got ${name}`;
     });
+  }
+
+  #countDuplicate({ id }: MessageRecord, { node }: Receipt): void {
+    const key = `${node} ${id}`;
+    const count = (this.#duplicateCounts.get(key) ?? 0) + 1;
+    this.#duplicateCounts.set(key, count);
+    if (count <= maxDuplicates) return;
+    this.duplicateFlood ??= `${this.#options.nameOfNode(node)} got more than ${maxDuplicates} duplicates of ${id}`;
   }
 
   reportNonMember(message: MessageRecord, receipt: Receipt): void {

@@ -114,6 +114,11 @@ export class MessageChecker {
     });
   }
 
+  /** Set once forbidden duplicates are so many that the run should end. */
+  get duplicateFlood(): string | undefined {
+    return this.#reporter.duplicateFlood;
+  }
+
   /** Whether a violation has been detected so far. Missing messages are not included, because they may still arrive. */
   get hasViolation(): boolean {
     return this.#anomalies.hasViolation;

@@ -39,8 +39,10 @@ export function describeEntry(graph: HopGraph, index: number, followed: readonly
   if (entry.what === 'socket' && entry.name === 'read') return describeRead(graph, index, followed);
   if (entry.what === 'state') return `${name}: ${describeState(graph, index, followed)}`;
   if (broadcast !== undefined) {
-    const purpose = broadcast.isProbe ? ', which tests whether the system still works' : '';
-    return `${name} is asked to send ${broadcast.message.id}${describeUnusual(broadcast.message)}${purpose}`;
+    const remark = broadcast.isProbe
+      ? ', which tests whether the system still works'
+      : describeUnusual(broadcast.message);
+    return `${name} is asked to send ${broadcast.message.id}${remark}`;
   }
   const report = entry.what === 'observe' ? describeReport(graph, entry, index, followed) : undefined;
   return report === undefined ? describeEvent(entry, graph.nameOf) : `${name} ${report}`;

@@ -10,7 +10,7 @@ it('explore finds that a chat in memory survives no crash, and the failure repla
   const { plans, failures = [] } = reportSchema.parse(JSON.parse(search.out));
   const tests = plans?.[0]?.tests ?? [];
   expect(search.code).toBe(1);
-  expect(search.err.split('\n').slice(0, 5)).toEqual([
+  expect(search.err.split('\n').slice(0, 4)).toEqual([
     'chat: first run: the programs have started',
     'chat: first run: 2 of 2 clients have logged in',
     'chat: first run: the first message is delivered',

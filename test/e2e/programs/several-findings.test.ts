@@ -96,6 +96,14 @@ describe('a run goes on', () => {
   });
 });
 
+it('a flood of duplicates ends the run, which cannot pass even if duplicates are known', () => {
+  const mistakes = { '^c1-s1-1-1 ': 'repeats-for-ever' };
+  const result = runFeed(mistakes);
+  expect(result).toMatchObject({ verdict: 'failed', limit: { key: 'duplicates' }, tests: [{ name: 'a' }] });
+  const known = result.findings.map(({ key }) => ({ finding: key, faults: 'any', reason: 'x' }));
+  expect(runFeed(mistakes, { known }).verdict).toBe('inconclusive');
+});
+
 describe('a later test', () => {
   const crashInNextTest = {
     faults: [{ in: 'b', at: '0s', crash: 'server', restart: '100ms' }],
