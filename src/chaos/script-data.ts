@@ -2,8 +2,9 @@
  * Converts the phases, operations and faults of a test script to the format of a scenario file. Failure files and
  * `tutti plan --print` use this format. Only the scenario parser reads it back.
  */
-import { classOfOperation, distinctClasses } from '../scenario/control.ts';
+
 import { classOfFault } from '../scenario/fault-catalogue.ts';
+import { classOfOperation, distinctClasses } from '../scenario/fault-classes.ts';
 import { type FaultClass, formatDuration, formatFraction } from '../scenario/index.ts';
 import { startupTest } from '../values/timing.ts';
 import { formatSize } from '../values/units.ts';

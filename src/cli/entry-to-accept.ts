@@ -23,7 +23,7 @@ export function entryToAccept(file: string, set: readonly string[]): Pick<Findin
     throw InputError.of(
       file,
       'the finding in this file no longer occurs',
-      'delete the file if the bug is fixed, or else explore again',
+      'nothing was accepted: leave this file out, and prove a fix with `tutti keep`, or else explore again',
     );
   const { changedScenario } = changesSinceRecording(failure, prepared);
   const current = changedScenario ? openFailure(file, { set }, (stored) => asRegression(asFound(stored))) : opened;
@@ -32,7 +32,7 @@ export function entryToAccept(file: string, set: readonly string[]): Pick<Findin
     throw InputError.of(
       file,
       message,
-      'delete the file if the bug is fixed, or else pass the same --set values as you gave to explore',
+      'nothing was accepted: leave this file out if the bug is fixed, or else pass the same --set values as you gave to explore',
     );
   }
   return { key: current.failure.violation.key, faults: shown.faults };

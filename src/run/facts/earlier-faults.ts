@@ -1,8 +1,8 @@
 /** Lists the fault classes that were injected before a timestamp, without the final crash of all servers. */
 import { getOrCreate } from '../../base/maps.ts';
 import type { Violation } from '../../contract/index.ts';
-import { classOfOperation, distinctClasses, hasWrongClocks } from '../../scenario/control.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
+import { classOfOperation, distinctClasses, hasWrongClocks } from '../../scenario/fault-classes.ts';
 import type { FaultClass } from '../../scenario/index.ts';
 import type { Execution } from '../execution.ts';
 
