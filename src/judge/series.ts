@@ -37,6 +37,12 @@ const errorPercent = 0.1;
  */
 const weights = { worse: 4, unanswered: 0, absent: -1, alike: -3, better: -8 };
 
+/**
+ * Any change of timing widens or narrows the window of an old race, so a significant difference is not enough. There
+ * must be this many worse pairs for each pair in which the base does as much damage.
+ */
+const worsePerMatched = 4;
+
 type Pair = keyof typeof weights;
 
 export function isWorse(count: number, other: number): boolean {
@@ -85,12 +91,22 @@ function pairOf(change: Observed, base: Observed): Pair {
 }
 
 function leansTowardsWorse(pairs: readonly Pair[]): boolean {
-  return pairs.reduce((sum, pair) => sum + weights[pair], weights.worse) > 0;
+  const mayBeLarge = Math.max(minVariations, countOf(pairs, 'worse')) >= requiredWorse(pairs);
+  return mayBeLarge && pairs.reduce((sum, pair) => sum + weights[pair], weights.worse) > 0;
 }
 
 /** The original run is left out here, because it was chosen for being worse. */
 function isClearlyWorse(pairs: readonly Pair[]): boolean {
   const runs = pairs.filter((pair) => pair !== 'unanswered').length;
-  const sampleOf = (kind: Pair) => ({ runs, hits: pairs.filter((pair) => pair === kind).length });
-  return runs >= minVariations && isMoreFrequent(sampleOf('worse'), sampleOf('better'), errorPercent);
+  const sampleOf = (kind: Pair) => ({ runs, hits: countOf(pairs, kind) });
+  if (runs < minVariations || countOf(pairs, 'worse') < requiredWorse(pairs)) return false;
+  return isMoreFrequent(sampleOf('worse'), sampleOf('better'), errorPercent);
+}
+
+function requiredWorse(pairs: readonly Pair[]): number {
+  return worsePerMatched * (countOf(pairs, 'alike') + countOf(pairs, 'better'));
+}
+
+function countOf(pairs: readonly Pair[], kind: Pair): number {
+  return pairs.filter((pair) => pair === kind).length;
 }

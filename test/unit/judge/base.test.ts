@@ -51,6 +51,7 @@ describe('a finding of the change', () => {
       { alone: always, atStepsOfBase: () => [always, experiment([1], [1]), unneeded] },
     ],
     ['existing', "the base's first run ends early", { first: { change: 1, base: null }, alone: experiment([1], [1]) }],
+    ['existing', 'other timing has doubled its rate', { alone: { onChange: () => 1, onBase: (nth) => 1 - (nth % 2) } }],
     ['new', 'only the change has it', { alone: always, whole: unneeded }],
     ['new', 'only the change has it, although it is known', { alone: always, isKnown }],
     ['new', 'only the change has it, beside other tests', { alone: never, whole: always }],
@@ -157,9 +158,9 @@ describe('the error rates in the manual', () => {
     [0, 0.25, 25, 11],
     [0, 0.5, 50, 47],
     [0, 1, 100, 100],
-    [0.1, 1, 89, 89],
-    [0.25, 1, 67, 67],
-    [0.5, 1, 22, 22],
+    [0.1, 1, 83, 83],
+    [0.25, 1, 40, 40],
+    [0.5, 1, 3, 3],
   ])(
     'a rate that grows from %d to %d is red in about %d percent, or %d with an old key',
     (from, to, percent, ifOld) => {
