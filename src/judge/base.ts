@@ -84,8 +84,11 @@ function byWholeRun(experiments: Experiments): BaseComparison | undefined {
   const isOld = () => isMatched(first.change, experiments.countInAnyTest());
   for (const nth of trialVariations) if (!isOld()) base.push(whole.onBase(nth));
   const { hits, runs } = countsOf(base);
-  if (isOld()) return hits > 0 ? comparisonOf('existing', first, { change: [], base }) : undefined;
-  return runs > 0 ? bySeries(experiments, runSeries(whole)) : undefined;
+  if (isOld() && hits > 0) return comparisonOf('existing', first, { change: [], base });
+  if (!isOld() && runs === 0) return undefined;
+  // Damage in another test explains a finding that occurs by chance, but not one that recurs in its own test.
+  if (isOld() && !trialVariations.every((nth) => whole.onChange(nth))) return undefined;
+  return bySeries(experiments, runSeries(whole));
 }
 
 /** The finding does not recur. It may be a rare old bug, so the base gets more variations to show it. */

@@ -58,11 +58,3 @@ export function numberOf(found: RecordedFailure, all: readonly RecordedFailure[]
   const own = firstFailures(all).filter((each) => each.suite === found.suite && isFinding(each));
   return own.map(keyOfFailure).indexOf(keyOfFailure(found)) + 1;
 }
-
-/**
- * Whether the base version has this finding too, but less badly. Such a failure is not shrunk, because a smaller run
- * might show only the milder bug of the base version.
- */
-export function isWorseThanBase({ failure }: RecordedFailure): boolean {
-  return failure.violation.comparison?.result === 'worse';
-}

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { explore } from '../../src/api/index.ts';
+import { explore, loadFailure } from '../../src/api/index.ts';
 import { tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
@@ -51,6 +51,17 @@ describe('with an existing loss', () => {
     expect(findings.find(({ kind }) => kind === 'duplicated')).toMatchObject({ comparison: { result: 'new' } });
     expect(verdict).toBe('failed');
   });
+});
+
+it("fails a new bug that needs an earlier test, and does not shrink it to that test's old bug", async () => {
+  const tests = ['a', 'b', 'c'];
+  const operations = tests.map((name, nth) => ({ in: name, at: '0s', client: `c${nth + 1}`, broadcast: 'general' }));
+  const keys = { tests, operations, topology: { clients: 3, rooms: ['general'] }, workload: { broadcasts: 0 } };
+  const old = `${deliver} if (message.id.startsWith('c1-')) ${deliver}`;
+  const change = checkout({ keys, receive: `${old} if (message.id.startsWith('c3-') && count > 1) ${deliver}` });
+  const base = checkout({ keys, receive: old });
+  const { code, out } = await tutti(change, ['explore', '-w', '0', '--seeds', '1', '--base', base]);
+  expect([code, loadFailure(join(change, fileIn(out))).violation.test]).toEqual([1, 'c']);
 });
 
 describe('a finding that does not recur', () => {

@@ -7,7 +7,7 @@ import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { differenceOf, isOtherDifference } from '../../explain/groups.ts';
 import { explanationOf, withExplanations } from '../../explain/index.ts';
-import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
+import { type PreparedScenario, prepareWith, withLeadingKey } from '../../harness/prepare.ts';
 import { onlyTests } from '../../scenario/only-tests.ts';
 import { type Failure, failureOfRun } from '../failure.ts';
 import type { FailingRun, RecordedRun, Trials } from './trials.ts';
@@ -26,11 +26,14 @@ export function withTestAlone(
   const own = tests.find((name) => name === violation.test) ?? first;
   // A finding may need the first test too, because that one begins with a message of each sender.
   const selections = own === first ? [[own]] : [[own], [first, own]];
-  const failsAtSameStep = ({ trace, result }: RecordedRun) =>
-    !isOtherDifference(explanationOf(trace, itemAt(result.findings, 0))?.difference, differenceOf(violation));
+  const failsInSamePlace = ({ trace, result }: RecordedRun) => {
+    const finding = itemAt(result.findings, 0);
+    if (finding.test !== violation.test) return false;
+    return !isOtherDifference(explanationOf(trace, finding)?.difference, differenceOf(violation));
+  };
   for (const names of selections.filter(({ length }) => length < tests.length)) {
     const alone = prepareWith(prepared, onlyTests(prepared.data, names));
-    const run = alone && trials.reproduce({ prepared: alone, schedule }, failsAtSameStep);
+    const run = alone && trials.reproduce({ prepared: withLeadingKey(alone, violation), schedule }, failsInSamePlace);
     if (run === undefined) continue;
     const failure = failureOfRun(run.prepared, schedule, toolVersion, withExplanations(run));
     return { run, failure: defined(failure, 'the failure of a failing run') };

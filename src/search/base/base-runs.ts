@@ -8,7 +8,13 @@ import type { GeneratedScenario, Plan } from '../../chaos/index.ts';
 import { distinctKeys, type FindingKey, includesKey } from '../../contract/finding-key.ts';
 import type { Base } from '../../harness/base.ts';
 import { planOf, withGenerated } from '../../harness/generated.ts';
-import { type ExecutedRun, type PreparedScenario, prepareWith, runOptionsOf } from '../../harness/prepare.ts';
+import {
+  type ExecutedRun,
+  type PreparedScenario,
+  prepareWith,
+  runOptionsOf,
+  withShortTimeLimit,
+} from '../../harness/prepare.ts';
 import { type Experiments, trialVariations } from '../../judge/base.ts';
 import type { BaseFacts } from '../../judge/comparison.ts';
 import { type Finding, isCutShort, isHalted, keysOf } from '../../judge/index.ts';
@@ -200,7 +206,9 @@ export class BaseRuns {
 
   #run(script: PreparedScenario, seed: string): RunResult | Obstacle {
     const { ran, onProgress, onExtraRun } = this.#options;
-    const options = runOptionsOf(script, scheduleOfSeed(seed));
+    // Without findings to compare, a protocol's endless loop in the base is not worth the full time limit.
+    const isBrief = ran.result.findings.length === 0 && script.scenario.programs === undefined;
+    const options = runOptionsOf(isBrief ? withShortTimeLimit(script) : script, scheduleOfSeed(seed));
     onExtraRun();
     try {
       return runWithDetails({ ...options, keepGoing: ran.details.keepGoing, onProgress }, {}).result;

@@ -55,6 +55,11 @@ describe('a finding of the change', () => {
     ['new', 'only the change has it', { alone: always, whole: unneeded }],
     ['new', 'only the change has it, although it is known', { alone: always, isKnown }],
     ['new', 'only the change has it, beside other tests', { alone: never, whole: always }],
+    [
+      'new',
+      'it recurs beside other tests, in which the base has its key',
+      { alone: never, whole: always, countInAnyTest },
+    ],
     ['new', 'it needs a step that the base lacks', { alone: experiment([1], [null]), atStepsOfBase: () => [always] }],
     [
       'worse',
@@ -83,7 +88,7 @@ describe('a finding of the change', () => {
     [
       'rare',
       'the change repeats it once, and the base has its key',
-      { alone: experiment([1, 0], [0]), whole: unneeded, countInAnyTest },
+      { alone: experiment([1, 0], [0]), whole: never, countInAnyTest },
     ],
     ['uncovered', 'only the base halts', { first: unanswered, alone: experiment([1], [null]), isHaltFixed }],
     ['unknown', 'the base cannot run it', { first: unanswered, alone: experiment([1], [null]), countInAnyTest }],
