@@ -1,8 +1,9 @@
 /** Formats the comparison of a finding between the changed code and the base revision (`--base`). */
 import { escapeLineBreaks } from '../base/escape.ts';
+import { groupBy } from '../base/lists.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
-import type { BaseComparison, SideCounts } from '../judge/comparison.ts';
-import { fixedHaltsOf } from '../search/base/fixed-halts.ts';
+import type { BaseComparison, FixedHalt, SideCounts } from '../judge/comparison.ts';
+import { isHalted } from '../judge/index.ts';
 import type { ExplorationResults } from '../search/results.ts';
 import { formatCount, pluralize } from './format.ts';
 
@@ -49,4 +50,14 @@ export function fixedLines(results: ExplorationResults): string[] {
       `  fixed: the base halts in ${test ?? scenario}: ${escapeLineBreaks(description)}`,
   );
   return lines.length === 0 ? [] : ['Better than the base:', ...lines];
+}
+
+/** A worker sees only a few seeds. So a halt is not listed if any run of the search halts in the same test. */
+export function fixedHaltsOf({ suites, runs }: ExplorationResults): (FixedHalt & { readonly scenario: string })[] {
+  return suites.flatMap(({ name }, suite) => {
+    const results = runs.filter((ran) => ran.suite === suite).map(({ result }) => result);
+    const stillHalting = new Set(results.filter(isHalted).map(({ tests }) => tests.at(-1)?.name ?? null));
+    const halts = results.flatMap(({ base }) => base?.fixedHalts ?? []).filter(({ test }) => !stillHalting.has(test));
+    return groupBy(halts, ({ test }) => test).map(([halt]) => ({ scenario: name, ...halt }));
+  });
 }

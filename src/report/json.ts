@@ -3,12 +3,11 @@
 import type { Counterexample } from '../failures/failure.ts';
 import { type Judgement, judgementOf } from '../judge/index.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
-import { fixedHaltsOf } from '../search/base/fixed-halts.ts';
 import { type FoundFailure, listedEntries } from '../search/entries.ts';
 import { entriesOf, stages } from '../search/plan-table.ts';
 import type { RunWithoutResult } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
-import { weakerClaimLines } from './base.ts';
+import { fixedHaltsOf, weakerClaimLines } from './base.ts';
 import { pathInFolder } from './command.ts';
 import { entryLabel } from './entries.ts';
 import { sentencesOf } from './finding.ts';
