@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InputError } from '../api/inputs.ts';
-import type { Failure } from '../failures/failure.ts';
+import { asFound, type Failure } from '../failures/failure.ts';
 import { availableFileName, isSameRunAsFound } from '../failures/file-names.ts';
 import { failureText, readFailure } from '../failures/file-text.ts';
 import { FileError } from '../files/file-error.ts';
@@ -172,10 +172,18 @@ function readExisting(file: string): Failure | undefined {
 function isSmaller(existing: Failure, failure: Failure): boolean {
   const { counterexample, fingerprint, files = {} } = failure;
   if (Object.entries(files).some(([path, hash]) => (existing.files?.[path] ?? hash) !== hash)) return false;
-  if (existing.fingerprint !== fingerprint || !isSameRunAsFound(existing, failure)) return false;
+  if (existing.fingerprint !== fingerprint) return false;
+  if (!isSameRunAsFound(existing, failure) && !isFromSameTest(existing, failure)) return false;
   if (counterexample === undefined) return existing.counterexample !== undefined;
   if (existing.counterexample === undefined || counterexample.isMinimal) return false;
   return existing.counterexample.isMinimal || existing.counterexample.elements.length < counterexample.elements.length;
+}
+
+/** Shrinking replaces a shared run by its failed test alone, so the digests as found differ although the test is equal. */
+function isFromSameTest(existing: Failure, failure: Failure): boolean {
+  const originOf = ({ toolVersion, binaries, schedule, violation }: Failure) =>
+    JSON.stringify([toolVersion, binaries, schedule.base, violation.test, violation.faults, violation.comparison]);
+  return failure.violation.test !== null && originOf(asFound(existing)) === originOf(asFound(failure));
 }
 
 function* possibleFileNames(file: string): Generator<string> {

@@ -84,7 +84,7 @@ it('the failure of a test is shrunk, replays without a plan, and stays when `run
   const folder = temporaryFolder(lossy);
   const { failures = [] } = await reportOf(folder, 'explore', '--test', 'line-breaks', '--workers', '0');
   expect(failures).toMatchObject(
-    failures.map(() => ({ planned: ['reconnects-when-idle/client'], counterexample: { isMinimal: true } })),
+    failures.map(() => ({ tests: ['reconnects-when-idle/client'], counterexample: { isMinimal: true } })),
   );
   const file = failures[0]!.file!;
   expect(JSON.parse(readFileSync(join(folder, file), 'utf8')).scenario).not.toHaveProperty('chaos');
