@@ -59,6 +59,7 @@ export {
   type Setting,
   type Topology,
 } from './protocol.ts';
+export { type StableStorage, withStableStorage } from './stable-storage.ts';
 export {
   type ChangeKind,
   type ChangeOperation,

@@ -1,0 +1,141 @@
+/**
+ * The stable storage of papers: one value that survives crashes (Cachin, Guerraoui and Rodrigues, "Reliable and Secure
+ * Distributed Programming", section 2.2.4). It is ordinary code on `host.disk`, so it meets all disk faults, and runs in
+ * a real cluster. Each store writes the whole value; a large log needs its own files.
+ */
+import { readFrame, writeFrame } from './bytes/frame.ts';
+import { decodePlainValue, encodePlainValue } from './bytes/plain-value.ts';
+import type { DiskCallback } from './disk.ts';
+import type { AnyPacket, Host, Process } from './process.ts';
+
+/** One value that survives crashes and power losses. */
+export interface StableStorage<Value> {
+  /** The durable value when this process started, or a copy of the initial value. The process may change it. */
+  readonly retrieved: Value;
+  /**
+   * Stores the value as it is now, atomically, and calls `done` when this value or a later one is durable. Until then,
+   * other handlers run, and a crash may leave an earlier value. Callbacks run in the order of their stores. Disk errors
+   * only delay them.
+   *
+   * @throws TypeError if the value has anything but primitives, arrays, plain objects, `Map`, `Set` and `Uint8Array`.
+   */
+  store(value: Value, done?: () => void): void;
+}
+
+/**
+ * Retrieves the stored value, and then starts a process or a peer. Packets and other events that arrive in the meantime
+ * wait in order. Call it once, in `boot` or `peer`. If the stored value is corrupt, the process fails with an error.
+ *
+ * @example
+ * const peer = (host: PeerHost<{ kind: 'data'; message: Message }>) =>
+ *   withStableStorage(host, [] as Message[], ({ retrieved: log, store }) => ({
+ *     receive(_from, { message }) {
+ *       log.push(message);
+ *       store(log, () => host.deliver(message));
+ *     },
+ *   }));
+ */
+export function withStableStorage<Packet extends AnyPacket, Value, Handlers extends Process<Packet>>(
+  host: Host<Packet>,
+  initialValue: Value,
+  start: (storage: StableStorage<Value>) => Handlers,
+): Handlers {
+  const initialBytes = encodePlainValue(initialValue);
+  const file = new AtomicFile(host);
+  const waiting: (() => void)[] = [];
+  let started: Handlers | undefined;
+
+  file.load((bytes = initialBytes) => {
+    started = start({
+      retrieved: decodePlainValue(bytes) as Value,
+      store: (value, done) => file.replace(encodePlainValue(value), done),
+    });
+    for (const handle of waiting.splice(0)) handle();
+  });
+
+  function forward(name: EventName, values: unknown[]): unknown {
+    if (started === undefined) return void waiting.push(() => forward(name, values));
+    const handler: unknown = Reflect.get(started, name);
+    if (typeof handler === 'function') return handler.apply(started, values);
+    if (optionalEvents.includes(name)) return undefined;
+    throw new TypeError(`the function given to \`withStableStorage\` must return a \`${name}\` handler`);
+  }
+
+  const handlers = Object.fromEntries(
+    eventNames.map((name) => [name, (...values: unknown[]) => forward(name, values)]),
+  );
+  return { state: () => started?.state?.(), failure: () => started?.failure?.(), ...handlers } as Handlers;
+}
+
+/** The handlers of processes and peers. */
+const eventNames = ['receive', 'perform', 'broadcast', 'command', 'crashed'] as const;
+type EventName = (typeof eventNames)[number];
+const optionalEvents: readonly EventName[] = ['perform', 'crashed'];
+
+const fileName = 'stable-storage';
+const newFileName = 'stable-storage.new';
+const retryUs = 50_000;
+
+type StorageHost = Pick<Host<AnyPacket>, 'disk' | 'setTimer'>;
+
+/**
+ * A file that is replaced by write, sync, rename and a sync of the directory. Writing to two files in turn would need
+ * half of these calls, but could not tell a torn write from corruption, and would then return an outdated value.
+ */
+class AtomicFile {
+  readonly #host: StorageHost;
+  #latest: Uint8Array = new Uint8Array(0);
+  /** One entry for each replacement that has not completed. A write is in progress unless the list is empty. */
+  readonly #callbacks: ((() => void) | undefined)[] = [];
+
+  constructor(host: StorageHost) {
+    this.#host = host;
+  }
+
+  /** Gets the durable content, or undefined if there is no file. */
+  load(done: (bytes: Uint8Array | undefined) => void): void {
+    const { disk } = this.#host;
+    const then = this.#retryingWith(() => this.load(done));
+    const onRead = then((bytes: Uint8Array) => {
+      const frame = readFrame(bytes, 0);
+      if (frame === undefined)
+        throw new Error(`the file ${fileName} is corrupt: its checksum is wrong, so this node cannot recover`);
+      // The previous process may have crashed just after its rename, which a power loss could still undo.
+      disk.syncDirectory(then(() => done(frame.payload)));
+    });
+    const onSize = then((size: number) => disk.read(fileName, 0, size, onRead));
+    disk.list(then((names) => (names.includes(fileName) ? disk.size(fileName, onSize) : done(undefined))));
+  }
+
+  /** All calls during a write share the next write (group commit). */
+  replace(bytes: Uint8Array, done: (() => void) | undefined): void {
+    this.#latest = bytes;
+    this.#callbacks.push(done);
+    if (this.#callbacks.length === 1) this.#write();
+  }
+
+  /** Any error restarts the whole sequence: a failed sync may have dropped the data, and a failed rename moved it. */
+  #write(): void {
+    const { disk } = this.#host;
+    const count = this.#callbacks.length;
+    const then = this.#retryingWith(() => this.#write());
+    const onDurable = then(() => this.#complete(count));
+    const onRenamed = then(() => disk.syncDirectory(onDurable));
+    const onSynced = then(() => disk.rename(newFileName, fileName, onRenamed));
+    const onWritten = then(() => disk.sync(newFileName, onSynced));
+    // An earlier attempt may have left a longer file. The frame has its length, so `load` ignores the rest.
+    disk.write(newFileName, 0, writeFrame(this.#latest), onWritten);
+  }
+
+  #complete(count: number): void {
+    // The entries stay in the list while they run, so that their own stores share one write.
+    for (const done of this.#callbacks.slice(0, count)) done?.();
+    this.#callbacks.splice(0, count);
+    if (this.#callbacks.length > 0) this.#write();
+  }
+
+  /** Returns a function that turns the next step into a disk callback, which schedules `retry` after an error. */
+  #retryingWith(retry: () => void): <Value = undefined>(next: (value: Value) => void) => DiskCallback<Value> {
+    return (next) => (error, value) => (error ? this.#host.setTimer(fileName, retryUs, retry) : next(value));
+  }
+}
