@@ -29,7 +29,15 @@ export {
   observationNames,
   observations,
 } from './observer.ts';
-export { defineProtocol, type Peer, type PeerHost, type PeerProtocol } from './peers.ts';
+export {
+  defineProtocol,
+  type Peer,
+  type PeerHost,
+  type PeerProtocol,
+  type PeerTier,
+  type TierHost,
+  type TierServer,
+} from './peers.ts';
 export type { AnyPacket, Boot, Codec, Host, Process } from './process.ts';
 export type {
   ContentDifference,
@@ -57,6 +65,7 @@ export {
   type NodeSpec,
   type Protocol,
   type Setting,
+  type Tier,
   type Topology,
 } from './protocol.ts';
 export { type StableStorage, withStableStorage } from './stable-storage.ts';

@@ -1,21 +1,28 @@
 /**
  * Protocols of equal nodes, as papers describe them: each peer broadcasts, receives packets and delivers. tutti runs
- * such a protocol as clients without servers. Each room is a separate group of peers, with fixed members.
+ * such a protocol as clients. Each room is a separate group of peers, with fixed members. Tiers of servers, such as a
+ * master, may run beside the peers.
  */
 import type { Disk } from './disk.ts';
 import { type Observer, observationNames } from './observer.ts';
 import type { AnyPacket, Host, Process } from './process.ts';
-import type { CommandSpec, NodeSpec, Protocol, Topology } from './protocol.ts';
+import type { CommandSpec, NodeSpec, Protocol, Tier, Topology } from './protocol.ts';
 import type { Message, MessageId, NodeId, RoomId, RoomSpec } from './values.ts';
 
-/** The environment of one peer in one room. */
-export interface PeerHost<Packet extends AnyPacket> extends Host<Packet> {
-  /** The ids of all peers in the room, this one included. Every peer gets the same list. */
+/** The environment of a server beside the peers, in one room. */
+export interface TierHost<Packet extends AnyPacket> extends Host<Packet> {
+  /** The ids of all peers in the room. Every node gets the same list. */
   readonly peers: readonly NodeId[];
-  /** The ids of the other peers in the room. */
-  readonly others: readonly NodeId[];
+  /** The ids of the servers in each of the protocol's `tiers`. */
+  readonly tiers: Readonly<Record<string, readonly NodeId[]>>;
   /** The values of the protocol's `settings`. */
   readonly settings: Topology['settings'];
+}
+
+/** The environment of one peer in one room. */
+export interface PeerHost<Packet extends AnyPacket> extends TierHost<Packet> {
+  /** The ids of the other peers in the room. */
+  readonly others: readonly NodeId[];
   /** Passes a message to the application. A peer's own message counts as acknowledged when that peer delivers it. */
   deliver(message: Message): void;
 }
@@ -31,14 +38,25 @@ export interface Peer<Packet extends AnyPacket> {
   state?(): unknown;
 }
 
-/** A protocol whose nodes all run the same code. `topology.clients` is their number, and their names are c1, c2, … */
+/** The handlers of a server beside the peers. It has no application, so it neither broadcasts nor delivers. */
+export type TierServer<Packet extends AnyPacket> = Omit<Peer<Packet>, 'broadcast'>;
+
+/** Servers beside the peers. Their names are those of the tier with a number: master-1, master-2, … */
+export interface PeerTier<Packet extends AnyPacket> extends Tier, Pick<NodeSpec, 'isReliable'> {
+  /** Starts a server in one room. Like a peer, a server runs once for each room. */
+  boot(host: TierHost<Packet>): TierServer<Packet>;
+}
+
+/** A protocol whose peers all run the same code. `topology.clients` is their number, and their names are c1, c2, … */
 export interface PeerProtocol<Packet extends AnyPacket>
   extends Omit<
     Protocol<Packet>,
     'layout' | 'topologyOptions' | 'hasFixedMembers' | 'positions' | 'codec' | 'admits' | 'diskReader' | 'commands'
   > {
-  /** The commands that an operator may give to a peer. `chaos` issues only those that have a `CommandSpec`. */
-  readonly commands?: { readonly client?: readonly (string | CommandSpec)[] };
+  /** The commands that an operator may give to a node. `chaos` issues only those that have a `CommandSpec`. */
+  readonly commands?: Readonly<Partial<Record<'client' | 'server', readonly (string | CommandSpec)[]>>>;
+  /** The servers beside the peers, such as a master or a sequencer, by the name of their tier. */
+  readonly tiers?: Readonly<Record<string, PeerTier<Packet>>>;
   /** Starts a peer in one room. It is called at the start of the run, and at each restart after a crash. */
   peer(host: PeerHost<Packet>): Peer<Packet>;
 }
@@ -67,31 +85,56 @@ export function defineProtocol<Packet extends AnyPacket>(
   if (!('peer' in definition)) return definition;
   if ('layout' in definition) throw new TypeError('a protocol has either `peer` or `layout`, not both');
   const { peer, commands = {}, ...declarations } = definition;
-  const layout = (topology: Topology) =>
-    Array.from(
-      { length: topology.clients },
-      (_, index): NodeSpec<Packet> => ({
-        name: `c${index + 1}`,
-        role: 'client',
-        boot: (host) => bootNode(host, topology, peer),
-      }),
-    );
+  const layout = (topology: Topology) => layoutOfPeers(topology, peer, definition.tiers);
   return { ...declarations, topologyOptions: [], hasFixedMembers: true, positions: 'sparse', commands, layout };
 }
 
 type StartPeer<Packet extends AnyPacket> = PeerProtocol<Packet>['peer'];
 
-/** A node runs one peer for each of its rooms. */
+/** The peers come first, so that a peer's id is its client number. */
+function layoutOfPeers<Packet extends AnyPacket>(
+  topology: Topology,
+  start: StartPeer<Packet>,
+  declared: PeerProtocol<Packet>['tiers'] = {},
+): readonly NodeSpec<Packet>[] {
+  const nodes: NodeSpec<Packet>[] = [];
+  const bootPeer = (host: Host<Packet>) =>
+    bootNode(host, topology, (roomHost, room) => startPeer(roomHost, room, start));
+  for (let number = 1; number <= topology.clients; number++)
+    nodes.push({ name: `c${number}`, role: 'client', isPeer: true, boot: bootPeer });
+  for (const [tier, ids] of Object.entries(idsOfTiers(topology))) {
+    const spec = declared[tier];
+    if (spec === undefined) throw new TypeError(`there is no tier "${tier}"`);
+    const { isReliable = false } = spec;
+    const boot = (host: Host<Packet>) => bootNode(host, topology, (roomHost) => spec.boot(roomHost));
+    for (const index of ids.keys())
+      nodes.push({ name: `${tier}-${index + 1}`, role: 'server', tier, isReliable, boot });
+  }
+  return nodes;
+}
+
+function idsOfTiers({ clients, tiers }: Topology): Record<string, readonly NodeId[]> {
+  let lastId = clients;
+  const nextIds = (length: number) => Array.from({ length }, () => ++lastId);
+  return Object.fromEntries(Object.entries(tiers).map(([tier, count]) => [tier, nextIds(count)]));
+}
+
+type PeerOrServer<Packet extends AnyPacket> = TierServer<Packet> & Partial<Peer<Packet>>;
+
+/** A node runs one peer for each of its rooms, or one server for every room. */
 function bootNode<Packet extends AnyPacket>(
   host: Host<Packet>,
-  { rooms, settings }: Topology,
-  start: StartPeer<Packet>,
+  topology: Topology,
+  start: (host: TierHost<Packet>, room: RoomId) => PeerOrServer<Packet>,
 ): Process<Packet> {
+  const { rooms, settings } = topology;
+  const isServer = host.id > topology.clients;
   const onlyRoom = rooms.length === 1 ? rooms[0]?.name : undefined;
-  const peersByRoom = new Map<RoomId | undefined, Peer<Packet>>();
-  for (const room of rooms.filter(({ members }) => members.includes(host.id))) {
+  const peersByRoom = new Map<RoomId | undefined, PeerOrServer<Packet>>();
+  for (const room of rooms.filter(({ members }) => isServer || members.includes(host.id))) {
     const roomHost = onlyRoom === undefined ? hostForRoom(host, room, rooms) : host;
-    peersByRoom.set(room.name, startPeer(roomHost, room, settings, start));
+    const tierHost = { peers: [...room.members], tiers: idsOfTiers(topology), settings, ...membersOf(roomHost) };
+    peersByRoom.set(room.name, start(tierHost, room.name));
   }
   const hasState = [...peersByRoom.values()].some((peer) => 'state' in peer);
   const state = () =>
@@ -112,22 +155,22 @@ function bootNode<Packet extends AnyPacket>(
       host.observe.broadcast(room, message.id);
       const peer = peersByRoom.get(room);
       if (peer === undefined) return host.observe.outcome(room, message.id, 'rejected', 'not a member');
-      return peer.broadcast(message);
+      return peer.broadcast?.(message);
     },
   };
 }
 
 function startPeer<Packet extends AnyPacket>(
-  host: Host<Packet>,
-  { name: room, members }: RoomSpec,
-  settings: Topology['settings'],
+  host: TierHost<Packet>,
+  room: RoomId,
   start: StartPeer<Packet>,
 ): Peer<Packet> {
   const unacknowledged = new Set<MessageId>();
   const peer = start({
-    peers: [...members],
-    others: members.filter((member) => member !== host.id),
-    settings,
+    peers: host.peers,
+    others: host.peers.filter((member) => member !== host.id),
+    tiers: host.tiers,
+    settings: host.settings,
     deliver(message) {
       host.observe.delivered(room, 0, message);
       if (unacknowledged.delete(message.id)) host.observe.outcome(room, message.id, 'acknowledged');

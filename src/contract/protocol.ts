@@ -12,8 +12,12 @@ import type { NodeId, Role, RoomId, RoomSpec } from './values.ts';
 export interface NodeSpec<Packet extends AnyPacket = AnyPacket> {
   /** The node's unique name. Clients must be named `c1`, `c2`, … in order. */
   readonly name: string;
-  /** A protocol's servers are gateways and replicas. The role `server` is reserved for unchanged programs. */
-  readonly role: Exclude<Role, 'server'>;
+  /** The role says what the checker expects of the node. */
+  readonly role: Role;
+  /** One of the protocol's `tiers`. Faults, tests and reports group servers by tier. Default: the node's role. */
+  readonly tier?: string;
+  /** True for a server that never crashes, and whose disk never fails. It can still be slow or cut off. */
+  readonly isReliable?: boolean;
   /** The number of a replica's shard, counted from 1. */
   readonly shard?: number;
   /** True if the node always leads its shard. Nodes that cannot reach it are not expected to make progress. */
@@ -49,6 +53,11 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   layout(topology: Topology): readonly NodeSpec<Packet>[];
   /** The keys of the topology that `layout` uses. Default: all. */
   readonly topologyOptions?: readonly ('shards' | 'replicas' | 'gateways' | 'retention')[];
+  /**
+   * The named groups of servers, such as `web` and `database`. Plain gateways and replicas need no entry, because
+   * `topology.gateways` and `topology.replicas` count them.
+   */
+  readonly tiers?: Readonly<Record<string, Tier>>;
   /** True if the protocol supports no joins and leaves. A scenario that requests one is then an error. */
   readonly hasFixedMembers?: boolean;
   readonly settings?: Readonly<Record<string, Setting>>;
@@ -76,7 +85,7 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
    * The commands that an operator may give to the protocol's nodes, by role. A scenario with any other command is an
    * error. By default, any command is allowed. `chaos: everything` issues only the commands that have a `CommandSpec`.
    */
-  readonly commands?: Readonly<Partial<Record<NodeSpec['role'], readonly (string | CommandSpec)[]>>>;
+  readonly commands?: Readonly<Partial<Record<Role, readonly (string | CommandSpec)[]>>>;
   /** The names of the protocol's coverage points: rare code paths that it reports with `observe.sometimes`. */
   readonly sometimes?: readonly string[];
   /**
@@ -95,6 +104,12 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
   readonly properties?: readonly PropertyFactory[];
   /** Variants with known bugs, by name. */
   readonly mutants?: Readonly<Record<string, Mutant<Packet>>>;
+}
+
+/** A named group of servers that run the same code. */
+export interface Tier {
+  /** The number of servers, unless the scenario sets another in `topology.tiers`. */
+  readonly count: number;
 }
 
 /** The rights of a client that has logged in. */
@@ -117,6 +132,8 @@ export interface Topology {
   readonly replicas: number;
   /** The number of gateways, which are servers between the clients and the replicas. */
   readonly gateways: number;
+  /** The number of servers in each of the protocol's `tiers`. */
+  readonly tiers: Readonly<Record<string, number>>;
   readonly clients: number;
   readonly rooms: readonly RoomSpec[];
   /** The minimum number of messages that a room retains; `Infinity` keeps all. */

@@ -5,13 +5,13 @@ export type NodeId = number;
 
 /**
  * The role of a node. Clients are the users' programs, which rely on the guarantees. Replicas store the rooms; the only
- * server of a small protocol is a replica. Gateways connect clients to replicas. A `server` is an unchanged program,
- * such as Redis: it belongs to no shard (group of replicas), and tutti does not know what it stores.
+ * server of a small protocol is a replica. Gateways connect clients to replicas. Any other node is a `server`, such as a
+ * web server, a master or an unchanged program. It belongs to no shard (group of replicas).
  */
-export type Role = (typeof roles)[number] | 'server';
+export type Role = (typeof roles)[number];
 
-/** The roles of a protocol's nodes. */
-export const roles = ['client', 'gateway', 'replica'] as const;
+/** All roles of nodes. */
+export const roles = ['client', 'gateway', 'replica', 'server'] as const;
 
 /** Whether a node with this role may store the messages of rooms. */
 export function storesMessages(role: Role | undefined): boolean {

@@ -25,9 +25,7 @@ const counterexampleSchema = z.strictObject({
   isMinimal: z.boolean(),
 });
 
-const clusterSchema = z
-  .partialRecord(z.enum([...roles, 'server']), countSchema)
-  .describe('number of nodes of each role');
+const clusterSchema = z.partialRecord(z.enum(roles), countSchema).describe('number of nodes of each role');
 const otherKeysSchema = z.array(findingKeySchema).describe("the keys of the run's other findings");
 const injectedRulesSchema = z
   .array(z.string())

@@ -238,7 +238,7 @@ export class TargetResolver {
 }
 
 function isInstance({ name, spec }: FaultTarget, target: Extract<Target, { kind: 'instance' }>): boolean {
-  return target.names.includes(name) || spec.program?.name === target.program;
+  return target.names.includes(name) || (spec.program?.name ?? spec.tier) === target.program;
 }
 
 function majorityOf(voters: readonly NodeId[]): number {

@@ -42,6 +42,10 @@ const protocolSchema = z.object({
   summary: optional(line, 'one line of text'),
   layout: callable.describe('a function of the topology'),
   topologyOptions: optional(z.array(z.enum(topologyParts)), `a list of ${topologyParts.join(', ')}`),
+  tiers: optional(
+    z.record(name.regex(/^[a-z]/), z.object({ count: z.int().min(1) })),
+    'an object that maps each tier name (lower-case letters, digits and hyphens) to { count }, with a count of 1 or more',
+  ),
   settings: optional(
     z.record(z.string(), setting),
     'an object that maps each setting name to { summary, default, min, max, chaos? }, with integers and min <= default <= max',

@@ -176,15 +176,15 @@ class NameChecker {
   }
 
   /**
-   * A protocol lists its commands by role. A node's name does not show which server role it has (`gateway` or
-   * `replica`), so the commands of both are valid for any node but a client.
+   * A protocol lists its commands by role. A node's name does not show which server role it has, so the
+   * commands of all are valid for any node but a client.
    */
   checkCommand(name: string, node: string, nth: number): void {
     const isClient = clientPattern.test(node);
     const commandsOf = ({ commands }: ProtocolNames) => {
       if (commands === undefined) return [name];
-      const { client = [], gateway = [], replica = [] } = commands;
-      return [...new Set((isClient ? client : [...gateway, ...replica]).map(commandName))];
+      const { client = [], gateway = [], replica = [], server = [] } = commands;
+      return [...new Set((isClient ? client : [...gateway, ...replica, ...server]).map(commandName))];
     };
     this.checkInProtocol(name, ['operations', nth, 'command'], commandsOf, isClient ? 'client command' : 'command');
   }
@@ -224,6 +224,7 @@ export interface ProtocolNames {
   /** The names of the protocol's coverage points. Undefined if it may report any name. */
   readonly sometimes: readonly string[] | undefined;
   readonly settings: ReadonlyMap<string, SettingBounds>;
+  readonly tiers?: readonly string[];
   readonly mutants: readonly string[];
 }
 

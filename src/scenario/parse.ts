@@ -79,11 +79,13 @@ export function parseScenario(
   if (keyErrors.length > 0) return { errors: sortErrors(keyErrors) };
   const whole = fileSchema.safeParse(data);
   const valid = whole.data ?? validSectionsOf(data);
+  const tiers = names.protocols.get(options.protocol ?? valid.protocol ?? '')?.tiers ?? [];
+  const groups = valid.programs ?? tiers.map((name) => ({ name, nodes: [] }));
   const parts = {
     ...valid,
     // A scenario runs either programs or a protocol. For programs, the protocol's name is a placeholder.
     protocol: source.has(['programs']) ? programsProtocol : valid.protocol,
-    faults: [...valid.faults, ...(read.faults ?? [])].map((rule) => rule && resolveTargets(rule, valid.programs ?? [])),
+    faults: [...valid.faults, ...(read.faults ?? [])].map((rule) => rule && resolveTargets(rule, groups)),
   };
   const checked = checkNames(parts, source, names, options);
   const own = names.protocols.get(checked.protocol);

@@ -453,14 +453,14 @@ export function completePrograms(data: unknown): unknown {
  * Resolves program names in a fault's targets. A program's name takes precedence over a keyword such as `server`. It
  * refers to one instance of the program, chosen at random if there are several.
  */
-export function resolveTargets(rule: FaultRule, programs: readonly ProgramPlan[]): FaultRule {
+export function resolveTargets(rule: FaultRule, programs: readonly Pick<ProgramPlan, 'name' | 'nodes'>[]): FaultRule {
   return mapTargets(rule, (target) => {
     const program = programs.find(({ name }) => name === wordOf(target));
     return program === undefined ? target : targetOf(program);
   });
 }
 
-function targetOf({ name, nodes }: ProgramPlan): Target {
+function targetOf({ name, nodes }: Pick<ProgramPlan, 'name' | 'nodes'>): Target {
   return nodes[0] === name ? { kind: 'named', names: nodes } : { kind: 'instance', program: name, names: nodes };
 }
 

@@ -16,7 +16,8 @@ import {
   textMatching,
 } from '../values/fields.ts';
 import { onlyFor } from '../values/system-kind.ts';
-import { quoteValue } from '../values/wording.ts';
+import type { Issue } from '../values/units.ts';
+import { didYouMean, quoteValue } from '../values/wording.ts';
 import { clientNumber, clientSchema, unknownClient } from './clients.ts';
 import type { ProgramPlan } from './programs.ts';
 
@@ -116,6 +117,15 @@ export const topologySchema = mapping({
     countRemedy,
     count(0, 1_000).prefault(2).describe('Number of gateways: nodes between clients and replicas.'),
   ),
+  tiers: onlyFor(
+    'protocols',
+    countRemedy,
+    mapOf('tiers', count(1, 1_000))
+      .prefault({})
+      .describe(
+        "Number of servers in each of the protocol's tiers, such as { web: 3 }. The protocol has the defaults.",
+      ),
+  ),
   clients: count(0, maxClients)
     .prefault(12)
     .describe(
@@ -172,6 +182,15 @@ export type StatedTopology = Readonly<z.output<typeof topologySchema>>;
  */
 export interface TopologyPlan extends Omit<StatedTopology, 'rooms'> {
   readonly rooms: readonly RoomSpec[];
+}
+
+/** Checks a key of `topology.tiers` against the tiers that the protocol declares. */
+export function findUnknownTier(tier: string, known: readonly string[], protocol: string): Issue | undefined {
+  if (known.includes(tier)) return undefined;
+  const problem = `${protocol} has no tier "${tier}"${didYouMean(tier, known)}`;
+  const key = ['gateways', 'replicas', 'clients'].find((each) => each === tier || each === `${tier}s`);
+  if (key !== undefined) return { problem, remedy: `set topology.${key} instead` };
+  return { problem, remedy: known.length > 0 ? `its tiers are ${known.join(', ')}` : 'remove topology.tiers' };
 }
 
 export function resolveMembers(topology: StatedTopology, programs: readonly ProgramPlan[] | undefined): TopologyPlan {

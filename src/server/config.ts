@@ -14,7 +14,7 @@ import { readText } from '../files/read.ts';
 import { errorAt, InputError, sortErrors } from '../scenario/errors.ts';
 import { describeIssues } from '../scenario/schema-errors.ts';
 import { type Path, readSource, SourceDocument, toPlainData } from '../scenario/source.ts';
-import { roomName } from '../scenario/topology.ts';
+import { findUnknownTier, roomName } from '../scenario/topology.ts';
 import { count, joinShortened, list, mapOf, mapping, quantity, scalar, text, textMatching } from '../values/fields.ts';
 import { size } from '../values/units.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
@@ -52,6 +52,7 @@ const configSchema = mapping({
     shards: count(1, 64).prefault(1),
     replicas: count(1, 1_000).prefault(3),
     gateways: count(0, 1_000).prefault(2),
+    tiers: mapOf('tiers', count(1, 1_000)).optional(),
     // The number of client nodes, and so the maximum number of users. Each user's `slot` is the number of their node,
     // from 1.
     slots: count(1, 1_000_000).prefault(100),
@@ -169,7 +170,7 @@ export function clusterOf(config: Config, protocol: Protocol): Cluster {
   const minFrame = Math.max(limits.message, 100 * config.topology.rooms.length) + 1_024;
   if (limits.frame < minFrame)
     throw errorAt(['limits', 'frame'], `expected limits.frame of at least ${minFrame}B, found ${limits.frame}B`);
-  const topology = { ...config.topology, settings: settingsOf(config, protocol) };
+  const topology = { ...config.topology, tiers: tiersOf(config, protocol), settings: settingsOf(config, protocol) };
   const nodes = buildNodeLayout(config, protocol, topology).map((spec, index) => ({ id: index + 1, spec }));
   const servers = serversOf(
     config,
@@ -187,6 +188,15 @@ export function clusterOf(config: Config, protocol: Protocol): Cluster {
   };
   const tls = tlsOf(config);
   return { file, secret, origins, limits, errorAt, protocol, codec, topology, identity, servers, users, tls };
+}
+
+function tiersOf({ topology, errorAt }: Config, { name, tiers: known = {} }: Protocol): ClusterTopology['tiers'] {
+  const { tiers = {} } = topology;
+  for (const tier of Object.keys(tiers)) {
+    const issue = findUnknownTier(tier, Object.keys(known), name);
+    if (issue !== undefined) throw errorAt(['topology', 'tiers', tier], issue.problem, issue.remedy);
+  }
+  return Object.fromEntries(Object.entries(known).map(([tier, { count }]) => [tier, tiers[tier] ?? count]));
 }
 
 function settingsOf({ settings, errorAt }: Config, { settings: known = {} }: Protocol): ClusterTopology['settings'] {

@@ -13,6 +13,7 @@ export type Declarations = Pick<
   Protocol,
   | 'name'
   | 'topologyOptions'
+  | 'tiers'
   | 'settings'
   | 'commands'
   | 'mutants'

@@ -139,7 +139,15 @@ export function scenarioWith(expect: Scenario['expect'], seed = '1'): Scenario {
     protocol: 'rooms',
     mutant: undefined,
     guarantees: completeGuarantees({}),
-    topology: { shards: 1, replicas: 3, gateways: 2, clients: 12, rooms: [], retention: Number.POSITIVE_INFINITY },
+    topology: {
+      shards: 1,
+      replicas: 3,
+      gateways: 2,
+      tiers: {},
+      clients: 12,
+      rooms: [],
+      retention: Number.POSITIVE_INFINITY,
+    },
     settings: {},
     network: {
       'client-server': link,

@@ -11,7 +11,7 @@ export interface SimulatedProgram extends TestSimulator {
   readonly printed: readonly string[];
 }
 
-const topology = { shards: 1, replicas: 1, gateways: 0, clients: 0, rooms: [], retention: 1, settings: {} };
+const topology = { shards: 1, replicas: 1, gateways: 0, tiers: {}, clients: 0, rooms: [], retention: 1, settings: {} };
 
 /** A program that runs alone, as node 1, without checks. `source` is its text, or the path of its file. */
 export function simulatedProgram(

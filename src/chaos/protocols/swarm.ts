@@ -3,14 +3,14 @@
  * the nodes of one role.
  */
 
-import { type CommandSpec, type ObservationName, roles } from '../../contract/index.ts';
+import { type CommandSpec, type ObservationName, type Role, roles } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import type { RandomStream } from '../../simulator/random/index.ts';
 import type { ChaosInput } from '../input.ts';
 import { isAllowed } from '../model.ts';
 import type { SeedClasses } from './seeds.ts';
 
-export type TargetRole = (typeof roles)[number];
+export type TargetRole = Exclude<(typeof roles)[number], 'server'>;
 
 interface FeatureSpec {
   /**
@@ -162,7 +162,7 @@ function drawFeatures(
  * Draws one or two commands, preferably for nodes of `role`. Commands with arguments are also preferred, because they
  * can conflict.
  */
-function drawCommands(random: RandomStream, protocol: SystemUnderTest, role: TargetRole): readonly CommandSpec[] {
+function drawCommands(random: RandomStream, protocol: SystemUnderTest, role: Role): readonly CommandSpec[] {
   const weighted = roles.flatMap((owner) =>
     commandsOf(protocol, owner).map((spec) => {
       const mayConflict = spec.arguments !== undefined && spec.followedBy === undefined;
@@ -173,7 +173,7 @@ function drawCommands(random: RandomStream, protocol: SystemUnderTest, role: Tar
 }
 
 /** The commands that may be given at any time, without those that only follow another command. */
-export function commandsOf({ commands }: SystemUnderTest, role: TargetRole): readonly CommandSpec[] {
+export function commandsOf({ commands }: SystemUnderTest, role: Role): readonly CommandSpec[] {
   const specs = (commands?.[role] ?? []).filter((spec) => typeof spec !== 'string');
   return specs.filter(({ name }) => specs.every(({ followedBy }) => followedBy !== name));
 }

@@ -81,7 +81,7 @@ function checkedNodes(nodes: readonly NodeSpec[]): readonly NodeSpec[] {
     }
     if (!roles.includes(node.role)) {
       throw new SetupError(
-        `gives ${node.name} the role ${JSON.stringify(node.role)}; roles are client, gateway and replica`,
+        `gives ${node.name} the role ${JSON.stringify(node.role)}; roles are client, gateway, replica and server`,
       );
     }
     if (typeof node.boot !== 'function') throw new SetupError(`gives ${node.name} no boot function`);

@@ -11,12 +11,15 @@ import {
   type SimulatorOptions,
 } from '../../simulator/index.ts';
 
-/** The scenario's topology, with all settings of the protocol. */
+/** The scenario's topology, with all tiers and settings of the protocol. */
 export function topologyOf(scenario: Scenario, system: Declarations): Topology {
   const settings = Object.fromEntries(
     Object.entries(system.settings ?? {}).map(([name, setting]) => [name, scenario.settings[name] ?? setting.default]),
   );
-  return { ...scenario.topology, settings };
+  const tiers = Object.fromEntries(
+    Object.entries(system.tiers ?? {}).map(([name, { count }]) => [name, scenario.topology.tiers[name] ?? count]),
+  );
+  return { ...scenario.topology, tiers, settings };
 }
 
 export function networkOf(scenario: Scenario, nodesByRegion: ReadonlyMap<string, readonly NodeId[]>): NetworkModel {

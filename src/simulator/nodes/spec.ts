@@ -19,8 +19,6 @@ interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   readonly program: ProgramStatus;
   /** Set for a user in the process of another client. It never boots, and shares that node's state and faults. */
   readonly runsOn?: NodeId;
-  /** Its disk has no random faults. */
-  readonly isReliable?: boolean;
   /** How many tasks that read the network its process runs in a second. */
   readonly capacity?: number | undefined;
   /** The programs that must meet a condition before this one starts. */

@@ -21,7 +21,16 @@ function write(name: string, ...lines: readonly string[]): string {
 }
 
 const fixture = (name: string) => `test/fixtures/protocols/${name}.ts`;
-const topology: Topology = { shards: 1, replicas: 1, gateways: 0, clients: 2, rooms: [], retention: 9, settings: {} };
+const topology: Topology = {
+  shards: 1,
+  replicas: 1,
+  gateways: 0,
+  tiers: {},
+  clients: 2,
+  rooms: [],
+  retention: 9,
+  settings: {},
+};
 const sound = "export default { name: 'a', summary: 'b', layout: () => [] };";
 
 /** What loading a file fails with. */

@@ -10,6 +10,7 @@ const topology: Topology = {
   shards: 1,
   replicas: 1,
   gateways: 2,
+  tiers: {},
   clients: 3,
   rooms: [{ name: 'general', members: [1, 2, 3] }],
   retention: Number.POSITIVE_INFINITY,

@@ -6,6 +6,7 @@ const topology: Topology = {
   shards: 2,
   replicas: 3,
   gateways: 2,
+  tiers: {},
   clients: 1,
   rooms: [{ name: 'general', members: [1] }],
   retention: Number.POSITIVE_INFINITY,

@@ -2,6 +2,14 @@ import { readSettings, type Settings } from '../../../../src/protocols/rooms/sta
 
 /** The default settings, some of them changed. */
 export function knobs(changed: Readonly<Record<string, number>> = {}): Settings {
-  const topology = { shards: 1, replicas: 3, gateways: 1, clients: 1, rooms: [], retention: Number.POSITIVE_INFINITY };
+  const topology = {
+    shards: 1,
+    replicas: 3,
+    gateways: 1,
+    tiers: {},
+    clients: 1,
+    rooms: [],
+    retention: Number.POSITIVE_INFINITY,
+  };
   return readSettings({ ...topology, settings: changed });
 }

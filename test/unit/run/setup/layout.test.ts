@@ -13,7 +13,7 @@ import type { FaultRule, Target } from '../../../../src/scenario/index.ts';
 import type { SystemUnderTest } from '../../../../src/simulator/index.ts';
 import { scenarioWith } from '../../../support/results.ts';
 
-const topology = { shards: 1, replicas: 1, gateways: 0, clients: 1, rooms: [], retention: 1, settings: {} };
+const topology = { shards: 1, replicas: 1, gateways: 0, tiers: {}, clients: 1, rooms: [], retention: 1, settings: {} };
 const boot = () => ({ receive: () => undefined });
 const server: NodeSpec = { name: 's1', role: 'replica', boot };
 const client: NodeSpec = { name: 'c1', role: 'client', boot };
