@@ -1,4 +1,5 @@
 import type { Protocol } from '../contract/index.ts';
+import { channelServers } from '../protocols/channel-servers/index.ts';
 import { chatServer } from '../protocols/chat-server/index.ts';
 import { newsfeed } from '../protocols/newsfeed/index.ts';
 import { rooms } from '../protocols/rooms/index.ts';
@@ -14,5 +15,5 @@ const textbook = [bestEffort, eagerReliable, uniformReliable, causal, fixedSeque
 
 /** The protocols that come with tutti, by name. */
 export const registry: ReadonlyMap<string, Protocol> = new Map(
-  [newsfeed, ...textbook, chatServer, rooms].map((protocol: Protocol) => [protocol.name, protocol]),
+  [newsfeed, ...textbook, chatServer, channelServers, rooms].map((protocol: Protocol) => [protocol.name, protocol]),
 );

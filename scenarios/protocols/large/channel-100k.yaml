@@ -1,0 +1,18 @@
+# yaml-language-server: $schema=../../scenario.schema.json
+name: channel-100k
+summary: 100,000 people on phones share a room that loses its channel server and a gateway; nobody may wait over 10 s.
+protocol: channel-servers
+large: true
+topology: { tiers: { web: 4, channel: 3 }, gateways: 50, clients: 100000, rooms: 1 }
+settings: { batchUs: 200000, pingUs: 5000000, retryUs: 600000 }
+network:
+  latency: { client-server: mobile, server-server: zone }
+  loss: { client-server: 0.1% }
+  duplicate: { client-server: 0.1% }
+deadlines: { delivery: 10s }
+workload: { broadcasts: 100, every: 10ms..30ms }
+
+faults:
+  # Only the room's owner polls the database.
+  - { after: { sent: poll }, from: 800ms, times: 1, crash: it, restart: never }
+  - { at: 1200ms, crash: gateway, restart: never }

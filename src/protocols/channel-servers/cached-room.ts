@@ -1,0 +1,61 @@
+/**
+ * A room in the memory of a channel server or a gateway, with its subscribers. Invariant: the log is a prefix of the
+ * room's log in the database. So any server can replace any other, and a subscriber's cursor stays valid.
+ */
+import { messageIdOf } from '../../contract/bytes/index.ts';
+import type { Host, NodeId, RoomId } from '../../contract/index.ts';
+import { Cursor } from './cursor.ts';
+import { type Packet, type Range, rangeAfter } from './packets.ts';
+
+export class CachedRoom {
+  readonly name: RoomId;
+  readonly cursor = new Cursor();
+  readonly #host: Host<Packet>;
+  /** The messages that have been fanned out. */
+  readonly #log: Uint8Array[] = [];
+  /** The messages that wait for the next fan-out. */
+  readonly #batch: Uint8Array[] = [];
+  /** When each subscriber last renewed its subscription, on the monotonic clock. */
+  readonly #renewedUs = new Map<NodeId, number>();
+
+  constructor(host: Host<Packet>, name: RoomId) {
+    this.#host = host;
+    this.name = name;
+  }
+
+  get hasSubscribers(): boolean {
+    return this.#renewedUs.size > 0;
+  }
+
+  get hasBatch(): boolean {
+    return this.#batch.length > 0;
+  }
+
+  /** Starts or renews a subscription, and returns the first messages that the subscriber has missed. */
+  subscribe(node: NodeId, cursor: number): Range {
+    this.#renewedUs.set(node, this.#host.monotonicUs());
+    return rangeAfter(this.name, this.#log, cursor);
+  }
+
+  expireSubscriptions(maxAgeUs: number): void {
+    const oldestUs = this.#host.monotonicUs() - maxAgeUs;
+    for (const [node, renewedUs] of this.#renewedUs) if (renewedUs < oldestUs) this.#renewedUs.delete(node);
+  }
+
+  append(range: Range): void {
+    this.#batch.push(...this.cursor.advance(range));
+  }
+
+  /** Sends one packet to each subscriber. If the batch does not fit, `head` makes them ask for the rest. */
+  fanOut(): void {
+    if (!this.hasBatch) return;
+    const cursor = this.#log.length;
+    for (const bytes of this.#batch.splice(0)) this.#log.push(bytes);
+    const packet: Packet = { kind: 'messages', ...rangeAfter(this.name, this.#log, cursor) };
+    for (const node of this.#renewedUs.keys()) this.#host.send(node, packet);
+  }
+
+  messageIds(): string[] {
+    return [...this.#log, ...this.#batch].map(messageIdOf);
+  }
+}

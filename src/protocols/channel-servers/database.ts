@@ -1,0 +1,79 @@
+/**
+ * The database is the only tier with a disk, and the only one that numbers messages. It stands for a table with a unique
+ * index on the message id. Left out: replication, retention, and a write-ahead log, so each commit stores the whole table.
+ */
+import { getOrCreate } from '../../base/maps.ts';
+import { messageIdOf } from '../../contract/bytes/index.ts';
+import type { Host, MessageId, NodeId, Process, RoomId, StableStorage } from '../../contract/index.ts';
+import { lastIdOf, type Packet, type PacketOf, rangeAfter } from './packets.ts';
+
+/** The messages of each room, in order. */
+export type Table = Map<RoomId, Uint8Array[]>;
+
+export class Database implements Process<Packet> {
+  readonly #host: Host<Packet>;
+  readonly #storage: StableStorage<Table>;
+  /** Includes the messages whose commit is still running. */
+  readonly #table: Table;
+  readonly #ids: Set<MessageId>;
+  /** The durable part of the table. Queries see only this part. */
+  readonly #committed: Table;
+
+  constructor(host: Host<Packet>, storage: StableStorage<Table>) {
+    this.#host = host;
+    this.#storage = storage;
+    this.#table = storage.retrieved;
+    this.#ids = new Set([...this.#table.values()].flat().map(messageIdOf));
+    this.#committed = new Map(Array.from(this.#table, ([room, log]) => [room, [...log]]));
+  }
+
+  receive(sender: NodeId, packet: Packet): void {
+    switch (packet.kind) {
+      case 'insert':
+        this.#insert(sender, packet);
+        break;
+      case 'poll': {
+        const range = rangeAfter(packet.room, logOf(this.#committed, packet.room), packet.cursor);
+        if (range.items.length > 0) this.#host.send(sender, { kind: 'messages', ...range });
+        break;
+      }
+      case 'fetch': {
+        const { client, read, room, from, limit } = packet;
+        const range = rangeAfter(room, logOf(this.#committed, room), from - 1, limit);
+        this.#host.send(sender, { kind: 'page', client, read, ...range });
+        break;
+      }
+    }
+  }
+
+  state() {
+    return new Map(Array.from(this.#committed, ([room, log]) => [room, log.map(messageIdOf)]));
+  }
+
+  protected isRetry(id: MessageId): boolean {
+    return this.#ids.has(id);
+  }
+
+  /** Callbacks run in the order of the calls. */
+  protected commit(done: () => void): void {
+    this.#storage.store(this.#table, done);
+  }
+
+  #insert(webServer: NodeId, post: PacketOf<'insert'>): void {
+    const { client, room } = post;
+    const added = post.items.filter((bytes) => !this.isRetry(messageIdOf(bytes)));
+    for (const bytes of added) this.#ids.add(messageIdOf(bytes));
+    logOf(this.#table, room).push(...added);
+    // A retry waits for a commit too, because the commit of its first attempt may still be running.
+    this.commit(() => {
+      const log = logOf(this.#committed, room);
+      log.push(...added);
+      const range = rangeAfter(room, log, log.length - added.length);
+      this.#host.send(webServer, { kind: 'inserted', client, lastId: lastIdOf(post), ...range });
+    });
+  }
+}
+
+function logOf(table: Table, room: RoomId): Uint8Array[] {
+  return getOrCreate(table, room, () => []);
+}

@@ -1,0 +1,82 @@
+/** The packets between the tiers, and their binary format. `items` are the bytes of messages, which begin with the id. */
+import {
+  byteString,
+  framed,
+  list,
+  record,
+  text,
+  u32,
+  u53,
+  type ValueOf,
+  type VariantsOf,
+  variants,
+} from '../../contract/bytes/format.ts';
+import { messageIdOf } from '../../contract/bytes/index.ts';
+import type { Codec, RoomId } from '../../contract/index.ts';
+
+/** The most messages that one packet posts or pushes. */
+export const maxItems = 50;
+
+const items = list(byteString);
+
+/** The sender has every message of the room up to position `cursor`. */
+const cursorFields = { room: text, cursor: u53 };
+
+/** Messages at positions `from`, `from + 1`, …; `head` is the newest position that the sender has. */
+const rangeFields = { room: text, from: u53, head: u53, items };
+const range = record(rangeFields);
+export type Range = ValueOf<typeof range>;
+
+const packets = {
+  /** Client to web server: its oldest unacknowledged messages of a room, in order. */
+  post: { room: text, items },
+  /** Web server to database. */
+  insert: { client: u32, room: text, items },
+  /** Database to web server: the post that ends with `lastId` is durable. The range has those messages that were new. */
+  inserted: { client: u32, lastId: text, ...rangeFields },
+  /** Web server to client. */
+  ack: { room: text, lastId: text },
+  /** Web server or database to channel server, from there to gateways, and from there to clients. */
+  messages: rangeFields,
+
+  /** Client to gateway: starts or renews its subscriptions. */
+  ping: { cursors: list(record(cursorFields)) },
+  /** Gateway to client, with the messages after its cursors. `boot` changes with each restart of the gateway. */
+  pong: { boot: u32, missed: list(range) },
+  /** Gateway to channel server: starts or renews a subscription. */
+  subscribe: cursorFields,
+  /** Channel server to database: asks for the messages after the cursor. */
+  poll: cursorFields,
+
+  /** Channel server to ring manager. */
+  alive: {},
+  /** Ring manager to web servers and gateways: the channel servers that are on the ring. */
+  ring: { servers: list(u32) },
+
+  /** Client to web server, and from there to the database: a read of the history. */
+  fetch: { client: u32, read: u53, room: text, from: u53, limit: u53 },
+  /** The answer to a fetch, on the same way back. */
+  page: { client: u32, read: u53, ...rangeFields },
+};
+export type Packet = VariantsOf<typeof packets>;
+export type PacketOf<Kind extends Packet['kind']> = Extract<Packet, { kind: Kind }>;
+
+/** Returns at most `limit` messages of a room's log, beginning after position `cursor`. */
+export function rangeAfter(room: RoomId, log: readonly Uint8Array[], cursor: number, limit = maxItems): Range {
+  return { room, from: cursor + 1, head: log.length, items: log.slice(cursor, cursor + limit) };
+}
+
+/** Returns the id of a post's last message, which identifies the post. */
+export function lastIdOf(post: { readonly items: readonly Uint8Array[] }): string {
+  const last = post.items.at(-1);
+  return last === undefined ? '' : messageIdOf(last);
+}
+
+export const codec: Codec<Packet> = {
+  ...framed(variants(packets)),
+
+  key(packet) {
+    if ('lastId' in packet) return packet.lastId;
+    return 'items' in packet && packet.items.length > 0 ? lastIdOf(packet) : undefined;
+  },
+};
