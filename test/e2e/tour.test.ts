@@ -12,7 +12,7 @@ it('`npm start` shows the table of a plan, a lost message, its replay, a fix tha
   const env = { PATH: process.env.PATH, HOME: process.env.HOME, TMPDIR: temp, TEMP: temp, NO_COLOR: '1' };
   const out = execSync('npm start', { cwd: folder, env, encoding: 'utf8' });
 
-  expect(out).toMatch(/atomic broadcast.*newsfeed +✗ +failed.*rooms +✓ +passed/s);
+  expect(out).toMatch(/atomic broadcast.*newsfeed +✗ +failed.*channel-servers +✓ +passed.*rooms +✓ +passed/s);
   expect(out).toMatch(/crashes +✓/);
   expect(out).toMatch(/loses power +#1/);
   expect(out).toMatch(/✗ lost .*\(persisted\)/);

@@ -13,6 +13,5 @@ deadlines: { delivery: 10s }
 workload: { broadcasts: 100, every: 10ms..30ms }
 
 faults:
-  # Only the room's owner polls the database.
-  - { after: { sent: poll }, from: 800ms, times: 1, crash: it, restart: never }
+  - { at: 800ms, crash: cs1, restart: never } # The ring gives the room to cs1.
   - { at: 1200ms, crash: gateway, restart: never }

@@ -51,10 +51,12 @@ const tests = ['loses-power/server', 'loses-power-when-idle/server'];
 
 const largeRoom: ScenarioData = {
   name: 'large-room',
-  protocol: 'rooms',
+  protocol: 'channel-servers',
+  settings: { pingUs: 2_000_000 },
   topology: { gateways: 10, clients: 10_000, rooms: 1 },
   workload: { broadcasts: 10, every: '100ms' },
-  faults: [{ at: '500ms', crash: 'leader', restart: '1s' }],
+  // The ring gives the room to cs1.
+  faults: [{ at: '500ms', crash: 'cs1', restart: 'never' }],
 };
 
 export const tourCommand = defineCommand({
@@ -74,11 +76,14 @@ export const tourCommand = defineCommand({
 });
 
 async function showNewsfeed(terminal: Terminal): Promise<void> {
-  await showTitle('1. A gateway crashes in two systems: a gossip newsfeed, and rooms, a Raft chat.', terminal);
-  for (const protocol of ['newsfeed', 'rooms']) {
+  await showTitle(
+    '1. A gateway crashes in a gossip newsfeed, in a chat shaped like Slack, and in a chat on Raft.',
+    terminal,
+  );
+  for (const protocol of ['newsfeed', 'channel-servers', 'rooms']) {
     const run = simulate({ ...gatewayCrash, protocol });
     const result = run.findings[0]?.description ?? `${formatCount(run.deliveries)} deliveries checked`;
-    terminal.print(`  ${protocol.padEnd(10)}${verdictText(run, terminal.colors)}  ${result}`);
+    terminal.print(`  ${protocol.padEnd(17)}${verdictText(run, terminal.colors)}  ${result}`);
   }
   terminal.print('');
 }
@@ -134,7 +139,7 @@ async function showReplay(folder: string, failure: Failure, terminal: Terminal):
 
 async function showLargeRoom(terminal: Terminal): Promise<void> {
   const { colors } = terminal;
-  await showTitle('2. The same chat has 10,000 members, and its leader crashes.', terminal);
+  await showTitle('2. A room of channel-servers has 10,000 members, and loses its channel server.', terminal);
   const startedMs = performance.now();
   const run = simulate(largeRoom);
   const duration = shortDuration((performance.now() - startedMs) * 1_000);
@@ -148,9 +153,9 @@ async function showTitle(title: string, terminal: Terminal): Promise<void> {
 }
 
 const nextSteps = `Next:
-  npx tutti compare                 which guarantees each of ten protocols keeps
+  npx tutti compare                 which guarantees each shipped protocol keeps
   npx tutti play                    a web page where you inject the faults by hand
-  npx tutti run room-100k           the chat with 100,000 members
+  npx tutti run channel-100k        the same room with 100,000 members
   npx tutti init                    beside a compose file: a scenario and a client for your own services
   npx tutti init --program my-chat  a Node service and its scenario, to try all of this
   scenarios/manual/tutorial.md      from a compose file to a proven fix and a regression

@@ -2,8 +2,7 @@
  * A room in the memory of a channel server or a gateway, with its subscribers. Invariant: the log is a prefix of the
  * room's log in the database. So any server can replace any other, and a subscriber's cursor stays valid.
  */
-import { messageIdOf } from '../../contract/bytes/index.ts';
-import type { Host, NodeId, RoomId } from '../../contract/index.ts';
+import type { Host, Message, NodeId, RoomId } from '../../contract/index.ts';
 import { Cursor } from './cursor.ts';
 import { type Packet, type Range, rangeAfter } from './packets.ts';
 
@@ -12,9 +11,9 @@ export class CachedRoom {
   readonly cursor = new Cursor();
   readonly #host: Host<Packet>;
   /** The messages that have been fanned out. */
-  readonly #log: Uint8Array[] = [];
+  readonly #log: Message[] = [];
   /** The messages that wait for the next fan-out. */
-  readonly #batch: Uint8Array[] = [];
+  readonly #batch: Message[] = [];
   /** When each subscriber last renewed its subscription, on the monotonic clock. */
   readonly #renewedUs = new Map<NodeId, number>();
 
@@ -50,12 +49,12 @@ export class CachedRoom {
   fanOut(): void {
     if (!this.hasBatch) return;
     const cursor = this.#log.length;
-    for (const bytes of this.#batch.splice(0)) this.#log.push(bytes);
+    for (const message of this.#batch.splice(0)) this.#log.push(message);
     const packet: Packet = { kind: 'messages', ...rangeAfter(this.name, this.#log, cursor) };
     for (const node of this.#renewedUs.keys()) this.#host.send(node, packet);
   }
 
   messageIds(): string[] {
-    return [...this.#log, ...this.#batch].map(messageIdOf);
+    return [...this.#log, ...this.#batch].map(({ id }) => id);
   }
 }

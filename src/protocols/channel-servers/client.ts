@@ -3,7 +3,6 @@
  * its gaps. It keeps no state across a restart, and then gets its rooms from the first message on.
  */
 import { itemAt } from '../../base/lists.ts';
-import { messageOf } from '../../contract/bytes/index.ts';
 import type { Host, NodeId, Operation, Process, RoomId } from '../../contract/index.ts';
 import { type Config, maxMissed } from './config.ts';
 import { Cursor } from './cursor.ts';
@@ -77,8 +76,11 @@ export class Client implements Process<Packet> {
   }
 
   protected deliver(range: Range, cursor: Cursor): void {
-    let { position } = cursor;
-    for (const bytes of cursor.advance(range)) this.host.observe.delivered(range.room, ++position, messageOf(bytes));
+    const first = cursor.position + 1;
+    const next = cursor.advance(range);
+    // Iterators over the frozen lists of packets are slow.
+    for (let index = 0; index < next.length; index++)
+      this.host.observe.delivered(range.room, first + index, itemAt(next, index));
   }
 
   #receiveRanges(ranges: readonly Range[]): void {

@@ -2,6 +2,7 @@
  * How far a channel server, a gateway or a client has got in a room. All three follow one rule: take only the next
  * position, and ask the tier above for the rest. That rule drops duplicates, restores the order and repairs gaps.
  */
+import type { Message } from '../../contract/index.ts';
 import type { Range } from './packets.ts';
 
 export class Cursor {
@@ -10,7 +11,7 @@ export class Cursor {
   #lastRepairPosition = -1;
 
   /** Returns the messages of the range that come next, and moves past them. A range behind a gap has none. */
-  advance({ from, items }: Range): readonly Uint8Array[] {
+  advance({ from, items }: Range): readonly Message[] {
     const duplicates = this.position + 1 - from;
     if (duplicates < 0) return [];
     const next = duplicates === 0 ? items : items.slice(duplicates);

@@ -3,12 +3,11 @@
  * index on the message id. Left out: replication, retention, and a write-ahead log, so each commit stores the whole table.
  */
 import { getOrCreate } from '../../base/maps.ts';
-import { messageIdOf } from '../../contract/bytes/index.ts';
-import type { Host, MessageId, NodeId, Process, RoomId, StableStorage } from '../../contract/index.ts';
+import type { Host, Message, MessageId, NodeId, Process, RoomId, StableStorage } from '../../contract/index.ts';
 import { lastIdOf, type Packet, type PacketOf, rangeAfter } from './packets.ts';
 
 /** The messages of each room, in order. */
-export type Table = Map<RoomId, Uint8Array[]>;
+export type Table = Map<RoomId, Message[]>;
 
 export class Database implements Process<Packet> {
   readonly #host: Host<Packet>;
@@ -23,7 +22,7 @@ export class Database implements Process<Packet> {
     this.#host = host;
     this.#storage = storage;
     this.#table = storage.retrieved;
-    this.#ids = new Set([...this.#table.values()].flat().map(messageIdOf));
+    this.#ids = new Set([...this.#table.values()].flat().map(({ id }) => id));
     this.#committed = new Map(Array.from(this.#table, ([room, log]) => [room, [...log]]));
   }
 
@@ -47,7 +46,7 @@ export class Database implements Process<Packet> {
   }
 
   state() {
-    return new Map(Array.from(this.#committed, ([room, log]) => [room, log.map(messageIdOf)]));
+    return this.#committed;
   }
 
   protected isRetry(id: MessageId): boolean {
@@ -61,8 +60,8 @@ export class Database implements Process<Packet> {
 
   #insert(webServer: NodeId, post: PacketOf<'insert'>): void {
     const { client, room } = post;
-    const added = post.items.filter((bytes) => !this.isRetry(messageIdOf(bytes)));
-    for (const bytes of added) this.#ids.add(messageIdOf(bytes));
+    const added = post.items.filter(({ id }) => !this.isRetry(id));
+    for (const { id } of added) this.#ids.add(id);
     logOf(this.#table, room).push(...added);
     // A retry waits for a commit too, because the commit of its first attempt may still be running.
     this.commit(() => {
@@ -74,6 +73,6 @@ export class Database implements Process<Packet> {
   }
 }
 
-function logOf(table: Table, room: RoomId): Uint8Array[] {
+function logOf(table: Table, room: RoomId): Message[] {
   return getOrCreate(table, room, () => []);
 }

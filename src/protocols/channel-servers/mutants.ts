@@ -1,7 +1,6 @@
-/** Each mutant takes one shortcut that works while nothing fails. The manual's page on this protocol explains them. */
+/** Each mutant takes one shortcut that works most of the time. The manual's page on this protocol explains them. */
 import { getOrCreate } from '../../base/maps.ts';
-import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
-import type { MessageId, Mutant, NodeId, Protocol, RoomId } from '../../contract/index.ts';
+import type { Message, MessageId, Mutant, NodeId, Protocol, RoomId } from '../../contract/index.ts';
 import type { CachedRoom } from './cached-room.ts';
 import { ChannelServer } from './channel-server.ts';
 import { Client } from './client.ts';
@@ -16,7 +15,7 @@ class ClientWithoutOrder extends Client {
 
   protected override deliver(range: Range, cursor: Cursor): void {
     cursor.advance(range);
-    for (const message of range.items.map(messageOf)) {
+    for (const message of range.items) {
       if (!this.#delivered.has(message.id)) this.host.observe.delivered(range.room, 0, message);
       this.#delivered.add(message.id);
     }
@@ -59,14 +58,31 @@ class WriteBehindWebServer extends WebServer {
 
 /** Numbers, broadcasts and acknowledges posts from memory. Each heartbeat sends the unstored ones to the database. */
 class WriteBehindChannelServer extends ChannelServer {
-  readonly #unstored = new Map<RoomId, Uint8Array[]>();
+  readonly #unstored = new Map<RoomId, Message[]>();
+  /** A room takes posts once it has loaded this many messages from the database. */
+  readonly #storedHeads = new Map<CachedRoom, number>();
 
   override receive(sender: NodeId, packet: Packet): void {
-    if (packet.kind === 'insert') this.#broadcast(sender, packet);
-    else if (packet.kind === 'inserted') {
-      const unstored = this.#unstored.get(packet.room) ?? [];
-      unstored.splice(0, unstored.map(messageIdOf).indexOf(packet.lastId) + 1);
-    } else super.receive(sender, packet);
+    super.receive(sender, packet);
+    const room = 'room' in packet ? this.rooms.get(packet.room) : undefined;
+    if (room === undefined) return;
+    const storedHead = this.#storedHeads.get(room);
+    switch (packet.kind) {
+      case 'subscribe':
+        if (storedHead === undefined) this.#fetchHead(room);
+        break;
+      case 'page':
+        this.#storedHeads.set(room, packet.head);
+        break;
+      case 'insert':
+        if (storedHead !== undefined && room.cursor.position >= storedHead) this.#broadcast(sender, packet, room);
+        break;
+      case 'inserted': {
+        const unstored = this.#unstored.get(room.name) ?? [];
+        unstored.splice(0, unstored.findIndex(({ id }) => id === packet.lastId) + 1);
+        break;
+      }
+    }
   }
 
   protected override reconcile(room: CachedRoom): void {
@@ -75,11 +91,13 @@ class WriteBehindChannelServer extends ChannelServer {
     if (items.length > 0) this.host.send(this.config.database, { kind: 'insert', client: 0, room: room.name, items });
   }
 
-  #broadcast(webServer: NodeId, post: PacketOf<'insert'>): void {
-    const room = this.rooms.get(post.room);
-    if (room === undefined) return;
+  #fetchHead(room: CachedRoom): void {
+    this.host.send(this.config.database, { kind: 'fetch', client: 0, read: 0, room: room.name, from: 1, limit: 0 });
+  }
+
+  #broadcast(webServer: NodeId, post: PacketOf<'insert'>, room: CachedRoom): void {
     const ids = room.messageIds();
-    const items = post.items.filter((bytes) => !ids.includes(messageIdOf(bytes)));
+    const items = post.items.filter(({ id }) => !ids.includes(id));
     const range = { room: room.name, from: ids.length + 1, head: ids.length + items.length, items };
     getOrCreate(this.#unstored, room.name, () => []).push(...items);
     room.append(range);
@@ -110,7 +128,7 @@ export const mutants: Readonly<Record<string, Mutant<Packet>>> = {
   },
   'no-polling': {
     summary: 'A channel server relies on the web servers to publish each message that they have stored.',
-    breaks: ['all-or-nothing', 'bounded-latency'],
+    breaks: ['bounded-latency', 'all-or-nothing', 'persisted'],
     apply: replacing({ ChannelServer: ChannelServerWithoutPolling }),
   },
   'broadcast-then-store': {

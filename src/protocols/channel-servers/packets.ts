@@ -1,6 +1,6 @@
-/** The packets between the tiers, and their binary format. `items` are the bytes of messages, which begin with the id. */
+/** The packets between the tiers, and their binary format. */
 import {
-  byteString,
+  type Format,
   framed,
   list,
   record,
@@ -11,13 +11,17 @@ import {
   type VariantsOf,
   variants,
 } from '../../contract/bytes/format.ts';
-import { messageIdOf } from '../../contract/bytes/index.ts';
-import type { Codec, RoomId } from '../../contract/index.ts';
+import { messageOf } from '../../contract/bytes/index.ts';
+import type { Codec, Message, MessageId, RoomId } from '../../contract/index.ts';
 
 /** The most messages that one packet posts or pushes. */
 export const maxItems = 50;
 
-const items = list(byteString);
+const message: Format<Message> = {
+  write: (writer, { bytes }) => writer.bytes(bytes),
+  read: (reader) => messageOf(reader.bytes()),
+};
+const items = list(message);
 
 /** The sender has every message of the room up to position `cursor`. */
 const cursorFields = { room: text, cursor: u53 };
@@ -62,14 +66,13 @@ export type Packet = VariantsOf<typeof packets>;
 export type PacketOf<Kind extends Packet['kind']> = Extract<Packet, { kind: Kind }>;
 
 /** Returns at most `limit` messages of a room's log, beginning after position `cursor`. */
-export function rangeAfter(room: RoomId, log: readonly Uint8Array[], cursor: number, limit = maxItems): Range {
+export function rangeAfter(room: RoomId, log: readonly Message[], cursor: number, limit = maxItems): Range {
   return { room, from: cursor + 1, head: log.length, items: log.slice(cursor, cursor + limit) };
 }
 
 /** Returns the id of a post's last message, which identifies the post. */
-export function lastIdOf(post: { readonly items: readonly Uint8Array[] }): string {
-  const last = post.items.at(-1);
-  return last === undefined ? '' : messageIdOf(last);
+export function lastIdOf(post: { readonly items: readonly Message[] }): MessageId {
+  return post.items.at(-1)?.id ?? '';
 }
 
 export const codec: Codec<Packet> = {

@@ -4,7 +4,6 @@
  */
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import { messageOf } from '../../contract/bytes/index.ts';
 import type { Host, Message, MessageId, NodeId, Operation, RoomId } from '../../contract/index.ts';
 import type { Config } from './config.ts';
 import { maxItems, type Packet, type PacketOf } from './packets.ts';
@@ -60,12 +59,11 @@ export class WebRequests {
     if (!this.#inFlight.has(`fetch.${read}`)) return;
     this.#complete(`fetch.${read}`, server);
     // The database keeps all messages, so the oldest position is 1.
-    this.#host.observe.readReturned(read, from, items.map(messageOf), head, 1);
+    this.#host.observe.readReturned(read, from, items, head, 1);
   }
 
   #sendPost(room: RoomId, outbox: readonly Message[]): void {
-    const items = outbox.slice(0, maxItems).map(({ bytes }) => bytes);
-    this.#send(`post.${room}`, { kind: 'post', room, items });
+    this.#send(`post.${room}`, { kind: 'post', room, items: outbox.slice(0, maxItems) });
   }
 
   #send(name: string, packet: Packet, serverIndex = this.#serverIndex): void {

@@ -1,0 +1,39 @@
+import { describe, expect, it } from 'vitest';
+import { channelServers } from '../../../src/protocols/channel-servers/index.ts';
+import { Ring } from '../../../src/protocols/channel-servers/ring.ts';
+import { protocolSystem, run } from '../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { shipped } from '../../support/shipped.ts';
+
+function runWith(name: string, ...set: string[]) {
+  return run({ scenario: shipped(name, set), system: protocolSystem(channelServers), schedule: scheduleOfSeed('1') });
+}
+
+describe('the ring', () => {
+  it('moves only the rooms of a removed server, and spreads them over all others', () => {
+    const rooms = Array.from({ length: 200 }, (_, index) => `room-${index}`);
+    const before = new Ring([5, 6, 7, 8]);
+    const after = before.withServers([5, 7, 8]);
+    const moved = rooms.filter((room) => before.ownerOf(room) !== after.ownerOf(room));
+    expect(new Set(moved.map((room) => before.ownerOf(room)))).toEqual(new Set([6]));
+    expect(new Set(moved.map((room) => after.ownerOf(room)))).toEqual(new Set([5, 7, 8]));
+  });
+});
+
+describe('the large room, with few members', () => {
+  const small = ['topology.clients=20', 'topology.gateways=3'];
+
+  it.each(['plain', 'encoded'])('survives the loss of its channel server and of a gateway (%s packets)', (wire) => {
+    expect(runWith('channel-100k', ...small, `network.wire=${wire}`)).toMatchObject({
+      verdict: 'passed',
+      deliveries: 2_000,
+    });
+  });
+
+  it('misses its deadline if the ring manager is slow to replace the channel server', () => {
+    const slow = [...small, 'settings.heartbeatUs=4000000', 'heal.within=60s'];
+    expect(runWith('channel-100k', ...slow).findings.map(({ kind }) => kind)).toContain('late');
+    const spare = 'faults=[{ at: 800ms, crash: cs2, restart: never }]';
+    expect(runWith('channel-100k', ...slow, spare).verdict).toBe('passed');
+  });
+});
