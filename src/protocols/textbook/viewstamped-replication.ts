@@ -12,7 +12,9 @@ import {
   type Operation,
   type Process,
   type RoomId,
+  type StableStorage,
   type Topology,
+  withStableStorage,
 } from '../../contract/index.ts';
 
 /** The interval of heartbeats and retransmissions among replicas. */
@@ -73,28 +75,30 @@ type ViewChange = { name: 'view-change'; starters: Set<NodeId>; votes: Map<NodeI
 type Recovering = { name: 'recovering'; nonce: number; responses: Map<NodeId, State> };
 type Status = Normal | ViewChange | Recovering | { name: 'booting' } | { name: 'state-transfer' };
 
+/** The view of the last DoViewChange, or 0. A replica that has never run has nothing to recover. */
+type StoredView = number | 'first-boot';
+
 class Replica implements Process<Packet> {
   readonly #host: Host<Packet>;
   readonly #config: Configuration;
-  readonly #viewFile: ViewFile;
+  readonly #storage: StableStorage<StoredView>;
   readonly #rooms: Rooms;
   #status: Status = { name: 'booting' };
   #view = 0;
+  #durableView = 0;
   #lastNormalView = 0;
   #log: Request[] = [];
   /** The commit-number. The requests up to it are executed. */
   #commit = 0;
   #timeoutUs = timeoutUs;
 
-  constructor(host: Host<Packet>, config: Configuration) {
+  constructor(host: Host<Packet>, config: Configuration, storage: StableStorage<StoredView>) {
     this.#host = host;
     this.#config = config;
     this.#rooms = new Rooms(host, config);
-    this.#viewFile = new ViewFile(host);
-    this.#viewFile.open((isFirstBoot) => {
-      if (isFirstBoot) this.#endRecovery({ view: 0, log: [], commit: 0 });
-      else this.#startRecovery();
-    });
+    this.#storage = storage;
+    if (storage.retrieved === 'first-boot') storage.store(0, () => this.#endRecovery({ view: 0, log: [], commit: 0 }));
+    else this.#startRecovery(storage.retrieved);
   }
 
   receive(from: NodeId, packet: Packet): void {
@@ -270,8 +274,12 @@ class Replica implements Process<Packet> {
   #sendDoViewChange(): void {
     const status = this.#status;
     if (status.name !== 'view-change' || status.starters.size < this.#config.quorum - 1) return;
-    if (this.#viewFile.view < this.#view && this.#config.flaw !== 'diskless-recovery') {
-      this.#viewFile.store(this.#view, () => this.#sendDoViewChange());
+    const view = this.#view;
+    if (this.#durableView < view && this.#config.flaw !== 'diskless-recovery') {
+      this.#storage.store(view, () => {
+        this.#durableView = view;
+        this.#sendDoViewChange();
+      });
       return;
     }
     const vote = { kind: 'DoViewChange', lastNormalView: this.#lastNormalView, ...this.#state } as const;
@@ -308,11 +316,11 @@ class Replica implements Process<Packet> {
 
   // Recovery (4.3)
 
-  #startRecovery(): void {
+  #startRecovery(promisedView: number): void {
     const nonce = drawNonce(this.#host);
     this.#status = { name: 'recovering', nonce, responses: new Map() };
     // From now on, `receive` drops the responses of earlier views.
-    this.#view = this.#viewFile.view;
+    this.#view = promisedView;
     this.#sendRecovery(nonce);
   }
 
@@ -374,60 +382,6 @@ class Replica implements Process<Packet> {
     const valid = this.#isNormalIn(view) ? this.#log : this.#log.slice(0, this.#commit);
     if (after <= valid.length)
       this.#enterView({ view, log: [...valid, ...suffix.slice(valid.length - after)], commit });
-  }
-}
-
-/** The file of a replica that has never run, and so has nothing to recover. */
-const firstBootFile = 'first-boot';
-const viewFilePrefix = 'view-';
-
-/** A view number on disk. It is the name of the replica's only file, because a rename is atomic. */
-class ViewFile {
-  /** Durable once `open` is done. */
-  view = 0;
-  readonly #host: Host<Packet>;
-  #isStoring = false;
-
-  constructor(host: Host<Packet>) {
-    this.#host = host;
-  }
-
-  open(done: (isFirstBoot: boolean) => void): void {
-    this.#readName((name) => {
-      const isFirstBoot = name === firstBootFile;
-      // The previous process may have crashed between its rename and its sync.
-      this.store(isFirstBoot ? 0 : Number(name.slice(viewFilePrefix.length)), () => done(isFirstBoot));
-    });
-  }
-
-  /** Does nothing while an earlier call is in progress. */
-  store(view: number, done: () => void): void {
-    if (this.#isStoring) return;
-    this.#isStoring = true;
-    this.#renameDurably(`${viewFilePrefix}${view}`, () => {
-      this.#isStoring = false;
-      this.view = view;
-      done();
-    });
-  }
-
-  #renameDurably(newName: string, done: () => void): void {
-    const { disk } = this.#host;
-    const retry = () => this.#host.setTimer('disk', retransmitUs, () => this.#renameDurably(newName, done));
-    const sync = () => disk.syncDirectory((error) => (error ? retry() : done()));
-    // A rename that has failed may still have taken effect.
-    this.#readName((name) => {
-      if (name === newName) sync();
-      else disk.rename(name, newName, (error) => (error ? retry() : sync()));
-    });
-  }
-
-  #readName(done: (name: string) => void): void {
-    this.#host.disk.list((error, names) => {
-      const name = error ? undefined : names[0];
-      if (name === undefined) this.#host.setTimer('disk', retransmitUs, () => this.#readName(done));
-      else done(name);
-    });
   }
 }
 
@@ -552,8 +506,8 @@ function layout({ replicas, clients, rooms }: Topology, flaw?: Flaw): readonly N
     name: `r${id}`,
     role: 'replica',
     shard: 1,
-    boot: (host) => new Replica(host, config),
-    initialFiles: () => new Map([[firstBootFile, new Uint8Array(0)]]),
+    boot: (host) =>
+      withStableStorage(host, 'first-boot' as StoredView, (storage) => new Replica(host, config, storage)),
   });
   const clientOf = (number: number): NodeSpec<Packet> => ({
     name: `c${number}`,
