@@ -33,6 +33,7 @@ export {
   defineProtocol,
   type Peer,
   type PeerHost,
+  type PeerMutant,
   type PeerProtocol,
   type PeerTier,
   type TierHost,

@@ -6,7 +6,7 @@
 import type { Disk } from './disk.ts';
 import { type Observer, observationNames } from './observer.ts';
 import type { AnyPacket, Host, Process } from './process.ts';
-import type { CommandSpec, NodeSpec, Protocol, Tier, Topology } from './protocol.ts';
+import type { CommandSpec, Mutant, NodeSpec, Protocol, Tier, Topology } from './protocol.ts';
 import type { Message, MessageId, NodeId, RoomId, RoomSpec } from './values.ts';
 
 /** The environment of a server beside the peers, in one room. */
@@ -51,7 +51,15 @@ export interface PeerTier<Packet extends AnyPacket> extends Tier, Pick<NodeSpec,
 export interface PeerProtocol<Packet extends AnyPacket>
   extends Omit<
     Protocol<Packet>,
-    'layout' | 'topologyOptions' | 'hasFixedMembers' | 'positions' | 'codec' | 'admits' | 'diskReader' | 'commands'
+    | 'layout'
+    | 'topologyOptions'
+    | 'hasFixedMembers'
+    | 'positions'
+    | 'codec'
+    | 'admits'
+    | 'diskReader'
+    | 'commands'
+    | 'mutants'
   > {
   /** The commands that an operator may give to a node. `chaos` issues only those that have a `CommandSpec`. */
   readonly commands?: Readonly<Partial<Record<'client' | 'server', readonly (string | CommandSpec)[]>>>;
@@ -59,7 +67,14 @@ export interface PeerProtocol<Packet extends AnyPacket>
   readonly tiers?: Readonly<Record<string, PeerTier<Packet>>>;
   /** Starts a peer in one room. It is called at the start of the run, and at each restart after a crash. */
   peer(host: PeerHost<Packet>): Peer<Packet>;
+  /** Variants with known bugs, by name. */
+  readonly mutants?: Readonly<Record<string, PeerMutant<Packet> | Mutant<Packet>>>;
 }
+
+/** A variant with a known bug. Its `peer` or its `tiers` replace those of the protocol. */
+export interface PeerMutant<Packet extends AnyPacket>
+  extends Omit<Mutant<Packet>, 'apply'>,
+    Partial<Pick<PeerProtocol<Packet>, 'peer' | 'tiers'>> {}
 
 /**
  * Defines a protocol, either of equal peers or with a `layout` of clients and servers. `Packet` is the union of its
@@ -84,9 +99,35 @@ export function defineProtocol<Packet extends AnyPacket>(
 ): Protocol<Packet> {
   if (!('peer' in definition)) return definition;
   if ('layout' in definition) throw new TypeError('a protocol has either `peer` or `layout`, not both');
-  const { peer, commands = {}, ...declarations } = definition;
+  const { peer, commands = {}, mutants, ...declarations } = definition;
   const layout = (topology: Topology) => layoutOfPeers(topology, peer, definition.tiers);
-  return { ...declarations, topologyOptions: [], hasFixedMembers: true, positions: 'sparse', commands, layout };
+  return {
+    ...declarations,
+    topologyOptions: [],
+    hasFixedMembers: true,
+    positions: 'sparse',
+    commands,
+    layout,
+    ...(mutants && { mutants: mutantsOf(definition) }),
+  };
+}
+
+function mutantsOf<Packet extends AnyPacket>({
+  mutants = {},
+  ...correct
+}: PeerProtocol<Packet>): Record<string, Mutant<Packet>> {
+  const entries = Object.entries(mutants).map(([name, mutant]) => {
+    const { summary, breaks, ...replaced } = mutant;
+    const apply = (protocol: Protocol<Packet>) => {
+      const variant = 'apply' in mutant ? mutant.apply(protocol) : defineProtocol({ ...correct, ...replaced });
+      if ('peer' in variant) throw new TypeError('`apply` cannot replace `peer`: write { summary, breaks, peer }');
+      return variant;
+    };
+    if (!['peer', 'tiers', 'apply'].some((key) => key in mutant))
+      throw new TypeError(`the mutant "${name}" changes nothing: give it a \`peer\` or \`tiers\``);
+    return [name, { summary, breaks, apply }];
+  });
+  return Object.fromEntries(entries);
 }
 
 type StartPeer<Packet extends AnyPacket> = PeerProtocol<Packet>['peer'];

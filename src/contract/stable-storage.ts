@@ -40,6 +40,9 @@ export function withStableStorage<Packet extends AnyPacket, Value, Handlers exte
   initialValue: Value,
   start: (storage: StableStorage<Value>) => Handlers,
 ): Handlers {
+  if (hostsWithStorage.has(host))
+    throw new TypeError('`withStableStorage` is called twice in one process: store one object with all the variables');
+  hostsWithStorage.add(host);
   const initialBytes = encodePlainValue(initialValue);
   const file = new AtomicFile(host);
   const waiting: (() => void)[] = [];
@@ -67,13 +70,17 @@ export function withStableStorage<Packet extends AnyPacket, Value, Handlers exte
   return { state: () => started?.state?.(), failure: () => started?.failure?.(), ...handlers } as Handlers;
 }
 
+/** A second storage on the same host would overwrite the file of the first. */
+const hostsWithStorage = new WeakSet<object>();
+
 /** The handlers of processes and peers. */
 const eventNames = ['receive', 'perform', 'broadcast', 'command', 'crashed'] as const;
 type EventName = (typeof eventNames)[number];
 const optionalEvents: readonly EventName[] = ['perform', 'crashed'];
 
 const fileName = 'stable-storage';
-const newFileName = 'stable-storage.new';
+/** The file of a store in progress. It is never read. */
+export const newFileName = 'stable-storage.new';
 const retryUs = 50_000;
 
 type StorageHost = Pick<Host<AnyPacket>, 'disk' | 'setTimer'>;

@@ -70,6 +70,7 @@ const statements: readonly Statement[] = [
     words: /(?<node>\w+) wrote (?<id>\S+) to (?:a file that became )?(?<file>[^\s,]+)/,
     lines: [`{node} writes .*${id}[^]* to {file}`],
   },
+  { words: /its process ended before that store was complete/, lines: ['{node} (crashes|loses power)'] },
   { words: /the sync failed/, lines: ['{node} syncs .*, which fails'] },
   {
     words: /a power loss took \S+ before its directory was synced/,

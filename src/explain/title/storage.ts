@@ -1,6 +1,8 @@
 /** Explanations for a message that was removed from a disk or from a node's state, or that was not durable in time. */
 import { lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
+import { newFileName } from '../../contract/stable-storage.ts';
+import { eventKinds } from '../../simulator/index.ts';
 import { triggerOf } from '../graph/acts.ts';
 import { type Copy, copiesOf, diskWritesOf, powerLossOf, proofOfNoWrite, stateDropsOf } from '../graph/copies.ts';
 import { inputsOf } from '../graph/routes.ts';
@@ -61,6 +63,11 @@ function describeEnd(subject: MessageSubject, copy: Copy, index: number): Pick<T
       step: 'disk-error',
       clauses: [clause(`${graph.nameOf(node)} failed to write ${path.id} to ${file}`, index)],
     };
+  const crashIndex = graph
+    .indicesOf(node, copy.writeIndex, index)
+    .find((each) => eventKinds[graph.at(each).what].endsProcess);
+  if (file.endsWith(newFileName) && crashIndex !== undefined)
+    return after('not-synced', clause('its process ended before that store was complete', crashIndex));
   if (entry.what === 'disk') {
     const verb = erasingVerbs[entry.name] ?? 'overwrote that part of';
     if (hasFailedSync)

@@ -124,6 +124,10 @@ describe('a message that leaves a node', () => {
       'server read c1-2 from c1, and had not written it to its disk when its process ended',
       [write(text('c1-1')), restart(server)],
     ],
+    [
+      'server wrote c1-2 to stable-storage.new, and its process ended before that store was complete',
+      [write(text('c1-2'), 'stable-storage.new'), restart(server), write(text('c1-1'), 'stable-storage.new')],
+    ],
     [`${wrote} and later truncated log`, [stored, disk('truncate', 'log', 0)]],
     [
       `${wrote} and truncated log after a power loss had damaged it`,
