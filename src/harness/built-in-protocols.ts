@@ -10,8 +10,18 @@ import fixedSequencer from '../protocols/textbook/fixed-sequencer.ts';
 import skeen from '../protocols/textbook/skeen.ts';
 import uniformReliable from '../protocols/textbook/uniform-reliable.ts';
 import { viewstampedReplication } from '../protocols/textbook/viewstamped-replication.ts';
+import zab from '../protocols/textbook/zab.ts';
 
-const textbook = [bestEffort, eagerReliable, uniformReliable, causal, fixedSequencer, skeen, viewstampedReplication];
+const textbook = [
+  bestEffort,
+  eagerReliable,
+  uniformReliable,
+  causal,
+  fixedSequencer,
+  skeen,
+  viewstampedReplication,
+  zab,
+];
 
 /** The protocols that come with tutti, by name. */
 export const registry: ReadonlyMap<string, Protocol> = new Map(

@@ -323,6 +323,26 @@ export const aims: Readonly<Record<string, Aim>> = {
     by: 'commands-applied',
   },
   'rooms old-voters-after-change': { in: 'grow-shrink', by: 'persisted' },
+  'zab epoch-before-history': {
+    in: 'test/fixtures/scenarios/zab-half-stored.yaml',
+    by: 'persisted',
+    ...withoutActs('power-loss'),
+  },
+  'zab acks-leader-before-storing': {
+    in: 'test/fixtures/scenarios/zab-synchronization.yaml',
+    by: 'persisted',
+    ...withoutActs('power-loss'),
+  },
+  'zab keeps-uncommitted-tail': {
+    in: 'test/fixtures/scenarios/zab-old-leader.yaml',
+    by: 'all-or-nothing',
+    ...withoutActs('partition'),
+  },
+  'zab epoch-from-last-zxid': {
+    in: 'test/fixtures/scenarios/zab-empty-epoch.yaml',
+    by: 'one-leader',
+    ...withoutActs('crash'),
+  },
   'viewstamped-replication truncates-before-state-transfer': {
     in: 'test/fixtures/scenarios/vr-state-transfer.yaml',
     by: 'persisted',

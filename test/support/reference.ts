@@ -45,7 +45,10 @@ export async function referencePages(): Promise<Record<string, string>> {
       ...(await commandSections([])),
     ]),
     'reference-programs.md': page('Reference for programs', [...scenarioSections('programs'), ...userSection]),
-    'reference-protocols.md': page('Reference for protocols', scenarioSections('protocols')),
+    'reference-protocols.md': page('Reference for protocols', [
+      'A protocol keeps its variables across restarts with [`withStableStorage`](paper.md#stable-storage-and-a-flawed-twin).',
+      ...scenarioSections('protocols'),
+    ]),
   };
 }
 

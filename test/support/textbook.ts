@@ -12,6 +12,7 @@ export const textbookProtocols = [
   'fixed-sequencer',
   'skeen',
   'viewstamped-replication',
+  'zab',
 ];
 
 const fairLoss = 'model.links=fair-loss';
@@ -47,6 +48,8 @@ export const counterexamples: readonly (readonly [protocol: string, set: string,
   ['skeen', fairLoss, 'reliable'],
   // Liskov and Cowling, 2.2 and 4.3: at most f of 2f + 1 replicas may be down or recovering.
   ['viewstamped-replication', 'model.faulty=all', 'reliable'],
+  // Junqueira, Reed and Serafini: progress needs a quorum that is up for long enough.
+  ['zab', 'model.failures=crash-stop', 'reliable'],
 ];
 
 /** Other models and claims under which a protocol is correct. */
