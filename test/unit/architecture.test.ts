@@ -46,6 +46,8 @@ const exemptions: readonly Exemption[] = [
   exempt('src/api/vitest.ts', 'prints or exits: console.log', 'a matcher has no other way to report a pass'),
   exempt('src/contract/bytes/format.ts', 'Object.entries', 'writes fields in the order of their table'),
   exempt('src/contract/bytes/format.ts', 'Object.keys', 'numbers kinds in the order of their table'),
+  exempt('src/contract/bytes/plain-value.ts', 'Object.keys', 'stores the keys of an object in their order'),
+  exempt('src/contract/peers.ts', 'Object.entries', 'keeps tiers and mutants in the order of their tables'),
   exempt('src/checker/messages/exemptions.ts', 'Object.keys', 'lists the rows of a table in their order'),
   exempt('src/contract/observer.ts', 'Object.keys', 'lists the rows of a table in their order'),
   exempt(

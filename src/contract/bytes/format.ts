@@ -1,5 +1,5 @@
 /** Combinators for binary formats. One description of a value's fields both writes and reads it. */
-import type { AnyPacket, Codec } from '../index.ts';
+import type { AnyPacket, Codec } from '../process.ts';
 import { endOfFrame, frameOverheadBytes, writeFrame } from './frame.ts';
 import { ByteReader } from './reader.ts';
 import { ByteWriter } from './writer.ts';

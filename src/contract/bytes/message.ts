@@ -3,7 +3,7 @@
  * not trust the protocol's own ids. The digest protects against bugs, not against attackers.
  */
 
-import type { Message, MessageId } from '../index.ts';
+import type { Message, MessageId } from '../values.ts';
 import { byteAt } from './byte-at.ts';
 import { latinText } from './text.ts';
 
