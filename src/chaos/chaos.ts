@@ -5,6 +5,7 @@
 
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
+import { groupOf } from '../contract/groups.ts';
 import { buildNodeLayout, SetupError, topologyOf } from '../run/index.ts';
 import { randomFaultRates } from '../scenario/fault-catalogue.ts';
 import type { GeneratedScenario, Scenario } from '../scenario/index.ts';
@@ -22,7 +23,6 @@ import { smallWorld, smallWorldCount } from './protocols/small-worlds.ts';
 import { drawProgramRun } from './random-run.ts';
 import { classesOf, ScenarioBuilder, withSmallTopology } from './scenario-builder.ts';
 import type { Sender } from './script.ts';
-import { programOf } from './steps.ts';
 
 /** The small worlds of each scenario, by its data. */
 const smallWorlds = new WeakMap<ChaosInput['data'], Map<number, GeneratedScenario>>();
@@ -80,7 +80,8 @@ export class Chaos {
       .filter((spec, index) => isProfiled(spec) && !layout.finalReaders.includes(index + 1))
       .map((spec) => ({
         name: spec.name,
-        program: programOf(spec),
+        program: groupOf(spec),
+        role: spec.role,
         isClient: spec.role === 'client',
         isPeer: isDeclaredPeer(spec),
         isReliable: spec.isReliable ?? false,

@@ -1,6 +1,7 @@
 /** Derives the system profile (nodes, links, timers and costs) from the trace of the test plan's first run. */
 
 import { groupBy, itemAt } from '../base/lists.ts';
+import { groupOf } from '../contract/groups.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { nodesOf, participantsOf, type RunDetails, type RunNode, traceOf } from '../run/index.ts';
@@ -12,15 +13,7 @@ import { whenIdle } from './generators/injection-points.ts';
 import { idleGapUs, similarRooms, singleMessages } from './generators/traffic.ts';
 import { pageCostsUs, pageLimits } from './pages.ts';
 import { guessProfile, type Profile, type ProfiledNode, smallBytes } from './profile.ts';
-import {
-  answeredIdOf,
-  bootStepsOf,
-  hasPayload,
-  type MessagePath,
-  messageStepsOf,
-  programOf,
-  reconnectStepsOf,
-} from './steps.ts';
+import { answeredIdOf, bootStepsOf, hasPayload, type MessagePath, messageStepsOf, reconnectStepsOf } from './steps.ts';
 
 type Trace = readonly TraceEntry[];
 
@@ -124,7 +117,7 @@ function withOwnTraffic(nodes: readonly RunNode[], entries: Trace): readonly Run
       const isPacket = what === 'send' || what === 'receive';
       return id === node.id && isPacket && hasPayload(detail, node) ? `${what} ${detail.kind}` : [];
     });
-  return groupBy(nodes, programOf).flatMap((instances) => {
+  return groupBy(nodes, groupOf).flatMap((instances) => {
     const traffic = instances.map((node) => ({ node, packets: packetsOf(node).sort() }));
     return groupBy(traffic, ({ packets }) => packets.join())
       .map((equal) => itemAt(equal, 0))
@@ -242,7 +235,8 @@ function profileOfNode(node: RunNode, trace: Trace, messages: Trace): Omit<Profi
   const requests = [...(program?.handledRequests ?? (isClient(node) ? ['broadcast'] : []))].sort();
   return {
     name,
-    program: programOf(node),
+    program: groupOf(node),
+    role: node.role,
     isClient: isClient(node),
     isReliable,
     requests: hasBrowser(node) ? requests.filter((kind) => !notForPages.includes(kind)) : requests,
@@ -355,8 +349,8 @@ function linksOf(trace: Trace, nodes: readonly RunNode[]): Profile['links'] {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const links = new Map<string, readonly [string, string]>();
   for (const { what, node, other, detail } of trace) {
-    const from = byId.get(Math.min(node, other));
-    const to = byId.get(Math.max(node, other));
+    const from = byId.get(node);
+    const to = byId.get(other);
     if (what !== 'send' || from === undefined || to === undefined || from === to) continue;
     if (hasPayload(detail, from)) links.set(`${from.name} ${to.name}`, [from.name, to.name]);
   }

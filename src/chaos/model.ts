@@ -4,9 +4,11 @@
  */
 
 import { itemAt } from '../base/lists.ts';
-import { type CommandSpec, roles } from '../contract/index.ts';
+import { commandGroupsOf, neverFails } from '../contract/groups.ts';
+import type { CommandSpec } from '../contract/index.ts';
 import { isPermanent } from '../faults/action.ts';
 import { type FailingNode, mayFail } from '../faults/faulty-nodes.ts';
+import { kindOf } from '../faults/index.ts';
 import { wordOf } from '../faults/print.ts';
 import { buildNodeLayout, SetupError, topologyOf } from '../run/index.ts';
 import { classOfFault } from '../scenario/fault-catalogue.ts';
@@ -62,7 +64,9 @@ export function withCommandsOfModel(input: ChaosInput): ChaosInput {
   if (scenario.model.failures !== 'crash-stop' || scenario.programs !== undefined) return input;
   const isSafe = (spec: string | CommandSpec) =>
     typeof spec === 'string' || !Object.values(spec.arguments ?? {}).includes('replicas');
-  const commands = Object.fromEntries(roles.map((role) => [role, system.commands?.[role]?.filter(isSafe) ?? []]));
+  const commands = Object.fromEntries(
+    commandGroupsOf(system.commands).map((group) => [group, system.commands?.[group]?.filter(isSafe) ?? []]),
+  );
   return { ...input, system: { ...system, commands } };
 }
 
@@ -105,12 +109,14 @@ type NamedSpec = FailingNode['spec'] & { readonly name: string };
 export class AllowedFailures {
   readonly #model: ModelPlan;
   readonly #nodes: readonly { readonly spec: NamedSpec }[];
+  readonly #reliable: readonly string[];
   readonly #minCorrectPeers: number;
 
   /** Under crash-stop, at least `minCorrectPeers` peers never crash. The default is 2, because agreement needs two. */
   constructor(model: ModelPlan, specs: readonly NamedSpec[], minCorrectPeers = 2) {
     this.#minCorrectPeers = minCorrectPeers;
     this.#model = model;
+    this.#reliable = specs.filter(neverFails).map(({ name }) => name);
     this.#nodes = specs.map((spec) => ({ spec }));
   }
 
@@ -136,6 +142,7 @@ export class AllowedFailures {
   allowsScript(script: Script): boolean {
     const { failures, faulty } = this.#model;
     const mayRestart = failures === 'crash-recovery';
+    if (script.faults.some((timed) => this.#failsReliableNode(timed))) return false;
     if (mayRestart && faulty === 'all') return true;
     const outages: { readonly nodes: readonly string[]; readonly endUs: number }[] = [];
     const startsUs = script.phaseStartsUs();
@@ -152,6 +159,11 @@ export class AllowedFailures {
       outages.push({ nodes, endUs: isPermanent(fault) ? Number.POSITIVE_INFINITY : endOfFault(timed) });
     }
     return true;
+  }
+
+  #failsReliableNode(timed: TimedFault): boolean {
+    if (this.#reliable.length === 0 || !kindOf(timed.fault).isFailure) return false;
+    return this.#victimsOf(timed, []).some((name) => this.#reliable.includes(name));
   }
 
   /**

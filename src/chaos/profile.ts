@@ -2,12 +2,15 @@
  * The system profile: everything that `chaos` knows about a system beyond its scenario. The test plan's first run
  * measures it. It is plain data, so it can be sent to all worker threads.
  */
+
+import type { Role } from '../contract/index.ts';
 import type { EventPattern } from '../values/targets.ts';
 
 export interface ProfiledNode {
   readonly name: string;
-  /** The name of the node's program. For a protocol, the node's role. */
+  /** The name of the node's program. For a protocol, the node's tier, or else its role. */
   readonly program: string;
+  readonly role?: Role;
   readonly isClient: boolean;
   /** Whether the node is a client that talks directly to other clients. Such a client gets the faults of a server. */
   readonly isPeer: boolean;
@@ -61,7 +64,7 @@ export interface Profile {
    * virtual users, and the fresh clients that only read the history at the end of a run.
    */
   readonly nodes: readonly ProfiledNode[];
-  /** The pairs of nodes that have exchanged data. */
+  /** The sender and the receiver of each link that has carried data. */
   readonly links: readonly (readonly [string, string])[];
   readonly messageSteps: readonly Step[];
   /** The steps of a reconnect, at one client of each program. */
@@ -103,7 +106,7 @@ export const smallBytes = 200;
  * measure.
  */
 export function guessProfile(
-  nodes: readonly Pick<ProfiledNode, 'name' | 'program' | 'isClient' | 'isPeer' | 'isReliable'>[],
+  nodes: readonly Pick<ProfiledNode, 'name' | 'program' | 'role' | 'isClient' | 'isPeer' | 'isReliable'>[],
 ): Profile {
   return {
     nodes: nodes.map((node) => ({

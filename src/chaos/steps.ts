@@ -4,6 +4,7 @@
  * event type is numbered separately, so an additional database query does not change the names of the write steps.
  */
 import { groupBy, itemAt, lastOf } from '../base/lists.ts';
+import { groupOf } from '../contract/groups.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import { mentions } from '../explain/trace/mentions.ts';
 import { diskOperationOf } from '../faults/match-event.ts';
@@ -96,11 +97,6 @@ export function sampleOf(steps: readonly Step[], maxCount: number): readonly Ste
   return steps.filter((_, index) => shareOf(index + 1) > shareOf(index));
 }
 
-/** Returns the name of the node's program. For a protocol's node, returns its role. */
-export function programOf({ program, role }: Pick<RunNode, 'program' | 'role'>): string {
-  return program?.name ?? role;
-}
-
 /** Whether a packet carries application data. For programs, only UDP datagrams and TCP segments with data do. */
 export function hasPayload({ kind }: { readonly kind: string }, node: RunNode): boolean {
   return node.program === undefined || kind === 'data' || kind === 'udp';
@@ -122,7 +118,7 @@ function stepsOf(entries: Trace, nodes: readonly RunNode[]): readonly TracedStep
     const series = JSON.stringify(effect.event);
     const nth = (counts.get(series) ?? 0) + 1;
     counts.set(series, nth);
-    const step = { label: `${effect.kind}-${nth}`, program: programOf(node), event: effect.event, nth };
+    const step = { label: `${effect.kind}-${nth}`, program: groupOf(node), event: effect.event, nth };
     // No fault is injected at a packet that a node sends to itself. The packet still counts towards `nth`, because the
     // fault's trigger counts it at run time too.
     return entry.other === entry.node ? [] : { entry, series, step };
@@ -139,7 +135,7 @@ function stepsOf(entries: Trace, nodes: readonly RunNode[]): readonly TracedStep
  */
 function effectOf(entry: TraceEntry, node: RunNode, nodes: readonly RunNode[]): Effect | undefined {
   const instancesOf = (instance: RunNode) =>
-    targetOf(nodes.filter((each) => programOf(each) === programOf(instance)).map(({ name }) => name));
+    targetOf(nodes.filter((each) => groupOf(each) === groupOf(instance)).map(({ name }) => name));
   if (entry.what === 'disk') {
     const kind = diskEventKinds.find((each) => diskOperationOf[each] === entry.name);
     const hasFailed = entry.detail !== undefined;
@@ -151,10 +147,10 @@ function effectOf(entry: TraceEntry, node: RunNode, nodes: readonly RunNode[]): 
   const word = packet.replace(/\W+/g, '-');
   if (entry.what === 'receive') {
     const event: EventPattern = { kind: 'received', packet, from: instancesOf(other), to: instancesOf(node) };
-    return { kind: `received-${word}-from-${programOf(other)}`, event };
+    return { kind: `received-${word}-from-${groupOf(other)}`, event };
   }
   const event: EventPattern = { kind: 'sent', packet, from: instancesOf(node), to: instancesOf(other) };
-  return { kind: `sent-${word}-to-${programOf(other)}`, event };
+  return { kind: `sent-${word}-to-${groupOf(other)}`, event };
 }
 
 /**

@@ -22,7 +22,7 @@ export class RunFaults implements Property {
   readonly #add: (fact: HistoryFact) => void;
   readonly #paused = new Map<NodeId, FaultPlace>();
   readonly #disconnected = new Map<NodeId, FaultPlace>();
-  /** The server programs that are down permanently. */
+  /** The nodes with the role `server` that are down permanently. */
   readonly #lostServers = new Set<NodeId>();
   readonly #outages = new Map<LinkOutage, readonly FaultPlace[]>();
   readonly #instantFaultsUs = new Map<string, number>();
@@ -154,7 +154,7 @@ export class RunFaults implements Property {
 
   /**
    * Returns the nodes and links that a network partition affects. A client is affected if it is cut off from a server,
-   * or if the partition is only between clients.
+   * or if the partition is only between clients. A peer is also affected if it is cut off from another peer.
    */
   #placesOf({ from, to }: LinkOutage): readonly FaultPlace[] {
     const serversIn = (side: ReadonlySet<NodeId>) => [...side].filter((node) => !this.#isClient(node));
@@ -164,7 +164,10 @@ export class RunFaults implements Property {
     if (fromServers.length + toServers.length === 0) return [...from, ...to].map((node) => this.#placeOf(node));
     const links = (nodes: readonly NodeId[], peers: readonly NodeId[]) =>
       peers.length === 0 ? [] : nodes.map((node) => ({ peers, ...this.#placeOf(node) }));
-    return [...links([...from], toServers), ...links(clientsIn(to), fromServers)];
+    const peersBySide = [from, to].map((side) => [...side].filter((node) => this.#facts.nodes[node]?.isPeer));
+    const separated = peersBySide.every(({ length }) => length > 0) ? peersBySide.flat() : [];
+    const ofServers = [...links([...from], toServers), ...links(clientsIn(to), fromServers)];
+    return [...ofServers, ...separated.map((node) => this.#placeOf(node))];
   }
 
   /**

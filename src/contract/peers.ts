@@ -61,8 +61,8 @@ export interface PeerProtocol<Packet extends AnyPacket>
     | 'commands'
     | 'mutants'
   > {
-  /** The commands that an operator may give to a node. `chaos` issues only those that have a `CommandSpec`. */
-  readonly commands?: Readonly<Partial<Record<'client' | 'server', readonly (string | CommandSpec)[]>>>;
+  /** The commands that an operator may give to a peer (under `client`), or to the servers of a tier. */
+  readonly commands?: Readonly<Partial<Record<string, readonly (string | CommandSpec)[]>>>;
   /** The servers beside the peers, such as a master or a sequencer, by the name of their tier. */
   readonly tiers?: Readonly<Record<string, PeerTier<Packet>>>;
   /** Starts a peer in one room. It is called at the start of the run, and at each restart after a crash. */
@@ -143,7 +143,7 @@ function layoutOfPeers<Packet extends AnyPacket>(
     bootNode(host, topology, (roomHost, room) => startPeer(roomHost, room, start));
   for (let number = 1; number <= topology.clients; number++)
     nodes.push({ name: `c${number}`, role: 'client', isPeer: true, boot: bootPeer });
-  for (const [tier, ids] of Object.entries(idsOfTiers(topology))) {
+  for (const [tier, ids] of idsOfTiers(topology)) {
     const spec = declared[tier];
     if (spec === undefined) throw new TypeError(`there is no tier "${tier}"`);
     const { isReliable = false } = spec;
@@ -154,10 +154,11 @@ function layoutOfPeers<Packet extends AnyPacket>(
   return nodes;
 }
 
-function idsOfTiers({ clients, tiers }: Topology): Record<string, readonly NodeId[]> {
+function idsOfTiers({ clients, tiers }: Topology): ReadonlyMap<string, readonly NodeId[]> {
   let lastId = clients;
   const nextIds = (length: number) => Array.from({ length }, () => ++lastId);
-  return Object.fromEntries(Object.entries(tiers).map(([tier, count]) => [tier, nextIds(count)]));
+  const names = Object.keys(tiers).sort();
+  return new Map(names.map((tier) => [tier, nextIds(tiers[tier] ?? 0)]));
 }
 
 type PeerOrServer<Packet extends AnyPacket> = TierServer<Packet> & Partial<Peer<Packet>>;
@@ -174,7 +175,8 @@ function bootNode<Packet extends AnyPacket>(
   const peersByRoom = new Map<RoomId | undefined, PeerOrServer<Packet>>();
   for (const room of rooms.filter(({ members }) => isServer || members.includes(host.id))) {
     const roomHost = onlyRoom === undefined ? hostForRoom(host, room, rooms) : host;
-    const tierHost = { peers: [...room.members], tiers: idsOfTiers(topology), settings, ...membersOf(roomHost) };
+    const tiers = Object.fromEntries(idsOfTiers(topology));
+    const tierHost = { peers: [...room.members], tiers, settings, ...membersOf(roomHost) };
     peersByRoom.set(room.name, start(tierHost, room.name));
   }
   const hasState = [...peersByRoom.values()].some((peer) => 'state' in peer);

@@ -11,6 +11,7 @@ export interface NodeInfo {
   readonly id: NodeId;
   readonly name: string;
   readonly role: Role;
+  readonly tier?: string | undefined;
   readonly shard: number | undefined;
   /** Parses the node's log from its durable bytes; undefined if the protocol supplies no such parser. */
   readonly disk: DiskReader | undefined;

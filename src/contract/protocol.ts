@@ -82,10 +82,11 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
    */
   readonly redundantFiles?: readonly string[];
   /**
-   * The commands that an operator may give to the protocol's nodes, by role. A scenario with any other command is an
-   * error. By default, any command is allowed. `chaos: everything` issues only the commands that have a `CommandSpec`.
+   * The commands that an operator may give to the protocol's nodes, by tier, or by role for nodes without a tier. A
+   * scenario with any other command is an error. By default, any command is allowed. `chaos: everything` issues only
+   * the commands that have a `CommandSpec`.
    */
-  readonly commands?: Readonly<Partial<Record<Role, readonly (string | CommandSpec)[]>>>;
+  readonly commands?: Readonly<Partial<Record<string, readonly (string | CommandSpec)[]>>>;
   /** The names of the protocol's coverage points: rare code paths that it reports with `observe.sometimes`. */
   readonly sometimes?: readonly string[];
   /**

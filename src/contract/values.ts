@@ -13,11 +13,6 @@ export type Role = (typeof roles)[number];
 /** All roles of nodes. */
 export const roles = ['client', 'gateway', 'replica', 'server'] as const;
 
-/** Whether a node with this role may store the messages of rooms. */
-export function storesMessages(role: Role | undefined): boolean {
-  return role === 'replica' || role === 'server';
-}
-
 /** The name of a room of the topology, or of a room that a command creates. */
 export type RoomId = string;
 

@@ -6,7 +6,6 @@
 import { isAbsolute, relative } from 'node:path';
 import { itemAt } from '../base/lists.ts';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
-import type { Role } from '../contract/index.ts';
 import { withExplanations } from '../explain/index.ts';
 import { withForwardSlashes } from '../files/folders.ts';
 import { describeMachine, idsOf } from '../harness/builds.ts';
@@ -71,7 +70,7 @@ export interface Failure {
   readonly schedule: Schedule;
   /** The recorded finding. */
   readonly violation: Finding;
-  /** The number of nodes of each role. A failure file may omit it. */
+  /** The number of nodes of each tier or role. A failure file may omit it. */
   readonly cluster?: NodeCounts;
   /** The keys of the run's other findings, if it has any. */
   readonly otherKeys?: readonly FindingKey[];
@@ -92,7 +91,7 @@ export interface Failure {
   readonly checkpoints?: EncodedRunHashes;
 }
 
-export type NodeCounts = Readonly<Partial<Record<Role, number>>>;
+export type NodeCounts = Readonly<Record<string, number>>;
 
 export type FailureAsFound = Pick<
   Failure,

@@ -1,7 +1,6 @@
 /** The schema of a failure file. It validates files that are read, and generates their JSON Schema. */
 
 import { z } from 'zod';
-import { roles } from '../contract/index.ts';
 import { quoteValue } from '../values/wording.ts';
 import { failureFormat } from './failure.ts';
 import { findingKeySchema, findingSchema } from './finding-schema.ts';
@@ -25,7 +24,7 @@ const counterexampleSchema = z.strictObject({
   isMinimal: z.boolean(),
 });
 
-const clusterSchema = z.partialRecord(z.enum(roles), countSchema).describe('number of nodes of each role');
+const clusterSchema = z.record(z.string(), countSchema).describe('number of nodes of each tier or role');
 const otherKeysSchema = z.array(findingKeySchema).describe("the keys of the run's other findings");
 const injectedRulesSchema = z
   .array(z.string())

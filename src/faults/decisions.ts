@@ -2,6 +2,7 @@
 
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
+import { neverFails } from '../contract/groups.ts';
 import type { NodeId } from '../contract/index.ts';
 import { type FaultDecision, type FaultId, ruleName, uniformBelow } from '../simulator/random/index.ts';
 import { isSingleNode, type Target } from '../values/targets.ts';
@@ -47,10 +48,10 @@ export class FaultDecisions {
 
   /**
    * Like `nodes`, but later calls reuse the choice of the first call. A replay records only one choice, so it must not
-   * change if, for example, another node becomes leader between the calls.
+   * change if, for example, another node becomes leader between the calls. Reliable nodes are spared.
    */
   victims(target: Target, isEligible: IsEligible): readonly FaultTarget[] {
-    this.#victims ??= this.nodes(target, isEligible);
+    this.#victims ??= this.nodes(target, (node) => !neverFails(node.spec) && isEligible(node));
     return this.#victims.filter(isEligible);
   }
 

@@ -54,6 +54,8 @@ export type PlannedNode = Pick<FaultTarget['spec'], 'stop'> & { readonly name: s
 
 export interface FaultKind<Action extends { readonly verb: string }> extends FaultDescription {
   readonly verb: Action['verb'];
+  /** The fault is a crash or a disk error, which a protocol's reliable node never has. */
+  readonly isFailure?: true;
   /**
    * What the verb takes as its value in a scenario: a target (`crash: leader`) or a partition shape. Default: a target.
    */

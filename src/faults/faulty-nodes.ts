@@ -2,6 +2,8 @@
  * Enforces `model.faulty`: the maximum number of servers and peers that are down or recovering at once. Each fault that
  * kills a process checks this limit first, so searches, replays and shrinking all respect it.
  */
+
+import { neverFails } from '../contract/groups.ts';
 import type { Model } from '../contract/index.ts';
 import type { FaultTarget } from './control.ts';
 import type { ClusterView } from './target-resolver.ts';
@@ -16,13 +18,14 @@ export function mayFail(
   limit: Model['faulty'],
   votersOf?: ClusterView['votersOf'],
 ): boolean {
+  if (nodes.some(({ spec }) => neverFails(spec))) return false;
   if (limit === 'all' || !nodes.some(isCounted)) return true;
   const counted = all.filter(isCounted);
   const faultyCountOf = (group: readonly FailingNode[]) =>
     group.filter((node) => nodes.includes(node) || isFaulty(node)).length;
   if (limit !== 'minority') return faultyCountOf(counted) <= limit;
   return nodes.filter(isCounted).every((node) => {
-    const group = counted.filter((other) => groupOf(other) === groupOf(node));
+    const group = counted.filter((other) => failureGroupOf(other) === failureGroupOf(node));
     // With spare replicas, a minority of the shard can be a majority of its voters.
     const voterSets = node.spec.role === 'replica' ? (votersOf?.(node.spec.shard ?? 1) ?? []) : [];
     const voterGroups = voterSets.map((voters) => group.filter(({ id = 0 }) => voters.includes(id)));
@@ -49,8 +52,12 @@ function isCounted({ spec: { role, isPeer, program } }: FailingNode): boolean {
   return role === 'client' ? isPeer === true : program?.hasCompleted !== true;
 }
 
-function groupOf({ spec: { role, shard = 1 } }: FailingNode): string {
-  return role === 'replica' ? `shard ${shard}` : role;
+/**
+ * Names the nodes among which a minority is counted. A shard votes as a whole, whatever its tiers. All server programs
+ * count together, because each member of a cluster is often a program of its own.
+ */
+export function failureGroupOf({ spec: { role, tier, shard = 1 } }: FailingNode): string {
+  return role === 'replica' ? `shard ${shard}` : (tier ?? role);
 }
 
 /** A node that has yet to boot for the first time has not failed. */

@@ -1,4 +1,6 @@
 /** Resolves targets, such as `leader` or `minority`, to nodes. */
+
+import { groupOf } from '../contract/groups.ts';
 import type { NodeId } from '../contract/index.ts';
 import { type FaultDecision, uniformBelow } from '../simulator/random/index.ts';
 import type { ClientTarget, Target } from '../values/targets.ts';
@@ -238,7 +240,7 @@ export class TargetResolver {
 }
 
 function isInstance({ name, spec }: FaultTarget, target: Extract<Target, { kind: 'instance' }>): boolean {
-  return target.names.includes(name) || (spec.program?.name ?? spec.tier) === target.program;
+  return target.names.includes(name) || groupOf(spec) === target.program;
 }
 
 function majorityOf(voters: readonly NodeId[]): number {

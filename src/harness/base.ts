@@ -56,7 +56,7 @@ interface BaseSystem {
 
 const systemKeys = ['compose', 'programs', 'protocol', 'mutant', 'settings'];
 /** The `topology` keys that set the size of a protocol's cluster, as `count` does for programs. */
-const clusterKeys = ['shards', 'replicas', 'gateways'];
+const clusterKeys = ['shards', 'replicas', 'gateways', 'tiers'];
 /**
  * These keys are dropped for the baseline. They describe the version under test, and may use names that the baseline
  * lacks.

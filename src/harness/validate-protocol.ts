@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { commandArgumentKinds, observationNames, type Protocol, roles } from '../contract/index.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import { keysOf, sortedKeys } from '../values/fields.ts';
+import { targetKeywords } from '../values/targets.ts';
 import { didYouMean, nearest } from '../values/wording.ts';
 import { findIssueOfClaims, type ProtocolIssue } from './validate-claims.ts';
 
@@ -61,8 +62,8 @@ const protocolSchema = z.object({
   guarantees: optional(z.object(), '{ delivery, order, uniform, to, persisted, history }'),
   redundantFiles: optional(lines, 'a list of file names'),
   commands: optional(
-    z.partialRecord(z.enum(roles), commands),
-    `an object that maps roles (${roles.join(', ')}) to lists of commands, each a name or { name, arguments?, followedBy? }, where an argument is a list of values, a function or one of ${commandArgumentKinds.join(', ')}`,
+    z.record(z.string(), commands.optional()),
+    `an object that maps roles (${roles.join(', ')}) or tiers to lists of commands, each a name or { name, arguments?, followedBy? }, where an argument is a list of values, a function or one of ${commandArgumentKinds.join(', ')}`,
   ),
   positions: optional(z.enum(['consecutive', 'sparse']), 'consecutive or sparse'),
   heartbeats: optional(lines, 'a list of packet kinds'),
@@ -89,7 +90,7 @@ function optional(schema: z.ZodType, requirement: string): z.ZodType {
 export function validateProtocol(value: unknown, file: string, source = ''): Protocol {
   // Return the original object instead of zod's parsed copy, because the protocol's methods may rely on `this`.
   const protocol = value as Protocol;
-  const issue = findIssueOfMembers(protocol) ?? findIssueOfClaims(protocol);
+  const issue = findIssueOfMembers(protocol) ?? findIssueOfTiers(protocol) ?? findIssueOfClaims(protocol);
   if (issue === undefined) return protocol;
   throw new InputError([errorAt({ file, ...positionOf(issue.keys, source) }, issue.problem, issue.remedy)]);
 }
@@ -110,6 +111,25 @@ function findIssueOfMembers(protocol: Protocol): ProtocolIssue | undefined {
     keys: [member],
     problem: `the protocol's \`${member}\` must be ${protocolSchema.shape[member].description}, but is ${description}`,
     remedy: 'peer' in protocol ? useDefine : seeType,
+  };
+}
+
+function findIssueOfTiers({ tiers = {}, commands = {} }: Protocol): ProtocolIssue | undefined {
+  const reserved = sortedKeys(tiers).find((tier) => targetKeywords.includes(tier));
+  if (reserved !== undefined) {
+    return {
+      keys: ['tiers', reserved],
+      problem: `a tier cannot be named "${reserved}", because that word is already a target of faults`,
+      remedy: 'rename the tier; plain gateways and replicas need none, because the topology counts them',
+    };
+  }
+  const groups = [...roles, ...sortedKeys(tiers)];
+  const unknown = sortedKeys(commands).find((group) => !groups.includes(group));
+  if (unknown === undefined) return undefined;
+  return {
+    keys: ['commands', unknown],
+    problem: `the protocol's \`commands\` must be listed by role or tier, but "${unknown}" is neither${didYouMean(unknown, groups)}`,
+    remedy: `use one of ${groups.join(', ')}`,
   };
 }
 

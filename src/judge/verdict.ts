@@ -59,7 +59,7 @@ export interface Explanation {
 export interface PathDifference {
   /** Such as `not-sent`, `not-read` or `not-delivered`. `src/explain/README.md` has the list. */
   readonly step: string;
-  /** The program that performs the step. For a built-in or user-written protocol, the role of the node. */
+  /** The program that performs the step. For a built-in or user-written protocol, the node's tier or role. */
   readonly program: string;
   /** A line that the program printed at this step, with numbers and ids removed. */
   readonly output?: string | undefined;

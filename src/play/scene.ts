@@ -92,7 +92,9 @@ export interface Picture {
 
 export interface SceneNode {
   readonly name: string;
-  readonly role: Role | 'server';
+  readonly role: Role;
+  readonly tier?: string | undefined;
+  readonly isReliable?: boolean | undefined;
   readonly screen: readonly ScreenLine[];
   /** For a client, all rooms of the scenario, beginning with those in which it is a member. Empty for a server. */
   readonly rooms: readonly string[];

@@ -28,12 +28,18 @@ export function checkedLines(runs: readonly RunResult[], isVerbose = true): stri
   return [
     ...guaranteesLines(runs),
     ...uniqueTexts(runs.map((run) => `model: ${modelText(run)}`)),
+    reliableText(runs),
     deadlineText(runs.flatMap(({ deliveryDeadlineUs }) => deliveryDeadlineUs ?? [])),
     // Skip the delivery counts for a single failed run, because its failure report already prints them.
     ...(runs.length > 1 || hasCleanRun ? ledgerLines(runs, isVerbose) : []),
     ...(isPass ? finalReadsLines(runs, isVerbose) : []),
     ...uncheckedEntryLines(runs),
   ].filter(Boolean);
+}
+
+function reliableText(runs: readonly RunResult[]): string {
+  const names = new Set(runs.flatMap(({ reliableNodes = [] }) => reliableNodes));
+  return names.size === 0 ? '' : `assumed never to fail: ${[...names].join(', ')}`;
 }
 
 function ledgerLines(runs: readonly RunResult[], isVerbose: boolean): string[] {

@@ -295,6 +295,11 @@ const runSchema = z.strictObject({
       damaged: countSchema,
     })
     .describe('the faults that the system claims to survive'),
+  reliableNodes: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('the nodes that the protocol assumes never to fail'),
   deliveryDeadlineUs: countSchema
     .nullable()
     .describe('the delivery deadline (`deadlines.delivery`); null if the scenario sets none, or it was not checked'),

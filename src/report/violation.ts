@@ -5,6 +5,7 @@ import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { describeKey } from '../checker/index.ts';
 import { distinctKeys, idOfKey, includesKey, isSameKey } from '../contract/finding-key.ts';
+import { nounOf } from '../contract/groups.ts';
 import { differenceOf, inGroups, isAboutSameMessage, isSameDifference, variantsAmong } from '../explain/groups.ts';
 import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts';
 import { type Finding, findingsToReport } from '../judge/index.ts';
@@ -139,14 +140,11 @@ export function neededLines(title: string, { elements, values = [], isMinimal }:
   return wrapItems([...items, ...values], ';', neededColumns);
 }
 
-/** `3 replicas, 2 gateways and 5 clients`. */
+/** `2 web servers, 3 replicas, 2 gateways and 5 clients`. */
 function describeCluster(counts: NodeCounts): string {
-  return joinWords(
-    (['server', 'replica', 'gateway', 'client'] as const).flatMap((role) => {
-      const count = counts[role];
-      return count === undefined ? [] : [pluralize(count, role)];
-    }),
-  );
+  const roles = ['server', 'replica', 'gateway', 'client'];
+  const groups = Object.entries(counts).sort(([one], [other]) => roles.indexOf(one) - roles.indexOf(other));
+  return joinWords(groups.map(([name, count]) => pluralize(count, nounOf(name))));
 }
 
 /**

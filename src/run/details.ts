@@ -7,7 +7,7 @@
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import { masked, type Secrets } from '../base/secrets.ts';
-import type { MessageId, NodeId, Role } from '../contract/index.ts';
+import type { MessageId, NodeId } from '../contract/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Checkpoints, EndReason, ProgramStatus, SimNode, SimNodeSpec, Simulator } from '../simulator/index.ts';
 import type { RecordedDecision, Schedule, TimedOperation } from '../simulator/random/index.ts';
@@ -33,8 +33,8 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly times: RunTimes;
   /** By node id. */
   readonly nodeNames: readonly (string | undefined)[];
-  /** The number of nodes by role, excluding the fresh clients that are started for the final reads. */
-  readonly nodeCounts: Readonly<Partial<Record<Role, number>>>;
+  /** The number of nodes by tier or role, excluding the fresh clients that are started for the final reads. */
+  readonly nodeCounts: Readonly<Record<string, number>>;
   readonly pages: readonly PageNode[];
   /**
    * All planned operations, even if the run ended before them. Test scripts contribute only the operations that they
@@ -97,6 +97,7 @@ export interface RunNode {
   readonly id: NodeId;
   readonly name: string;
   readonly role: SimNodeSpec['role'];
+  readonly tier?: string | undefined;
   readonly shard?: number | undefined;
   readonly isPeer?: boolean | undefined;
   readonly isReliable?: boolean | undefined;
@@ -183,9 +184,12 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
 }
 
 function nodeCountsOf({ participantsAndUsers }: Simulator): RunDetails['nodeCounts'] {
-  const counts: Partial<Record<Role, number>> = {};
-  for (const { spec } of participantsAndUsers) counts[spec.role] = (counts[spec.role] ?? 0) + 1;
-  return counts;
+  const counts = new Map<string, number>();
+  for (const { spec } of participantsAndUsers) {
+    const name = spec.tier ?? spec.role;
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+  }
+  return Object.fromEntries(counts);
 }
 
 function describePage(node: SimNode, { standbyNodes }: Simulator, secrets: Secrets | undefined): PageNode {
@@ -195,10 +199,10 @@ function describePage(node: SimNode, { standbyNodes }: Simulator, secrets: Secre
 }
 
 function describeNode(node: SimNode, { standbyNodes }: Simulator): RunNode {
-  const { name, role, shard, isPeer, isReliable, runsOn } = node.spec;
+  const { name, role, tier, shard, isPeer, isReliable, runsOn } = node.spec;
   const program = node.spec.program && describeProgram(node.spec.program);
   const isFreshClient = standbyNodes.includes(node);
-  return { id: node.id, name, role, shard, isPeer, isReliable, runsOn, isFreshClient, program };
+  return { id: node.id, name, role, tier, shard, isPeer, isReliable, runsOn, isFreshClient, program };
 }
 
 function describeProgram(status: ProgramStatus): ProgramFacts {

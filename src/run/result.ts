@@ -242,6 +242,8 @@ export interface RunResult extends Judgement {
   readonly planned: readonly string[];
   readonly guarantees: Guarantees;
   readonly model: ModelPlan;
+  /** The nodes that the protocol assumes never to fail, if it has any. */
+  readonly reliableNodes?: readonly string[];
   /** The scenario's `deadlines.delivery`, if it is stated and was checked. */
   readonly deliveryDeadlineUs: number | null;
   /** How many messages were sent and acknowledged, how many showed each anomaly, and the longest outage. */

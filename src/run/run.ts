@@ -3,6 +3,7 @@
 import { defined } from '../base/assert.ts';
 import { masked } from '../base/secrets.ts';
 import { isSameKey } from '../contract/finding-key.ts';
+import { neverFails } from '../contract/groups.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import { changeKinds } from '../contract/index.ts';
 import { type Finding, judgeRun, type ReachedLimit } from '../judge/index.ts';
@@ -117,6 +118,7 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
     ...judgement,
     guarantees: scenario.guarantees,
     model: scenario.model,
+    ...reliableNodesOf(execution),
     deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
     persistence,
     backlogs: phases.backlogs,
@@ -278,4 +280,9 @@ function limitReached({ end, simulator, checker, scenario: { limits } }: Executi
     return { key: 'virtual', description: `${reached} after ${events} events` };
   }
   return null;
+}
+
+function reliableNodesOf({ simulator }: Execution): Pick<RunResult, 'reliableNodes'> {
+  const reliableNodes = simulator.participants.filter(({ spec }) => neverFails(spec)).map(({ name }) => name);
+  return reliableNodes.length > 0 ? { reliableNodes } : {};
 }

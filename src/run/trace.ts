@@ -8,6 +8,7 @@ import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { Queue } from '../base/queue.ts';
 import type { Secrets } from '../base/secrets.ts';
+import { groupOf } from '../contract/groups.ts';
 import type { NodeId } from '../contract/index.ts';
 import {
   isFault,
@@ -54,7 +55,7 @@ export function covers({ firstEvent, lastEvent }: Trace, event: number): boolean
 
 interface TracedNode {
   readonly name: string;
-  /** The name of the node's program. For a protocol, the node's role. */
+  /** The name of the node's program. For a protocol, the node's tier, or else its role. */
   readonly program: string;
   readonly isClient: boolean;
   /** Set only for a replica of a protocol. */
@@ -127,7 +128,7 @@ export class TraceRecorder implements Tracer {
     const freshClients = new Set(simulator.standbyNodes.map(({ id }) => id));
     const describe = ({ id, name, spec, runsOn }: SimNode): TracedNode => ({
       name,
-      program: spec.program?.name ?? spec.role,
+      program: groupOf(spec),
       isClient: spec.role === 'client',
       shard: spec.role === 'replica' ? (spec.shard ?? 1) : undefined,
       isFreshClient: freshClients.has(id),

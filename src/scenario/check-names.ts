@@ -5,13 +5,14 @@
  */
 
 import { commandName, findingKinds, type Protocol } from '../contract/index.ts';
-import { joinShortened } from '../values/fields.ts';
+import { joinShortened, sortedEntries } from '../values/fields.ts';
 import { clientPattern } from '../values/targets.ts';
 import { didYouMean } from '../values/wording.ts';
 import { errorAt, maxErrors, type ScenarioError } from './errors.ts';
 import { triggerEventsOf } from './rule-targets.ts';
 import type { Path } from './source.ts';
 import type { Source } from './stated.ts';
+import { findUnknownTier } from './topology.ts';
 import type { UncheckedScenario } from './types.ts';
 
 /** Command-line options that change how a file is parsed. */
@@ -60,6 +61,7 @@ export function checkNames(
     const value = check.checkSetting(name, parts.settings?.[name]);
     if (value !== undefined) settings[name] = value;
   }
+  for (const name of source.keysAt(['topology', 'tiers'])) check.checkTier(name);
   const sometimes = (parts.sometimes ?? []).filter((name, index) =>
     check.checkInProtocol(name, ['sometimes', index], ...sometimesName(name)),
   );
@@ -161,7 +163,8 @@ class NameChecker {
   checkInProtocol(name: string, path: Path, wordsOf: NamesOf, what: string): boolean {
     if (!this.checkInEither(name, path, wordsOf, what)) return false;
     if (this.#replacement === undefined || wordsOf(this.#replacement).includes(name)) return true;
-    const description = `${path[0]}${path.length > 1 ? `.${name}` : ` ${name}`} (${this.#fileProtocolName} only)`;
+    const section = path.at(-1) === name ? path.slice(0, -1).join('.') : path[0];
+    const description = `${section}${path.length > 1 ? `.${name}` : ` ${name}`} (${this.#fileProtocolName} only)`;
     if (!this.ignored.includes(description)) this.ignored.push(description);
     return false;
   }
@@ -176,17 +179,27 @@ class NameChecker {
   }
 
   /**
-   * A protocol lists its commands by role. A node's name does not show which server role it has, so the
+   * A protocol lists its commands by tier or role. A server's name does not show which of them it has, so the
    * commands of all are valid for any node but a client.
    */
   checkCommand(name: string, node: string, nth: number): void {
     const isClient = clientPattern.test(node);
     const commandsOf = ({ commands }: ProtocolNames) => {
       if (commands === undefined) return [name];
-      const { client = [], gateway = [], replica = [], server = [] } = commands;
-      return [...new Set((isClient ? client : [...gateway, ...replica, ...server]).map(commandName))];
+      const { client = [], ...ofServers } = commands;
+      return [
+        ...new Set((isClient ? client : sortedEntries(ofServers).flatMap(([, specs = []]) => specs)).map(commandName)),
+      ];
     };
     this.checkInProtocol(name, ['operations', nth, 'command'], commandsOf, isClient ? 'client command' : 'command');
+  }
+
+  checkTier(name: string): void {
+    const path = ['topology', 'tiers', name];
+    const known = [this.#fileProtocol, this.#replacement].flatMap((protocol) => protocol?.tiers ?? []);
+    const issue = (this.#fileProtocol ?? this.#replacement) && findUnknownTier(name, [...new Set(known)]);
+    if (issue === undefined) this.checkInProtocol(name, path, ({ tiers = [] }) => tiers, 'tier');
+    else this.errors.push(errorAt(this.#source.locationOfKey(path), issue.problem, issue.remedy));
   }
 
   /**

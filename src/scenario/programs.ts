@@ -450,7 +450,7 @@ export function completePrograms(data: unknown): unknown {
 }
 
 /**
- * Resolves program names in a fault's targets. A program's name takes precedence over a keyword such as `server`. It
+ * Resolves the names of programs, or of tiers, in a fault's targets. A program's name takes precedence over a keyword such as `server`. It
  * refers to one instance of the program, chosen at random if there are several.
  */
 export function resolveTargets(rule: FaultRule, programs: readonly Pick<ProgramPlan, 'name' | 'nodes'>[]): FaultRule {

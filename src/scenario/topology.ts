@@ -185,9 +185,9 @@ export interface TopologyPlan extends Omit<StatedTopology, 'rooms'> {
 }
 
 /** Checks a key of `topology.tiers` against the tiers that the protocol declares. */
-export function findUnknownTier(tier: string, known: readonly string[], protocol: string): Issue | undefined {
+export function findUnknownTier(tier: string, known: readonly string[]): Issue | undefined {
   if (known.includes(tier)) return undefined;
-  const problem = `${protocol} has no tier "${tier}"${didYouMean(tier, known)}`;
+  const problem = `the protocol has no tier "${tier}"${didYouMean(tier, known)}`;
   const key = ['gateways', 'replicas', 'clients'].find((each) => each === tier || each === `${tier}s`);
   if (key !== undefined) return { problem, remedy: `set topology.${key} instead` };
   return { problem, remedy: known.length > 0 ? `its tiers are ${known.join(', ')}` : 'remove topology.tiers' };

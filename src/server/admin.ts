@@ -4,6 +4,7 @@
 import http from 'node:http';
 import https from 'node:https';
 import { isIP } from 'node:net';
+import { groupOf } from '../contract/groups.ts';
 import { type CommandArgument, type CommandSpec, commandName, type Operation } from '../contract/index.ts';
 import type { Cluster, Server } from './config.ts';
 import { isSameSecret, Listener } from './listener.ts';
@@ -84,7 +85,7 @@ function reachesMajorities({ servers, topology }: Cluster, self: Server, unreach
 }
 
 function performCommand(name: string, query: URLSearchParams, { cluster, self, perform }: AdminOptions): HttpResponse {
-  const known = cluster.protocol.commands?.[self.spec.role] ?? [];
+  const known = cluster.protocol.commands?.[groupOf(self.spec)] ?? [];
   const spec = known.find((one) => commandName(one) === name);
   if (spec === undefined) return [404, `The commands of ${self.spec.name} are: ${known.map(commandName).join(', ')}.`];
   const kinds = new Map(Object.entries((spec as CommandSpec).arguments ?? {}));

@@ -190,10 +190,10 @@ export function clusterOf(config: Config, protocol: Protocol): Cluster {
   return { file, secret, origins, limits, errorAt, protocol, codec, topology, identity, servers, users, tls };
 }
 
-function tiersOf({ topology, errorAt }: Config, { name, tiers: known = {} }: Protocol): ClusterTopology['tiers'] {
+function tiersOf({ topology, errorAt }: Config, { tiers: known = {} }: Protocol): ClusterTopology['tiers'] {
   const { tiers = {} } = topology;
   for (const tier of Object.keys(tiers)) {
-    const issue = findUnknownTier(tier, Object.keys(known), name);
+    const issue = findUnknownTier(tier, Object.keys(known));
     if (issue !== undefined) throw errorAt(['topology', 'tiers', tier], issue.problem, issue.remedy);
   }
   return Object.fromEntries(Object.entries(known).map(([tier, { count }]) => [tier, tiers[tier] ?? count]));
@@ -231,7 +231,7 @@ function serversOf({ nodes, data, pathOf, errorAt }: Config, layout: Layout): re
   const unknown = Object.keys(nodes).find((name) => !names.includes(name));
   if (unknown !== undefined)
     throw errorAt(['nodes', unknown], `unknown node "${unknown}"${didYouMean(unknown, names)}`, remedy);
-  const clientFacingRole = layout.some(({ spec }) => spec.role === 'gateway') ? 'gateway' : 'replica';
+  const clientFacingRole = ['gateway', 'replica'].find((role) => layout.some(({ spec }) => spec.role === role));
   const owners = new Map<string, string>();
   return layout.map(({ id, spec }) => {
     const { name, role } = spec;
@@ -239,7 +239,9 @@ function serversOf({ nodes, data, pathOf, errorAt }: Config, layout: Layout): re
     if (node === undefined) throw errorAt(['nodes'], `the node "${name}" is missing`, remedy);
     if (role === clientFacingRole && node.websocket === undefined)
       throw errorAt(['nodes', name], '"websocket" is missing', `clients connect to ${name} there`);
-    if (role !== clientFacingRole && node.websocket !== undefined)
+    // Only the protocol knows whether its clients talk to a node with the role `server`, such as a web server.
+    const mayServeClients = role === clientFacingRole || role === 'server';
+    if (!mayServeClients && node.websocket !== undefined)
       throw errorAt(['nodes', name, 'websocket'], 'clients connect to gateways only');
     const owner = owners.get(node.address.text);
     if (owner !== undefined) throw errorAt(['nodes', name, 'address'], `${owner} has the same address`);

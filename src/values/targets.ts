@@ -14,7 +14,7 @@ import { didYouMean, quoteValue } from './wording.ts';
  * - `it`: the node at which the triggering event happened.
  * - `chosen`: the nodes that the adversary chooses.
  * - `named`: the nodes with these names.
- * - `instance`: a random instance of a program.
+ * - `instance`: a random instance of a program, or server of a tier. Only the layout knows the `names` of a tier.
  * - `leader`: the leader of a shard.
  * - `one`, `all`: one random node, or all nodes, of a role. The role `server` covers every node that is not a client.
  * - `minority`, `majority`: that many of a shard's replicas.

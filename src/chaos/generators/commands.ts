@@ -1,6 +1,6 @@
 /** The commands that an operator may give to a node, with values for their arguments. */
 import { itemAt } from '../../base/lists.ts';
-import { type CommandArgument, type CommandSpec, roles } from '../../contract/index.ts';
+import type { CommandArgument, CommandSpec } from '../../contract/index.ts';
 import type { CommandArguments } from '../script.ts';
 import type { Context } from './define.ts';
 import type { System } from './system.ts';
@@ -18,8 +18,7 @@ export function commandsOf(program: string | undefined, system: System): readonl
 }
 
 function specsOf(program: string | undefined, { declared }: System): readonly CommandSpec[] {
-  const role = roles.find((each) => each === program);
-  return (role === undefined ? [] : (declared.commands?.[role] ?? [])).filter((spec) => typeof spec !== 'string');
+  return (declared.commands?.[program ?? ''] ?? []).filter((spec) => typeof spec !== 'string');
 }
 
 /**

@@ -8,7 +8,6 @@ import type { Cause, Context } from './define.ts';
 import {
   backEnds,
   clients,
-  directedLinks,
   disks,
   endsOf,
   oneClient,
@@ -16,6 +15,7 @@ import {
   type Subject,
   servers,
   undirectedLinks,
+  usedDirections,
 } from './subjects.ts';
 import type { System } from './system.ts';
 
@@ -42,7 +42,7 @@ function canBeSplitOff({ name, isPeer }: ProfiledNode, { profile }: System): boo
 
 /**
  * Partitions a server from the other servers, while its clients still reach it. A peer-to-peer node is isolated from
- * all nodes. A fault may not name servers that are marked `reliable`. If there are any, the partition is written the
+ * all nodes. A fault may not name programs that are marked `reliable`. If there are any, the partition is written the
  * other way round: it separates the target and the clients from all other nodes.
  */
 export function splitOff(
@@ -54,8 +54,8 @@ export function splitOff(
     script.fault({ verb: 'partition', cut: cuts.isolate(target), forUs });
     return;
   }
-  const all = system.servers.map(({ name }) => name);
-  const hasReliable = system.profile.nodes.some(({ isClient, isReliable }) => !isClient && isReliable);
+  const all = [...system.servers, ...system.reliableServers].map(({ name }) => name);
+  const hasReliable = system.profile.nodes.some(({ name, isClient }) => !isClient && !all.includes(name));
   const side = [...nodes, ...system.clients.map(({ name }) => name)];
   const others = all.filter((name) => name !== target);
   const isNamed = target !== 'it' && !isLeader(target);
@@ -158,7 +158,7 @@ export const conditions = [
     name: 'link-fails-one-way',
     seededBug: 'a request whose response is lost is treated as not executed',
     classes: ['network'],
-    subjects: directedLinks,
+    subjects: usedDirections,
     lengthUs: long,
     begin({ script }, link, forUs) {
       const [from, to] = endsOf(link);

@@ -97,7 +97,8 @@ function lossLimitsOf(system: System): readonly LossLimit[] {
   const { lost } = system.scenario.model;
   if (typeof lost === 'object') return lost;
   const survives = lost === 'minority' && system.scenario.topology.replicas >= 3;
-  return survives ? [{ count: 1, nodes: system.instancesOf('replica') }] : [];
+  const replicas = system.profile.nodes.filter(({ role, program }) => (role ?? program) === 'replica');
+  return survives && replicas.length >= 3 ? [{ count: 1, nodes: replicas.map(({ name }) => name) }] : [];
 }
 
 function upgrades(system: System): readonly Subject[] {

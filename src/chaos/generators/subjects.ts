@@ -95,7 +95,8 @@ function leaderAmong(instances: readonly ProfiledNode[], system: System): Subjec
 
 /** Returns the targets in each server program: its leader if it has one, and its named instances. */
 export function servers(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
-  return programsOf([...system.servers, ...system.peers].filter(applies)).flatMap((instances) => {
+  const nodes = [...system.servers, ...system.peers, ...system.reliableServers];
+  return programsOf(nodes.filter(applies)).flatMap((instances) => {
     const leader = leaderAmong(instances, system);
     const named = namedInstancesOf(instances).map((node, instance) => ({
       ...nodeSubject(node, leader !== undefined || instance > 0),
@@ -199,7 +200,9 @@ export function workers(system: System): readonly Subject[] {
 
 /** Returns all nodes that faults may hit, grouped by program. */
 function linkEndsOf(system: System): readonly ProfiledNode[] {
-  return programsOf([...new Set([...system.servers, ...system.peers, ...system.clients])]).flat();
+  return programsOf([
+    ...new Set([...system.servers, ...system.peers, ...system.reliableServers, ...system.clients]),
+  ]).flat();
 }
 
 /**
@@ -251,7 +254,7 @@ function linkOfLeader(link: Subject, from: string, to: string, system: System): 
     return { ...aimed, label: `${from}s/leader`, target: system.instancesOf(from), peer: target };
   const others = system.instancesOf(to);
   const losesOne = from === to && others.every((name) => name === node.name || system.areLinked(name, node.name));
-  // The name of a role targets one random node.
+  // The name of a role or a tier targets one random node.
   return losesOne
     ? { ...aimed, label: `leader/${to}`, target, peer: to }
     : { ...aimed, label: `leader/${to}s`, target, peer: others };
@@ -265,6 +268,15 @@ function withLeader(link: Subject, system: System): Subject {
   const program = defined(link.program, 'the program of a link');
   const subject = { ...link, target: 'it', peer: program };
   return { ...link, atWork: { trigger: leaderOf(system.instancesOf(program)), subject } };
+}
+
+/** Leaves out a direction in which one tier never sends to the other. Between programs, TCP uses both directions. */
+export function usedDirections(system: System): readonly Subject[] {
+  const groupsOf = (ends: readonly Nodes[]) => ends.map((end) => system.node(String([end].flat()[0]))?.program).join();
+  const used = new Set(system.profile.links.map(groupsOf));
+  return directedLinks(system).filter(
+    (link) => system.hasPrograms || used.has(groupsOf(endsOf(link.anyInstance ?? link))),
+  );
 }
 
 export function undirectedLinks(system: System): readonly Subject[] {

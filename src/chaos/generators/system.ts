@@ -2,6 +2,8 @@
  * The system under test as the test generators see it: which clients send or only receive, and which nodes faults may
  * hit.
  */
+
+import { arePeerToPeer } from '../../contract/groups.ts';
 import { clientName, clientNumber, type FaultClass, type Scenario } from '../../scenario/index.ts';
 import type { ProgramPlan } from '../../scenario/types.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
@@ -150,6 +152,11 @@ export class System {
     return this.profile.nodes.filter(({ isClient, isReliable }) => !isClient && !isReliable);
   }
 
+  /** The reliable servers of a protocol. Faults may slow them down or cut them off, and `failures` allows no more. */
+  get reliableServers(): readonly ProfiledNode[] {
+    return this.hasPrograms ? [] : this.profile.nodes.filter(({ isReliable }) => isReliable);
+  }
+
   /** The peers that faults may hit. */
   get peers(): readonly ProfiledNode[] {
     return this.profile.nodes.filter(({ isPeer, isReliable }) => isPeer && !isReliable);
@@ -160,7 +167,7 @@ export class System {
    * its nodes have no server connection to lose.
    */
   get clients(): readonly ProfiledNode[] {
-    if (!this.hasPrograms && this.profile.nodes.every(({ isPeer }) => isPeer)) return [];
+    if (!this.hasPrograms && arePeerToPeer(this.profile.nodes)) return [];
     const rooms = this.rooms.filter((room) => this.sendersIn(room).length > 0);
     const members = new Set(rooms.flatMap((room) => this.membersOf(room)));
     return this.profile.nodes.filter(({ name, isClient, isReliable }) => isClient && !isReliable && members.has(name));

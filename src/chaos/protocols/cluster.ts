@@ -2,9 +2,10 @@
  * Draws the size of a cluster and the settings of its protocol, as sections of a scenario file. Clusters are small:
  * many small runs find more than a few large ones.
  */
-import type { CommandArgument, Setting } from '../../contract/index.ts';
+import type { CommandArgument, Setting, Tier } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import type { RandomStream } from '../../simulator/random/index.ts';
+import { sortedEntries } from '../../values/fields.ts';
 import type { ScenarioFragment } from '../fragments.ts';
 import type { ChaosInput } from '../input.ts';
 import { minPeersOf } from '../model.ts';
@@ -18,7 +19,7 @@ const replicatedFeatures: readonly Feature[] = ['adversary', 'rot', 'lost-nodes'
 /** Draws a topology that suits the features enabled for this seed. It sets only the keys that the protocol uses. */
 export function drawTopology(
   random: RandomStream,
-  { system: { topologyOptions, observes = [] }, scenario: { model } }: ChaosInput,
+  { system: { topologyOptions, tiers, observes = [] }, scenario: { model } }: ChaosInput,
   swarm: SwarmConfig,
 ): ScenarioFragment {
   const { role, features, commands } = swarm;
@@ -40,13 +41,21 @@ export function drawTopology(
       }),
     ...(uses('gateways') &&
       drawsServers && { gateways: random.oneOf(role === 'replica' ? [1, 1, 1, 2] : [1, 1, 2, 2, 3]) }),
-    clients: swarm.hasOnlyPeers
+    // A protocol of peers has no `layout` in which it could refuse a count.
+    ...(tiers && drawsServers && !swarm.isPeerToPeer && { tiers: drawTiers(random.fork('tiers'), tiers) }),
+    clients: swarm.isPeerToPeer
       ? minPeersOf(model) + random.integer(0, 2)
       : random.logUniform(2, role === 'replica' ? 4 : 6),
     rooms: random.oneOf([1, 1, 1, 1, 2, 3]),
     ...(canTruncate &&
       random.chance(features.has('small-limits') ? 50 : 15) && { retention: random.logUniform(1, 30) }),
   };
+}
+
+/** A tier of one server keeps its size, because it is usually unique by design, like a master. */
+function drawTiers(random: RandomStream, tiers: Readonly<Record<string, Tier>>): ScenarioFragment {
+  const drawCount = ({ count }: Tier) => (count > 1 && random.chance(40) ? random.integer(1, count + 1) : count);
+  return Object.fromEntries(sortedEntries(tiers).map(([name, tier]) => [name, drawCount(tier)]));
 }
 
 /**

@@ -15,13 +15,13 @@ import type { Profile } from './profile.ts';
 import type { SeedClasses } from './seeds.ts';
 import { drawSwarmConfig, type SwarmConfig } from './swarm.ts';
 import { drawOperations, drawWorkload } from './workload.ts';
-import { type Cluster, hasOnlyPeers, statedCluster, timeLimitsOf, tryCluster } from './world.ts';
+import { architectureOf, type Cluster, statedCluster, timeLimitsOf, tryCluster } from './world.ts';
 
 /**
  * Generates the scenario data for one random run. @throws SetupError if the user's scenario does not fit the protocol.
  */
 export function drawWorld(random: RandomStream, input: ChaosInput, classes: SeedClasses): GeneratedScenario {
-  const swarm = drawSwarmConfig(random.fork('swarm'), input, classes, hasOnlyPeers(input));
+  const swarm = drawSwarmConfig(random.fork('swarm'), input, classes, architectureOf(input));
   const { data, profile: measured } = drawCluster(random, input, swarm);
   const { workload, durationUs } = drawWorkload(random.fork('workload'), measured, swarm, data);
   const profile = withTimeoutFor(durationUs, measured);

@@ -17,7 +17,10 @@ export interface Profile {
   /** The cluster, without generated faults. */
   readonly scenario: Scenario;
   /** The cluster's nodes. `isFixedLeader` marks a leader that the protocol never replaces. */
-  readonly nodes: readonly Pick<SimNodeSpec, 'name' | 'role' | 'shard' | 'isFixedLeader' | 'isPeer'>[];
+  readonly nodes: readonly Pick<
+    SimNodeSpec,
+    'name' | 'role' | 'tier' | 'isReliable' | 'shard' | 'isFixedLeader' | 'isPeer'
+  >[];
   /** The time from a broadcast to its first delivery. A peer's delivery to itself does not count. */
   readonly broadcastUs: number;
   /**

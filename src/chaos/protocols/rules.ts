@@ -2,13 +2,15 @@
  * Draws individual fault rules, mostly aimed at the nodes of one role (`swarm.role`). Most durations are multiples of
  * the measured failover time (`failoverUs`).
  */
+
+import type { Role } from '../../contract/index.ts';
 import type { CutShape, FaultAction, FaultRule, Range, Target, Timing } from '../../scenario/index.ts';
 import type { RandomStream } from '../../simulator/random/index.ts';
 import { roundedUs } from '../fragments.ts';
 import { type OutageKind, outageKinds } from './outages.ts';
 import { all, around, at, type CrashVerb, crash, drawRange, every, leader, one, optional, range } from './parts.ts';
 import type { Profile } from './profile.ts';
-import { type Feature, featureSpecs, type SwarmConfig, type TargetRole } from './swarm.ts';
+import { type Feature, featureSpecs, type SwarmConfig } from './swarm.ts';
 
 /** The minimum duration of a link fault (1 ms), plus a margin for rounding. */
 const minLinkUs = 1_100;
@@ -28,26 +30,26 @@ export interface RuleContext {
 export class RuleGenerator {
   readonly #random: RandomStream;
   readonly #profile: Profile;
-  readonly #role: TargetRole;
+  readonly #role: Role;
   readonly #durationUs: number;
   readonly #powerLossPercent: number;
   /** Whether there are several replicas, so that the targets `leader` and `minority` make sense. */
   readonly #isReplicated: boolean;
   /** Whether the rules aim at clients that talk to each other. Those get the faults of servers. */
   readonly #aimsAtPeers: boolean;
-  readonly #hasOnlyPeers: boolean;
+  readonly #isPeerToPeer: boolean;
   readonly #allows: SwarmConfig['allows'];
 
   constructor(random: RandomStream, { profile, swarm, durationUs }: RuleContext) {
-    const { role, features, allows, hasOnlyPeers } = swarm;
+    const { role, features, allows, isPeerToPeer } = swarm;
     const hasPeers = profile.routes.some(({ from, to }) => from === 'client' && to === 'client');
     this.#random = random;
     this.#profile = profile;
     this.#role = profile.nodes.some((node) => node.role === role) ? role : 'replica';
     this.#durationUs = durationUs;
     this.#allows = allows;
-    this.#hasOnlyPeers = hasOnlyPeers;
-    this.#aimsAtPeers = hasOnlyPeers || (hasPeers && role === 'client');
+    this.#isPeerToPeer = isPeerToPeer;
+    this.#aimsAtPeers = role === 'client' && (isPeerToPeer || hasPeers);
     // With disk errors, prefer crashes: they keep the page cache, which may still show data that a failed sync lost.
     this.#powerLossPercent = features.has('disk-errors') ? 35 : 65;
     this.#isReplicated = profile.nodes.filter((node) => node.role === 'replica').length > 1;
@@ -58,7 +60,7 @@ export class RuleGenerator {
     const gapUs = this.#gapUs(0.25, 4);
     const short = drawRange(this.#random, gapUs / 900, gapUs / 3);
     const long = drawRange(this.#random, Math.max(minLinkUs, gapUs / 12), gapUs / 3);
-    const roles: readonly TargetRole[] = this.#hasOnlyPeers ? ['client'] : [this.#role, 'replica'];
+    const roles: readonly Role[] = this.#isPeerToPeer ? [this.#role] : [this.#role, 'replica'];
     const target = this.#target(this.#random.oneOf(roles));
     return this.#oneRule(
       every(gapUs),
@@ -107,7 +109,7 @@ export class RuleGenerator {
   outages(feature: Feature, maxGaps: number): readonly FaultRule[] {
     const gapUs = this.#gapUs(0.4, 3);
     const length = around(Math.max(2 * minLinkUs, this.#random.logUniform((maxGaps * gapUs) / 4, maxGaps * gapUs)));
-    const spared = this.#role === 'replica' || this.#aimsAtPeers ? 'client' : 'disk';
+    const spared = this.#role === 'replica' || this.#role === 'server' || this.#aimsAtPeers ? 'client' : 'disk';
     const faults = this.#faultsOnTarget(this.#target(), ({ hits }) => hits !== spared && length);
     const own = faults.filter(([, { verb }]) => featureSpecs[feature].faults?.includes(verb));
     return this.#oneRule(every(gapUs), own);
@@ -126,7 +128,7 @@ export class RuleGenerator {
     const peers = nodes.filter(({ role }) => role === 'client').slice(0, maxGreyPeers);
     const targets = this.#aimsAtPeers
       ? peers.map(({ name }): Target => ({ kind: 'named', names: [name] }))
-      : [this.#allOfRole()];
+      : [this.#role === 'server' ? one('server') : this.#allOfRole()];
     return targets.map((target) =>
       optional(at(0), { verb: 'grey', target, loss: 0, delay, for: range(lengthUs, lengthUs) }),
     );
@@ -200,7 +202,7 @@ export class RuleGenerator {
     const outage = { random, timerUs, maxStepUs: scenario.limits.clockStepUs };
     return outageKinds.flatMap((kind) => {
       const length = lengthOf(kind);
-      if (kind.hits === 'client' && this.#hasOnlyPeers) return [];
+      if (kind.hits === 'client' && this.#isPeerToPeer) return [];
       if (!length || (!usesDisks && kind.hits === 'disk')) return [];
       const target = kind.hits === 'client' ? one('client') : server;
       return [[kind.weight, kind.action({ ...outage, target, cut: this.#cut(target), length })] as const];
@@ -209,7 +211,7 @@ export class RuleGenerator {
 
   /** Partitions among replicas or peers are left to the adversary, except for the ring, which it cannot build. */
   #cut(target: Target): CutShape {
-    const withServers = this.#hasOnlyPeers ? 0 : 1;
+    const withServers = this.#isPeerToPeer ? 0 : 1;
     return this.#random.weighted<CutShape>([
       [4, { kind: 'split', target: all('node') }],
       [3, { kind: 'isolate', target }],

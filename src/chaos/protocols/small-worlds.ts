@@ -14,7 +14,7 @@ import { adversaryRulesOf, withTimeoutFor } from './adversary-rules.ts';
 import { metro } from './environment.ts';
 import type { Profile } from './profile.ts';
 import { drawAdversaryCommands } from './workload.ts';
-import { hasOnlyPeers, statedCluster, timeLimitsOf, tryCluster } from './world.ts';
+import { architectureOf, statedCluster, timeLimitsOf, tryCluster } from './world.ts';
 
 interface SmallWorld {
   /** The number of replicas or peers. */
@@ -88,7 +88,7 @@ export function smallWorld(index: number, input: ChaosInput): GeneratedScenario 
 
 function topologyOf(size: number, input: ChaosInput): ScenarioFragment {
   const { model } = input.scenario;
-  if (hasOnlyPeers(input)) return { clients: Math.max(size, minPeersOf(model)), rooms: 1 };
+  if (architectureOf(input).isPeerToPeer) return { clients: Math.max(size, minPeersOf(model)), rooms: 1 };
   // A fixed number of `faulty` nodes is a claim about the scenario's own server counts.
   const counts = typeof model.faulty === 'number' ? { shards: 1 } : { shards: 1, replicas: size, gateways: 1 };
   const isUsed = (key: string) => input.system.topologyOptions?.some((option) => option === key) ?? true;

@@ -3,14 +3,14 @@
  * the nodes of one role.
  */
 
-import { type CommandSpec, type ObservationName, type Role, roles } from '../../contract/index.ts';
+import { commandGroupsOf } from '../../contract/groups.ts';
+import type { CommandSpec, ObservationName, Role } from '../../contract/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import type { RandomStream } from '../../simulator/random/index.ts';
 import type { ChaosInput } from '../input.ts';
 import { isAllowed } from '../model.ts';
 import type { SeedClasses } from './seeds.ts';
-
-export type TargetRole = Exclude<(typeof roles)[number], 'server'>;
+import type { Architecture } from './world.ts';
 
 interface FeatureSpec {
   /**
@@ -63,7 +63,7 @@ const extraPercent = Object.fromEntries(
  * For each targeted node role, the predefined combinations of features that seeds take in turn. A combination is
  * skipped if its first feature does not apply to the protocol or to the seed's fault classes.
  */
-const sets: Readonly<Record<TargetRole | 'peer', readonly (readonly [Feature, ...Feature[]])[]>> = {
+const sets: Readonly<Record<Role | 'peer', readonly (readonly [Feature, ...Feature[]])[]>> = {
   replica: [
     ['adversary', 'small-limits'],
     ['disk-errors', 'restarts'],
@@ -83,6 +83,15 @@ const sets: Readonly<Record<TargetRole | 'peer', readonly (readonly [Feature, ..
     ['commands', 'restarts'],
     ['cuts', 'membership', 'small-limits'],
     ['restarts', 'late-packets', 'membership'],
+  ],
+  server: [
+    ['adversary', 'small-limits'],
+    ['restarts', 'late-packets'],
+    ['restarts', 'crash-points', 'slow-links'],
+    ['cuts', 'stalls'],
+    ['commands', 'restarts'],
+    ['disk-errors', 'restarts'],
+    ['clocks', 'cuts'],
   ],
   client: [
     ['restarts', 'late-packets'],
@@ -106,9 +115,9 @@ const sets: Readonly<Record<TargetRole | 'peer', readonly (readonly [Feature, ..
 };
 
 export interface SwarmConfig {
-  /** The protocol has no servers. Its peers have the role `client`. */
-  readonly hasOnlyPeers: boolean;
-  readonly role: TargetRole;
+  /** The protocol has no gateways or replicas. Its peers have the role `client`. */
+  readonly isPeerToPeer: boolean;
+  readonly role: Role;
   readonly features: ReadonlySet<Feature>;
   /** The operator commands that this seed sends often. */
   readonly commands: readonly CommandSpec[];
@@ -120,28 +129,30 @@ export function drawSwarmConfig(
   random: RandomStream,
   { system: protocol, scenario }: ChaosInput,
   { classes, seedsBefore }: SeedClasses,
-  hasOnlyPeers: boolean,
+  { isPeerToPeer, hasFallibleServers }: Architecture,
 ): SwarmConfig {
   const allows = (fault: string) => isAllowed(fault, scenario.model, classes);
-  const drawnRole = random.weighted<TargetRole>([
+  const drawnRole = random.weighted<Role>([
     [13, 'replica'],
     [protocol.topologyOptions?.includes('gateways') === false ? 0 : 3, 'gateway'],
     [4, 'client'],
+    [hasFallibleServers ? 13 : 0, 'server'],
   ]);
-  const role = hasOnlyPeers ? 'client' : drawnRole;
+  const role = isPeerToPeer && drawnRole !== 'server' ? 'client' : drawnRole;
   const isPossible = (feature: Feature) => {
     const { faults, observes } = featureSpecs[feature];
     // The protocol must claim to survive a damaged disk.
     if (feature === 'rot' && scenario.model.damaged === 0) return false;
-    if (feature === 'lost-nodes' && hasOnlyPeers) return false;
-    if (feature === 'commands') return roles.some((owner) => commandsOf(protocol, owner).length > 0);
+    if (feature === 'lost-nodes' && isPeerToPeer) return false;
+    if (feature === 'commands')
+      return commandGroupsOf(protocol.commands).some((owner) => commandsOf(protocol, owner).length > 0);
     return (faults?.some(allows) ?? true) && (observes === undefined || protocol.observes?.includes(observes) === true);
   };
-  const possibleSets = sets[hasOnlyPeers ? 'peer' : role].filter(([first]) => isPossible(first));
+  const possibleSets = sets[isPeerToPeer ? 'peer' : role].filter(([first]) => isPossible(first));
   const drawn = drawFeatures(random, possibleSets, seedsBefore);
   const features = new Set([...drawn].filter(isPossible));
   const commands = features.has('commands') ? drawCommands(random.fork('frequent commands'), protocol, role) : [];
-  return { hasOnlyPeers, role, features, commands, allows };
+  return { isPeerToPeer, role, features, commands, allows };
 }
 
 /**
@@ -163,7 +174,7 @@ function drawFeatures(
  * can conflict.
  */
 function drawCommands(random: RandomStream, protocol: SystemUnderTest, role: Role): readonly CommandSpec[] {
-  const weighted = roles.flatMap((owner) =>
+  const weighted = commandGroupsOf(protocol.commands).flatMap((owner) =>
     commandsOf(protocol, owner).map((spec) => {
       const mayConflict = spec.arguments !== undefined && spec.followedBy === undefined;
       return [(owner === role ? 4 : 1) * (mayConflict ? 5 : 1), spec] as const;
@@ -173,7 +184,7 @@ function drawCommands(random: RandomStream, protocol: SystemUnderTest, role: Rol
 }
 
 /** The commands that may be given at any time, without those that only follow another command. */
-export function commandsOf({ commands }: SystemUnderTest, role: Role): readonly CommandSpec[] {
-  const specs = (commands?.[role] ?? []).filter((spec) => typeof spec !== 'string');
+export function commandsOf({ commands }: SystemUnderTest, group: string): readonly CommandSpec[] {
+  const specs = (commands?.[group] ?? []).filter((spec) => typeof spec !== 'string');
   return specs.filter(({ name }) => specs.every(({ followedBy }) => followedBy !== name));
 }

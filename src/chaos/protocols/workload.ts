@@ -4,7 +4,8 @@
  */
 
 import { itemAt } from '../../base/lists.ts';
-import { type CommandArgument, type CommandSpec, type ObservationName, roles } from '../../contract/index.ts';
+import { commandGroupsOf, groupOf } from '../../contract/groups.ts';
+import type { CommandArgument, CommandSpec, ObservationName } from '../../contract/index.ts';
 import type { RandomStream } from '../../simulator/random/index.ts';
 import { duration, type ScenarioFragment } from '../fragments.ts';
 import { isStated } from '../input.ts';
@@ -22,7 +23,7 @@ const maxProfiledEvents = 4_000;
 export function drawWorkload(
   random: RandomStream,
   { protocol, scenario, failoverUs, broadcastUs, eventGapUs }: Profile,
-  { features, hasOnlyPeers }: SwarmConfig,
+  { features, isPeerToPeer }: SwarmConfig,
   data: ScenarioFragment,
 ): { readonly workload: ScenarioFragment; readonly durationUs: number } {
   const reports = (name: ObservationName) => protocol.observes?.includes(name) === true;
@@ -32,11 +33,11 @@ export function drawWorkload(
     scenario.limits.virtualUs / 4,
   );
   // Peers get fewer broadcasts, because each broadcast may send a packet on every link.
-  const drawnBroadcasts = hasOnlyPeers ? random.logUniform(10, 50) : random.logUniform(30, 150);
+  const drawnBroadcasts = isPeerToPeer ? random.logUniform(10, 50) : random.logUniform(30, 150);
   const broadcasts = isStated(data, 'workload', 'broadcasts') ? scenario.workload.broadcasts : drawnBroadcasts;
   const { min, max } = scenario.workload.everyUs;
   // Only concurrent broadcasts can arrive in different orders.
-  const overlaps = hasOnlyPeers && random.chance(35);
+  const overlaps = isPeerToPeer && random.chance(35);
   const evenGapUs = wantedUs / Math.max(1, broadcasts);
   const drawnGapUs = overlaps ? Math.min(evenGapUs, random.logUniform(broadcastUs / 4, 2 * broadcastUs)) : evenGapUs;
   const gapUs = isStated(data, 'workload', 'every') ? (min + max) / 2 : drawnGapUs;
@@ -75,13 +76,13 @@ export function drawOperations(
 ): readonly ScenarioFragment[] {
   const { protocol, failoverUs } = profile;
   const timed: TimedOperation[] = [];
-  for (const role of roles) {
-    const nodes = profile.nodes.filter((node) => node.role === role);
-    const specs = (protocol.commands?.[role] ?? []).filter((spec) => typeof spec !== 'string');
-    for (const spec of nodes.length === 0 ? [] : commandsOf(protocol, role)) {
+  for (const group of commandGroupsOf(profile.protocol.commands)) {
+    const nodes = profile.nodes.filter((node) => groupOf(node) === group);
+    const specs = (protocol.commands?.[group] ?? []).filter((spec) => typeof spec !== 'string');
+    for (const spec of nodes.length === 0 ? [] : commandsOf(protocol, group)) {
       const next = specs.find(({ name }) => name === spec.followedBy);
-      for (let left = drawCount(random.fork(`${role} ${spec.name}`), spec, swarm); left > 0; left--) {
-        const own = random.fork(`${role} ${spec.name} ${left}`);
+      for (let left = drawCount(random.fork(`${group} ${spec.name}`), spec, swarm); left > 0; left--) {
+        const own = random.fork(`${group} ${spec.name} ${left}`);
         const context = { random: own, node: own.oneOf(nodes), profile, hasRot: swarm.features.has('rot') };
         const atUs = own.integer(0, durationUs);
         // Leaves time before the limit for the command's follow-up operations.
@@ -97,16 +98,16 @@ export function drawOperations(
     .map(([atUs, operation]) => ({ at: `${Math.floor(atUs / 1_000)}ms`, ...operation }));
 }
 
-/** The adversary gets commands for this many nodes of a role, and this many draws of each command's arguments. */
+/** The adversary gets commands for this many nodes of a group, and this many draws of each command's arguments. */
 const maxCommandedNodes = 9;
 const drawsPerCommand = 6;
 
 /** Draws the commands that the adversary may give: those that need no further operation after them. */
 export function drawAdversaryCommands(random: RandomStream, profile: Profile): readonly ScenarioFragment[] {
   const commands = new Map<string, ScenarioFragment>();
-  for (const role of roles) {
-    const specs = commandsOf(profile.protocol, role).filter(({ followedBy }) => followedBy === undefined);
-    for (const node of profile.nodes.filter((each) => each.role === role).slice(0, maxCommandedNodes)) {
+  for (const group of commandGroupsOf(profile.protocol.commands)) {
+    const specs = commandsOf(profile.protocol, group).filter(({ followedBy }) => followedBy === undefined);
+    for (const node of profile.nodes.filter((each) => groupOf(each) === group).slice(0, maxCommandedNodes)) {
       for (const [nth, spec] of specs.flatMap((each) => Array<CommandSpec>(drawsPerCommand).fill(each)).entries()) {
         const context = { random: random.fork(`${node.name} ${nth}`), node, profile, hasRot: false };
         const operations = commandAt(0, spec, context);

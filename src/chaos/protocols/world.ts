@@ -1,5 +1,6 @@
 /** What small and drawn worlds share: a profiled cluster, and deadlines that fit its timing. */
 import { getOrCreate } from '../../base/maps.ts';
+import { arePeerToPeer } from '../../contract/groups.ts';
 import { duration, type ScenarioFragment } from '../fragments.ts';
 import { type ChaosInput, hasNamedNodes, withDrawn } from '../input.ts';
 import { machinesOf } from '../model.ts';
@@ -43,11 +44,23 @@ function profiled(data: ScenarioFragment, input: ChaosInput): Cluster | undefine
   return cluster;
 }
 
-/** Caches `hasOnlyPeers` per scenario, because building the node list of a large cluster is expensive. */
-const knownPeerSystems = new WeakMap<ScenarioFragment, boolean>();
+/** The kinds of nodes in a protocol's layout. */
+export interface Architecture {
+  /** All clients are peers, and there is no gateway or replica. */
+  readonly isPeerToPeer: boolean;
+  /** Some nodes with the role `server` may fail. */
+  readonly hasFallibleServers: boolean;
+}
 
-export function hasOnlyPeers(input: ChaosInput): boolean {
-  return getOrCreate(knownPeerSystems, input.data, () => machinesOf(input).every(({ isPeer }) => isPeer));
+/** Cached per scenario, because building the node list of a large cluster is expensive. */
+const knownArchitectures = new WeakMap<ScenarioFragment, Architecture>();
+
+export function architectureOf(input: ChaosInput): Architecture {
+  return getOrCreate(knownArchitectures, input.data, () => {
+    const nodes = machinesOf(input);
+    const hasFallibleServers = nodes.some(({ role, isReliable }) => role === 'server' && !isReliable);
+    return { isPeerToPeer: arePeerToPeer(nodes), hasFallibleServers };
+  });
 }
 
 /**

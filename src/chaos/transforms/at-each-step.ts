@@ -3,6 +3,7 @@
  * message's delivery. The steps are sampled in the same way as for the test plan.
  */
 
+import { groupOf } from '../../contract/groups.ts';
 import type { RunNode } from '../../run/index.ts';
 import type { FaultRule, Scenario } from '../../scenario/index.ts';
 import { targetsOf } from '../../scenario/rule-targets.ts';
@@ -10,7 +11,7 @@ import type { TraceEntry } from '../../simulator/index.ts';
 import { placeOfEvent } from '../../values/targets.ts';
 import type { ScriptPlace } from '../../values/timing.ts';
 import { timingAfter } from '../script-data.ts';
-import { messageStepsOf, programOf, sampleOf } from '../steps.ts';
+import { messageStepsOf, sampleOf } from '../steps.ts';
 
 const maxSteps = 8;
 
@@ -34,7 +35,7 @@ export interface TracedMessage {
 export function atEachStep(scenario: Scenario, rule: FaultRule, message: TracedMessage): readonly FaultRule[] {
   const { id, place, sentUs, path, nodes } = message;
   const victims = victimsOf(rule);
-  const programs = nodes.filter(({ name }) => victims?.includes(name) ?? true).map(programOf);
+  const programs = nodes.filter(({ name }) => victims?.includes(name) ?? true).map(groupOf);
   const sample = messageStepsOf({ id, entries: path }, [], nodes);
   const steps = sample.steps.filter(({ program }) => programs.includes(program));
   const lengthUs = (path.at(-1)?.atUs ?? 0) - (path[0]?.atUs ?? 0);

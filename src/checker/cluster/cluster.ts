@@ -73,8 +73,8 @@ export class Cluster implements History, Property {
   }
 
   /**
-   * Since when the client has been connected to a server that can reach a quorum of the room's replicas. `Infinity` if
-   * it is not connected to such a server now.
+   * Since when the client has been connected to a server that can reach a quorum of the room's replicas, and the other
+   * tiers have worked. `Infinity` if that is not so now.
    */
   reachableSinceUs(client: NodeId, room: RoomId): number {
     const { connectivity, sessions } = this.health;
@@ -91,8 +91,8 @@ export class Cluster implements History, Property {
     // Skip the slow quorum search if the client has not been connected for long enough for any delivery to be late.
     if (this.facts.nowUs() - sinceUs <= this.facts.deadlines.deliveryUs) return sinceUs;
     // Without gateways, clients talk to the replicas.
-    const sender = this.facts.nodes[gateway]?.role === 'gateway' ? gateway : client;
-    return Math.max(sinceUs, this.quorums.reachableSinceUs(log, sender));
+    const sender = this.facts.nodes[gateway]?.role === 'replica' ? client : gateway;
+    return Math.max(sinceUs, this.quorums.reachableSinceUs(log, sender), connectivity.tiersWorkSinceUs(client));
   }
 
   progressed(room: RoomId): void {

@@ -3,7 +3,7 @@
  * from reports of the protocol. Times are virtual microseconds, and `Infinity` for a node or link that fails now.
  * Single lost packets do not matter: the time limits for deliveries and responses allow for retries.
  */
-import { itemAt } from '../../base/lists.ts';
+import { groupBy, itemAt } from '../../base/lists.ts';
 import type { LinkOutage, NodeId, NodeInfo } from '../../contract/index.ts';
 import type { Voters } from './durability.ts';
 import type { RoomLog } from './room-log.ts';
@@ -18,11 +18,14 @@ interface OutageRecord {
 export class Connectivity {
   readonly #isClient: readonly boolean[];
   readonly #servers: readonly NodeId[];
+  /** The nodes with the role `server`, by tier. A node without a tier has no substitute. */
+  readonly #tiers: readonly (readonly NodeInfo[])[];
   readonly #runningSinceUs: Float64Array;
   readonly #failingSinceUs: Float64Array;
   /** For each node, whether its process is up and not paused, and how many faults currently degrade it. */
   readonly #isRunning: Uint8Array;
   readonly #degradations: Uint16Array;
+  readonly #degradationEndedUs = new Map<NodeId, number>();
   readonly #forgetAfterUs: number;
   /** The number of servers that are down, paused or degraded, plus the number of link outages between servers. */
   #failureCount: number;
@@ -33,6 +36,8 @@ export class Connectivity {
   constructor(nodes: readonly (NodeInfo | undefined)[], forgetAfterUs: number) {
     this.#isClient = nodes.map((node) => node?.role === 'client');
     this.#servers = serversOf(nodes).map(({ id }) => id);
+    const plainServers = serversOf(nodes).filter(({ role }) => role === 'server');
+    this.#tiers = groupBy(plainServers, ({ tier, name }) => tier ?? name);
     this.#runningSinceUs = new Float64Array(nodes.length).fill(Number.POSITIVE_INFINITY);
     this.#failingSinceUs = new Float64Array(nodes.length);
     this.#isRunning = new Uint8Array(nodes.length);
@@ -62,6 +67,7 @@ export class Connectivity {
   /** Ends one degradation of the node. */
   recover(node: NodeId, nowUs: number): void {
     this.#degradations[node] = Math.max(0, itemAt(this.#degradations, node) - 1);
+    this.#degradationEndedUs.set(node, nowUs);
     this.#update(node, nowUs);
   }
 
@@ -115,6 +121,25 @@ export class Connectivity {
       if (endedUs > sinceUs && involves(outage, client)) sinceUs = endedUs;
     }
     return sinceUs;
+  }
+
+  /**
+   * Since when each tier with the role `server` has been able to serve the client. One running server is enough, because
+   * it should replace those that are down. But a server that is degraded, or has lost some links, may still send its
+   * heartbeats, so nobody can be expected to replace it.
+   */
+  tiersWorkSinceUs(client: NodeId): number {
+    const ofTiers = this.#tiers.flatMap((tier) => [
+      Math.min(...tier.map(({ id }) => this.runningSinceUs(id))),
+      ...tier.map(({ id }) => this.#unimpairedSinceUs(id, client)),
+    ]);
+    return Math.max(0, ...ofTiers);
+  }
+
+  #unimpairedSinceUs(server: NodeId, client: NodeId): number {
+    if (this.#degradations[server] !== 0) return Number.POSITIVE_INFINITY;
+    const ofLinks = [client, ...this.#servers].map((other) => this.linkUpSinceUs(server, other));
+    return Math.max(this.#degradationEndedUs.get(server) ?? 0, ...ofLinks);
   }
 
   get #activeOutages(): readonly OutageRecord[] {

@@ -135,7 +135,7 @@ export class ClusterStatus {
     });
   }
 
-  /** Why the room may make no progress: failures of its voters, of gateways, or a missing leader. */
+  /** Why the room may make no progress: failures of its voters, of other servers, or a missing leader. */
   stallReasonsOf(room: RoomId): readonly StallReason[] {
     const { connectivity } = this.#cluster.health;
     const voters = this.#cluster.voters.of(this.#cluster.log(room));
@@ -145,8 +145,8 @@ export class ClusterStatus {
       if (same === undefined) found.push({ kind, nodes: [node], sinceUs });
       else same.nodes.push(node);
     };
-    const gateways = this.#servers.filter(({ role }) => role === 'gateway').map(({ id }) => id);
-    for (const node of [...voters, ...gateways]) {
+    const others = this.#servers.filter(({ role }) => role !== 'replica').map(({ id }) => id);
+    for (const node of [...voters, ...others]) {
       if (connectivity.runningSinceUs(node) === Number.POSITIVE_INFINITY) {
         add(node, this.#cluster.isUp(node) ? 'late' : 'down', connectivity.failingSinceUs(node));
       } else if (voters.includes(node)) {

@@ -82,8 +82,8 @@ export class Reconnects {
     return faults.on({ message: firstMessage, receivers: [receiver] }).filter((fault) => {
       const { scope, name, node, peers } = fault;
       if (scope !== 'crash' && !breakingFaults.includes(name)) return false;
-      // A peer has no server that it would reconnect to after an outage of its links.
-      if (name === 'link-outage' && clients.isPeer(receiver.node)) return false;
+      // A peer does not reconnect after an outage of its links, or after the crash of a server beside the peers.
+      if ((name === 'link-outage' || scope === 'crash') && clients.isPeer(receiver.node)) return false;
       if (scope === 'client') return faults.hits(fault, receiver.node);
       const isBetweenServers = peers !== undefined;
       return !isBetweenServers && (node === undefined || faults.contacts.arePeers(receiver.node, node));

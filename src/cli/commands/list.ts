@@ -166,10 +166,14 @@ function protocolItem(protocol: Protocol): Item {
     details: [
       ['claims', guaranteesText(completeGuarantees(protocol.guarantees ?? {}))],
       ['model', modelText({ model: completeModel({}, protocol.model), protocol: name })],
+      ...about(
+        'tiers',
+        Object.entries(protocol.tiers ?? {}).map(([tier, { count }]) => `${count} ${tier}`),
+      ),
       // Every protocol reports the events `broadcast`, `outcome` and `delivered`, so they are not in its `observes`
       // list.
       ...about('observes', ['broadcast', 'outcome', 'delivered', ...observes]),
-      ...Object.entries(commands).flatMap(([role, words]) => about(`${role} commands`, words.map(commandName))),
+      ...Object.entries(commands).flatMap(([group, words = []]) => about(`${group} commands`, words.map(commandName))),
       ...about('sometimes', sometimes),
       ...Object.entries(settings).map(([key, { summary: text, default: defaultValue, min, max }]) => {
         return [`setting ${key}`, `${text} ${defaultValue} unless set, from ${min} to ${max}`] as const;

@@ -3,6 +3,7 @@
  * repair between two destructive faults, or the command that ends a drain. This file detects such runs.
  */
 import { itemAt } from '../../base/lists.ts';
+import { groupOf } from '../../contract/groups.ts';
 import { nodesOf, type RunDetails } from '../../run/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 
@@ -21,7 +22,7 @@ function hasUnfollowedCommand(details: RunDetails, { commands = {} }: SystemUnde
     if (operation.kind !== 'command') continue;
     awaited.delete(`${node} ${operation.name}`);
     const target = itemAt(nodesOf(details), node - 1);
-    const specs = Object.entries(commands).find(([role]) => role === target.role)?.[1];
+    const specs = commands[groupOf(target)];
     for (const spec of specs ?? []) {
       if (typeof spec !== 'string' && spec.name === operation.name && spec.followedBy !== undefined)
         awaited.add(`${node} ${spec.followedBy}`);

@@ -6,7 +6,7 @@
 import { defined } from '../../base/assert.ts';
 import type { RoomSpec } from '../../contract/index.ts';
 import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
-import { nodesOf } from '../../run/index.ts';
+import { nodesOf, topologyOf } from '../../run/index.ts';
 import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
 import { type FaultId, ruleName, scheduleOfSeed } from '../../simulator/random/index.ts';
 import { type Draft, type Edit, type Pass, type ScenarioData, sectionOf, withKeys, withRooms } from './edit.ts';
@@ -25,6 +25,7 @@ const maxClientCounts = 100;
 export const reduceScenario: Pass = (run) => [
   ...fewerClientsAndRooms(run),
   ...fewerServers(run),
+  ...smallerTiers(run),
   ...defaultKeys(run),
   ...withoutPhases(run),
   ...withoutUnusedRules(run),
@@ -97,6 +98,24 @@ function fewerServers({ prepared }: FailingRun): readonly Edit[] {
     .map(([key, count]) =>
       edit(`${count} ${key}`, partPrior / count, ({ data }) => ({ data: withAtMost(data, key, count) })),
     );
+}
+
+const tierCounts = [1, 2, 3];
+
+function smallerTiers({ prepared }: FailingRun): readonly Edit[] {
+  if (needsWholeCluster(prepared)) return [];
+  return Object.entries(topologyOf(prepared.scenario, prepared.system).tiers).flatMap(([tier, current]) =>
+    tierCounts
+      .filter((count) => count < current)
+      .map((count) =>
+        edit(`${count} of ${tier}`, partPrior / count, ({ data }) => ({ data: withTierOfAtMost(data, tier, count) })),
+      ),
+  );
+}
+
+function withTierOfAtMost(data: ScenarioData, tier: string, count: number): ScenarioData {
+  const tiers = sectionOf(sectionOf(data, 'topology'), 'tiers');
+  return withKeys(data, 'topology', { tiers: { ...tiers, [tier]: Math.min(count, Number(tiers[tier] ?? count)) } });
 }
 
 function withAtMost(data: ScenarioData, key: string, count: number): ScenarioData {
@@ -212,6 +231,8 @@ export function* smallClusters(huge: PreparedScenario): Generator<Candidate> {
     let data = withKeys(withRooms(huge.data, rooms, huge), 'topology', { clients });
     // Clients need a second gateway to reconnect to.
     if (topology.gateways > Math.max(2, clients)) data = withAtMost(data, 'gateways', Math.max(2, clients));
+    for (const [tier, { count }] of Object.entries(huge.system.tiers ?? {}))
+      if (tier in topology.tiers) data = withTierOfAtMost(data, tier, Math.max(count, clients));
     if (sizes.length > 0) data = withKeys(data, 'settings', Object.fromEntries(sizes));
     data = withKeys(data, 'workload', {
       broadcasts: scaled(workload.broadcasts),

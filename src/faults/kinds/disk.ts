@@ -1,6 +1,7 @@
 /** Faults of disks: stalls, full disks, I/O errors and bit rot. */
+
+import { neverFails } from '../../contract/groups.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { storesMessages } from '../../contract/values.ts';
 import { uniformBelow } from '../../simulator/random/index.ts';
 import { keyword } from '../../values/fields.ts';
 import type { Target } from '../../values/targets.ts';
@@ -8,6 +9,7 @@ import type { FaultContext } from '../context.ts';
 import type { FaultTarget } from '../control.ts';
 import type { FaultDecisions } from '../decisions.ts';
 import { defineFault, durationKey, type InjectionContext } from '../define.ts';
+import type { IsEligible } from '../target-resolver.ts';
 
 export const diskFaults = [
   defineFault({
@@ -21,7 +23,7 @@ export const diskFaults = [
     inject({ verb, target, for: durationUs }, injection) {
       const { context, draw } = injection;
       const { disks, counters } = context.simulator;
-      const nodes = drawDisks(target, (id) => !disks.isStalled(id), injection);
+      const nodes = drawDisks(target, ({ id }) => !disks.isStalled(id), injection);
       for (const node of nodes) {
         counters.count(verb);
         disks.stall(node.id);
@@ -36,6 +38,7 @@ export const diskFaults = [
     summary: 'No file on a disk can grow or be created, until there is space again.',
     category: 'disk',
     chaosClass: 'disk-errors',
+    isFailure: true,
     scenario: 'disk-errors',
     keys: { for: durationKey('100ms..1s', 'Time until there is space again.') },
     decisions: ['lasts'],
@@ -43,7 +46,7 @@ export const diskFaults = [
     inject({ verb, target, for: durationUs }, injection) {
       const { context, draw } = injection;
       const { disks, counters } = context.simulator;
-      const nodes = drawDisks(target, (id) => !disks.isFull(id), injection);
+      const nodes = drawFailingDisks(target, (id) => !disks.isFull(id), injection);
       for (const node of nodes) {
         counters.count(verb);
         disks.setFull(node.id);
@@ -59,6 +62,7 @@ export const diskFaults = [
     summary: 'The next sync, write or read of a disk fails, once.',
     category: 'disk',
     chaosClass: 'disk-errors',
+    isFailure: true,
     scenario: 'failed-sync',
     keys: {
       operation: keyword(['sync', 'write', 'read'])
@@ -74,7 +78,7 @@ export const diskFaults = [
     inject({ verb, target, operation, for: durationUs }, injection) {
       const { context } = injection;
       const { disks, counters } = context.simulator;
-      const nodes = drawDisks(target, () => true, injection);
+      const nodes = drawFailingDisks(target, () => true, injection);
       for (const node of nodes) {
         const draw = injection.draw.ofNode(target, node);
         counters.count(verb);
@@ -92,6 +96,7 @@ export const diskFaults = [
     category: 'disk',
     chaosClass: 'disk-errors',
     budget: 'bad-copy',
+    isFailure: true,
     scenario: 'rot',
     keys: {
       exempt: keyword<RotExemption>(['budget', 'last-batch', 'nothing'])
@@ -109,7 +114,7 @@ export const diskFaults = [
     inject({ target, exempt }, injection) {
       const { context } = injection;
       const { disks } = context.simulator;
-      const nodes = drawDisks(target, (id) => rottableFiles(id, exempt, context).length > 0, injection);
+      const nodes = drawFailingDisks(target, (id) => rottableFiles(id, exempt, context).length > 0, injection);
       const rotten = nodes.filter((node) => {
         const draw = injection.draw.ofNode(target, node);
         // List the files again, because corrupting the previous node may have used up the corruption that the fault
@@ -134,13 +139,20 @@ export const diskFaults = [
 export type RotExemption = 'budget' | 'last-batch' | 'nothing';
 
 /**
- * Chooses the nodes for a disk fault. Skips permanently stopped nodes, and gateways and non-peer clients that have no
- * files.
+ * Chooses the nodes for a disk fault. Skips permanently stopped nodes, and nodes that have no files and are not
+ * expected to store messages.
  */
-function drawDisks(target: Target, isEligible: (id: NodeId) => boolean, { context, draw }: InjectionContext) {
-  const hasDisk = ({ id, spec }: FaultTarget) =>
-    storesMessages(spec.role) || spec.isPeer === true || context.simulator.disks.files(id).length > 0;
-  return draw.nodes(target, (node) => !node.retired && hasDisk(node) && isEligible(node.id));
+function drawDisks(target: Target, isEligible: IsEligible, { context, draw }: InjectionContext) {
+  const hasDisk = ({ id, spec }: FaultTarget) => storesMessages(spec) || context.simulator.disks.files(id).length > 0;
+  return draw.nodes(target, (node) => !node.retired && hasDisk(node) && isEligible(node));
+}
+
+function drawFailingDisks(target: Target, isEligible: (id: NodeId) => boolean, injection: InjectionContext) {
+  return drawDisks(target, ({ id, spec }) => !neverFails(spec) && isEligible(id), injection);
+}
+
+function storesMessages({ role, isPeer, program }: FaultTarget['spec']): boolean {
+  return role === 'server' ? program !== undefined : role === 'replica' || isPeer === true;
 }
 
 function rottableFiles(id: NodeId, exempt: RotExemption, { simulator, badCopies }: FaultContext): readonly string[] {

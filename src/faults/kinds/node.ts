@@ -2,6 +2,8 @@
  * Node faults: crash, power loss, pause and wipe. The end of a fault does nothing to a node that has restarted in the
  * meantime.
  */
+
+import { neverFails } from '../../contract/groups.ts';
 import { keyword, oneOf, quantityRange } from '../../values/fields.ts';
 import { onlyFor } from '../../values/system-kind.ts';
 import type { Target } from '../../values/targets.ts';
@@ -16,6 +18,7 @@ export const nodeFaults = [
     summary: 'The process is killed. All data that it wrote is kept, synced or not.',
     category: 'node',
     chaosClass: 'crashes',
+    isFailure: true,
     scenario: 'leader-crash',
     keys: { restart: restartKey('Time until a new process boots.') },
     decisions: ['lasts'],
@@ -35,6 +38,7 @@ export const nodeFaults = [
       'Nodes lose power at the same time. Their processes are killed, and any part of their unsynced data may be lost.',
     category: 'node',
     chaosClass: 'power-loss',
+    isFailure: true,
     scenario: 'power-loss',
     keys: {
       restart: restartKey('Time until power returns.'),
@@ -52,7 +56,8 @@ export const nodeFaults = [
       if (running.length === 0 || !injection.context.admitsFailure(running)) return false;
       // If the target is a group or a list of names, also hit its nodes that are already down, because their disks lose
       // unsynced data too.
-      const nodes = target.kind === 'all' || target.kind === 'named' ? injection.draw.nodes(target) : running;
+      const isGroup = target.kind === 'all' || target.kind === 'named';
+      const nodes = isGroup ? injection.draw.nodes(target, ({ spec }) => !neverFails(spec)) : running;
       injection.context.simulator.nodeControl.powerLoss(
         nodes.map(({ id }) => id),
         outage['file-system'],
@@ -90,6 +95,7 @@ export const nodeFaults = [
     category: 'node',
     chaosClass: 'power-loss',
     budget: 'lost-node',
+    isFailure: true,
     scenario: 'replace',
     keys: {},
     decisions: [],

@@ -1,7 +1,9 @@
 /** Nodes, links and packets in flight. Nodes and packets are buttons, so the keyboard reaches them. */
 import { useMemo } from 'preact/hooks';
 import { defined } from '../../base/assert.ts';
-import type { Flight, Scene } from '../scene.ts';
+import { groupBy, itemAt } from '../../base/lists.ts';
+import { groupOf } from '../../contract/groups.ts';
+import type { Flight, Scene, SceneNode } from '../scene.ts';
 import { colorOf, type Frame, hasOutage, isLeader, type Selection } from './frame.ts';
 import { describeFlight } from './offers.ts';
 import { reducedMotion } from './playback.ts';
@@ -19,11 +21,13 @@ interface Point {
 }
 
 const maxLargeNodes = 12;
+const minRowPixels = 64;
 
 export function Network(props: NetworkProps) {
   const { frame, selection, onSelect } = props;
   const { scene, outages } = frame;
   const points = useMemo(() => layOut(scene), [scene]);
+  const rowCount = rowsOf(scene).length;
   const links = useMemo(() => linksOf(scene), [scene]);
   const keys = useMemo(() => new Map(scene.flights.map((flight, index) => [flight, index])), [scene]);
   const pointOf = (node: string) => defined(points.get(node), 'the place of a node');
@@ -35,7 +39,10 @@ export function Network(props: NetworkProps) {
     else onSelect({ nodes: selection.nodes.includes(node) ? others : [...others, node] });
   };
   return (
-    <div class={`network ${scene.nodes.length > maxLargeNodes ? 'dense' : ''}`}>
+    <div
+      class={`network ${scene.nodes.length > maxLargeNodes ? 'dense' : ''}`}
+      style={{ minHeight: rowCount * minRowPixels }}
+    >
       <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
         {links.map(({ from, to }) => (
           <line
@@ -48,13 +55,14 @@ export function Network(props: NetworkProps) {
           />
         ))}
       </svg>
-      {scene.nodes.map(({ name, role }) => {
-        const status = statusOf(frame, name) ?? role;
+      {scene.nodes.map(({ name, role, tier, isReliable }) => {
+        const state = statusOf(frame, name);
+        const status = state ?? (isReliable ? 'reliable' : (tier ?? role));
         return (
           <button
             key={name}
             type="button"
-            class={`node ${role} ${status}`}
+            class={`node ${role} ${state ?? ''}`}
             style={placeAt(pointOf(name))}
             aria-label={`${name}, ${status}`}
             aria-pressed={selection.nodes.includes(name)}
@@ -128,25 +136,46 @@ function linksOf({ flights }: Scene) {
   return [...new Map(flights.map(({ packet }) => [[packet.from, packet.to].sort().join(), packet])).values()];
 }
 
-/**
- * Positions the nodes. If all have the same role, they form a ring. If not, each role gets a row, and replicas zigzag
- * so that the links between them do not overlap.
- */
-function layOut({ nodes }: Scene): ReadonlyMap<string, Point> {
-  const rows = ['replica', 'gateway', 'client']
-    .map((wanted) => nodes.filter(({ role }) => role === wanted))
-    .filter((row) => row.length > 0);
-  const ringHeight = nodes.length % 2 === 1 && nodes.length > 1 ? 1 + Math.cos(Math.PI / nodes.length) : 2;
-  const heights = rows.length === 3 ? [27, 58, 90] : [34, 90];
-  const pointOf = (row: number, index: number, count: number, role: string): Point => {
-    const angle = (2 * Math.PI * index) / count;
-    if (rows.length === 1) return { x: 50 - 39 * Math.sin(angle), y: 10 + (80 * (1 - Math.cos(angle))) / ringHeight };
-    const isRaised = role === 'replica' && index % 2 === 1;
-    return { x: (100 * (index + 0.5)) / count, y: isRaised ? 10 : (heights[row] ?? 0) };
-  };
-  return new Map(
-    rows.flatMap((members, row) =>
-      members.map(({ name, role }, index) => [name, pointOf(row, index, members.length, role)]),
-    ),
+/** One row for each tier or role, from the replicas down to the clients. */
+function rowsOf({ nodes }: Scene): readonly (readonly SceneNode[])[] {
+  const sorted = ['replica', 'server', 'gateway', 'client'].flatMap((wanted) =>
+    nodes.filter(({ role }) => role === wanted),
   );
+  return groupBy(sorted, groupOf);
+}
+
+/** Positions the nodes. A single row becomes a ring. */
+function layOut(scene: Scene): ReadonlyMap<string, Point> {
+  const rows = rowsOf(scene);
+  const links = linksOf(scene);
+  return new Map(
+    rows.flatMap((members, row) => {
+      const names = members.map(({ name }) => name);
+      const hasInnerLinks = links.some(({ from, to }) => from !== to && names.includes(from) && names.includes(to));
+      const points = rows.length === 1 ? ringOf(names.length) : rowOf(names.length, row, rows.length, hasInnerLinks);
+      return names.map((name, index) => [name, itemAt(points, index)]);
+    }),
+  );
+}
+
+function ringOf(count: number): readonly Point[] {
+  const height = count % 2 === 1 && count > 1 ? 1 + Math.cos(Math.PI / count) : 2;
+  return Array.from({ length: count }, (_, index) => {
+    const angle = (2 * Math.PI * index) / count;
+    return { x: 50 - 39 * Math.sin(angle), y: 10 + (80 * (1 - Math.cos(angle))) / height };
+  });
+}
+
+/** Nodes that talk to each other zigzag, so that the links between them do not overlap. */
+function rowOf(count: number, row: number, rowCount: number, hasInnerLinks: boolean): readonly Point[] {
+  const zigzag = 50 / rowCount;
+  const top = rowCount > 3 ? 6 + zigzag : 10 + zigzag;
+  const y = top + ((90 - top) * row) / (rowCount - 1);
+  // Among many rows, links skip rows. The inner rows shift left and right in turn, so that those links miss their nodes.
+  const isShifted = rowCount > 3 && row > 0 && row < rowCount - 1;
+  const shift = isShifted ? (row % 2 === 0 ? -0.24 : 0.24) : 0;
+  return Array.from({ length: count }, (_, index) => ({
+    x: (100 * (index + 0.5 + shift)) / count,
+    y: hasInnerLinks && index % 2 === 1 ? y - zigzag : y,
+  }));
 }

@@ -50,7 +50,7 @@ export function nodeOffers(frames: Frames, selected: readonly string[]): readonl
   });
   const nodesIn = ({ scene }: Frame) => selected.filter((node) => scene.nodes.some(({ name }) => name === node));
   const stop = (kind: 'crash' | 'power-loss') => (frame: Frame, atUs: number) => {
-    const nodes = nodesIn(frame).filter((node) => !hasOutage(frame, node, 'down'));
+    const nodes = nodesIn(frame).filter((node) => mayCrash(frame, node) && !hasOutage(frame, node, 'down'));
     return nodes.length === 0 ? [] : [{ kind, atUs, nodes }];
   };
   const split = (frame: Frame, atUs: number): Edit[] => {
@@ -80,6 +80,10 @@ export function nodeOffers(frames: Frames, selected: readonly string[]): readonl
   ];
 }
 
+function mayCrash({ scene }: Frame, node: string): boolean {
+  return !scene.nodes.some(({ name, isReliable }) => name === node && isReliable);
+}
+
 function end(isChosen: (outage: Outage) => boolean) {
   return ({ outages }: Frame, nowUs: number) =>
     outages
@@ -106,9 +110,10 @@ export function packetOffers(frames: Frames, flight: Flight): readonly Offer[] {
   ];
   const crashHelp = 'Rewinds to this send and crashes the sender, so its remaining packets are never sent.';
   const crash: Edit = { kind: 'crash', atUs, nodes: [packet.from], after: sendName };
+  const crashes = owner && mayCrash(owner, packet.from) ? [crash] : [];
   return [
     offer('Drop', 'drop', 'The network loses this packet.', mayDrop ? decide('loss', 1) : []),
     offer('Delay', 'delay', `It arrives ${delayUs / 1_000} ms later.`, decide('latency', endUs - atUs + delayUs)),
-    { ...offer(`Crash ${packet.from} after this send`, 'crash the sender after', crashHelp, [crash]), atUs },
+    { ...offer(`Crash ${packet.from} after this send`, 'crash the sender after', crashHelp, crashes), atUs },
   ];
 }

@@ -21,8 +21,8 @@ export function sceneNodesOf({ details, result }: FinishedRun): readonly SceneNo
   const { rooms } = details.scenario.topology;
   const probes = new Set(entries.map(broadcastOf).flatMap((sent) => (sent?.isProbe ? sent.message.id : [])));
   const showsProbes = result.findings.some(({ messageId = '' }) => probes.has(messageId));
-  return nodesOf(details).map(({ id, name, role }) => {
-    if (role !== 'client') return { name, role, screen: [], rooms: [] };
+  return nodesOf(details).map(({ id, name, role, tier, isReliable }) => {
+    if (role !== 'client') return { name, role, tier, isReliable, screen: [], rooms: [] };
     const own = rooms.filter(({ members }) => members.includes(clientNumber(name, undefined)));
     const lines = entries.filter(({ node }) => node === id).flatMap(screenLineOf);
     const screen = lines.filter(({ messageId }) => showsProbes || !probes.has(messageId));

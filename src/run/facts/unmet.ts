@@ -4,7 +4,7 @@
  * happen.
  */
 import type { ChangeKind } from '../../contract/index.ts';
-import { type FailingNode, mayAnyFail } from '../../faults/faulty-nodes.ts';
+import { type FailingNode, mayAnyFail, mayFail } from '../../faults/faulty-nodes.ts';
 import { allRunsPpm, anyRunPpm, type UnmetExpectation } from '../../judge/index.ts';
 import { catalogue, classOfFault, randomFaultRates } from '../../scenario/fault-catalogue.ts';
 import { isRepeated, type Scenario } from '../../scenario/index.ts';
@@ -134,8 +134,8 @@ export function skippedFaultWarnings({ faults, model }: Scenario, nemesis: RunCo
 }
 
 /**
- * Warns if the cluster is too small for any node to fail. A random run gets no warning, because it may choose such a
- * cluster on purpose.
+ * Warns if the cluster is too small for any node, or any node of a tier, to fail. A random run gets no warning,
+ * because it may choose such a cluster on purpose.
  */
 export function smallClusterWarnings(
   { model, isDrawn, tests }: Scenario,
@@ -144,7 +144,14 @@ export function smallClusterWarnings(
   const isRandomRun = isDrawn === true && tests.length === 0;
   if (model.faulty !== 'minority' || isRandomRun) return [];
   const specs = nodes.map(({ spec }) => spec);
-  return mayAnyFail(specs, model.faulty)
-    ? []
-    : ['no server or peer may crash: with `faulty: minority`, a crash needs at least three servers or peers'];
+  if (!mayAnyFail(specs, model.faulty))
+    return ['no server or peer may crash: with `faulty: minority`, a crash needs at least three servers or peers'];
+  const healthy = specs.filter(({ role }) => role !== 'client').map((spec) => ({ spec }));
+  const spared = healthy.filter(
+    (node) => node.spec.tier && !node.spec.isReliable && !mayFail([node], healthy, 'minority'),
+  );
+  return Array.from(
+    new Set(spared.map(({ spec }) => spec.tier)),
+    (tier) => `no server of the tier ${tier} may crash: with \`faulty: minority\`, a crash needs at least three`,
+  );
 }

@@ -14,6 +14,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId, Operation } from '../../contract/index.ts';
 import { isPermanent } from '../../faults/action.ts';
 import type { FaultTarget, SimulatorControl } from '../../faults/control.ts';
+import { failureGroupOf } from '../../faults/faulty-nodes.ts';
 import type { TriggerEvent } from '../../faults/match-event.ts';
 import type { FaultRule, Scenario } from '../../scenario/index.ts';
 import type { RandomStream } from '../../simulator/random/index.ts';
@@ -202,8 +203,8 @@ export class Adversary {
     return failing.slice(0, Math.max(0, correct.length - 2));
   }
 
-  #groupOf({ spec: { role, shard } }: FaultTarget): readonly FaultTarget[] {
-    return this.#victims.filter(({ spec }) => spec.role === role && spec.shard === shard);
+  #groupOf(victim: FaultTarget): readonly FaultTarget[] {
+    return this.#victims.filter((node) => failureGroupOf(node) === failureGroupOf(victim));
   }
 
   /** Mostly the largest minority of the victim's group, so that the others need each of their members for a quorum. */

@@ -3,6 +3,7 @@
  * its decisions, so that a replay needs no adversary, and shrinking removes a fault together with its end.
  */
 import { groupBy } from '../../base/lists.ts';
+import { groupOf } from '../../contract/groups.ts';
 import type { FaultTarget, SimulatorControl } from '../../faults/control.ts';
 import type { AdversaryFault } from '../../faults/decisions.ts';
 import type { FaultDecision, Override } from '../../simulator/random/index.ts';
@@ -23,8 +24,8 @@ export interface Outage {
   endAt(atUs: number): void;
 }
 
-/** The adversary ignores further nodes of a role, so that its cost does not grow with a large room. */
-const maxNodesOfRole = 9;
+/** The adversary ignores further nodes of a tier or role, so that its cost does not grow with a large room. */
+const maxNodesOfGroup = 9;
 
 export class Attacks {
   readonly #simulator: SimulatorControl;
@@ -42,8 +43,8 @@ export class Attacks {
 
   /** The nodes that the adversary can choose. */
   get nodes(): readonly FaultTarget[] {
-    this.#nodes ??= groupBy(this.#simulator.participants, ({ spec }) => spec.role).flatMap((nodes) =>
-      nodes.slice(0, maxNodesOfRole),
+    this.#nodes ??= groupBy(this.#simulator.participants, ({ spec }) => groupOf(spec)).flatMap((nodes) =>
+      nodes.slice(0, maxNodesOfGroup),
     );
     return this.#nodes;
   }

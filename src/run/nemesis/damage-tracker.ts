@@ -77,13 +77,14 @@ export class DamageTracker implements Property {
 
   /**
    * Whether a late or missing message is exempt, because it may depend on storage with more damage than the protocol
-   * claims to tolerate. That storage may belong to one of `nodes`, to any gateway, or to a shard that `nodes` or `room`
-   * use.
+   * claims to tolerate. That storage may belong to one of `nodes`, to any server outside the shards, or to a shard that
+   * `nodes` or `room` use.
    */
   exempts({ nodes, room }: Pick<ViolationDetails, 'nodes' | 'room'>): boolean {
     if (!this.isExceeded) return false;
     const exceeding = [...this.#exceedingNodes];
-    if (exceeding.some((node) => nodes.includes(node) || this.#nodes[node - 1]?.role === 'gateway')) return true;
+    const servesAllShards = (node: NodeId) => ['gateway', 'server'].includes(this.#nodes[node - 1]?.role ?? '');
+    if (exceeding.some((node) => nodes.includes(node) || servesAllShards(node))) return true;
     const own = nodes.flatMap((node) => this.#shardOf(node) ?? []);
     const shards = room === undefined && own.length > 0 ? own : this.#status.shardsOf(room);
     return shards.some((shard) => this.#inShard(exceeding, shard).length > 0 || !this.#votersSurvive(shard));

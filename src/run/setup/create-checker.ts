@@ -68,7 +68,8 @@ export function createChecker(
   { clock, ...hooks }: CheckerHooks,
 ): CheckerWithReaders {
   const contractViolations = new ContractViolationBuffer();
-  const nodes = layout.nodes.map(({ name, role, shard, isFixedLeader = false, isPeer = false }, index): NodeInfo => {
+  const nodes = layout.nodes.map((spec, index): NodeInfo => {
+    const { name, role, tier, shard, isFixedLeader = false, isPeer = false } = spec;
     const id = index + 1;
     const reader = layout.readers[index];
     const onContractViolation = (violation: ContractViolation) =>
@@ -77,6 +78,7 @@ export function createChecker(
       id,
       name,
       role,
+      tier,
       shard,
       isFixedLeader,
       isPeer,

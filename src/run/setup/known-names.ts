@@ -33,7 +33,7 @@ function protocolNamesOf(protocol: Names): ProtocolNames {
     commands,
     sometimes,
     settings: new Map(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1))),
-    tiers: Object.keys(protocol.tiers ?? {}),
+    tiers: Object.keys(protocol.tiers ?? {}).sort(),
     mutants: Object.keys(mutants).sort(),
   };
 }

@@ -1,20 +1,24 @@
 /** Lists the nodes of a system before a run, and checks the node names in the scenario and the schedule. */
 
 import { itemAt } from '../../base/lists.ts';
+import { commandGroupsOf, groupOf, neverFails, nounOf } from '../../contract/groups.ts';
 import {
   type ContractViolation,
   commandName,
   type DiskReader,
   InvalidTopologyError,
   type NodeId,
-  roles,
   type Topology,
 } from '../../contract/index.ts';
+import { kindOf } from '../../faults/index.ts';
 import { type Scenario, targetsOf } from '../../scenario/index.ts';
 import type { Target } from '../../scenario/types.ts';
 import type { NeededMachines, SystemLayout, SystemUnderTest } from '../../simulator/index.ts';
 import { callSite, describeThrown, noDiagnosis, runUserCode, type UserCodeResult } from '../../simulator/index.ts';
 import { faultName, ruleName, type Schedule, type TimedOperation } from '../../simulator/random/index.ts';
+import { joinShortened } from '../../values/fields.ts';
+import { namesIn } from '../../values/targets.ts';
+import { didYouMean } from '../../values/wording.ts';
 import { ruleIdsOf, ScheduledFaults } from '../nemesis/nemesis.ts';
 
 /**
@@ -170,29 +174,51 @@ export function checkNodeNames(scenario: Scenario, layout: Layout): void {
   }
 }
 
+/** @throws SetupError for a crash or a disk error that names a reliable node, or a tier of such nodes. */
+export function checkReliableNodes({ faults }: Scenario, { nodes }: Layout): void {
+  const reliable = nodes.filter(neverFails);
+  const isWholeTier = (tier: string) => nodes.every((node) => node.tier !== tier || neverFails(node));
+  for (const [index, rule] of faults.entries()) {
+    if ('cut' in rule || !kindOf(rule).isFailure) continue;
+    const { verb, target } = rule;
+    const named = reliable.find(({ name, tier }) =>
+      target.kind === 'instance' ? tier === target.program && isWholeTier(tier) : namesIn(target).includes(name),
+    );
+    if (named === undefined) continue;
+    const problem = `\`${verb}\` is outside the protocol's model, in which ${named.name} is reliable`;
+    const remedy = 'Use `pause` or `partition`, or remove `isReliable` from the protocol';
+    throw new SetupError(`${problem}. ${remedy}`, ['faults', index, verb]);
+  }
+}
+
 /**
- * Checks that each operator command goes to a node whose role supports it. Commands that no role supports are reported
- * when the scenario is parsed.
+ * Checks that each operator command goes to a node whose tier or role supports it. Commands that no node supports are
+ * reported when the scenario is parsed.
  *
- * @throws SetupError for the first command that goes to the wrong role.
+ * @throws SetupError for the first command that goes to the wrong node.
  */
 export function checkCommands(
   { operations, adversary }: Scenario,
   layout: Layout,
   { commands = {} }: SystemUnderTest,
 ): void {
-  const rolesWith = (name: string) => roles.filter((role) => commands[role]?.map(commandName).includes(name));
+  const groupsWith = (name: string) =>
+    commandGroupsOf(commands).filter((group) => commands[group]?.map(commandName).includes(name));
+  const groupOfNode = (name: string) => {
+    const spec = layout.nodes[(layout.nodeId(name) ?? 0) - 1];
+    return spec && groupOf(spec);
+  };
   for (const [index, { node, operation }] of adversary.commands.entries()) {
-    const role = layout.nodes[(layout.nodeId(node) ?? 0) - 1]?.role;
-    if (role !== undefined && !rolesWith(operation.name).some((each) => each === role))
+    const group = groupOfNode(node);
+    if (group !== undefined && !groupsWith(operation.name).includes(group))
       throw new SetupError(`${node} has no command "${operation.name}"`, ['adversary', 'commands', index, 'command']);
   }
   for (const [index, { node, operation }] of operations.entries()) {
-    const role = layout.nodes[(layout.nodeId(node) ?? 0) - 1]?.role;
-    if (operation.kind !== 'command' || role === undefined) continue;
-    const fitting = rolesWith(operation.name);
-    if (fitting.length === 0 || fitting.some((each) => each === role)) continue;
-    const message = `${node} is a ${role}, but only a ${fitting.join(' or ')} accepts the command "${operation.name}"`;
+    const group = groupOfNode(node);
+    if (operation.kind !== 'command' || group === undefined) continue;
+    const fitting = groupsWith(operation.name);
+    if (fitting.length === 0 || fitting.includes(group)) continue;
+    const message = `${node} is a ${nounOf(group)}, but only a ${fitting.map(nounOf).join(' or ')} accepts the command "${operation.name}"`;
     throw new SetupError(message, ['operations', index, 'command']);
   }
 }
@@ -212,7 +238,16 @@ function requireNode(layout: Layout, name: string, path: readonly (string | numb
   if (id !== undefined) return id;
   const known = layout.nodes.filter((_, index) => !layout.finalReaders.includes(index + 1)).map((node) => node.name);
   const listed = known.length > 12 ? `${known.slice(0, 12).join(', ')}, …` : known.join(', ');
-  throw new SetupError(`there is no node "${name}"; nodes are ${listed}`, path);
+  const tiers = [...new Set(layout.nodes.flatMap(({ tier }) => tier ?? []))];
+  if (tiers.includes(name)) {
+    const members = layout.nodes.filter(({ tier }) => tier === name).map((node) => node.name);
+    throw new SetupError(
+      `"${name}" is a tier, but a node is needed here; its nodes are ${joinShortened(members)}`,
+      path,
+    );
+  }
+  const ofTiers = tiers.length > 0 ? `; tiers are ${tiers.join(', ')}` : '';
+  throw new SetupError(`there is no node "${name}"${didYouMean(name, tiers)}; nodes are ${listed}${ofTiers}`, path);
 }
 
 /** Calls the system's code to get its nodes, their initial files and their disk readers. */
@@ -272,8 +307,8 @@ export function callUserCodeOrThrow<Value>(code: () => Value, timeLimitMs: numbe
 }
 
 /**
- * Assigns nodes to regions. A region gets the nodes that it lists by name. It also gets the nodes of the roles that it
- * lists, unless some region lists them by name.
+ * Assigns nodes to regions. A region gets the nodes that it lists by name or by tier. It also gets the nodes of the
+ * roles that it lists, unless some region lists them by name.
  *
  * @throws SetupError for an unknown name, or a node in two regions.
  */
@@ -283,6 +318,11 @@ export function nodesByRegionOf(
 ): ReadonlyMap<string, readonly NodeId[]> {
   const nodesByRegion = new Map<string, NodeId[]>(regions.map(({ name }) => [name, []]));
   if (layout.contractViolations.length > 0) return nodesByRegion;
+  const servers = layout.nodes.filter(({ tier }) => tier !== undefined);
+  const expandTier = (name: string) => {
+    const members = servers.filter(({ tier }) => tier === name);
+    return members.length > 0 ? members.map((node) => node.name) : name;
+  };
   const regionOf = new Map<NodeId, string>();
   const assign = (node: NodeId, region: string, path: readonly (string | number)[]) => {
     const other = regionOf.get(node);
@@ -297,7 +337,7 @@ export function nodesByRegionOf(
     for (const [index, member] of members.entries()) {
       const path = ['network', 'regions', region, 'nodes', index];
       if (member.kind !== 'named') continue;
-      for (const name of member.names) assign(requireNode(layout, name, path), region, path);
+      for (const name of member.names.flatMap(expandTier)) assign(requireNode(layout, name, path), region, path);
     }
   }
   const namedNodes = new Set(regionOf.keys());

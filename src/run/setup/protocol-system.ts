@@ -1,7 +1,16 @@
 /** Adapts a protocol to `SystemUnderTest`. */
 import { itemAt } from '../../base/lists.ts';
-import { type ContractViolation, type NodeSpec, type Protocol, roles, type Topology } from '../../contract/index.ts';
+import { groupOf } from '../../contract/groups.ts';
+import {
+  type ContractViolation,
+  InvalidTopologyError,
+  type NodeSpec,
+  type Protocol,
+  roles,
+  type Topology,
+} from '../../contract/index.ts';
 import type { InstanceOptions, RunCost, SystemUnderTest } from '../../simulator/index.ts';
+import { didYouMean } from '../../values/wording.ts';
 import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
 
 /** The file that a protocol came from. */
@@ -35,6 +44,7 @@ export function protocolSystem(protocol: Protocol, module: ProtocolModule = {}):
     instantiate,
     layout(topology) {
       const nodes = checkedNodes(instance.layout(topology));
+      checkTiers(nodes, topology, instance);
       const isIsolated = instanceForProcess !== undefined && nodes.length <= maxIsolatedNodes;
       return {
         nodes: isIsolated ? isolated(nodes, instanceForProcess, topology) : nodes,
@@ -85,10 +95,36 @@ function checkedNodes(nodes: readonly NodeSpec[]): readonly NodeSpec[] {
       );
     }
     if (typeof node.boot !== 'function') throw new SetupError(`gives ${node.name} no boot function`);
+    if (node.role === 'client' && (node.tier !== undefined || node.isReliable))
+      throw new SetupError(`gives the client ${node.name} \`tier\` or \`isReliable\`, which only servers can have`);
     if (node.role === 'client' && node.name !== `c${++clients}`)
       throw new SetupError(`calls client ${clients} "${node.name}"; it must be "c${clients}"`);
   }
   return nodes;
+}
+
+/** Checks that the layout agrees with the declarations of tiers and their commands. */
+function checkTiers(nodes: readonly NodeSpec[], { tiers }: Topology, { commands = {} }: Protocol): void {
+  const names = Object.keys(tiers).sort();
+  for (const { name, role, tier } of nodes) {
+    const isAloneInTier = name === tier && tiers[tier] === 1;
+    if (names.includes(name) && !isAloneInTier)
+      throw new InvalidTopologyError(`"${name}" names both a node and a tier; call the node ${name}-1`);
+    if (tier === undefined) continue;
+    if (!names.includes(tier))
+      throw new SetupError(
+        `gives ${name} the unknown tier "${tier}"${didYouMean(tier, names)}; declare it in \`tiers\``,
+      );
+    if (commands[role]?.length && !nodes.some((node) => groupOf(node) === role))
+      throw new SetupError(`has commands for the role ${role}, but ${name} has a tier; list them under "${tier}"`);
+  }
+  for (const name of names) {
+    const count = nodes.filter(({ tier }) => tier === name).length;
+    if (count === tiers[name]) continue;
+    throw new InvalidTopologyError(
+      `topology.tiers.${name} is ${tiers[name]}, but layout() gives \`tier: '${name}'\` to ${count} of its nodes`,
+    );
+  }
 }
 
 /** Each process evaluates the protocol's modules and layout again when it boots. */

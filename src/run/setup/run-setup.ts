@@ -14,6 +14,7 @@ import {
   checkCommands,
   checkMembership,
   checkNodeNames,
+  checkReliableNodes,
   checkScheduledFaults,
   type Layout,
   namedMachinesOf,
@@ -76,6 +77,7 @@ export function setUpRun(
   const translate = translateAt && ((id: string, series: string) => translateAt(id, series, nowUs()));
   const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs, translate });
   checkNodeNames(scenario, layout);
+  checkReliableNodes(scenario, layout);
   checkMembership(scenario, system);
   checkCommands(scenario, layout, system);
   const nodesByRegion = nodesByRegionOf(scenario, layout);

@@ -31,6 +31,7 @@ export interface DeclaredObservations {
   readonly layout: readonly {
     readonly role: Role;
     readonly shard?: number | undefined;
+    readonly program?: object | undefined;
     readonly isPeer?: boolean | undefined;
   }[];
 }
@@ -111,8 +112,8 @@ export class ObservationValidator {
   describeProblem(node: NodeId, name: ObservationName, values: readonly unknown[]): string {
     const { role, isForPeers } = observations[name];
     if (!this.#hasRoleFor(node, name)) {
-      // Only programs have the role `server`.
-      const remedy = role === 'client' && this.roleOf(node) === 'server' ? '; add `role: client` to its program' : '';
+      const isProgram = this.#declared.layout[node - 1]?.program !== undefined;
+      const remedy = role === 'client' && isProgram ? '; add `role: client` to its program' : '';
       return `reports ${name}, which is for ${role}s${isForPeers ? ' and peers' : ''}, and is a ${this.roleOf(node)}${remedy}`;
     }
     if (!this.isAllowed(node, name)) return `reports ${name}, which its protocol does not declare in \`observes\``;

@@ -29,6 +29,7 @@ describe('a scenario file', () => {
         shards: 1,
         replicas: 3,
         gateways: 2,
+        tiers: {},
         clients: 12,
         rooms: ['general', 'random', 'room-3'].map((name) => ({ name, members: everybody })),
         retention: Number.POSITIVE_INFINITY,
