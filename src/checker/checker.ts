@@ -315,6 +315,7 @@ export class Checker implements Events {
     const { checks, needs } = invariant;
     const { observes } = this.#facts;
     for (const [check, question, need] of needs) {
+      if (this.#facts.hasFixedMembers && (need === 'memberJoined' || need === 'memberLeft')) continue;
       if (need === 'disk reader' ? cluster.durability.hasReadableDisks : observes.has(need)) continue;
       const lack = need === 'disk reader' ? 'has no disk reader' : `does not report \`${need}\``;
       this.skippedChecks.push(`${defined(checks[check], 'a check').property}: ${question}: the protocol ${lack}`);

@@ -11,6 +11,8 @@ export interface RunFacts
   /** The largest message body that the system must handle. It need not respond to a larger message. */
   readonly maxGuaranteedBytes?: number | undefined;
   readonly hasConsecutivePositions: boolean;
+  /** Nobody joins or leaves, so the checks of those requests have nothing to miss. */
+  readonly hasFixedMembers?: boolean | undefined;
   /** The number of the simulator's current event, from 1. */
   event(): number;
 }

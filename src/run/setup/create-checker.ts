@@ -97,6 +97,7 @@ export function createChecker(
       model: scenario.model,
       maxGuaranteedBytes: scenario.workload.maxGuaranteedBytes,
       observes: observationsOf(system),
+      hasFixedMembers: system.hasFixedMembers,
       hasConsecutivePositions: system.positions !== 'sparse',
       nowUs: clock.nowUs,
       event: clock.event,

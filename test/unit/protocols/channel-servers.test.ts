@@ -20,6 +20,10 @@ describe('the ring', () => {
   });
 });
 
+it('lists no unchecked joins or leaves, because its members are fixed', () => {
+  expect(runWith('lost-ack').skippedChecks.filter((check) => check.startsWith('exactly-once'))).toEqual([]);
+});
+
 describe('the large room, with few members', () => {
   const small = ['topology.clients=20', 'topology.gateways=3'];
 
