@@ -206,6 +206,15 @@ export class Checker implements Events {
     this.faults.clockStepped(node, byUs);
   }
 
+  detectionStarted(dueUs: number): void {
+    this.faults.detectionStarted();
+    this.cluster?.health.connectivity.awaitDetection(dueUs);
+  }
+
+  detectionEnded(): void {
+    this.faults.detectionEnded();
+  }
+
   commandStarted(node: NodeId): void {
     this.faults.commandStarted(node);
   }

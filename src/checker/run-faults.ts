@@ -85,6 +85,14 @@ export class RunFaults implements Property {
     this.#add({ type: 'recovered', ...place });
   }
 
+  detectionStarted(): void {
+    this.#add({ type: 'fault', name: 'undetected-crash', scope: 'network', onlyDelays: true });
+  }
+
+  detectionEnded(): void {
+    this.#add({ type: 'recovered', scope: 'network' });
+  }
+
   commandStarted(node: NodeId): void {
     this.#add({ type: 'fault', name: 'command', ...this.#placeOf(node) });
   }

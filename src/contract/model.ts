@@ -1,13 +1,14 @@
 /**
  * The system model: the assumptions under which a protocol claims its guarantees. The terms are those of Cachin,
- * Guerraoui and Rodrigues, "Reliable and Secure Distributed Programming" (2011), sections 2.2 and 2.4. Every model is
- * asynchronous, so packets and processes may be slow. There are no failure detectors and no Byzantine nodes.
+ * Guerraoui and Rodrigues, "Reliable and Secure Distributed Programming" (2011), chapter 2. Every model is
+ * asynchronous, so packets and processes may be slow. There are no Byzantine nodes.
  */
 
 /** The first value of each key is its default. */
 export const modelValues = {
   links: ['fair-loss', 'reliable', 'fifo'],
   failures: ['crash-recovery', 'crash-stop', 'none'],
+  detector: ['none', 'perfect'],
 } as const;
 
 /** The faults that a system claims to survive. */
@@ -27,6 +28,11 @@ export interface Model {
    * `crash-recovery`: a crashed node restarts with its disk. `crash-stop`: it never returns. `none`: no node crashes.
    */
   readonly failures: (typeof modelValues.failures)[number];
+  /**
+   * The failure detector. `perfect` needs `crash-stop`: it reports each crash to the `crashed` handlers of the other
+   * processes, and never reports a running node. A real cluster has no such detector.
+   */
+  readonly detector: (typeof modelValues.detector)[number];
   /**
    * The number of servers and peers that may be down at the same time. `minority` means less than half of each of these
    * groups: the replicas of a shard, the other servers, all peers, and the peers of a room. If the protocol reports
@@ -50,7 +56,11 @@ export interface Model {
 export const defaultModel: Model = {
   links: 'fair-loss',
   failures: 'crash-recovery',
+  detector: 'none',
   faulty: 'all',
   lost: 0,
   damaged: 0,
 };
+
+export const missingDetector =
+  "has a `crashed` handler that nothing calls; state `model: { failures: 'crash-stop', detector: 'perfect' }`, or remove the handler";

@@ -32,6 +32,8 @@ export interface Peer<Packet extends AnyPacket> {
   /** Broadcasts a message of the application, which all peers should deliver, including this one. */
   broadcast(message: Message): void;
   receive(from: NodeId, packet: Packet): void;
+  /** Another peer of the room, or a server of a tier, has crashed. The rules of `Process.crashed` apply. */
+  crashed?(node: NodeId): void;
   /** Takes one of the protocol's `commands`. The peers of all rooms get it, unless its argument `room` names one. */
   command?(name: string, values: Readonly<Record<string, string | number | boolean>>): void;
   /** The variables that reports show, such as `{ clock, pending }`. The rules of `Process.state` apply. */
@@ -141,8 +143,11 @@ function layoutOfPeers<Packet extends AnyPacket>(
   const nodes: NodeSpec<Packet>[] = [];
   const bootPeer = (host: Host<Packet>) =>
     bootNode(host, topology, (roomHost, room) => startPeer(roomHost, room, start));
-  for (let number = 1; number <= topology.clients; number++)
-    nodes.push({ name: `c${number}`, role: 'client', isPeer: true, boot: bootPeer });
+  for (let number = 1; number <= topology.clients; number++) {
+    const monitors = (node: NodeId) =>
+      topology.rooms.some((room) => isIn(room, number, topology) && isIn(room, node, topology));
+    nodes.push({ name: `c${number}`, role: 'client', isPeer: true, monitors, boot: bootPeer });
+  }
   for (const [tier, ids] of idsOfTiers(topology)) {
     const spec = declared[tier];
     if (spec === undefined) throw new TypeError(`there is no tier "${tier}"`);
@@ -161,6 +166,11 @@ function idsOfTiers({ clients, tiers }: Topology): ReadonlyMap<string, readonly 
   return new Map(names.map((tier) => [tier, nextIds(tiers[tier] ?? 0)]));
 }
 
+/** The servers of tiers are in every room. */
+function isIn({ members }: RoomSpec, node: NodeId, { clients }: Topology): boolean {
+  return node > clients || members.includes(node);
+}
+
 type PeerOrServer<Packet extends AnyPacket> = TierServer<Packet> & Partial<Peer<Packet>>;
 
 /** A node runs one peer for each of its rooms, or one server for every room. */
@@ -170,10 +180,9 @@ function bootNode<Packet extends AnyPacket>(
   start: (host: TierHost<Packet>, room: RoomId) => PeerOrServer<Packet>,
 ): Process<Packet> {
   const { rooms, settings } = topology;
-  const isServer = host.id > topology.clients;
   const onlyRoom = rooms.length === 1 ? rooms[0]?.name : undefined;
   const peersByRoom = new Map<RoomId | undefined, PeerOrServer<Packet>>();
-  for (const room of rooms.filter(({ members }) => isServer || members.includes(host.id))) {
+  for (const room of rooms.filter((each) => isIn(each, host.id, topology))) {
     const roomHost = onlyRoom === undefined ? hostForRoom(host, room, rooms) : host;
     const tiers = Object.fromEntries(idsOfTiers(topology));
     const tierHost = { peers: [...room.members], tiers, settings, ...membersOf(roomHost) };
@@ -184,8 +193,13 @@ function bootNode<Packet extends AnyPacket>(
     onlyRoom === undefined
       ? new Map(Array.from(peersByRoom, ([room, peer]) => [room, peer.state?.()]))
       : peersByRoom.get(onlyRoom)?.state?.();
+  const handlesCrashes = [...peersByRoom.values()].some((peer) => typeof peer.crashed === 'function');
+  const crashed = (node: NodeId) => {
+    for (const room of rooms) if (isIn(room, node, topology)) peersByRoom.get(room.name)?.crashed?.(node);
+  };
   return {
     ...(hasState && { state }),
+    ...(handlesCrashes && { crashed }),
     receive: (from, packet: Packet & { readonly room?: RoomId }) =>
       peersByRoom.get(onlyRoom ?? packet.room)?.receive(from, packet),
     perform(operation) {
@@ -222,6 +236,7 @@ function startPeer<Packet extends AnyPacket>(
   });
   return {
     ...(typeof peer.state === 'function' && { state: () => peer.state?.() }),
+    ...(typeof peer.crashed === 'function' && { crashed: (node: NodeId) => peer.crashed?.(node) }),
     receive: (from, packet) => peer.receive(from, packet),
     command(name, values) {
       if (peer.command === undefined) throw new TypeError(`the peer needs a \`command\` handler for "${name}"`);
@@ -236,8 +251,8 @@ function startPeer<Packet extends AnyPacket>(
 
 /** Copies the host's members by name, because a spread would miss those on the host's prototype. */
 function membersOf<Packet extends AnyPacket>(host: Host<Packet>): Host<Packet> {
-  const { id, wallClockUs, monotonicUs, random, send, setTimer, clearTimer, disk, observe } = host;
-  return { id, wallClockUs, monotonicUs, random, send, setTimer, clearTimer, disk, observe };
+  const { id, assumesDetector, wallClockUs, monotonicUs, random, send, setTimer, clearTimer, disk, observe } = host;
+  return { id, assumesDetector, wallClockUs, monotonicUs, random, send, setTimer, clearTimer, disk, observe };
 }
 
 /** Keeps the packets, timers, files and leaders of one room apart from those of the node's other rooms. */

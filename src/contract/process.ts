@@ -24,6 +24,11 @@ export interface Process<Packet extends AnyPacket> {
   /** The application or an operator requests an operation. */
   perform?(operation: Operation): void;
   /**
+   * The failure detector reports that another node has crashed, once for each crash. The node's last packets may still
+   * arrive afterwards. This handler needs `model.detector`.
+   */
+  crashed?(node: NodeId): void;
+  /**
    * Returns a message for the operator if the process has stopped serving, or else undefined. The host calls this after
    * the callback of a failed disk operation. If there is a message, a real server exits, and the simulator restarts the
    * process after all faults have ended.
@@ -47,6 +52,8 @@ export interface Process<Packet extends AnyPacket> {
  */
 export interface Host<Packet extends AnyPacket> {
   readonly id: NodeId;
+  /** True if the protocol or the scenario states a `model.detector`. Only then may a process handle `crashed`. */
+  readonly assumesDetector?: boolean | undefined;
   /** Returns the time in microseconds since 1970. This clock may be skewed, and may drift, jump or freeze. */
   wallClockUs(): number;
   /**

@@ -6,6 +6,7 @@
 import { readFrame, writeFrame } from './bytes/frame.ts';
 import { decodePlainValue, encodePlainValue } from './bytes/plain-value.ts';
 import type { DiskCallback } from './disk.ts';
+import { missingDetector } from './model.ts';
 import type { AnyPacket, Host, Process } from './process.ts';
 
 /** One value that survives crashes and power losses. */
@@ -53,6 +54,8 @@ export function withStableStorage<Packet extends AnyPacket, Value, Handlers exte
       retrieved: decodePlainValue(bytes) as Value,
       store: (value, done) => file.replace(encodePlainValue(value), done),
     });
+    if (typeof started?.crashed === 'function' && !host.assumesDetector)
+      throw new TypeError(`the process ${missingDetector}`);
     for (const handle of waiting.splice(0)) handle();
   });
 
@@ -64,9 +67,8 @@ export function withStableStorage<Packet extends AnyPacket, Value, Handlers exte
     throw new TypeError(`the function given to \`withStableStorage\` must return a \`${name}\` handler`);
   }
 
-  const handlers = Object.fromEntries(
-    eventNames.map((name) => [name, (...values: unknown[]) => forward(name, values)]),
-  );
+  const names = eventNames.filter((name) => name !== 'crashed' || host.assumesDetector);
+  const handlers = Object.fromEntries(names.map((name) => [name, (...values: unknown[]) => forward(name, values)]));
   return { state: () => started?.state?.(), failure: () => started?.failure?.(), ...handlers } as Handlers;
 }
 

@@ -38,6 +38,7 @@ export const decisionSchema: z.ZodType<Decision> = z.discriminatedUnion('about',
   z.strictObject({ about: z.literal('fault'), fault: faultIdSchema, what: text, part: text.optional() }),
   z.strictObject({ about: z.literal('workload'), operation: text, nth: count, what: text }),
   z.strictObject({ about: z.literal('clock'), node: text, what: z.enum(['skew', 'drift']) }),
+  z.strictObject({ about: z.literal('detection'), node: text, crashed: text }),
   z.strictObject({ about: z.literal('read-back'), room: text }),
   z.strictObject({ about: z.literal('heal'), shard: z.int(), nth }),
 ]);

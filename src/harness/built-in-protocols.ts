@@ -5,6 +5,7 @@ import { newsfeed } from '../protocols/newsfeed/index.ts';
 import { rooms } from '../protocols/rooms/index.ts';
 import bestEffort from '../protocols/textbook/best-effort.ts';
 import causal from '../protocols/textbook/causal.ts';
+import chainReplication from '../protocols/textbook/chain-replication.ts';
 import eagerReliable from '../protocols/textbook/eager-reliable.ts';
 import fixedSequencer from '../protocols/textbook/fixed-sequencer.ts';
 import skeen from '../protocols/textbook/skeen.ts';
@@ -19,6 +20,7 @@ const textbook = [
   causal,
   fixedSequencer,
   skeen,
+  chainReplication,
   viewstampedReplication,
   zab,
 ];

@@ -58,7 +58,7 @@ const protocolSchema = z.object({
   admits: optional(callable, 'a function that takes a packet and the rights of a client'),
   diskReader: optional(callable, 'a function of a node'),
   observes: optional(z.array(z.enum(observationNames)), `a list of observations (${observationNames.join(', ')})`),
-  model: optional(z.object(), '{ links, failures, faulty, lost, damaged }'),
+  model: optional(z.object(), '{ links, failures, detector, faulty, lost, damaged }'),
   guarantees: optional(z.object(), '{ delivery, order, uniform, to, persisted, history }'),
   redundantFiles: optional(lines, 'a list of file names'),
   commands: optional(

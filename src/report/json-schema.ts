@@ -286,6 +286,7 @@ const runSchema = z.strictObject({
     .strictObject({
       links: z.enum(modelValues.links),
       failures: z.enum(modelValues.failures),
+      detector: z.enum(modelValues.detector),
       faulty: z.union([z.enum(['all', 'minority']), countSchema]),
       lost: z.union([
         z.literal('minority'),

@@ -7,10 +7,11 @@ import { pluralize } from './format.ts';
  * TCP and UDP.
  */
 export function modelText({ model, protocol }: { readonly model: ModelPlan; readonly protocol: string }): string {
-  const { links, lost, damaged } = model;
+  const { links, detector, lost, damaged } = model;
   return [
     ...(protocol === 'programs' ? [] : [`${links === 'fifo' ? 'FIFO' : links} links`]),
     failuresText(model),
+    ...(detector === 'none' ? [] : [`a ${detector} failure detector`]),
     ...lostTexts(lost),
     ...(damaged === 0 ? [] : [pluralize(damaged, 'damaged disk')]),
   ].join(', ');

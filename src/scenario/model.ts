@@ -48,6 +48,14 @@ export const modelSchema = mapping({
     .optional()
     .describe('crash-recovery: a crashed node restarts. crash-stop: it never returns. none: no node crashes.')
     .meta({ default: defaultModel.failures }),
+  detector: onlyFor(
+    'protocols',
+    'remove this key; programs detect failures themselves, with timeouts',
+    keyword(modelValues.detector)
+      .optional()
+      .describe('perfect: under crash-stop, each process learns of each crash, and never suspects a running node.')
+      .meta({ default: defaultModel.detector }),
+  ),
   faulty: countOr(['all', 'minority'])
     .optional()
     .describe('How many servers and peers may be down or recovering at once: all, minority or a number.')
@@ -74,7 +82,7 @@ export type StatedModel = z.output<typeof modelSchema>;
 
 /**
  * Merges the scenario's fault model (`stated`), the protocol's (`own`) and the defaults. With `failures: none`, the
- * limits `faulty` and `lost` have no meaning, and are reset to their defaults.
+ * keys `detector`, `faulty` and `lost` have no meaning, and are reset to their defaults.
  */
 export function completeModel(
   stated: StatedModel,
@@ -85,10 +93,11 @@ export function completeModel(
   const failures = stated.failures ?? own.failures ?? defaultModel.failures;
   const damaged = stated.damaged ?? own.damaged ?? defaultModel.damaged;
   if (failures === 'none') return { ...defaultModel, links, failures, damaged };
+  const detector = stated.detector ?? own.detector ?? defaultModel.detector;
   const faulty = stated.faulty ?? own.faulty ?? defaultModel.faulty;
   const limits = stated.lost ?? own.lost ?? defaultModel.lost;
   const lost = typeof limits === 'object' ? limits.map((limit) => resolveLossLimit(limit, programs)) : limits;
-  return { links, failures, faulty, lost, damaged };
+  return { links, failures, detector, faulty, lost, damaged };
 }
 
 /**
@@ -98,7 +107,16 @@ export function findModelContradiction(
   stated: StatedModel,
   own?: StatedModel,
 ): { readonly key: keyof Model; readonly reason: string; readonly remedy: string } | undefined {
-  const { failures, faulty, lost } = completeModel(stated, own);
+  const { failures, detector, faulty, lost } = completeModel(stated, own);
+  if (stated.detector === 'perfect' && failures !== 'crash-stop') {
+    const reason = `\`detector: perfect\` reports permanent crashes, but the model has \`failures: ${failures}\``;
+    return { key: 'detector', reason, remedy: 'state `failures: crash-stop`, or remove `detector`' };
+  }
+  if (detector === 'perfect' && failures === 'crash-recovery') {
+    const reason =
+      "`failures: crash-recovery` contradicts the protocol's `detector: perfect`, under which no node restarts";
+    return { key: 'failures', reason, remedy: 'remove `failures`, or also state `detector: none`' };
+  }
   const limitKey = (['faulty', 'lost'] as const).find((key) => (stated[key] ?? 0) !== 0);
   if (limitKey === undefined) return undefined;
   if (failures === 'none') {
@@ -148,7 +166,8 @@ export function checkModel(sections: Sections, own: StatedModel | undefined, sou
   const errors = conflicts.map(({ path, what, key, needs }) => {
     const owner = stated[key] === undefined ? "the protocol's model" : 'the model';
     const message = `${what} is outside ${owner}, which has \`${key}: ${model[key]}\``;
-    return errorAt(source.locationOf(path), message, `remove it, or state \`model: { ${key}: ${needs} }\``);
+    const detector = needs === 'crash-recovery' && model.detector !== 'none' ? ', detector: none' : '';
+    return errorAt(source.locationOf(path), message, `remove it, or state \`model: { ${key}: ${needs}${detector} }\``);
   });
   return [...errors, ...checkLossLimits(stated.lost, programs, source)];
 }

@@ -62,6 +62,9 @@ function weakerModel(old: ModelPlan, now: ModelPlan, renames: Renames): readonly
     isLater(modelValues.links, old.links, now.links) && `links ${old.links} to ${now.links}`,
     isLater(modelValues.failures, old.failures, now.failures) && `failures ${old.failures} to ${now.failures}`,
     old.failures !== 'none' && mayBeLess(old.faulty, now.faulty) && `faulty ${old.faulty} to ${now.faulty}`,
+    old.failures !== 'none' &&
+      isLater(modelValues.detector, old.detector, now.detector) &&
+      `detector ${old.detector} to ${now.detector}`,
     allowsFewerLosses(old.lost, now.lost, renames) && 'fewer servers may be lost',
     now.damaged < old.damaged && `damaged ${old.damaged} to ${now.damaged}`,
   ].filter((text) => text !== false);

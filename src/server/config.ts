@@ -160,6 +160,12 @@ export function urlOf(
 export function clusterOf(config: Config, protocol: Protocol): Cluster {
   const { file, secret, origins, limits, errorAt } = config;
   const { codec } = protocol;
+  if (protocol.model?.detector === 'perfect')
+    throw errorAt(
+      ['protocol'],
+      `${protocol.name} assumes a perfect failure detector, but a real network cannot tell a crashed node from a slow one`,
+      'remove `model.detector`, use timeouts, and check with tutti explore that the protocol survives a false suspicion',
+    );
   if (codec === undefined)
     throw errorAt(
       ['protocol'],

@@ -8,9 +8,10 @@ import type { DiskCompletions, DiskOutcome } from './disk/context.ts';
 import type { EventLog } from './engine/event-log.ts';
 import { type EventQueue, kindOf, nodeOf, QueuedEvent } from './engine/event-queue.ts';
 import { eventKinds } from './events.ts';
+import type { FailureDetector } from './failure-detector.ts';
 import { EncodedPacket, type Transport } from './network/transport.ts';
 import type { HandlerRunner } from './nodes/handler-runner.ts';
-import type { SimNode, SimNodes } from './nodes/node.ts';
+import { nodeWithId, type SimNode, type SimNodes } from './nodes/node.ts';
 import { ServiceQueues } from './nodes/service-queues.ts';
 import type { Timer, Timers } from './nodes/timers.ts';
 
@@ -22,6 +23,7 @@ interface DispatcherOptions {
   readonly transport: Transport;
   readonly timers: Timers;
   readonly completions: DiskCompletions;
+  readonly detector: FailureDetector | undefined;
   /** The end of virtual time. */
   readonly untilUs: number;
   /** Called when a node has handled an injected error of its disk. */
@@ -38,6 +40,7 @@ export class EventDispatcher {
   readonly #transport: Transport;
   readonly #timers: Timers;
   readonly #completions: DiskCompletions;
+  readonly #detector: FailureDetector | undefined;
   readonly #untilUs: number;
   readonly #afterDiskError: (node: SimNode) => void;
 
@@ -49,6 +52,7 @@ export class EventDispatcher {
     this.#transport = options.transport;
     this.#timers = options.timers;
     this.#completions = options.completions;
+    this.#detector = options.detector;
     this.#untilUs = options.untilUs;
     this.#afterDiskError = options.afterDiskError;
     this.serviceQueues = new ServiceQueues(options.queue, options.log, (node, kindAndNode, slot) =>
@@ -89,6 +93,7 @@ export class EventDispatcher {
     const kind = kindOf(kindAndNode);
     if (kind === QueuedEvent.packet) this.#deliverPacket(node, slot);
     else if (kind === QueuedEvent.timer) this.#fireTimer(node, this.#timers.get(slot));
+    else if (kind === QueuedEvent.detection) this.#detector?.notify(node, nodeWithId(this.#nodes, slot));
     else this.#deliverDiskOutcome(node, slot);
   }
 

@@ -64,6 +64,8 @@ export const eventKinds = byName({
   reset: event(23, 'reset', { fault: 'node' }),
   /** The user of a page acts on its tabs or its browser. */
   tab: event(24, 'tab', { fault: 'node' }),
+  /** The failure detector reports a crash to a process. */
+  detection: event(25, 'detection'),
   send: duringEvent('send'),
   lost: duringEvent('lost', { fault: 'packet' }),
   duplicate: duringEvent('duplicate', { fault: 'packet' }),

@@ -74,6 +74,7 @@ export class FloodDetector {
     if (kind === QueuedEvent.callback) return undefined;
     const { name } = nodeWithId(nodes, nodeOf(kindAndNode));
     if (kind === QueuedEvent.disk) return `a disk operation of ${name}`;
+    if (kind === QueuedEvent.detection) return `a report of the failure detector to ${name}`;
     if (kind === QueuedEvent.timer) return `timer ${timers.get(slot).name} of ${name}`;
     return `${inFlight.packet(slot).kind} from ${nodeWithId(nodes, inFlight.from(slot)).name} to ${name}`;
   }

@@ -22,6 +22,7 @@ import { hashAppend, hashMessages, hashString } from './digest/value-hash.ts';
 import type { EventLog, RunObserver } from './engine/event-log.ts';
 import type { EventQueue } from './engine/event-queue.ts';
 import type { EffectKind } from './engine/trace.ts';
+import type { FailureDetector } from './failure-detector.ts';
 import type { Transport } from './network/transport.ts';
 import type { HandlerRunner } from './nodes/handler-runner.ts';
 import type { SimNode } from './nodes/node.ts';
@@ -39,6 +40,8 @@ export interface SimulatorServices {
   readonly timers: Timers;
   readonly decisions: Decisions;
   readonly validator: ObservationValidator;
+  readonly detector: FailureDetector | undefined;
+  readonly assumesDetector: boolean;
 }
 
 /**
@@ -80,6 +83,10 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#mayReportApplied = parts.validator.isAllowed(node.id, 'applied');
     this.#timers = new ProcessTimers(node, parts.timers);
     node.timers = this.#timers;
+  }
+
+  get assumesDetector(): boolean {
+    return this.#parts.assumesDetector;
   }
 
   get disk(): Disk {

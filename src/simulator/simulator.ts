@@ -21,6 +21,7 @@ import { EventDispatcher } from './dispatcher.ts';
 import { type Counters, EventLog, type RunObserver } from './engine/event-log.ts';
 import { EventQueue } from './engine/event-queue.ts';
 import type { Tracer } from './engine/trace.ts';
+import { FailureDetector } from './failure-detector.ts';
 import { FloodDetector } from './flood-detector.ts';
 import { Network, type NetworkModel } from './network/packet-fate.ts';
 import { type PacketWatcher, Transport } from './network/transport.ts';
@@ -54,6 +55,7 @@ export class Simulator {
   readonly disks: DiskControl;
   readonly clocks: ClockControl;
   readonly tabs: TabControl;
+  readonly detector: FailureDetector | undefined;
   readonly #options: SimulatorOptions;
   readonly #queue: EventQueue;
   readonly #log: EventLog;
@@ -74,7 +76,7 @@ export class Simulator {
     installNondeterminismGuard();
     // A fresh buffer for byte arrays, so that their offsets do not depend on earlier runs.
     newArena();
-    const { layout, decisions, codec, limits, stateTracer } = options;
+    const { layout, decisions, codec, limits, stateTracer, assumesDetector = false } = options;
     const digest = new RunDigest(options.checkpoints);
     const queue = new EventQueue(decisions, options.order === 'random');
     const log = new EventLog(queue, { observer: options.observer, tracer: options.tracer, digest });
@@ -104,7 +106,7 @@ export class Simulator {
       nodeCount: layout.length,
       encodesPackets: options.encodesPackets ?? false,
     });
-    const untilUs = limits.virtualUs;
+    const detector = options.hasDetector ? new FailureDetector({ queue, log, runner, network, decisions }) : undefined;
     const dispatcher = new EventDispatcher({
       afterDiskError: (node) => this.nodeControl.afterDiskError(node),
       queue,
@@ -114,10 +116,11 @@ export class Simulator {
       transport,
       timers,
       completions,
-      untilUs,
+      detector,
+      untilUs: limits.virtualUs,
     });
     const validator = new ObservationValidator(options);
-    const services = { queue, log, runner, transport, timers, decisions, validator };
+    const services = { queue, log, runner, transport, timers, decisions, validator, detector, assumesDetector };
     this.standbyNodes = (options.standbyNodes ?? []).map((id) => nodeWithId(nodes, id));
     this.participantsAndUsers = nodes
       .filter((node) => node !== undefined)
@@ -128,6 +131,7 @@ export class Simulator {
     this.disks = new DiskControl(log, nodes);
     this.clocks = new ClockControl(queue, log, nodes);
     this.tabs = new TabControl(log, runner, nodes);
+    this.detector = detector;
     this.nodes = nodes;
     this.decisions = decisions;
     this.#options = options;
@@ -179,9 +183,9 @@ export class Simulator {
     return this.#floods.describePending();
   }
 
-  /** When the last packet in flight arrives. */
+  /** When the last packet in flight, or the last report of the failure detector, arrives. */
   get lastArrivalUs(): number {
-    return this.#transport.lastArrivalUs;
+    return Math.max(this.#transport.lastArrivalUs, this.detector?.lastDueUs ?? 0);
   }
 
   /** The longest delay of the timers that are set. */
@@ -379,6 +383,10 @@ export interface SimulatorOptions {
   readonly positions?: 'consecutive' | 'sparse' | undefined;
   /** Whether packets travel as encoded bytes. Needs `codec`. */
   readonly encodesPackets?: boolean | undefined;
+  /** Whether the run has a perfect failure detector. If so, no node ever restarts. */
+  readonly hasDetector?: boolean;
+  /** Whether processes may have a `crashed` handler. A scenario may take away the detector that its protocol assumes. */
+  readonly assumesDetector?: boolean;
   readonly decisions: Decisions;
   readonly network: NetworkModel;
   readonly disk: DiskModel;

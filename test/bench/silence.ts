@@ -38,6 +38,8 @@ export function silentObserver(): RunObserver {
     outageStarted: nothing,
     outageEnded: nothing,
     clockStepped: nothing,
+    detectionStarted: nothing,
+    detectionEnded: nothing,
     commandStarted: nothing,
     commandEnded: nothing,
     requested: nothing,

@@ -17,6 +17,7 @@ describe.each([4, 7])('the published costs with %i peers', (n) => {
     ['causal', n * (n - 1), 1],
     ['fixed-sequencer', n, 2],
     ['skeen', 3 * (n - 1), 3],
+    ['chain-replication', 2 * n - 1, 2 * n - 1],
   ])('%s needs %i packets and %i message delays', (protocol, packets, delays) => {
     const run = simulate({
       protocol,

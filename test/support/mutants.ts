@@ -65,6 +65,8 @@ const staleCandidate = {
   within: rare,
 } as const;
 
+const chainCrashes = { in: 'test/fixtures/scenarios/chain-crashes.yaml', ...withoutActs('crash') } as const;
+
 /** One long file, so that what is bad or torn in it has something behind it. */
 const longFile = ['settings.segmentBytes=65536', 'settings.snapshotBytes=65536'] as const;
 
@@ -342,6 +344,21 @@ export const aims: Readonly<Record<string, Aim>> = {
     in: 'test/fixtures/scenarios/zab-empty-epoch.yaml',
     by: 'one-leader',
     ...withoutActs('crash'),
+  },
+  'chain-replication timeouts': {
+    ...chainCrashes,
+    set: ['workload={ broadcasts: 10, every: 100ms }', 'faults=[{ at: 100ms, pause: c2, for: 500ms }]'],
+    by: 'all-or-nothing',
+    ...withoutActs('pause'),
+  },
+  'chain-replication delivers-before-ack': { ...chainCrashes, by: 'all-or-nothing' },
+  'chain-replication skips-sent-list': { ...chainCrashes, by: 'liveness' },
+  'chain-replication applies-retries': { ...chainCrashes, by: 'exactly-once' },
+  'chain-replication trusts-removed-server': {
+    ...chainCrashes,
+    set: ['faults=[{ at: 1ms, clog: { from: c1, to: c2 }, for: 12ms }, { at: 10ms, crash: c1 }]'],
+    by: 'exactly-once',
+    within: rare,
   },
   'viewstamped-replication truncates-before-state-transfer': {
     in: 'test/fixtures/scenarios/vr-state-transfer.yaml',

@@ -11,6 +11,7 @@ export const textbookProtocols = [
   'causal',
   'fixed-sequencer',
   'skeen',
+  'chain-replication',
   'viewstamped-replication',
   'zab',
 ];
@@ -46,6 +47,9 @@ export const counterexamples: readonly (readonly [protocol: string, set: string,
   ['skeen', 'guarantees.order=[total,per-sender]', 'per-sender'],
   ['skeen', oneCrash, 'reliable'],
   ['skeen', fairLoss, 'reliable'],
+  // Van Renesse and Schneider, 3: servers are fail-stop, so their crashes are detected, and links are FIFO.
+  ['chain-replication', 'model.detector=none', 'reliable'],
+  ['chain-replication', 'model.links=reliable', 'per-sender'],
   // Liskov and Cowling, 2.2 and 4.3: at most f of 2f + 1 replicas may be down or recovering.
   ['viewstamped-replication', 'model.faulty=all', 'reliable'],
   // Junqueira, Reed and Serafini: progress needs a quorum that is up for long enough.
@@ -59,5 +63,6 @@ export const theorems: readonly (readonly [protocol: string, set: string])[] = [
   ['eager-reliable', 'model.links=fifo guarantees.order=causal'],
   ['fixed-sequencer', 'model.links=reliable guarantees.order=[total,real-time]'],
   ['skeen', 'model.links=fifo guarantees.order=[total,causal,real-time]'],
+  ['chain-replication', 'model.links=reliable guarantees.order=[total,real-time]'],
   ['viewstamped-replication', 'model.links=reliable model.failures=crash-stop'],
 ];

@@ -16,6 +16,8 @@ interface OutageRecord {
 }
 
 export class Connectivity {
+  /** From this time on, the failure detector has reported all crashes. No protocol has to react earlier. */
+  detectedUs = 0;
   readonly #isClient: readonly boolean[];
   readonly #servers: readonly NodeId[];
   /** The nodes with the role `server`, by tier. A node without a tier has no substitute. */
@@ -71,6 +73,10 @@ export class Connectivity {
     this.#update(node, nowUs);
   }
 
+  awaitDetection(dueUs: number): void {
+    this.detectedUs = Math.max(this.detectedUs, dueUs);
+  }
+
   addOutage(outage: LinkOutage, nowUs: number): void {
     // If a wider outage already covers these links, they have been down since the wider outage began.
     const wider = this.#activeOutages.filter(
@@ -116,7 +122,7 @@ export class Connectivity {
 
   /** Since when the client, all servers, and all links between them have been free of faults. */
   healthySinceUs(client: NodeId): number {
-    let sinceUs = Math.max(this.#serversHealthySinceUs, this.runningSinceUs(client));
+    let sinceUs = Math.max(this.#serversHealthySinceUs, this.runningSinceUs(client), this.detectedUs);
     for (const { outage, endedUs } of this.#outages) {
       if (endedUs > sinceUs && involves(outage, client)) sinceUs = endedUs;
     }
@@ -240,7 +246,7 @@ export class Quorums {
 
   /** Since when all of these nodes run and reach each other, and `from` reaches each of them. */
   #allReachableSinceUs(from: NodeId, nodes: readonly NodeId[]): number {
-    let sinceUs = 0;
+    let sinceUs = this.#connectivity.detectedUs;
     for (const [index, node] of nodes.entries()) {
       sinceUs = Math.max(
         sinceUs,

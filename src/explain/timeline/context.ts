@@ -302,6 +302,14 @@ export function concurrentLines(context: Context): readonly Line[] {
   }));
 }
 
+/** The last reports of the failure detector to servers and to the nodes on the path, each with its crash. */
+export function detectionLines(context: Context): readonly Line[] {
+  const { graph, nodes, finding } = context;
+  const matters = (node: NodeId) => nodes.has(node) || finding.nodes.includes(node) || !graph.isClient(node);
+  const detections = indicesOf(context, ({ what, node }) => what === 'detection' && matters(node));
+  return detections.slice(-maxPerRule).flatMap((index) => linesAt(triggerOf(graph, graph.at(index).cause), index));
+}
+
 /** The last changes of leader. */
 export function electionLines(context: Context): readonly Line[] {
   return linesWhere(context, (entry) => isObservation(entry, 'becameLeader')).slice(-maxPerRule);

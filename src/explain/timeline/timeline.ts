@@ -19,6 +19,7 @@ import {
   connectionAt,
   connectionLines,
   contextOf,
+  detectionLines,
   electionLines,
   faultLines,
   fewFaults,
@@ -64,8 +65,8 @@ export function stepsOf(
   // The table of a conflict shows the packets and the changes of state that matter.
   const rules =
     conflict && hasTable(conflict)
-      ? [unusualLines, electionLines]
-      : [connectionLines, unusualLines, concurrentLines, protocolLines];
+      ? [unusualLines, electionLines, detectionLines]
+      : [connectionLines, unusualLines, concurrentLines, protocolLines, detectionLines];
   const around = [...faults.lines, ...rules.flatMap((rule) => rule(context))].filter(({ index }) => index < lastIndex);
   const lines = [...ofPath, ...healthy.map((line) => ({ ...line, remark: 'for comparison' })), ...around];
   const ofExits = firstExitsIn(graph, lines).flatMap((index) => exitLines(graph, index));
@@ -124,6 +125,7 @@ export function overviewOf(graph: HopGraph): readonly TimelineStep[] {
     .slice(0, graph.finalReadsIndex)
     .flatMap((entry, index) => (beginsFault(graph, entry, index) && !isPacketEntry(entry) ? index : []));
   const shown = faults.slice(0, fewFaults);
+  const detections = graph.entries.flatMap(({ what }, index) => (what === 'detection' ? index : []));
   const sent = [...graph.paths.values()].filter(({ isProbe }) => !isProbe);
   const neighbours = (shown.length === 0 ? [0] : shown).flatMap((faultIndex) => {
     const before = sent.findLast(({ sentIndex }) => sentIndex < faultIndex);
@@ -135,6 +137,7 @@ export function overviewOf(graph: HopGraph): readonly TimelineStep[] {
     .map(([first]) => first);
   const lines = [
     ...linesAt(...shown),
+    ...linesAt(...detections.slice(0, maxPerRule)),
     ...followed.flatMap(({ path, faultIndex }) => arrivalLines(graph, path, faultIndex)),
   ];
   return toSteps(

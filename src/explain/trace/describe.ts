@@ -57,6 +57,8 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `${node} loses ${describeLostData(entry.detail)}`;
     case 'disk-damage':
       return `the disk of ${node} reports a successful sync, but makes nothing durable`;
+    case 'detection':
+      return `${node} learns that ${nameOf(entry.detail.crashed)} has crashed`;
     case 'timer':
       return `${node}: timer ${entry.name} fires`;
     case 'disk':
@@ -66,8 +68,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'boot':
       return `${node} boots`;
     case 'crash':
-      if (entry.name === 'SIGKILL') return `${node} has not exited in time, and gets SIGKILL`;
-      return entry.name === 'exit' ? `${node} exits` : `${node} crashes${describeInterruption(entry.interruption)}`;
+      return `${node} ${describeCrash(entry)}`;
     case 'exit-reason':
       return `${node} ${firstLine(`ends with ${entry.detail}`)}${entry.frame === undefined ? '' : ` (${entry.frame})`}`;
     case 'output':
@@ -113,6 +114,11 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'observe':
       return `${node} ${describeObservation(entry, nameOf)}`;
   }
+}
+
+function describeCrash({ name, interruption }: EntryOf<'crash'>): string {
+  if (name === 'SIGKILL') return 'has not exited in time, and gets SIGKILL';
+  return name === 'exit' ? 'exits' : `crashes${describeInterruption(interruption)}`;
 }
 
 function describeObservation(entry: EntryOf<'observe'>, nameOf: NameOf): string {

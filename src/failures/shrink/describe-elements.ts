@@ -103,6 +103,8 @@ function describeDecision(decision: Decision, value: number | string, segments: 
       return `${decision.nth === '*' ? 'every ' : ''}${decision.name} is lost, because its sender ${decision.node} crashes`;
     case 'timer':
       return `the timer ${decision.name} of ${decision.node} fires after other events in the same microsecond`;
+    case 'detection':
+      return `${decision.node} learns of the crash of ${decision.crashed} after ${formatDuration(Number(value))}`;
     case 'clock':
       return decision.what === 'drift'
         ? `${decision.node}'s clock drifts by ${value}ppm`

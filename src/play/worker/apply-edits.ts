@@ -133,5 +133,5 @@ function describeFault({ fault, when }: ScheduledFault, overrides: readonly Over
 
 function describeOverride({ decision }: Override) {
   const id = idOf(decision);
-  return ['packet', 'disk', 'in-flight', 'clock'].includes(decision.about) ? { id, label: id } : [];
+  return ['packet', 'disk', 'in-flight', 'detection', 'clock'].includes(decision.about) ? { id, label: id } : [];
 }

@@ -88,6 +88,10 @@ export class Adversary {
         this.#countDown(node);
         if (event.other !== node.id) this.#watch(event.detail.kind, node, this.#victimsById.get(event.other));
         break;
+      case 'detection':
+        this.#countDown(node);
+        this.#watch(event.what, node, node);
+        break;
       case 'disk':
       case 'timer':
         this.#countDown(node);

@@ -153,6 +153,8 @@ export class EventNames {
         return `${place} observes ${name}`;
       case 'socket':
         return `${place} socket ${name} with ${this.#nameOf(other)}`;
+      case 'detection':
+        return `${place} detects ${this.#nameOf(detail.crashed)}`;
       case 'timer':
         return `${place} timer ${name}`;
       case 'disk':

@@ -126,11 +126,12 @@ function isPatient({ stall, heal }: RecoveryOptions): boolean {
 }
 
 /**
- * Whether a fault is still active, or a process is about to stop or restart. A pending restart counts only for a
- * limited time, because a crash loop would never end.
+ * Whether a fault is still active or undetected, or a process is about to stop or restart. A pending restart counts only
+ * for a limited time, because a crash loop would never end.
  */
 function hasFaults(options: RecoveryOptions): boolean {
-  const { participants, nodeControl } = options.simulator;
+  const { participants, nodeControl, detector, nowUs } = options.simulator;
+  if (nowUs < (detector?.lastDueUs ?? 0)) return true;
   if (options.nemesis.hasActiveFaults || participants.some(({ isTerminating }) => isTerminating)) return true;
   return isPatient(options) && participants.some(({ id }) => nodeControl.startsBy(id, Number.MAX_SAFE_INTEGER));
 }

@@ -12,7 +12,7 @@ import type { Replicas } from '../setup/create-checker.ts';
 
 /**
  * Crashes the healthy replicas outside the quorum, so that no node can depend on them. Faulty replicas outside it stay
- * faulty.
+ * faulty, unless the run has a failure detector: a protocol may then wait for every node that has not crashed.
  */
 export function retireOutsideQuorum(simulator: Simulator, replicas: Replicas, faulty: Model['faulty']): void {
   const admitsFailure = (ids: readonly NodeId[]) => {
@@ -21,7 +21,7 @@ export function retireOutsideQuorum(simulator: Simulator, replicas: Replicas, fa
   };
   const options = { simulator, ...replicas, admitsFailure };
   for (const id of excludedFromQuorum(options)) {
-    if (isHealthy(id, options)) simulator.nodeControl.crash(id);
+    if (isHealthy(id, options) || simulator.detector !== undefined) simulator.nodeControl.crash(id);
     simulator.nodeControl.retire(id);
   }
 }

@@ -1,5 +1,6 @@
 import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import type { NodeId, NodeSpec, Observer } from '../../contract/index.ts';
+import { missingDetector } from '../../contract/model.ts';
 import { hashString } from '../digest/value-hash.ts';
 import type { FileSystemModel } from '../disk/context.ts';
 import type { EventLog } from '../engine/event-log.ts';
@@ -67,6 +68,13 @@ export class NodeControl {
   restart(id: NodeId): void {
     const node = this.#node(id);
     if (node.state !== 'down' || node.retired) return;
+    const { detector } = this.#services;
+    // A perfect detector never reports a node that runs again. So a process that has ended by itself stays down too.
+    if (detector !== undefined && node.incarnation > 0) {
+      this.retire(id);
+      detector.onCrash(node);
+      return;
+    }
     if (this.unmetDependenciesOf(id).length > 0) {
       this.#restartAfter(id, readinessPollUs);
       return;
@@ -162,6 +170,8 @@ export class NodeControl {
     this.#runner.run(node, 'boot', '', () => {
       node.process = spec.boot(host);
       this.hasStates ||= typeof node.process?.state === 'function';
+      if (typeof node.process?.crashed === 'function' && !host.assumesDetector)
+        guard.contractViolations.push({ check: 'misused', description: missingDetector });
       if (typeof node.process?.receive === 'function') return;
       guard.contractViolations.push({
         check: 'misused',
@@ -169,6 +179,7 @@ export class NodeControl {
       });
       node.process = undefined;
     });
+    if (typeof node.process?.crashed === 'function') this.#services.detector?.addListener(node);
   }
 
   /** Ends the process. The disk keeps everything written, synced or not. */
@@ -230,6 +241,7 @@ export class NodeControl {
       this.#downByFault.add(id);
       node.disk.losePower(model, this.#log.tracer && ((detail) => this.#log.trace({ what: 'data-loss', detail }, id)));
       this.#log.observer.lostPower(id);
+      this.#services.detector?.onCrash(node);
     }
   }
 
@@ -318,6 +330,7 @@ export class NodeControl {
     this.#runner.powerOff(node);
     this.#runner.endProcess(node);
     node.disk.wipe();
+    this.#services.detector?.onCrash(node);
     this.#log.observer.retired(id);
   }
 
@@ -389,6 +402,7 @@ export class NodeControl {
     this.#runner.endProcess(node, how === 'exit' && !this.#downByFault.has(node.id));
     // A program's kernel cancels the disk operations of its process itself.
     if (node.machine === undefined) node.disk.crash();
+    this.#services.detector?.onCrash(node);
   }
 
   #node(id: NodeId): SimNode {

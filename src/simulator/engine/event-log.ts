@@ -18,6 +18,9 @@ export interface RunObserver extends Observations, EnvironmentEvents {
   readonly isDecided: boolean;
   /** `byUs` is negative for a step back. */
   clockStepped(node: NodeId, byUs: number): void;
+  /** The failure detector has yet to report a crash to some process, until `dueUs`. Such periods may overlap. */
+  detectionStarted(dueUs: number): void;
+  detectionEnded(): void;
   /** An operator's command for a program. Commands may overlap. */
   commandStarted(node: NodeId): void;
   commandEnded(node: NodeId): void;

@@ -219,20 +219,23 @@ const DIGIT_MASK = 1023;
 const ROTATION_US = 2 ** 30;
 const LOW_MASK = ROTATION_US - 1;
 
-/** Kinds of queued events. Each kind has a table of details, which the event's second word, `slot`, indexes. */
-export const QueuedEvent = { packet: 0, timer: 1, disk: 2, callback: 3 } as const;
+/**
+ * Kinds of queued events. Each kind has a table of details, which the event's second word, `slot`, indexes. The slot of
+ * a detection is the id of the crashed node.
+ */
+export const QueuedEvent = { packet: 0, timer: 1, disk: 2, callback: 3, detection: 4 } as const;
 
 /** The first word of a queued event: its kind, and its node (0 for a callback). */
 export function encodeEvent(kind: number, node: NodeId): number {
-  return (node << 2) | kind;
+  return (node << 3) | kind;
 }
 
 export function kindOf(kindAndNode: number): number {
-  return kindAndNode & 3;
+  return kindAndNode & 7;
 }
 
 export function nodeOf(kindAndNode: number): NodeId {
-  return kindAndNode >> 2;
+  return kindAndNode >> 3;
 }
 
 /** A slab: stores values under small integer slots, and reuses a slot once its value is taken. */

@@ -41,6 +41,7 @@ export type Happening =
   | Unnamed<'data-loss', LostData>
   | Named<'disk-damage', 'lying-sync'>
   | Named<'timer' | 'signal', string>
+  | Unnamed<'detection', { readonly crashed: NodeId }>
   | ProcessEnd
   | Unnamed<'boot' | 'pause' | 'resume' | 'retire' | 'upgrade' | 'heal'>
   | ExitReason

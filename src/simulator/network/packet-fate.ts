@@ -145,6 +145,10 @@ export class Network {
     this.hasBandwidthLimit = this.#table.hasBandwidthLimit;
   }
 
+  medianLatencyUs(from: NodeId, to: NodeId): number {
+    return this.#table.modelOf(from, to).latency.medianUs;
+  }
+
   allowRandomFaults(isAllowed: boolean): void {
     this.#hasNoRandomFaults = !isAllowed;
   }

@@ -11,6 +11,8 @@ export type Decision =
   | FaultDecision
   | WorkloadDecision
   | { readonly about: 'clock'; readonly node: string; readonly what: 'skew' | 'drift' }
+  /** The delay after which the failure detector reports a crash to `node`. */
+  | { readonly about: 'detection'; readonly node: string; readonly crashed: string }
   /** Picks the client that sends the probe of a room, or that reads the room back. */
   | { readonly about: 'read-back'; readonly room: string }
   /** Picks the nth replica of a shard that `heal: quorum` leaves broken. */
@@ -149,6 +151,8 @@ export function idOf(decision: Decision): string {
       return `${decision.operation} #${decision.nth} ${decision.what}`;
     case 'clock':
       return `clock ${decision.node} ${decision.what}`;
+    case 'detection':
+      return `${decision.node} detects ${decision.crashed} delay`;
     case 'read-back':
       return `${decision.about} ${decision.room} member`;
     case 'heal':

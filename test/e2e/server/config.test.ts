@@ -57,3 +57,9 @@ it('--bind goes beyond loopback only with --insecure', async () => {
   await expect(start(text, { bind: '' })).rejects.toThrow('is not a loopback address');
   await expect(start(text, { bind: '0.0.0.0', isInsecure: true })).rejects.toThrow('is not a tutti data folder');
 });
+
+it('refuses a protocol that assumes a perfect failure detector', () => {
+  const config = readConfig(join(temporaryFolder({ 'c.yaml': text }), 'c.yaml'));
+  const model = { failures: 'crash-stop', detector: 'perfect' } as const;
+  expect(() => clusterOf(config, { ...rooms, model })).toThrow('assumes a perfect failure detector');
+});

@@ -17,7 +17,7 @@ import { realHost } from '../../../src/server/host.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { FakeDiskContext } from '../simulator/fake-disk-context.ts';
 
-const hostOf = (node: FakeDiskContext) => ({ disk: node.port }) as Host<AnyPacket>;
+const hostOf = (node: FakeDiskContext) => ({ disk: node.port, assumesDetector: true }) as Host<AnyPacket>;
 
 function open<Value>(node: FakeDiskContext, initialValue: Value): StableStorage<Value> {
   let opened: StableStorage<Value> | undefined;

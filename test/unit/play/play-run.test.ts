@@ -46,6 +46,12 @@ it('repeats an attack of the adversary, and names its nodes', () => {
   expect(switches[0]?.label).toMatch(/^clog \S+\d-to-\S+\d at /);
 });
 
+it('reports a crash by the user through the failure detector', () => {
+  const played = play(starter('chain-replication'), { kind: 'crash', atUs: 1_000, nodes: ['c1'] });
+  expect(played.flights.map(({ packet }) => packet.kind)).toContain('chain');
+  expect(repeat(played.saved).digest).toBe(played.saved.digest);
+});
+
 it('no action changes an earlier event, the workload or the heal, and each saved run has its digest', () => {
   const set = [
     'operations=[]',

@@ -91,7 +91,7 @@ it('a full page keeps the states of the timeline, and marks the gap', () => {
 });
 
 it.each([
-  ...['best-effort', 'eager-reliable', 'uniform-reliable', 'causal', 'fixed-sequencer', 'skeen'],
+  ...['best-effort', 'eager-reliable', 'uniform-reliable', 'causal', 'fixed-sequencer', 'skeen', 'chain-replication'],
   ...['viewstamped-replication', 'zab', 'newsfeed', 'chat-server', 'rooms'],
 ])('each process of %s has a state() that leaves the digest as it is', (name) => {
   const { entries, states } = record(

@@ -3,6 +3,8 @@ import { registry } from '../../../src/harness/built-in-protocols.ts';
 import { validateProtocol } from '../../../src/harness/validate-protocol.ts';
 import { knownNamesOf } from '../../../src/run/index.ts';
 import { formatError, parseScenario } from '../../../src/scenario/index.ts';
+import { renamesOf } from '../../../src/scenario/renames.ts';
+import { claimsOf, weakerClaims } from '../../../src/scenario/weaker-claims.ts';
 
 function parse(protocol: string, text: string) {
   const parsed = parseScenario(`protocol: ${protocol}\n${text}`, 'x.yaml', knownNamesOf(registry.values()));
@@ -16,6 +18,15 @@ describe('the model of a scenario', () => {
       guarantees: { order: ['per-sender'], persisted: false },
     });
     expect(parse('rooms', 'model: { failures: none }')).toMatchObject({ model: { lost: 0, damaged: 1 } });
+  });
+
+  it('is weaker with a failure detector', () => {
+    const claims = (detector: string) =>
+      claimsOf({ model: { detector }, guarantees: {}, chaos: [], retention: 'all' }, registry.get('causal'), []);
+    expect(weakerClaims(claims('none'), claims('perfect'), renamesOf([]))).toEqual([
+      'the fault model: detector none to perfect',
+    ]);
+    expect(weakerClaims(claims('perfect'), claims('none'), renamesOf([]))).toEqual([]);
   });
 
   it('sets the defaults of faults', () => {
@@ -34,6 +45,9 @@ describe('the model of a scenario', () => {
     ['rooms', 'heal: { mode: quorum }\nmodel: { failures: none }', '2:15: healing only', 'failures: crash-stop'],
     ['skeen', 'model: { faulty: 1 }', '2:18: `faulty` contradicts `failures: none`', 'remove `faulty`'],
     ['rooms', 'model: { faulty: 1, lost: 2 }', '2:18: `lost: 2` contradicts `faulty: 1`', 'raise `faulty`'],
+    ['rooms', 'model: { detector: perfect }', '2:20: `detector: perfect` reports', 'state `failures: crash-stop`'],
+    ['chain-replication', 'model: { failures: crash-recovery }', '2:20: `failures', 'also state `detector: none`'],
+    ['chain-replication', 'faults: [{ at: 1s, crash: c1, restart: 1s }]', '2:40: `restart`', 'detector: none }'],
     ['skeen', 'guarantees: { to: one }', 'contradicts `to: one`', 'the protocol states `order`'],
   ])('rejects %s with %s', (protocol, text, error, remedy) => {
     expect(parse(protocol, text)).toContain(error);
@@ -46,6 +60,7 @@ describe('the model and the claims of a protocol', () => {
     [{ model: { links: 'relaible' } }, /p\.ts:3:6: .*did you mean "reliable"/],
     [{ model: { failure: 'none' } }, /p\.ts:3:6: unknown key "failure" in `model`; did you mean "failures"/],
     [{ model: { failures: 'none', faulty: 1 } }, /p\.ts:4:6: `faulty` contradicts/],
+    [{ model: { detector: 'perfect' } }, /p\.ts:3:6: `detector: perfect` reports permanent crashes/],
     [{ guarantees: { order: 'casual' } }, /p\.ts:3:6: .*did you mean "causal"/],
     [{ guarantees: { to: 'connected', persisted: true } }, /p\.ts:4:6: `persisted: true` contradicts/],
     [{ modle: {} }, /p\.ts:2:4: unknown member "modle"; did you mean "model"/],

@@ -72,7 +72,7 @@ describe('a scenario file', () => {
       deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
       adversary: { timeoutUs: 300_000, commands: [] },
       eventOrder: 'fifo',
-      model: { links: 'fair-loss', failures: 'crash-recovery', faulty: 'all', lost: 0, damaged: 0 },
+      model: { links: 'fair-loss', failures: 'crash-recovery', detector: 'none', faulty: 'all', lost: 0, damaged: 0 },
       known: [],
       heal: { mode: 'all', withinUs: 10_000_000 },
       limits: {
