@@ -44,6 +44,7 @@ export type {
   BacklogSample,
   Bounds,
   ChangeCounts,
+  FailedGroups,
   FinalReads,
   PacketCounts,
   Percentiles,

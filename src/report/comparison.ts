@@ -7,6 +7,7 @@ import type { RunResult } from '../run/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
 import type { Cell, ComparisonRow, ModelResult } from '../search/compare/index.ts';
 import { messageDelay } from '../search/compare/scenarios.ts';
+import type { UntestedFailure } from '../search/compare/untested-failures.ts';
 import { commandLine } from './command.ts';
 import { type Colors, formatAverage, pluralize, shortDuration } from './format.ts';
 import { modelText } from './model-text.ts';
@@ -41,6 +42,8 @@ interface CostsJson {
 export interface ProtocolJson {
   readonly protocol: string;
   readonly ownModel: ModelPlan;
+  /** The failures that no run had, under any model. */
+  readonly untestedFailures: readonly UntestedFailure[];
   /** The protocol's packet counts and latency, measured in a run without faults. Null if that run did not pass. */
   readonly costs: CostsJson | null;
   readonly models: readonly ModelJson[];
@@ -50,9 +53,10 @@ export interface ProtocolJson {
 type SaveFailure = (name: string, failure: Failure) => string;
 
 export function comparisonJson(rows: readonly ComparisonRow[], save: SaveFailure): readonly ProtocolJson[] {
-  return rows.map(({ name: protocol, ownModel, models, costs }) => ({
+  return rows.map(({ name: protocol, ownModel, untestedFailures, models, costs }) => ({
     protocol,
     ownModel,
+    untestedFailures,
     costs: costs === undefined ? null : costsJson(costs),
     models: models.map((result) => modelJson(protocol, result, save)),
   }));
@@ -102,12 +106,14 @@ const marks = {
  */
 export function comparisonText(rows: readonly ProtocolJson[], seeds: number, colors: Colors): string {
   const models = (rows[0]?.models ?? []).map(
-    ({ name, model }, index) => `${index + 1}. ${name}: ${modelText({ model, protocol: '' })}`,
+    ({ name, model }, index) =>
+      `${index + 1}. ${name}: ${modelText({ model: { ...model, detector: 'none' }, protocol: '' })}`,
   );
   const meanings = `✓ passed in ${pluralize(seeds, 'random run')}   ✗ failed   - not tested   ? inconclusive`;
   return [
     ...tableLines(rows, colors),
     '',
+    ...section('never met', rows.flatMap(untestedFailureLines), colors.warn),
     ...section(
       'marks',
       [
@@ -174,6 +180,25 @@ function costsLines(rows: readonly ProtocolJson[]): readonly string[] {
     'packets (+heartbeats) for each broadcast, and the median time until a delivery',
     `from a run without faults, with ${pluralize(clients, 'client')}, in which each packet takes ${messageDelay}`,
   ];
+}
+
+const failurePhrases: Readonly<Record<UntestedFailure['failure'], string>> = {
+  crash: 'a crash',
+  'permanent-crash': 'a permanent crash',
+  restart: 'a restart',
+};
+
+function untestedFailureLines({ protocol, untestedFailures, models }: ProtocolJson): readonly string[] {
+  const ofNodes = untestedFailures.map(({ nodes, failure, isReliable }) => {
+    const names = nodes.length > 2 ? `any of ${nodes[0]} to ${nodes.at(-1)}` : nodes.join(' or ');
+    return `${failurePhrases[failure]} of ${names}${isReliable ? ', which it assumes to be reliable' : ''}`;
+  });
+  const ofDetector = models
+    .filter(({ model }) => model.detector === 'perfect')
+    .map(
+      ({ name }) => `a false suspicion: it has a perfect failure detector under ${name}, and none under crash-recovery`,
+    );
+  return [...ofNodes, ...ofDetector].map((text) => `${protocol}: ${text}`);
 }
 
 /** Lists the protocols that assume FIFO links. The compared fault models cover every other kind of link and failure. */

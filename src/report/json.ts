@@ -47,7 +47,7 @@ export function runLine(result: RunResult): string {
 
 function runJson(result: RunResult): Report['runs'][number] {
   // Destructuring removes these internal fields from the output.
-  const { limit, unchecked, unmet, endedEarly, usage, base, ...shown } = result;
+  const { limit, unchecked, unmet, endedEarly, usage, base, failedGroups, ...shown } = result;
   const { crashes, backlogs, ...run } = shown;
   return {
     ...run,

@@ -300,6 +300,7 @@ export interface RunResult extends Judgement {
   /** How often each fault was injected, by fault name. */
   readonly faults: ReadonlyMap<string, number>;
   readonly bounds: Bounds;
+  readonly failedGroups: FailedGroups;
   /** The results of those of the scenario's `tests` that have begun. */
   readonly tests: readonly TestResult[];
   /** How often each coverage point was reached. */
@@ -464,3 +465,9 @@ export function endsAtRealLimit({ key }: Violation): boolean {
 
 /** The pseudo test name for findings that appear only when all servers are crashed at the end of the run. */
 export const finalCrashName = 'final-crash';
+
+/** The groups of servers and peers in which a node has restarted, or has stopped permanently. */
+export interface FailedGroups {
+  readonly restarted: readonly string[];
+  readonly stopped: readonly string[];
+}

@@ -14,6 +14,7 @@ import { describeSeed } from '../simulator/random/index.ts';
 import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
 import { type Execution, execute, executeOnce, isEarlyEnd } from './execution.ts';
 import { boundsOf } from './facts/bounds.ts';
+import { failedGroupsOf } from './facts/failed-groups.ts';
 import { finalReadsOf } from './facts/final-reads.ts';
 import { allowedExitsOf, findingsOf } from './facts/findings.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
@@ -135,6 +136,7 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
     acknowledgedChanges: phases.tests.changes.acknowledged,
     faults,
     bounds: boundsOf(execution),
+    failedGroups: failedGroupsOf(simulator),
     sometimes: sometimesCounts,
     unreachedCoveragePoints: coveragePoints.filter((name) => !sometimesCounts.has(name)),
     outsideModel: replicas?.damage.exceededBy ?? [],

@@ -97,6 +97,7 @@ export class RunLog {
       generatedScenario: shared(result.generatedScenario),
       guarantees: shared(result.guarantees),
       model: shared(result.model),
+      failedGroups: shared(result.failedGroups),
       skippedChecks: shared(result.skippedChecks),
       notes: shared(result.notes),
       unreachedCoveragePoints: shared(result.unreachedCoveragePoints),

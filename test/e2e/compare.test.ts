@@ -79,6 +79,16 @@ describe('tutti compare', () => {
     expect(protocols[0]?.models[0]?.otherFindings[0]?.reason).toContain('oops');
   });
 
+  it('names the failures that a row never met, and gives a detector only to crash-stop', async () => {
+    const { protocols, verdicts } = await compare(temporaryFolder(), 'chat-server chain-replication --seeds 24');
+    expect(protocols.map(({ untestedFailures }) => untestedFailures)).toEqual([
+      [{ nodes: ['chat1'], failure: 'permanent-crash', isReliable: false }],
+      [{ nodes: ['master-1'], failure: 'crash', isReliable: true }],
+    ]);
+    expect(protocols[1]?.models.map(({ model }) => model.detector)).toEqual(['none', 'perfect', 'none']);
+    expect(verdicts(1, 'uniform')).toEqual(['passed', 'passed', 'failed']);
+  });
+
   it('refuses a --set that would replace the three models', async () => {
     const { code, err } = await tutti(temporaryFolder(), ['compare', 'skeen', '--set', 'model={ links: fifo }']);
     expect([code, err]).toEqual([2, expect.stringContaining('chooses this key itself')]);

@@ -19,7 +19,7 @@ import { type Claim, claims, claimsRefutedBy, findingAgainst, isClaimed, judgeCl
 import { unmet } from '../../judge/expectations.ts';
 import { incomplete, type Judgement, type OpenQuestion, withoutCoverageGaps } from '../../judge/index.ts';
 import type { RunResult } from '../../run/index.ts';
-import { withKeyFirst } from '../../run/result.ts';
+import { type FailedGroups, withKeyFirst } from '../../run/result.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { completeModel, type ModelPlan } from '../../scenario/model.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
@@ -35,6 +35,7 @@ import {
   scenarioForCosts,
   scenarioUnder,
 } from './scenarios.ts';
+import { type UntestedFailure, untestedFailuresOf } from './untested-failures.ts';
 
 export interface Cell extends Judgement {
   /** Set if the claim is violated. */
@@ -61,6 +62,7 @@ export interface ComparisonRow {
   /** The model that the protocol declares. */
   readonly ownModel: ModelPlan;
   readonly models: readonly ModelResult[];
+  readonly untestedFailures: readonly UntestedFailure[];
   /** The fault-free run that measures the protocol's costs. Undefined if that run did not pass. */
   readonly costs: RunResult | undefined;
 }
@@ -115,6 +117,10 @@ export async function compare(
     name,
     ownModel: completeModel({}, chosen.protocol.model),
     models: itemAt(trials, index).map((trial) => trial.result),
+    untestedFailures: untestedFailuresOf(
+      machinesOf(itemAt(withoutFaults, index).prepared),
+      itemAt(trials, index).flatMap((trial) => trial.failedGroups),
+    ),
     costs: itemAt(costs, index).runs.find(({ verdict }) => verdict === 'passed'),
   }));
 }
@@ -145,11 +151,12 @@ async function runRound(scenarios: readonly ExploredScenario[], options: Compari
 class Trial {
   /** The scenario for the next round. */
   scenario: ExploredScenario;
+  /** One entry for each run. */
+  readonly failedGroups: FailedGroups[] = [];
   readonly #candidate: Candidate;
   readonly #model: ComparedModel;
   readonly #cells = new Map<Claim, Cell>();
   readonly #otherFailures = new Map<string, Failure>();
-  #runCount = 0;
 
   constructor(candidate: Candidate, model: ComparedModel, set: readonly string[]) {
     this.#candidate = candidate;
@@ -160,11 +167,11 @@ class Trial {
   get result(): ModelResult {
     const { model } = this.scenario.prepared.scenario;
     const otherFailures = [...this.#otherFailures.values()];
-    return { name: this.#model.name, model, runs: this.#runCount, cells: this.#cells, otherFailures };
+    return { name: this.#model.name, model, runs: this.failedGroups.length, cells: this.#cells, otherFailures };
   }
 
   add(round: Round): void {
-    this.#runCount += round.runs.length;
+    for (const run of round.runs) this.failedGroups.push(run.failedGroups);
     const questions = [...round.questions, ...gapsOfModel(this.scenario.prepared, round.runs)];
     for (const claim of claims.filter((each) => !this.#isViolated(each))) {
       const failure = this.#failureAgainst(claim, round);

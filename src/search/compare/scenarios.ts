@@ -1,5 +1,6 @@
 /**
  * The scenarios of a comparison. All protocols get the same nodes, workload, models and claims, whatever they declare.
+ * Only a failure detector is the protocol's own: it keeps that under crash-stop, the one model that can have it.
  */
 import { guaranteeValues, type Model, type StatedGuarantees } from '../../contract/index.ts';
 import { type ChosenProtocol, prepare } from '../../harness/prepare.ts';
@@ -19,7 +20,7 @@ export interface Candidate {
 export const comparedModels = [
   { name: 'no-failures', links: 'reliable', failures: 'none' },
   { name: 'crash-stop', links: 'reliable', failures: 'crash-stop', faulty: 'minority' },
-  { name: 'crash-recovery', links: 'fair-loss', failures: 'crash-recovery', faulty: 'all' },
+  { name: 'crash-recovery', links: 'fair-loss', failures: 'crash-recovery', detector: 'none', faulty: 'all' },
 ] as const satisfies readonly (Partial<Model> & { readonly name: string })[];
 
 export type ComparedModel = (typeof comparedModels)[number];
@@ -64,7 +65,11 @@ export function scenarioUnder(
     operations: [],
     chaos: model.failures === 'none' ? ['network'] : ['network', 'crashes', 'power-loss'],
   };
-  return prepared(data, candidate, model.failures === 'none' ? withoutLimitsOfFailures(set) : set);
+  return prepared(
+    data,
+    candidate,
+    set.filter((each) => appliesUnder(model.failures, each)),
+  );
 }
 
 /** The fixed packet latency in the run that measures costs, so that a delivery's latency shows its number of hops. */
@@ -88,8 +93,9 @@ export function scenarioForCosts(candidate: Candidate, set: readonly string[]): 
   return prepared(data, candidate, sizes);
 }
 
-function withoutLimitsOfFailures(set: readonly string[]): readonly string[] {
-  return set.filter((each) => !/^model\.(faulty|lost)[.=]/.test(each));
+function appliesUnder(failures: Model['failures'], setting: string): boolean {
+  if (setting.startsWith('model.detector=')) return failures === 'crash-stop';
+  return failures !== 'none' || !/^model\.(faulty|lost)[.=]/.test(setting);
 }
 
 function prepared(data: object, { chosen, mutant }: Candidate, set: readonly string[]): ExploredScenario {
