@@ -173,6 +173,8 @@ export interface ScenarioKeys {
     readonly links?: 'fair-loss' | 'reliable' | 'fifo';
     /** crash-recovery: a crashed node restarts. crash-stop: it never returns. none: no node crashes. */
     readonly failures?: 'crash-recovery' | 'crash-stop' | 'none';
+    /** perfect: under crash-stop, each process learns of each crash, and never suspects a running node. */
+    readonly detector?: 'none' | 'perfect';
     /** How many servers and peers may be down or recovering at once: all, minority or a number. */
     readonly faulty?: 'all' | 'minority' | number;
     /** How many servers may be lost permanently, with their disks. For a protocol: a number or minority, of each shard. For programs: { count: 1, of: [primary, standby] }, or a list of these. */
@@ -202,6 +204,8 @@ export interface ScenarioKeys {
     readonly replicas?: number;
     /** Number of gateways: nodes between clients and replicas. Default: 2. */
     readonly gateways?: number;
+    /** Number of servers in each of the protocol's tiers, such as { web: 3 }. The protocol has the defaults. */
+    readonly tiers?: { readonly [name: string]: number };
     /** Number of clients. The clients of a protocol are named c1, c2, … Default with programs: all instances or virtual users of the client programs. Default: 12. */
     readonly clients?: number;
     /** Rooms: a number (they are named general, random, room-3, …), a list of names, or names with { members }. Default: 3. */

@@ -17,7 +17,7 @@ import { codec, type Packet } from './packets.ts';
 export const channelServers: Protocol<Packet> = {
   name: 'channel-servers',
   summary: "A chat in the shape of Slack's: web servers, a database, channel servers on a hash ring, and gateways.",
-  tiers: { database: { count: 1 }, ring: { count: 1 }, web: { count: 2 }, channel: { count: 2 } },
+  tiers: { database: { count: 1 }, ring: { count: 1 }, web: { count: 2 }, channel: { count: 3 } },
   topologyOptions: ['gateways'],
   hasFixedMembers: true,
   settings,
