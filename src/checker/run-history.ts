@@ -94,6 +94,7 @@ export class RunHistory implements Property {
     this.reportsConnections = cluster !== undefined && observesSessions;
     const machines = new Map<NodeId, NodeId>();
     for (const [machine, users] of facts.otherUsers ?? []) for (const user of users) machines.set(user, machine);
+    const hasReplicas = nodes.some((node) => node?.role === 'replica');
     this.checker = new MessageChecker({
       ...options,
       machineOf: (node) => machines.get(node) ?? node,
@@ -103,6 +104,7 @@ export class RunHistory implements Property {
       reachableSinceUs: this.reportsConnections ? cluster?.reachableSinceUs.bind(cluster) : undefined,
       latencyLimitUs: deadlines.deliveryUs,
       listsAllFaults: true,
+      storesMessages: (node) => !hasReplicas || nodes[node]?.role === 'replica',
       clientsResubscribe: true,
       timeOf: (seq) => this.eventTimes.of(seq).atUs,
       lostPower: (node, { startSeq, endSeq }) => {

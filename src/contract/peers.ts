@@ -121,7 +121,8 @@ function mutantsOf<Packet extends AnyPacket>({
   const entries = Object.entries(mutants).map(([name, mutant]) => {
     const { summary, breaks, ...replaced } = mutant;
     const apply = (protocol: Protocol<Packet>) => {
-      const variant = 'apply' in mutant ? mutant.apply(protocol) : defineProtocol({ ...correct, ...replaced });
+      const tiers = { ...correct.tiers, ...('tiers' in mutant && mutant.tiers) };
+      const variant = 'apply' in mutant ? mutant.apply(protocol) : defineProtocol({ ...correct, ...replaced, tiers });
       if ('peer' in variant) throw new TypeError('`apply` cannot replace `peer`: write { summary, breaks, peer }');
       return variant;
     };
@@ -143,14 +144,12 @@ function layoutOfPeers<Packet extends AnyPacket>(
   const nodes: NodeSpec<Packet>[] = [];
   const bootPeer = (host: Host<Packet>) =>
     bootNode(host, topology, (roomHost, room) => startPeer(roomHost, room, start));
-  for (let number = 1; number <= topology.clients; number++) {
-    const monitors = (node: NodeId) =>
-      topology.rooms.some((room) => isIn(room, number, topology) && isIn(room, node, topology));
-    nodes.push({ name: `c${number}`, role: 'client', isPeer: true, monitors, boot: bootPeer });
-  }
+  for (let number = 1; number <= topology.clients; number++)
+    nodes.push({ name: `c${number}`, role: 'client', isPeer: true, boot: bootPeer });
   for (const [tier, ids] of idsOfTiers(topology)) {
     const spec = declared[tier];
     if (spec === undefined) throw new TypeError(`there is no tier "${tier}"`);
+    if (typeof spec.boot !== 'function') throw new TypeError(`the tier "${tier}" needs a \`boot\` function`);
     const { isReliable = false } = spec;
     const boot = (host: Host<Packet>) => bootNode(host, topology, (roomHost) => spec.boot(roomHost));
     for (const index of ids.keys())
@@ -205,7 +204,10 @@ function bootNode<Packet extends AnyPacket>(
     perform(operation) {
       if (operation.kind === 'command') {
         const { name, arguments: values } = operation;
-        for (const [room, peer] of peersByRoom) if ((values.room ?? room) === room) peer.command?.(name, values);
+        for (const [room, peer] of peersByRoom) {
+          if (peer.command === undefined) throw new TypeError(`the node needs a \`command\` handler for "${name}"`);
+          if ((values.room ?? room) === room) peer.command(name, values);
+        }
       }
       if (operation.kind !== 'broadcast') return;
       const { room, message } = operation;
@@ -238,10 +240,7 @@ function startPeer<Packet extends AnyPacket>(
     ...(typeof peer.state === 'function' && { state: () => peer.state?.() }),
     ...(typeof peer.crashed === 'function' && { crashed: (node: NodeId) => peer.crashed?.(node) }),
     receive: (from, packet) => peer.receive(from, packet),
-    command(name, values) {
-      if (peer.command === undefined) throw new TypeError(`the peer needs a \`command\` handler for "${name}"`);
-      peer.command(name, values);
-    },
+    ...(typeof peer.command === 'function' && { command: peer.command.bind(peer) }),
     broadcast(message) {
       unacknowledged.add(message.id);
       return peer.broadcast(message);

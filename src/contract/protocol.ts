@@ -27,8 +27,6 @@ export interface NodeSpec<Packet extends AnyPacket = AnyPacket> {
    * layout has no servers.
    */
   readonly isPeer?: boolean;
-  /** Whether the failure detector reports the crash of `node` to this node. It must be pure. Default: true. */
-  monitors?(node: NodeId): boolean;
   boot(host: Host<Packet>): Process<Packet>;
   /** Returns the files, by name, that are already durable on the node's disk when the run starts. */
   initialFiles?(): ReadonlyMap<string, Uint8Array>;

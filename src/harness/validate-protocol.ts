@@ -32,6 +32,9 @@ const commands = z.array(line.or(command)).refine((all) => {
   return specs.every(({ name, followedBy = name }) => specs.some((other) => other.name === followedBy));
 });
 
+const tierOfLayout = z.strictObject({ count: z.int().min(1) });
+const tier = z.union([tierOfLayout, tierOfLayout.extend({ boot: callable, isReliable: z.boolean().optional() })]);
+
 const mutant = z.object({
   breaks: lines,
   apply: callable,
@@ -44,8 +47,8 @@ const protocolSchema = z.object({
   layout: callable.describe('a function of the topology'),
   topologyOptions: optional(z.array(z.enum(topologyParts)), `a list of ${topologyParts.join(', ')}`),
   tiers: optional(
-    z.record(name.regex(/^[a-z]/), z.object({ count: z.int().min(1) })),
-    'an object that maps each tier name (lower-case letters, digits and hyphens) to { count }, with a count of 1 or more',
+    z.record(name.regex(/^[a-z]/), tier),
+    'an object that maps each tier name (lower-case letters, digits and hyphens) to { count }, with a count of 1 or more; beside peers, to { count, boot, isReliable? }',
   ),
   settings: optional(
     z.record(z.string(), setting),
@@ -115,7 +118,7 @@ function findIssueOfMembers(protocol: Protocol): ProtocolIssue | undefined {
 }
 
 function findIssueOfTiers({ tiers = {}, commands = {} }: Protocol): ProtocolIssue | undefined {
-  const reserved = sortedKeys(tiers).find((tier) => targetKeywords.includes(tier));
+  const reserved = sortedKeys(tiers).find((tier) => targetKeywords.includes(tier) || /^c\d+$/.test(tier));
   if (reserved !== undefined) {
     return {
       keys: ['tiers', reserved],

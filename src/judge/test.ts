@@ -12,7 +12,9 @@ export interface TestFacts {
 export function questionsOfScript({ name, waitedFor }: TestFacts): readonly OpenQuestion[] {
   if (waitedFor === null) return [];
   const reason = `no effect: the test timed out waiting for ${waitedFor}`;
-  return [{ kind: 'no-effect', test: name, reason, remedy: 'see what happened instead, with `tutti run --trace`' }];
+  return [
+    { kind: 'no-effect', test: name, reason, remedy: 'see what happened instead, with `tutti run --trace FILE`' },
+  ];
 }
 
 /** `run` is the judgement of the run that executed the test, reduced to the findings that belong to this test. */

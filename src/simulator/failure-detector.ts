@@ -66,7 +66,6 @@ export class FailureDetector {
   }
 
   #schedule(listener: SimNode, crashed: SimNode): void {
-    if (listener.spec.monitors?.(crashed.id) === false) return;
     const { queue, network, decisions } = this.#parts;
     const latencyUs = network.medianLatencyUs(crashed.id, listener.id);
     const decision = { about: 'detection', node: listener.name, crashed: crashed.name } as const;

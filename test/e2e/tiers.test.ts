@@ -1,6 +1,6 @@
 /** Named tiers and reliable nodes, in a layout and beside peers. */
 import { describe, expect, it } from 'vitest';
-import { shrink, simulate } from '../../src/api/index.ts';
+import { explore, shrink, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { defineProtocol, type Message, type NodeSpec, type Protocol } from '../../src/contract/index.ts';
 import { smallClusters } from '../../src/failures/shrink/smaller-scenario.ts';
@@ -26,7 +26,17 @@ function smokeTestsOf(protocol: Protocol | string): readonly string[] {
   return entries.filter(({ stage }) => stage === 'smoke').map(({ name }) => name);
 }
 
+it('cannot test agreement with one peer, even if some runs deliver nothing', async () => {
+  const scenario = { protocol: 'chain-replication', chaos: 'everything', topology: { clients: 1 } } as const;
+  expect((await explore(scenario, { tests: ['random'], seeds: 40 })).verdict).toBe('inconclusive');
+});
+
 describe('a tier', () => {
+  it('refuses a key that would have no effect', () => {
+    const tiers = { ...sequencedPeers.tiers, relay: { count: 3, isReliable: true } };
+    expect(() => run({}, { ...sequencedPeers, tiers })).toThrow('{ count, boot, isReliable? }');
+  });
+
   it('has the count of the scenario, and its own minority', () => {
     const { crashed, details } = run({
       topology: { clients: 3, tiers: { relay: 4 } },
@@ -129,8 +139,8 @@ describe('the delivery deadline', () => {
   });
 
   it('holds while only one server of a tier is down', () => {
-    const faults = [{ at: '500ms', crash: 'channel', restart: '12s' }];
-    const keys = { deadlines: { delivery: '50ms' }, topology: { clients: 3, rooms: 8 } };
+    const faults = [{ at: '500ms', crash: 'cs1', restart: '12s' }];
+    const keys = { deadlines: { delivery: '50ms' }, topology: { clients: 3, rooms: 1 } };
     expect(run(keys, 'channel-servers').result.verdict).toBe('passed');
     expect(run({ ...keys, faults }, 'channel-servers').result.verdict).toBe('failed');
   });

@@ -93,7 +93,7 @@ export class MessageChecker {
     this.#declaredLosses = new DeclaredLosses(this.faults);
     this.#latency = new LatencyCheck(facts);
     this.#outages = new OutageMeter(facts);
-    this.#persistence = new PersistenceEvidence(options.guarantees, this.faults, this.#clients);
+    this.#persistence = new PersistenceEvidence(options, this.faults, this.#clients);
     this.#reporter = new AnomalyReporter(options, this.#anomalies);
     this.#integrity = new IntegrityCheck(options, this.#store, this.#reporter);
     const parts = {

@@ -2,6 +2,7 @@
 import { defined } from '../../base/assert.ts';
 import type { Guarantees, NodeId, RoomId } from '../../contract/index.ts';
 import type { Clients } from './clients.ts';
+import type { Facts } from './exemptions.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
 import type { Persistence } from './findings.ts';
 import { type MessageRecord, never, type Receiver } from './records.ts';
@@ -15,10 +16,16 @@ export class PersistenceEvidence {
   readonly #guarantees: Guarantees;
   readonly #faults: FaultLog;
   readonly #clients: Clients;
+  readonly #storesMessages: Facts['storesMessages'];
   #isTested = false;
   #isTestedAtPeers = false;
 
-  constructor(guarantees: Guarantees, faults: FaultLog, clients: Clients) {
+  constructor(
+    { guarantees, storesMessages }: Pick<Facts, 'guarantees' | 'storesMessages'>,
+    faults: FaultLog,
+    clients: Clients,
+  ) {
+    this.#storesMessages = storesMessages;
     this.#clients = clients;
     this.#guarantees = guarantees;
     this.#faults = faults;
@@ -45,7 +52,7 @@ export class PersistenceEvidence {
     const storedSeq = this.hasAcknowledgements ? message.acknowledgedSeq : message.committedSeq;
     if (this.#isTested || storedSeq > this.#lastCrashSeq) return;
     for (const crash of this.#faults.crashes) {
-      if (storedSeq < crash.startSeq && crash.endSeq < seq)
+      if (this.#isOfStore(crash) && storedSeq < crash.startSeq && crash.endSeq < seq)
         this.#isTested ||= this.#wasFetchedAfter(crash, message, receiver);
     }
   }
@@ -78,8 +85,13 @@ export class PersistenceEvidence {
       .some(({ name, startSeq, endSeq }) => name === 'crash' && startSeq < seq && seq < endSeq);
   }
 
+  /** The crash of a server that stores nothing is no test. */
+  #isOfStore({ node }: Fault): boolean {
+    return node === undefined || this.#storesMessages?.(node) !== false;
+  }
+
   get #lastCrashSeq(): number {
-    return this.#faults.crashes.at(-1)?.startSeq ?? -1;
+    return this.#faults.crashes.findLast((crash) => this.#isOfStore(crash))?.startSeq ?? -1;
   }
 
   /** Whether the client got the message from a restarted server, and not from an in-flight packet or its own memory. */

@@ -59,7 +59,9 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   const sometimesPpm = scenario.isDrawn ? anyRunPpm : allRunsPpm;
   for (const kind of runCounts.requestedChanges)
     require('change', kind, runCounts.acknowledgedChanges[kind], 1, sometimesPpm);
-  if (runCounts.isAgreementUntested && !runCounts.isSilent) require('agreement', 'receivers', 0, 1, sometimesPpm);
+  // A silent run is inconclusive by itself, but must not pass for the one run of a batch that has tested agreement.
+  const lacksAgreement = runCounts.isAgreementUntested && (scenario.isDrawn || !runCounts.isSilent);
+  if (lacksAgreement) require('agreement', 'receivers', 0, 1, sometimesPpm);
   for (const name of scenario.sometimes)
     require('sometimes', name, runCounts.sometimes.get(name) ?? 0, 1, sometimesPpm);
   const configured = configuredFaults(scenario, runCounts);

@@ -350,6 +350,12 @@ export class NodeControl {
     this.#log.observer.degraded(node.id, 'disk-error');
     this.#runner.run(node, 'failure', '', () => {
       node.hasStopped = node.process?.failure?.() !== undefined;
+      if (!node.hasStopped || this.#services.detector === undefined) return;
+      guard.contractViolations.push({
+        check: 'misused',
+        description:
+          'asks for a restart with `failure()`, but no node restarts under `detector: perfect`; retry the disk operation, or leave disk errors out of the scenario',
+      });
     });
     if (!node.hasStopped) this.#log.observer.recovered(node.id);
     // A paused or slow process may get its error only after the heal.

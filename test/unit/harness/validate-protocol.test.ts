@@ -57,7 +57,7 @@ describe('protocolOf', () => {
     ['model', 'crash-stop', '"crash-stop"'],
     ['sometimes', 'leader-changed', '"leader-changed"'],
     ['commands', ['grow'], 'a list'],
-    ['commands', { boss: ['grow'] }, 'an object'],
+    ['commands', { replica: 'grow' }, 'an object'],
     ['properties', [{ ...property, create: undefined }], 'a list'],
     ['mutants', { 'Bad Name': mutant }, 'an object'],
     ['mutants', { a: { ...mutant, breaks: 'ordered' } }, 'an object'],

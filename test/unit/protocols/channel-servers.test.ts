@@ -24,6 +24,14 @@ it('lists no unchecked joins or leaves, because its members are fixed', () => {
   expect(runWith('lost-ack').skippedChecks.filter((check) => check.startsWith('exactly-once'))).toEqual([]);
 });
 
+it.each([
+  ['db', 'tested'],
+  ['ring', 'not-exercised'],
+  ['gw1', 'not-exercised'],
+])('after a power loss of %s, persistence is %s', (node, persistence) => {
+  expect(runWith('lost-ack', `faults=[{ at: 1s, power-loss: ${node} }]`).persistence).toBe(persistence);
+});
+
 describe('the large room, with few members', () => {
   const small = ['topology.clients=20', 'topology.gateways=3'];
 

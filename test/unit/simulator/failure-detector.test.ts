@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import {
   defineProtocol,
+  type Host,
   type Model,
   type Peer,
   type PeerHost,
@@ -56,6 +57,20 @@ function watch(faults: string, { set = [] as string[], seed = 1, model = perfect
 }
 
 describe('the perfect failure detector', () => {
+  it('contradicts a process that asks for a restart', () => {
+    const boot = (host: Host<Packet>) => {
+      host.disk.write('file', 0, Uint8Array.of(1), () => undefined);
+      return { receive() {}, failure: () => 'stopped' };
+    };
+    const protocol = defineProtocol<Packet>({
+      name: 'stops',
+      model: perfect,
+      layout: () => [{ name: 'c1', role: 'client', boot }],
+    });
+    const { findings } = simulate({ protocol, topology: { clients: 1 }, disk: { 'fail-write': '100%' } });
+    expect(findings[0]?.description).toContain('no node restarts under `detector: perfect`');
+  });
+
   it.each([crash, '{ at: 1ms, power-loss: c1 }', '{ at: 1ms, wipe: c1 }', '{ at: 0s, crash: c1 }'])(
     'reports %s once to each other node',
     (fault) => {
