@@ -2,11 +2,11 @@
 
 import { join } from 'node:path';
 import { describeKey } from '../checker/index.ts';
+import { withCurrentScenario } from '../failures/current-scenario.ts';
 import type { Failure } from '../failures/failure.ts';
 import { findProgramsFolder, withRenameHint } from '../failures/file.ts';
 import { availableFileName } from '../failures/file-names.ts';
 import { failureText, readFailure } from '../failures/file-text.ts';
-import { withCurrentScenario } from '../failures/regressions.ts';
 import { type Replay, replay as replayOf } from '../failures/replay.ts';
 import { type ShrinkOptions, shrink as shrinkFailure } from '../failures/shrink/index.ts';
 import { markOutputPath } from '../files/output-marker.ts';
@@ -31,7 +31,7 @@ export interface FailureOptions {
 }
 
 /**
- * Reads a failure file.
+ * Reads a failure file, and applies the edits of its scenario file since the recording.
  *
  * @throws InputError if the file cannot be read or is not a failure file.
  * @example
@@ -84,7 +84,7 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
 
 /**
  * Writes a failure file and returns its path. Creates the folder if necessary. If `preferredName` is taken by a
- * regression test or by a different finding, a number is added to the name.
+ * regression test or by a different run, a number is added to the name.
  *
  * @throws FileError
  */
@@ -103,8 +103,9 @@ function prepareFailure(failure: Failure, { protocol }: FailureOptions): Prepare
   const refusal = protocol === undefined && isProtocolFile(named) && refusalOfProtocol(named);
   if (refusal) throw InputError.of('failure.protocol', refusal.message, refusal.remedy);
   const input = { file: 'failure.scenario', text: JSON.stringify(failure.scenario, undefined, 2), isUntrusted: true };
+  const { scenarioFile, mergeBase, mutant, folder } = failure;
   const prepared = prepare(
-    { ...input, scenarioFile: failure.scenarioFile, mutant: failure.mutant, folder: failure.folder },
+    { ...input, scenarioFile, mergeBase, mutant, folder },
     protocolFor(protocol ?? failure.protocol),
   );
   if ('errors' in prepared) throw new InputError(prepared.errors.map(withRenameHint));

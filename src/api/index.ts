@@ -8,7 +8,7 @@ export type { AnomalyCounts, ExemptedCount, MessageCounts, Persistence } from '.
 export type { Ledger, LedgerEntry } from '../checker/messages/ledger.ts';
 export type { Outage } from '../checker/messages/outages.ts';
 export type { Unchecked } from '../checker/messages/size-limit.ts';
-export type { ChangedBinary, ChangedScenario, Changes } from '../failures/changes.ts';
+export type { ChangedBinary, Changes } from '../failures/changes.ts';
 export type {
   Counterexample,
   CounterexampleElement,
@@ -16,12 +16,14 @@ export type {
   Failure,
   FailureAsFound,
   NodeCounts,
+  ScenarioEdits,
 } from '../failures/failure.ts';
 export type { Replay, ReplayDivergence } from '../failures/replay.ts';
 export type { ShrinkOptions, ShrinkProgress } from '../failures/shrink/index.ts';
 export type { FaultClass } from '../faults/define.ts';
 export type { ChangedEntry } from '../harness/fingerprint.ts';
 export type { ChosenProtocol as LoadedProtocol } from '../harness/prepare.ts';
+export type { MergeBase } from '../harness/scenario-edits.ts';
 export type { BatchDimension } from '../judge/batch.ts';
 export type { BaseComparison, BaseFacts, FixedHalt, SideCounts } from '../judge/comparison.ts';
 export type { UnmetExpectation } from '../judge/expectations.ts';

@@ -63,7 +63,7 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'replay',
     group: 'Simulate:',
-    summary: 'repeat a failure',
+    summary: 'repeat a failure, or recheck all open failures',
     load: async () => (await import('./commands/replay.ts')).replayCommand,
   },
   {

@@ -1,6 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { InputError, withInputErrors } from '../api/inputs.ts';
+import { withCurrentScenario } from '../failures/current-scenario.ts';
 import { asFound, type Failure, runToFailure } from '../failures/failure.ts';
 import {
   type FailureFile,
@@ -11,7 +12,7 @@ import {
 } from '../failures/file.ts';
 import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
 import { failureText, isFailureText, readFailure } from '../failures/file-text.ts';
-import { loadRegression, type Regression, regressionFilesOf, withCurrentScenario } from '../failures/regressions.ts';
+import { loadRegression, type Regression, regressionFilesOf } from '../failures/regressions.ts';
 import { openSavedRun, requireSavedDigest } from '../failures/saved-run.ts';
 import { kindOf, readFolder, readText } from '../files/read.ts';
 import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../harness/own-protocol.ts';
@@ -344,11 +345,8 @@ export function openFailure(
   const isFailure = 'schedule' in read;
   if (!isFailure) throw new InputError([read]);
   const chosen = change(found ? asFound(read) : read);
-  const { text, failure } = withCurrentScenario({
-    file,
-    text: chosen === read ? fileText : failureText(chosen),
-    failure: chosen,
-  });
+  const stored = { file, text: chosen === read ? fileText : failureText(chosen), failure: chosen };
+  const { text, failure } = withCurrentScenario(stored, { protocol });
   const prepared = prepareFailure({ file, text, failure }, protocol, set);
   if ('errors' in prepared) throw new InputError(prepared.errors);
   return { file, text, failure, prepared, original: read };

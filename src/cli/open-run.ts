@@ -52,9 +52,10 @@ function runOfSaved(saved: OpenedSavedRun): OpenedRun {
 
 /** Returns the warning for a replay that differs from the recorded run, with the likely cause. */
 export function differenceText(failure: Failure, prepared: PreparedScenario): string {
-  const { isChanged, sets, changedBinaries, isOnlyEnvironment } = changesSinceRecording(failure, prepared);
+  const { isChanged, sets, edits, changedBinaries, isOnlyEnvironment } = changesSinceRecording(failure, prepared);
   const text = 'the run differs from the recorded one';
   if (sets.length > 0) return `with --set, ${text}`;
+  if (edits?.applied.length) return `with the edits of ${edits.file}, ${text}`;
   if (isOnlyEnvironment) return `in this environment, ${text}`;
   return isChanged || changedBinaries.length > 0 ? `the code under test has changed, and ${text}` : text;
 }

@@ -5,12 +5,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InputError } from '../api/inputs.ts';
-import { asFound, type Failure } from '../failures/failure.ts';
-import { availableFileName, isSameRunAsFound } from '../failures/file-names.ts';
-import { failureText, readFailure } from '../failures/file-text.ts';
+import { type Failure, isSameOriginalRun } from '../failures/failure.ts';
+import { availableFileName } from '../failures/file-names.ts';
+import { failureText, readFailure, tryReadFailure } from '../failures/file-text.ts';
 import { FileError } from '../files/file-error.ts';
 import { markOutputPath } from '../files/output-marker.ts';
-import { readText } from '../files/read.ts';
 import { appendText, createFolder, removeIfPossible, requireWritableFolder, writeAtomically } from '../files/write.ts';
 import { pathInFolder } from '../report/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
@@ -41,6 +40,10 @@ export class OutputFolder {
 
   get problems(): readonly ScenarioError[] {
     return [...this.#problems.values()];
+  }
+
+  get created(): ReadonlySet<string> {
+    return this.#created;
   }
 
   /** The path of a file for use in a command line. */
@@ -145,25 +148,15 @@ export function fileWithSameFailure(given: Failure, file: string): string | unde
 }
 
 /**
- * Writes a failure file, and returns its name. The name gets a number if another finding already uses `preferredName`.
- * An earlier file for the same finding is replaced, unless it holds the same run of the same code, shrunk further.
+ * Writes a failure file, and returns its name. The name gets a number if an earlier command has saved another run as
+ * `preferredName`. A file of the same run is replaced, unless it is of the same code and shrunk further.
  */
 export function saveFailure(output: OutputFolder, preferredName: string, failure: Failure): string {
-  const name = availableFileName(output.path, preferredName, failure);
-  const existing = readExisting(join(output.path, name));
+  const name = availableFileName(output.path, preferredName, failure, output.created);
+  const existing = tryReadFailure(join(output.path, name));
   const hasSmaller = existing !== undefined && isSmaller(existing, failure);
   if (!hasSmaller) output.write(name, failureText(failure));
   return name;
-}
-
-/** Returns undefined if the file is missing or is not a valid failure file. */
-function readExisting(file: string): Failure | undefined {
-  try {
-    const failure = readFailure(readText(file), file);
-    return 'schedule' in failure ? failure : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 /**
@@ -173,17 +166,12 @@ function isSmaller(existing: Failure, failure: Failure): boolean {
   const { counterexample, fingerprint, files = {} } = failure;
   if (Object.entries(files).some(([path, hash]) => (existing.files?.[path] ?? hash) !== hash)) return false;
   if (existing.fingerprint !== fingerprint) return false;
-  if (!isSameRunAsFound(existing, failure) && !isFromSameTest(existing, failure)) return false;
+  if (!isSameOriginalRun(existing, failure)) return false;
+  // A shrunk run might show only the bug of the base version.
+  if (failure.violation.comparison?.result === 'worse') return false;
   if (counterexample === undefined) return existing.counterexample !== undefined;
   if (existing.counterexample === undefined || counterexample.isMinimal) return false;
   return existing.counterexample.isMinimal || existing.counterexample.elements.length < counterexample.elements.length;
-}
-
-/** Shrinking replaces a shared run by its failed test alone, so the digests as found differ although the test is equal. */
-function isFromSameTest(existing: Failure, failure: Failure): boolean {
-  const originOf = ({ toolVersion, binaries, schedule, violation }: Failure) =>
-    JSON.stringify([toolVersion, binaries, schedule.base, violation.test, violation.faults, violation.comparison]);
-  return failure.violation.test !== null && originOf(asFound(existing)) === originOf(asFound(failure));
 }
 
 function* possibleFileNames(file: string): Generator<string> {
@@ -193,7 +181,7 @@ function* possibleFileNames(file: string): Generator<string> {
 }
 
 function hasSameFailure(file: string, shrunk: Failure): boolean {
-  const existing = readExisting(file);
+  const existing = tryReadFailure(file);
   return (
     existing !== undefined &&
     existing.counterexample?.isMinimal === shrunk.counterexample?.isMinimal &&

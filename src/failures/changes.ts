@@ -1,13 +1,12 @@
 /** Finds what has changed since a failure was recorded: the code, its environment, and the scenario file. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { describeMachine, nodeVersionPattern, ownNodeName } from '../harness/builds.ts';
 import { type ChangedEntry, changedEntries, changedFiles, fileHashes, hashOfFile } from '../harness/fingerprint.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
-import { scenariosIn } from '../harness/scenarios-in.ts';
+import { systemSections } from '../harness/scenario-edits.ts';
 import { isTrustedPath } from '../harness/trust.ts';
-import { asFound, type Failure } from './failure.ts';
+import { type Failure, hasEditIn, type ScenarioEdits } from './failure.ts';
 
 export interface Changes {
   /** Whether the code under test has changed since the file was written. */
@@ -29,8 +28,8 @@ export interface Changes {
    * could have fixed the bug.
    */
   readonly isOnlyEnvironment: boolean;
-  /** Set if the scenario file now differs from the copy in the failure file. A replay uses that copy. */
-  readonly changedScenario: ChangedScenario | undefined;
+  /** Set if the scenario file has been edited. */
+  readonly edits: ScenarioEdits | undefined;
 }
 
 export interface ChangedBinary {
@@ -46,17 +45,10 @@ export interface ChangedBinary {
   readonly restore: readonly string[];
 }
 
-export interface ChangedScenario {
-  readonly file: string;
-  /** The top-level keys that differ. */
-  readonly sections: readonly string[];
+/** Whether `--set` or an edit has changed the recorded scenario, so that the run is expected to differ. */
+export function isOtherScenario({ sets, edits }: Pick<Changes, 'sets' | 'edits'>): boolean {
+  return sets.length > 0 || (edits !== undefined && edits.applied.length > 0);
 }
-
-/**
- * The scenario sections that describe the programs and their guarantees. Only these are compared with the current
- * scenario file, because `chaos` generates other sections for each run.
- */
-export const systemSections = ['compose', 'programs', 'start-date', 'guarantees', 'deadlines', 'heal'];
 
 /** `filesRead` are the files that a new run of the failure has read, if such a run was made. */
 export function changesSinceRecording(
@@ -72,11 +64,11 @@ export function changesSinceRecording(
     isOtherArchitecture,
     otherMachine: otherMachineOf(failure),
     changedBinaries: isOtherArchitecture ? [] : changedBinariesOf(failure, prepared),
-    // A regression test always runs with the current scenario's sections, so its copy cannot be out of date.
-    changedScenario: sets.length > 0 || failure.expect === 'passed' ? undefined : changedScenarioOf(failure, folder),
+    edits: failure.edits,
   };
   const isOtherEnvironment = changes.otherMachine !== undefined || changes.changedBinaries.length > 0;
-  const mayBeFixed = sets.length > 0 || hasOtherFingerprint(failure, prepared) || hasOwnChange(changes, folder);
+  const isReconfigured = sets.length > 0 || hasEditIn(failure, systemSections);
+  const mayBeFixed = isReconfigured || hasOtherFingerprint(failure, prepared) || hasOwnChange(changes, folder);
   return { ...changes, isOnlyEnvironment: isOtherEnvironment && !mayBeFixed };
 }
 
@@ -162,20 +154,4 @@ function changedBinariesOf(
       restore,
     };
   });
-}
-
-/**
- * Looks in the programs' `folder` for a scenario with the failure's name. Returns undefined if there is none, or if it
- * is unchanged.
- */
-function changedScenarioOf(failure: Failure, folder: string | undefined): ChangedScenario | undefined {
-  if (folder === undefined) return undefined;
-  const stored = asFound(failure).scenario;
-  const candidates = scenariosIn(folder)
-    .filter(({ data }) => data.name === stored.name)
-    .map(({ file, data }) => ({
-      file,
-      sections: systemSections.filter((key) => !isDeepStrictEqual(data[key], stored[key])),
-    }));
-  return candidates.every(({ sections }) => sections.length > 0) ? candidates[0] : undefined;
 }

@@ -11,6 +11,7 @@ import { withForwardSlashes } from '../files/folders.ts';
 import { describeMachine, idsOf } from '../harness/builds.ts';
 import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
+import type { MergeBase } from '../harness/scenario-edits.ts';
 import { type Finding, findingsToReport, isUnwaived, otherKeysOf } from '../judge/index.ts';
 import {
   endsAtRealLimit,
@@ -29,7 +30,7 @@ import { type Checkpoints, type DivergenceWindow, findDivergence } from '../simu
 import type { Schedule } from '../simulator/random/index.ts';
 
 /** Incremented when the format changes. */
-export const failureFormat = 6;
+export const failureFormat = 7;
 
 export interface Failure {
   readonly format: number;
@@ -39,6 +40,12 @@ export interface Failure {
   readonly scenario: Readonly<Record<string, unknown>>;
   /** The file that the scenario came from, if any. Relative to the folder where tutti ran. */
   readonly scenarioFile?: string;
+  /** The state of `scenarioFile` from which `scenario` was derived. A replay applies the edits since then. */
+  readonly mergeBase?: MergeBase;
+  /** The edits that were found when this failure was loaded. Not stored in the file. */
+  readonly edits?: ScenarioEdits | undefined;
+  /** `scenario` before these edits. Not stored in the file. */
+  readonly uneditedScenario?: Failure['scenario'];
   /** The value of `--protocol`. A path is relative to the folder where tutti ran. */
   readonly protocol?: string;
   /** For programs: the scenario's folder, which is the base of their paths. Relative to the folder where tutti ran. */
@@ -88,7 +95,44 @@ export interface Failure {
   readonly counterexample?: Counterexample;
   /** Set by shrinking: the original failure, before it was shrunk. */
   readonly found?: FailureAsFound;
+  /** The digest of the run that the search has made, if shrinking has taken the failed test out of that run. */
+  readonly sharedRunDigest?: string;
   readonly checkpoints?: EncodedRunHashes;
+}
+
+/** The edits of a scenario file since a failure was recorded. It has no values, because they may be secret. */
+export interface ScenarioEdits {
+  readonly file: string;
+  /** The dotted keys that the failure has taken from the file. */
+  readonly applied: readonly string[];
+  /** The edited keys that keep their value, because it comes from `--set` or was drawn at random. */
+  readonly conflicts: readonly string[];
+  /** The reason why no edit could be applied. */
+  readonly problem?: string;
+}
+
+export function hasEditIn({ edits }: Pick<Failure, 'edits'>, sections: readonly string[]): boolean {
+  return edits?.applied.some((key) => sections.includes(itemAt(key.split('.'), 0))) === true;
+}
+
+/** Changes the scenario of the failure, and that of its run before shrinking. */
+export function withScenarios(failure: Failure, change: (data: Failure['scenario']) => Failure['scenario']): Failure {
+  const { scenario, found } = failure;
+  return {
+    ...failure,
+    scenario: change(scenario),
+    ...(found && { found: { ...found, scenario: change(found.scenario) } }),
+  };
+}
+
+/**
+ * Whether two failures were found in the same test of the same run. Shrinking and `tutti keep` do not change the
+ * answer, and neither does a code change that has no effect on the run.
+ */
+export function isSameOriginalRun(one: Failure, other: Failure): boolean {
+  const identityOf = ({ sharedRunDigest, digest, violation }: Failure) =>
+    `${sharedRunDigest ?? digest ?? violation.description} ${violation.test}`;
+  return identityOf(asFound(one)) === identityOf(asFound(other));
 }
 
 export type NodeCounts = Readonly<Record<string, number>>;
@@ -165,7 +209,7 @@ export function failureOfRun(
 ): Failure | undefined {
   const [violation] = result.findings;
   if (violation === undefined) return undefined;
-  const { protocolSpecifier, mutant, fingerprint, data, folder, services, scenarioFile } = prepared;
+  const { protocolSpecifier, mutant, fingerprint, data, folder, services, scenarioFile, mergeBase } = prepared;
   const injectedRules = injectedRulesOf(details);
   const folders = folder === undefined ? {} : folderListings(details.filesRead, folder);
   const otherKeys = otherKeysOf(result, violation.key);
@@ -175,6 +219,7 @@ export function failureOfRun(
     toolVersion,
     scenario: data,
     ...(scenarioFile !== undefined && { scenarioFile: relativeToFolder(scenarioFile) }),
+    ...(mergeBase && { mergeBase }),
     ...(protocolSpecifier !== undefined && { protocol: relativeToFolder(protocolSpecifier) }),
     ...(folder !== undefined && { folder: relativeToFolder(folder) || '.' }),
     ...(mutant !== undefined && { mutant }),

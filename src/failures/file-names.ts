@@ -1,16 +1,16 @@
 /**
- * Names failure files. The name depends on the scenario and the finding's key, so a second search that finds the same
- * bug does not add a file.
+ * Names failure files. The name depends on the scenario and the finding's key, and gets a number if another run
+ * has that name. So a search never replaces a different run, and a repeated search adds no file.
  */
 
 import { join } from 'node:path';
 import { idOfKey, isSameKey } from '../contract/finding-key.ts';
-import { FileError } from '../files/file-error.ts';
-import { readText } from '../files/read.ts';
+import { unlessFileError } from '../files/file-error.ts';
+import { readFolder, readText } from '../files/read.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 import { hashText } from '../simulator/random/index.ts';
-import { asFound, type Failure, relativeToFolder } from './failure.ts';
-import { isFailureText, readFailure } from './file-text.ts';
+import { type Failure, isSameOriginalRun, relativeToFolder } from './failure.ts';
+import { isFailureText, tryReadFailure } from './file-text.ts';
 
 export interface FileNameParts {
   /** The name of the protocol. */
@@ -60,41 +60,38 @@ function shortHash(text: string): string {
   return (hashText(text) >>> 8).toString(16).padStart(6, '0');
 }
 
-/** Tries `NAME.json`, `NAME-2.json` and so on. Returns the first name that is free or that `failure` may overwrite. */
-export function availableFileName(folder: string, name: string, failure: Failure): string {
+/**
+ * Chooses one of `NAME.json`, `NAME-2.json` and so on: the file that already has this finding of this run, or else the
+ * first that is free. `provisional` names the caller's own files, which count as free.
+ */
+export function availableFileName(
+  folder: string,
+  name: string,
+  failure: Failure,
+  provisional: ReadonlySet<string> = new Set(),
+): string {
+  // The numbers may have gaps, because the user deletes files.
+  const same = namesIn(folder)
+    .filter((each) => each === name || each.replace(/-\d+(\.json)?$/, '$1') === name)
+    .find((each) => hasSameFinding(join(folder, each), failure));
+  if (same !== undefined) return same;
   for (let nth = 1; ; nth++) {
     const numbered = nth === 1 ? name : name.replace(/(\.json)?$/, `-${nth}$1`);
-    if (mayWrite(join(folder, numbered), failure)) return numbered;
+    if (provisional.has(numbered) || !isFailureFile(join(folder, numbered))) return numbered;
   }
 }
 
-function mayWrite(file: string, failure: Failure): boolean {
-  try {
-    const text = readText(file);
-    const existing = readFailure(text, file);
-    // Keep a failure file that this version cannot read, because another version of tutti may be able to.
-    return 'schedule' in existing ? mayReplace(existing, failure) : !isFailureText(text);
-  } catch (error) {
-    if (error instanceof FileError) return true;
-    throw error;
-  }
+function hasSameFinding(file: string, failure: Failure): boolean {
+  const existing = tryReadFailure(file);
+  if (existing === undefined || existing.expect !== failure.expect) return false;
+  return isSameKey(existing.violation.key, failure.violation.key) && isSameOriginalRun(existing, failure);
 }
 
-/**
- * Whether `failure` may overwrite the file of `existing`. Both must have the same finding key. If they are regression
- * tests, they must also come from the same original run.
- */
-function mayReplace(existing: Failure, failure: Failure): boolean {
-  if (existing.expect !== failure.expect) return false;
-  if (!isSameKey(existing.violation.key, failure.violation.key)) return false;
-  return existing.expect === undefined || isSameRunAsFound(existing, failure);
+function namesIn(folder: string): readonly string[] {
+  return unlessFileError(() => readFolder(folder).map(({ name }) => name)) ?? [];
 }
 
-/**
- * Whether two failures come from the same original run. Shrinking does not change the answer, and neither does a code
- * change that has no effect on the run.
- */
-export function isSameRunAsFound(one: Failure, other: Failure): boolean {
-  const identityOf = ({ digest, violation }: Failure) => digest ?? violation.description;
-  return identityOf(asFound(one)) === identityOf(asFound(other));
+/** A file in another format counts too, because another version of tutti may be able to read it. */
+function isFailureFile(file: string): boolean {
+  return isFailureText(unlessFileError(() => readText(file)) ?? '');
 }

@@ -38,6 +38,10 @@ export const failureSchema = z.strictObject({
   toolVersion: z.string().describe('name and version of tutti'),
   scenario: z.record(z.string(), z.unknown()).describe('the data of the scenario file'),
   scenarioFile: z.string().optional().describe('the file of the scenario, relative to the folder where tutti ran'),
+  mergeBase: z
+    .strictObject({ sections: z.record(z.string(), z.unknown()), setKeys: z.array(z.string()) })
+    .optional()
+    .describe('the sections of the scenario file whose later edits a replay applies, and the keys given with --set'),
   protocol: z.string().optional().describe('value of --protocol: a name or a file'),
   folder: z
     .string()
@@ -100,6 +104,7 @@ export const failureSchema = z.strictObject({
     })
     .optional()
     .describe('the failure before it was shrunk'),
+  sharedRunDigest: z.string().optional().describe('hash of the run from which shrinking has taken the failed test'),
   checkpoints: z.strictObject({ every: countSchema.min(1), digests: z.base64() }).optional(),
 });
 

@@ -1,6 +1,8 @@
 /** Converts a failure to the text of its file, and back. An error in the text is reported with its line. */
 
 import type { z } from 'zod';
+import { unlessFileError } from '../files/file-error.ts';
+import { readText } from '../files/read.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { didYouMean } from '../values/wording.ts';
@@ -11,9 +13,10 @@ import { locationOfValue } from './json-position.ts';
 import { scheduleFromJson, scheduleToJson } from './schedule-json.ts';
 
 export function failureText(failure: Failure): string {
+  const { edits: _edits, uneditedScenario: _scenario, ...stored } = failure;
   const { found } = failure;
   const json = {
-    ...failure,
+    ...stored,
     schedule: scheduleToJson(failure.schedule),
     violation: findingToJson(failure.violation),
     ...(found && {
@@ -120,4 +123,20 @@ export function isFailureText(text: string): boolean {
   } catch {
     return false;
   }
+}
+
+/** Whether the text is valid JSON, but no failure file. Invalid JSON may be a damaged failure file. */
+export function isOtherJson(text: string): boolean {
+  try {
+    const data: object = JSON.parse(text);
+    return !isFailureText(text) || 'savedBy' in data;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns undefined if the file is missing or is not a valid failure file. */
+export function tryReadFailure(file: string): Failure | undefined {
+  const failure = unlessFileError(() => readFailure(readText(file), file));
+  return failure && 'schedule' in failure ? failure : undefined;
 }

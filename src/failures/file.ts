@@ -23,7 +23,7 @@ import { blankAllButValue, type JsonPath, locationOfValue } from './json-positio
 /** The fields that say which scenario and which code a file runs. */
 type RunSource = Pick<
   Failure,
-  'scenario' | 'scenarioFile' | 'protocol' | 'folder' | 'mutant' | 'fingerprint' | 'expect'
+  'scenario' | 'scenarioFile' | 'mergeBase' | 'protocol' | 'folder' | 'mutant' | 'fingerprint' | 'expect'
 >;
 
 /** A failure file, or a run that was saved from `tutti play`. */
@@ -54,7 +54,8 @@ export function prepareFailure(
     const folder = findProgramsFolder(failure, file);
     // Parse only the `scenario` key, so that large messages in the schedule do not exceed the scenario size limit.
     const input = { file, text: blankAllButValue(text, 'scenario').trimEnd(), mutant: failure.mutant, folder, set };
-    const prepared = prepare({ ...input, scenarioFile: findScenarioFile(failure, file), isUntrusted: true }, chosen);
+    const origin = { scenarioFile: findScenarioFile(failure, file), mergeBase: failure.mergeBase };
+    const prepared = prepare({ ...input, ...origin, isUntrusted: true }, chosen);
     return 'errors' in prepared
       ? { errors: prepared.errors.map((error) => withRenameHint(errorInFailureFile(error, failureFile))) }
       : prepared;

@@ -8,7 +8,6 @@ import { itemAt } from '../base/lists.ts';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import { kindOf, readText } from '../files/read.ts';
 import { readCompose } from '../harness/compose.ts';
-import { changedFiles } from '../harness/fingerprint.ts';
 import { isTrustedPath } from '../harness/trust.ts';
 import { ruleIdsOf } from '../run/nemesis/nemesis.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
@@ -20,25 +19,49 @@ import { type Failure, type FailureAsFound, serviceCountsOf } from './failure.ts
 
 type Data = Failure['scenario'];
 
-/** `current` is the content of the scenario file in `folder`. If its programs are invalid, nothing is renamed. */
-export function withCurrentNames(failure: Failure, current: Data, folder: string): Failure {
-  const isRegression = failure.expect === 'passed';
-  const services = servicesOf(current, folder);
-  const programs = programsOf(current, services);
-  const pairs = matchPrograms(programsOf((failure.found ?? failure).scenario, failure.services), programs);
-  const oldNames = [...renamesOf(pairs).programs.keys()];
-  const goneFiles = Object.keys(failure.files ?? {}).filter((path) => !existsSync(resolve(folder, path)));
-  if (!isRegression && goneFiles.length === 0 && !needsNewNames(failure, oldNames, folder)) return failure;
+/** How the programs of a scenario file, including its compose services, have changed since a failure was recorded. */
+interface ProgramChanges {
+  readonly renamed: ReadonlyMap<string, string>;
+  readonly removed: readonly string[];
+  /** The current compose services. */
+  readonly services: Failure['services'];
+  readonly folder: string;
+}
 
-  const staleWords = [...oldNames, ...goneFiles.map((path) => basename(path))];
-  const renameKey = (key: FindingKey) => currentKeyOf(key, pairs, folder);
+/** `current` is the content of the scenario file in `folder`. If its programs are invalid, there are no changes. */
+export function programChangesOf(
+  base: Data,
+  baseServices: Failure['services'],
+  current: Data,
+  folder: string,
+): ProgramChanges {
+  const services = servicesOf(current, folder);
+  const now = programsOf(current, services);
+  const before = now.length === 0 ? [] : programsOf(base, baseServices);
+  const pairs = matchPrograms(before, now);
+  const removed = before.filter((program) => !pairs.some(([from]) => from === program)).map(({ name }) => name);
+  return { renamed: renamesOf(pairs).programs, removed, services, folder };
+}
+
+/** Renames and removes entries of `programs`, so that a value from `--set` follows its program. */
+export function withProgramNames(data: Data, { renamed, removed }: ProgramChanges): Data {
+  if (!isMapping(data.programs)) return data;
+  const entries = Object.entries(data.programs)
+    .filter(([name]) => !removed.includes(name))
+    .map(([name, program]) => [renamed.get(name) ?? name, program]);
+  return { ...data, programs: Object.fromEntries(entries) };
+}
+
+/** Applies `edit` to the failure's scenarios, and updates all references to their programs, nodes and entry files. */
+export function withCurrentNames(
+  failure: Failure,
+  { services, folder }: ProgramChanges,
+  edit: (scenario: Data) => Data,
+): Failure {
   const update = <Run extends FailureAsFound>(run: Run): Run => {
+    const scenario = edit(run.scenario);
     const before = programsOf(run.scenario, failure.services);
-    if (isRegression) return renameInRun(run, before, programs, renameKey);
-    // A failure that is not a regression test keeps its stored program settings and instance counts, because they may
-    // come from `--set` or from shrinking.
-    const scenario = { ...run.scenario, programs: updatedPrograms(run.scenario, current, pairs, staleWords) };
-    return renameInRun({ ...run, scenario }, before, programsOf(scenario, services), renameKey);
+    return renameInRun({ ...run, scenario }, before, programsOf(scenario, services), folder);
   };
   const { found } = failure;
   return {
@@ -46,16 +69,6 @@ export function withCurrentNames(failure: Failure, current: Data, folder: string
     ...(services && { services }),
     ...(found && { found: update(found) }),
   };
-}
-
-/**
- * Whether a replay must use the new program names. It must if a compose service was renamed, because the old name no
- * longer exists, or if the code has changed, because it may connect to the new names. Otherwise the old names are
- * better, because they repeat the recorded run exactly.
- */
-function needsNewNames({ services = {}, files = {} }: Failure, oldNames: readonly string[], folder: string): boolean {
-  if (oldNames.some((name) => Object.hasOwn(services, name))) return true;
-  return oldNames.length > 0 && changedFiles(files, folder, isTrustedPath).length > 0;
 }
 
 function servicesOf(data: Data, folder: string): Failure['services'] {
@@ -78,29 +91,6 @@ function mappingOf(value: unknown): Data {
 }
 
 /**
- * Returns the stored programs under their new names. A value that mentions an old program or file name (`staleWords`)
- * is replaced by the value in the current scenario.
- */
-function updatedPrograms(stored: Data, current: Data, pairs: readonly ProgramPair[], staleWords: readonly string[]) {
-  const isStale = (value: unknown) => {
-    const words = JSON.stringify(value).split(/[^\w.-]+/);
-    // The old name may also be a prefix, as `db` is in the variable reference `${db.PASSWORD}`.
-    return staleWords.some((stale) => words.some((word) => word === stale || word.startsWith(`${stale}.`)));
-  };
-  const updated = (value: unknown, now: unknown): unknown => {
-    if (now === undefined || !isStale(value)) return value;
-    if (!isMapping(value) || isStale(Object.keys(value))) return now;
-    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, updated(inner, mappingOf(now)[key])]));
-  };
-  const renames = renamesOf(pairs).programs;
-  const entries = Object.entries(mappingOf(stored.programs)).map(([oldName, program]) => {
-    const name = renames.get(oldName) ?? oldName;
-    return [name, updated(program, mappingOf(current.programs)[name])];
-  });
-  return Object.fromEntries(entries);
-}
-
-/**
  * Renames the program in a finding's key. If the key's file no longer exists, it is replaced by the file that now has
  * the same position in the program's command line.
  */
@@ -119,11 +109,12 @@ function renameInRun<Run extends FailureAsFound>(
   run: Run,
   before: readonly ProgramPlan[],
   now: readonly ProgramPlan[],
-  renameKey: (key: FindingKey) => FindingKey,
+  folder: string,
 ): Run {
   const { violation, otherKeys, injectedRules } = run;
   const pairs = matchPrograms(before, now);
   const { nodes } = renamesOf(pairs);
+  const renameKey = (key: FindingKey) => currentKeyOf(key, pairs, folder);
   const scenario = renameInScript(run.scenario, pairs);
   const idsOf = ({ faults }: Data) => ruleIdsOf(sections.faults.safeParse(faults).data ?? []);
   const oldIds = idsOf(run.scenario);

@@ -16,6 +16,7 @@ import {
   isInDoubt,
   type Judgement,
   judgementOf,
+  withOnlyClaimsChanged,
   withOnlyEnvironmentChanged,
   withUnexplainedDifference,
 } from '../judge/index.ts';
@@ -37,7 +38,8 @@ import type { RunOptions } from '../run/options.ts';
 import type { KnownFinding } from '../scenario/index.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { faultName, idOf, patternOf } from '../simulator/random/index.ts';
-import { type Changes, changesSinceRecording, isCodeChanged } from './changes.ts';
+import { type Changes, changesSinceRecording, isCodeChanged, isOtherScenario } from './changes.ts';
+import { withRecordedClaims } from './current-scenario.ts';
 import {
   compressCheckpoints,
   eventCount,
@@ -58,7 +60,7 @@ export interface Replay extends Changes, Judgement {
   readonly hasRecordedFinding: boolean;
   /**
    * Whether the run has the recorded finding and is identical to the recorded run. In another environment or with
-   * `--set`, the same finding is enough.
+   * another scenario, the same finding is enough.
    */
   readonly isReproduced: boolean;
   /**
@@ -77,7 +79,7 @@ export interface Replay extends Changes, Judgement {
   readonly violation: Finding | undefined;
   /**
    * The events between which the runs first differ. Undefined if they are the same, if the file has no checkpoints,
-   * with `--set`, or on another CPU architecture.
+   * with another scenario, or on another CPU architecture.
    */
   readonly divergence: ReplayDivergence | undefined;
   /** Decisions and faults in the file that this run never used. */
@@ -99,7 +101,8 @@ export function replayOptionsOf(failure: Failure, prepared: PreparedScenario): R
   const { schedule, violation } = failure;
   // With unchanged code, a replay must reproduce the recorded digest. So it must stop where the recorded run stopped,
   // even if the scenario now has known findings.
-  const mayDiffer = () => failure.expect === 'passed' || prepared.sets.length > 0 || isCodeChanged(failure, prepared);
+  const isEdited = isOtherScenario({ sets: prepared.sets, edits: failure.edits });
+  const mayDiffer = () => failure.expect === 'passed' || isEdited || isCodeChanged(failure, prepared);
   const keepGoing = failure.keepGoing === true || (keepsGoing(failure, prepared) && mayDiffer());
   return { ...runOptionsOf(withLeadingKey(prepared, violation), schedule), keepGoing };
 }
@@ -133,15 +136,14 @@ export function replay(
   const reordered = withUnwaivedFirst(judged, key);
   const shown = reordered.findings.length > 0 ? withStates(options, details) : details;
   const trace = traceOf(shown);
-  const { sets } = prepared;
   const [violation] = reordered.findings;
   const checkpoints = compressCheckpoints(details.checkpoints);
   const isSameRun =
     failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;
-  // With `--set` or on another CPU architecture, the runs are expected to differ, so do not locate the difference.
+  // With another scenario or CPU architecture, the runs are expected to differ, so do not locate the difference.
   const changes = changesSinceRecording(failure, prepared, details.filesRead);
   const divergenceRange =
-    isSameRun || sets.length > 0 || changes.isOtherArchitecture
+    isSameRun || isOtherScenario(changes) || changes.isOtherArchitecture
       ? undefined
       : divergenceRangeOf(options, failure, { events: result.events, checkpoints }, result.digest);
   const isExact = isSameRun && violation?.event === failure.violation.event;
@@ -152,7 +154,9 @@ export function replay(
   // A run that ends at a limit, for example, does not show that the finding is absent.
   const isUndecided = judged.verdict === 'inconclusive' && isInDoubt(judged);
   const differs = !isRegression && !isExplained && !isUndecided;
-  const compared = judgementOf(differs ? withUnexplainedDifference(judged) : judged);
+  const isHidden = !hasFinding && violatesRecordedClaims(failure, prepared, onProgress);
+  const claimed = isHidden ? withOnlyClaimsChanged(judged) : judged;
+  const compared = judgementOf(differs ? withUnexplainedDifference(claimed) : claimed);
   return {
     ...(changes.isOnlyEnvironment && !hasFinding ? withOnlyEnvironmentChanged(compared) : compared),
     hasRecordedFinding: hasFinding,
@@ -177,19 +181,28 @@ export function replay(
   };
 }
 
+/** Whether the recorded finding returns if the edits of the scenario's claims are undone. That takes another run. */
+function violatesRecordedClaims(failure: Failure, prepared: PreparedScenario, onProgress: RunOptions['onProgress']) {
+  const recorded = withRecordedClaims(failure, prepared);
+  if (recorded === undefined) return false;
+  const options = { ...replayOptionsOf(recorded.failure, recorded.prepared), onProgress };
+  return hasKey(runWithDetails(options, {}).result, failure.violation.key);
+}
+
 /** Records the replay as a new failure. It keeps the unshrunk run (`found`), from which variations start. */
 function recordAgain(failure: Failure, prepared: PreparedScenario, run: FinishedRun): Failure {
-  const { schedule, toolVersion, found, counterexample } = failure;
+  const { schedule, toolVersion, found, counterexample, sharedRunDigest } = failure;
   const recorded = defined(failureOfRun(prepared, schedule, toolVersion, run), 'the failure of the replay');
   return {
     ...recorded,
     ...(found && { found }),
+    ...(sharedRunDigest && { sharedRunDigest }),
     ...(counterexample && { counterexample }),
   };
 }
 
-function isOtherSetup({ otherMachine, changedBinaries, sets }: Changes): boolean {
-  return otherMachine !== undefined || changedBinaries.length + sets.length > 0;
+function isOtherSetup(changes: Changes): boolean {
+  return changes.otherMachine !== undefined || changes.changedBinaries.length > 0 || isOtherScenario(changes);
 }
 
 function isKnown(known: readonly KnownFinding[], key: FindingKey, { findings }: RunResult) {

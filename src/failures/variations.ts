@@ -28,6 +28,7 @@ import {
 } from '../judge/index.ts';
 import { failureReportOf, type RunResult } from '../run/index.ts';
 import { isOfFault, type Schedule, scheduleOfSeed, seedOf } from '../simulator/random/index.ts';
+import { withRecordedClaims } from './current-scenario.ts';
 import {
   asFound,
   type ExplainedFailure,
@@ -177,7 +178,7 @@ export interface TriedVariation extends Judgement {
 
 /**
  * Runs the failure's variations lazily, one per iteration: first other seeds, then harder scenarios. Ends as soon as one
- * has the recorded finding.
+ * has the recorded finding. If the scenario's claims were edited, all variations run again with the recorded claims.
  *
  * @throws SetupError
  */
@@ -185,6 +186,14 @@ export function* tryVariations(failure: Failure, prepared: PreparedScenario): Ge
   for (const tried of allRuns(failure, prepared)) {
     yield tried;
     if (hasKey(tried, failure.violation.key)) return;
+  }
+  const recorded = withRecordedClaims(failure, prepared);
+  if (recorded === undefined) return;
+  // Only the recorded finding counts here, because the scenario has given up the other old claims.
+  for (const tried of allRuns(recorded.failure, recorded.prepared)) {
+    if (!hasKey(tried, failure.violation.key)) continue;
+    yield { ...tried, change: 'with the recorded guarantees and time limits' };
+    return;
   }
 }
 

@@ -62,3 +62,13 @@ export function systemError(code: 'ENOTDIR' | 'EISDIR'): Error {
 function isLink(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
 }
+
+/** Returns undefined if `read` throws a FileError. */
+export function unlessFileError<Value>(read: () => Value): Value | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof FileError) return undefined;
+    throw error;
+  }
+}

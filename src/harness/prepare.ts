@@ -48,6 +48,7 @@ import { builtInProtocolFingerprint, programsFingerprint } from './fingerprint.t
 import { chaosOf, completeProfile, profileOf, withGenerated } from './generated.ts';
 import { loadProtocol } from './load-protocol.ts';
 import { missingPartOf } from './program-files.ts';
+import { type MergeBase, mergeBaseOf } from './scenario-edits.ts';
 import { isTrustedPath, refusalOfCompose, refusalOfProgram, trustFile, trustProgram } from './trust.ts';
 
 /** A protocol that replaces the one that the scenario names. */
@@ -76,6 +77,8 @@ export interface ScenarioInput {
   readonly folder?: string | undefined;
   /** If `text` comes from a failure file, the path of the original scenario file, if that is known. */
   readonly scenarioFile?: string | undefined;
+  /** The state of `scenarioFile` from which `text` was derived. */
+  readonly mergeBase?: MergeBase | undefined;
   /** Whether the text may come from a failure file. If so, the files and binaries that it can use are restricted. */
   readonly isUntrusted?: boolean | undefined;
 }
@@ -85,6 +88,8 @@ export interface PreparedScenario extends ParsedScenario {
   readonly file: string;
   /** The file that the user has written. Undefined for a scenario that was given as text or data. */
   readonly scenarioFile: string | undefined;
+  /** The state of `scenarioFile` from which `data` was derived. */
+  readonly mergeBase: MergeBase | undefined;
   /** The base folder of the paths in the scenario. Undefined if the scenario runs a protocol. */
   readonly folder: string | undefined;
   /** Returns each binary and container image that the scenario runs, by name. Reads the files to hash them. */
@@ -139,12 +144,12 @@ export function prepare(
   chosen?: ChosenProtocol,
   reader = composeReaderOf(input),
 ): PreparedScenario | InvalidScenario {
-  const { file, folder = dirname(file), isUntrusted } = input;
+  const { file, text, folder = dirname(file), isUntrusted } = input;
   const protocols = new Map(registry);
   if (chosen !== undefined) protocols.set(chosen.protocol.name, chosen.protocol);
   const options = { protocol: chosen?.protocol.name, set: input.set, absolutePath: resolve(file), readCompose: reader };
   const namesAllowedInScenario = knownNamesOf(protocols.values());
-  const parsed = parseScenario(input.text, file, namesAllowedInScenario, options);
+  const parsed = parseScenario(text, file, namesAllowedInScenario, options);
   // An untrusted failure file must not be able to choose which `.env` file tutti reads.
   const trustedFolder = () => (isUntrusted && !isTrustedPath(folder) ? '.' : folder);
   if ('errors' in parsed) return withMaskedErrors(parsed, {}, trustedFolder());
@@ -164,6 +169,7 @@ export function prepare(
     ...loaded,
     file,
     scenarioFile: isUsersFile ? file : input.scenarioFile,
+    mergeBase: isUsersFile && typeof text === 'string' ? mergeBaseOf(text, file, input.set) : input.mergeBase,
     chosen,
     mutant,
     sets: input.set ?? [],
@@ -251,8 +257,8 @@ export function prepareWith(
   data: PreparedScenario['data'],
   set: readonly string[] = [],
 ): PreparedScenario | undefined {
-  const { file, scenarioFile, folder, mutant, handlerMs, leadingKey } = prepared;
-  const input = { file, scenarioFile, folder, text: { data }, set, mutant, isUntrusted: true };
+  const { file, scenarioFile, mergeBase, folder, mutant, handlerMs, leadingKey } = prepared;
+  const input = { file, scenarioFile, mergeBase, folder, text: { data }, set, mutant, isUntrusted: true };
   const changed = prepare(input, prepared.chosen, () => defined(prepared.services, 'the compose file'));
   return 'errors' in changed ? undefined : { ...changed, leadingKey, ...(handlerMs !== undefined && { handlerMs }) };
 }

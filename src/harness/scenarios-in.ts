@@ -1,6 +1,6 @@
 /** Reads the scenario files in a project folder, for the replay of a failure file. */
 import { join, resolve } from 'node:path';
-import { FileError } from '../files/file-error.ts';
+import { unlessFileError } from '../files/file-error.ts';
 import { readFolder, readText } from '../files/read.ts';
 import { knownNamesOf } from '../run/index.ts';
 import type { ComposeRequest } from '../scenario/compose/merge.ts';
@@ -28,10 +28,5 @@ export function scenariosIn(folder: string): readonly (ParsedScenario & { readon
 }
 
 function orNothing<Item>(read: () => readonly Item[]): readonly Item[] {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof FileError) return [];
-    throw error;
-  }
+  return unlessFileError(read) ?? [];
 }

@@ -123,6 +123,13 @@ export function withOnlyEnvironmentChanged(judged: Judgement): Judgement {
   return withQuestions(judged, [{ kind: 'undecided', reason, remedy }]);
 }
 
+/** Marks a result without the recorded finding, if the same system still has it under the recorded claims. */
+export function withOnlyClaimsChanged(judged: Judgement): Judgement {
+  const reason = 'the bug is not fixed: only an edit of the guarantees, time limits or start date hides the finding';
+  const remedy = 'if this behaviour is by design, delete the failure file';
+  return withQuestions(judged, [{ kind: 'undecided', reason, remedy }]);
+}
+
 /**
  * Whether a replay is inconclusive in a way that no variation can resolve. A coverage gap is no such doubt. A shrunk run
  * ties its faults to exact events, which a code change may remove, but the variations still inject the faults.

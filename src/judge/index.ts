@@ -9,6 +9,7 @@ export {
   judgeInvalidVariation,
   judgeRecordedRun,
   judgeTrial,
+  withOnlyClaimsChanged,
   withOnlyEnvironmentChanged,
   withUnexplainedDifference,
 } from './fix.ts';

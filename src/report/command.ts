@@ -12,7 +12,7 @@ type OptionValues = Readonly<Record<string, string | boolean | readonly string[]
 /** An invocation of the command line. */
 export interface CommandCall {
   readonly command: 'accept' | 'run' | 'replay' | 'explore' | 'shrink' | 'keep';
-  readonly file: string;
+  readonly file: string | readonly string[];
   readonly options?: OptionValues;
 }
 
@@ -40,7 +40,7 @@ export function commandLine({ command, file, options = {} }: CommandCall): strin
     if (typeof value === 'boolean') return [optionFlag(name, value)];
     return [value].flat().flatMap((one) => [optionFlag(name), one]);
   });
-  return ['npx', 'tutti', command, fileArgument(file), ...optionWords].map(shellQuoted).join(' ');
+  return ['npx', 'tutti', command, ...[file].flat().map(fileArgument), ...optionWords].map(shellQuoted).join(' ');
 }
 
 /** `--stop-on-first` for `stopOnFirst`, or `--no-shrink`. */

@@ -1,6 +1,6 @@
 /** Formats results as text, JSON and reports for CI. Returns strings, and does no I/O. */
 
-export { changesSinceRecordingSection } from './changes-text.ts';
+export { changesSinceRecordingSection, editLines } from './changes-text.ts';
 export { checkText } from './check-text.ts';
 export { annotations, jobSummary, junitText } from './ci.ts';
 export { type CommandCall, commandLine, pathInFolder, repeatCall } from './command.ts';

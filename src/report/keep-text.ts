@@ -7,6 +7,7 @@ import type { ExplainedFailure } from '../failures/failure.ts';
 import type { Replay } from '../failures/replay.ts';
 import type { TriedVariation } from '../failures/variations.ts';
 import { hasKey, type Judgement } from '../judge/index.ts';
+import { editLines } from './changes-text.ts';
 import { checkedLines } from './checked-lines.ts';
 import { environmentLines, restoreCommands } from './environment-text.ts';
 import type { Colors } from './format.ts';
@@ -46,6 +47,7 @@ export function keepText(report: KeepReport, colors: Colors): string {
           findingLines(report, colors, { source, repeat: { command: 'replay', file } }),
         );
   return [
+    ...editLines(changes.edits, colors),
     headline(judgement, describeOutcome(report), result, colors),
     ...(judgement.verdict === 'inconclusive' ? questionLines(judgement, colors) : []),
     '',

@@ -2,11 +2,12 @@
 
 import { describeKeyUnder } from '../checker/index.ts';
 import { isSameKey } from '../contract/finding-key.ts';
+import { isOtherScenario } from '../failures/changes.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import type { Replay } from '../failures/replay.ts';
 import { isInDoubt, type Judgement, unwaivedKeys } from '../judge/index.ts';
 import { firstKeyOf, type RunResult, type TimelineStep } from '../run/index.ts';
-import { type ChangesSinceRecording, changesSinceRecordingSection } from './changes-text.ts';
+import { type ChangesSinceRecording, changesSinceRecordingSection, editLines } from './changes-text.ts';
 import { checkedLines } from './checked-lines.ts';
 import { commandLine } from './command.ts';
 import { restoreCommands } from './environment-text.ts';
@@ -44,6 +45,7 @@ export function replayText(
   const keep = commandLine({ command: 'keep', file, options: { protocol } });
   const isSameRun = result.digest === failure.digest;
   const lines = [
+    ...editLines(replay.edits, colors),
     replayHeadline(replay, colors),
     ...(replay.verdict === 'inconclusive' ? questionLines(replay, colors) : []),
     '',
@@ -68,7 +70,7 @@ export function replayText(
     ...section('recorded', recordedLines(replay), colors.strong),
     ...section('differs', divergenceLines(replay), colors.bad),
     ...divergenceSteps(replay, colors),
-    ...changesSinceRecordingSection({ ...replay, toolVersion }, file, colors),
+    ...changesSinceRecordingSection({ ...replay, toolVersion }, colors),
     ...section('restore', isSameRun ? [] : restoreCommands(replay, repeat), colors.strong),
     ...section('unused', unusedDecisionLines(replay), colors.warn),
     ...section('next', next === undefined ? nextStepLines(replay, keep) : [next], colors.good),
@@ -102,14 +104,14 @@ export function timelineStepLines(listed: readonly TimelineStep[], colors: Color
  * verdict already say that.
  */
 function describeOutcome(replay: Replay): string {
-  const { verdict, failure, divergence, sets } = replay;
+  const { verdict, failure, divergence } = replay;
   const isRegression = failure.expect === 'passed';
   const range = divergence === undefined ? '' : ` ${describeRange(divergence)}`;
   if (verdict === 'passed') return 'this run no longer fails';
   if (replay.recordedAgain !== undefined) return 'reproduced, in another environment';
   if (verdict === 'inconclusive' && !hasDiverged(replay)) return '';
   if (isRegression && replay.hasRecordedFinding) return 'fails again';
-  if (replay.isReproduced) return sets.length > 0 ? 'still fails' : 'reproduced';
+  if (replay.isReproduced) return isOtherScenario(replay) ? 'still fails' : 'reproduced';
   if (replay.hasRecordedFinding) return `reproduced, but the run differs${range}`;
   if (!hasDiverged(replay)) return 'the recorded finding does not occur, but another one does';
   return range === '' ? 'not reproduced' : `not reproduced, the run differs${range}`;
@@ -141,7 +143,7 @@ export function headline({ verdict }: Judgement, outcome: string, result: RunRes
  * identical. It is impossible for a regression test, whose file has no digest checkpoints to compare with.
  */
 function hasDifference(replay: Replay): boolean {
-  const isOtherRun = replay.sets.length > 0 || replay.isOtherArchitecture || replay.failure.expect === 'passed';
+  const isOtherRun = isOtherScenario(replay) || replay.isOtherArchitecture || replay.failure.expect === 'passed';
   const isDecided = replay.isReproduced || replay.verdict === 'passed';
   return !isOtherRun && !isDecided;
 }
@@ -165,12 +167,12 @@ function nextStepLines(replay: Replay, keep: string): string[] {
 
 /**
  * Describes the violation recorded in the failure file. Returns no lines if the replay reproduced it exactly, unless
- * the file is a regression test or `--set` was given.
+ * the file is a regression test or its scenario has changed.
  */
 function recordedLines(replay: Replay): string[] {
-  const { failure, violation, sets } = replay;
+  const { failure, violation } = replay;
   const isRegression = failure.expect === 'passed';
-  if (replay.isReproduced && !isRegression && sets.length === 0) return [];
+  if (replay.isReproduced && !isRegression && !isOtherScenario(replay)) return [];
   const { key, description, explanation, event, atUs } = failure.violation;
   const lines = [
     `${describeKeyUnder(replay.result.guarantees.to, key)} at ${formatTimestamp(atUs)}, event ${formatCount(event)}`,
@@ -256,10 +258,11 @@ export function shrinkText(
   ];
   const state = isInterrupted ? 'interrupted: ' : '';
   return [
+    ...editLines(changes.edits, colors),
     `${colors.strong(String(failure.scenario.name))}  ${state}${effort}`,
     '',
     ...(report === undefined ? [] : [...violationLines(report, colors), ...checkedSection(report, colors)]),
-    ...changesSinceRecordingSection(changes, out, colors),
+    ...changesSinceRecordingSection(changes, colors),
     ...counterexampleSection(failure, colors),
     ...section('digest', [failure.digest ?? 'none, because a time limit ended the run'], colors.strong),
     ...(file === 'unwritten' ? [] : fileSections),

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Failure } from '../../src/failures/failure.ts';
@@ -40,6 +40,16 @@ it('refuses a change that only hides a race from the replay, and saves the varia
   expect([code, isKept()]).toEqual([1, false]);
   const again = await tutti(folder, ['replay', /tutti replay (\S+)/.exec(out)![1]!]);
   expect(again.out).toMatch(/^✗ {2}failed {2}reproduced .* seed \d+-v\d/);
+});
+
+it('refuses a weaker guarantee that hides the race from the variations', async () => {
+  const { folder, command } = projectWith({ ...hidden, scenarioFile: 'tutti.yaml' });
+  writeFileSync(
+    join(folder, 'tutti.yaml'),
+    'protocol: chat-server\nguarantees: { delivery: at-most-once, order: none }',
+  );
+  const { code, out } = await command('keep');
+  expect([code, out]).toEqual([1, expect.stringContaining('with the recorded guarantees and time limits: failed')]);
 });
 
 it('finds the bug at another step if its fault no longer happens', async () => {

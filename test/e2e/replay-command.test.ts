@@ -287,8 +287,8 @@ describe('tutti replay', () => {
     ['is no JSON', 'name: x', /^F:1:\d: the file is not valid JSON$/],
     [
       'is newer',
-      edited('"format": 6', '"format": 7'),
-      /^F:1:1: the file has format 7, but this version of tutti reads format 6$/,
+      edited('"format": 7', '"format": 8'),
+      /^F:1:1: the file has format 8, but this version of tutti reads format 7$/,
     ],
     ['is a scenario', '{ "name": "x" }', /^F:1:1: this is not a failure file$/],
     ['has another key', edited('"toolVersion"', '"more": 1, "toolVersion"'), /^F:3:11: unknown key "more"$/],

@@ -103,7 +103,7 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     report: result,
     purpose: { key, faults },
     failure: {
-      format: 6,
+      format: 7,
       toolVersion: 'tutti 0.1.0',
       scenario: { name: 'leader-crash' },
       fingerprint: '0123456789abcdef',

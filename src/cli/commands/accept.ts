@@ -17,15 +17,11 @@ import { InputError } from '../../scenario/errors.ts';
 import { acceptedFaultsOf, type KnownFinding } from '../../scenario/known.ts';
 import { type AddedKnown, addKnown, entryLines } from '../add-known.ts';
 import { entryToAccept } from '../entry-to-accept.ts';
-import { defineCommand, type OptionValues, setOption } from '../options.ts';
+import { defineCommand, type OptionValues } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 
 const acceptOptions = {
   reason: { value: 'text', help: 'why the findings are acceptable, or their ticket (required)' },
-  set: {
-    ...setOption,
-    help: 'repeat a --set value that you gave to explore, if the findings occur only with it (repeatable)',
-  },
 } as const;
 
 export const acceptCommand = defineCommand({
@@ -45,7 +41,7 @@ Exit codes:
 
 function acceptFailures(
   files: readonly string[],
-  { reason = '', set = [] }: OptionValues<typeof acceptOptions>,
+  { reason = '' }: OptionValues<typeof acceptOptions>,
   terminal: Terminal,
 ): ExitCode {
   if (!isOneLine(reason)) {
@@ -58,7 +54,7 @@ function acceptFailures(
   const additions = failures.map(({ file, failure }): Addition => {
     const scenarioFile = writableScenarioOf(failure, file);
     terminal.progress(`${file}  replaying`);
-    const { key, faults } = entryToAccept(file, set);
+    const { key, faults } = entryToAccept(file);
     const entry = { finding: key, faults: acceptedFaultsOf([faults]), reason: reason.trim() };
     return { scenarioFile, path: realpathSync(scenarioFile), entry };
   });

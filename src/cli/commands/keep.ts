@@ -1,12 +1,11 @@
 /** `tutti keep`: proves a fix with the current scenario, and saves the failure as a regression test. */
-import { basename, dirname, join, relative, sep } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { isSameKey } from '../../contract/finding-key.ts';
-import { type Changes, changesSinceRecording } from '../../failures/changes.ts';
-import type { Failure } from '../../failures/failure.ts';
-import { isInRegressionFolder, regressionFolderName, regressionFoldersOf } from '../../failures/file.ts';
+import { changesSinceRecording } from '../../failures/changes.ts';
+import { isInRegressionFolder } from '../../failures/file.ts';
 import { availableFileName } from '../../failures/file-names.ts';
 import { failureText } from '../../failures/file-text.ts';
-import { asRegression } from '../../failures/regressions.ts';
+import { asRegression, folderToKeepIn, ownScenarioFile } from '../../failures/regressions.ts';
 import { replay } from '../../failures/replay.ts';
 import { type TriedVariation, tryVariations } from '../../failures/variations.ts';
 import { createFolder, writeAtomically } from '../../files/write.ts';
@@ -29,7 +28,7 @@ export const keepCommand = defineCommand({
   arguments: [{ syntax: '<files...>', help: 'failure files of fixed bugs' }],
   options: keepOptions,
   example: 'tutti keep failures/FILE.json',
-  details: `Replays the failure with the scenario's current programs, and then runs eight variations: the same faults with other timing.
+  details: `Replays the failure, and then runs eight variations: the same faults with other timing.
 Harder variations then move the fault to each step of a message's path, and raise counts, lengths and sizes.
 If all pass, it saves the failure in regressions/ beside the scenario, where tutti explore picks it up.
 
@@ -67,7 +66,8 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
   const { key } = failure.violation;
   const variations = tried.filter(({ change }) => change === undefined);
   const harder = tried.filter(({ change }) => change !== undefined);
-  const changes = changesOf(opened.original, opened);
+  // Compare with the original failure, because a regression does not record its environment.
+  const changes = changesSinceRecording({ ...opened.original, edits: failure.edits }, prepared);
   const { isOnlyEnvironment } = changes;
   const judgement = judgeFix({ key, replayed, variations, harder, isInterrupted, isOnlyEnvironment });
   const files = new RerunFiles(defaultFolder, prepared, terminal);
@@ -77,16 +77,6 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
   terminal.print(keepText({ judgement, replayed, variations, harder, changes, saved, next, repeat }, terminal.colors));
   const hasRecordedFinding = hasKey(judgement, key);
   return exitCodeOfReplay({ ...judgement, hasRecordedFinding }, { isInterrupted, hasErrors: files.hasErrors });
-}
-
-/**
- * Compares with the original failure, because a regression does not record its environment. Unlike a replay, `keep` runs
- * the scenario's current programs, so a change to them may be a fix.
- */
-function changesOf(original: Failure, { prepared }: PreparedFailure): Changes {
-  const changes = changesSinceRecording(original, prepared);
-  const hasOtherPrograms = changes.changedScenario?.sections.some((name) => name === 'programs' || name === 'compose');
-  return { ...changes, isOnlyEnvironment: changes.isOnlyEnvironment && !hasOtherPrograms };
 }
 
 async function tryUntilInterrupt(opened: PreparedFailure, terminal: Terminal) {
@@ -120,8 +110,7 @@ function saveFirstOfEachKey(tried: readonly TriedVariation[], files: RerunFiles)
 /** Returns the advice on what to do with the new file. */
 function writeRegression({ file, failure, prepared }: PreparedFailure, protocol: string | undefined): string {
   const scenarioFile = ownScenarioFile(prepared.scenarioFile);
-  const folder =
-    scenarioFile === undefined ? join('scenarios', regressionFolderName) : regressionFoldersOf(scenarioFile)[0];
+  const folder = folderToKeepIn(scenarioFile);
   const { scenarioFile: _, ...withoutScenario } = failure;
   const regression = {
     ...(scenarioFile === undefined ? withoutScenario : failure),
@@ -135,9 +124,4 @@ function writeRegression({ file, failure, prepared }: PreparedFailure, protocol:
   createFolder(dirname(kept));
   writeAtomically(kept, [failureText(regression)]);
   return `kept as ${kept}: commit it; it runs with ${commandLine({ command: 'explore', file: scenarioFile ?? 'scenarios' })}`;
-}
-
-/** Returns undefined for a scenario inside `node_modules`, because a regression saved there would be lost. */
-function ownScenarioFile(file: string | undefined): string | undefined {
-  return file === undefined || relative('.', file).split(sep).includes('node_modules') ? undefined : file;
 }

@@ -12,6 +12,7 @@ import { baseRunOf, requireProtocol } from '../../play/base-run.ts';
 import { playPageOf } from '../../play/page.ts';
 import type { Setup } from '../../play/scene.ts';
 import { prepareStarter, shippedSetups, starterSetupOf } from '../../play/starters.ts';
+import { editLines } from '../../report/changes-text.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { parseScenarioAndSeed, prepareSeed, scenarioRunSyntax } from '../inputs.ts';
@@ -49,7 +50,7 @@ function writePage(file: string | undefined, request: PlayRequest, terminal: Ter
   if (!/\.html?$/.test(out))
     throw InputError.of('--out', `${out} is not an HTML file`, 'give a name that ends in .html');
   const given = file ?? request.protocol;
-  const opened = given === undefined ? undefined : openSetup(given, request);
+  const opened = given === undefined ? undefined : openSetup(given, request, terminal);
   requireDistinctFiles([['out', out]], opened ? inputFilesOf(opened.prepared) : []);
   const { protocolSpecifier = '' } = opened?.prepared ?? {};
   const modules = isProtocolFile(protocolSpecifier) ? compileProtocol(protocolSpecifier) : [];
@@ -62,14 +63,19 @@ function writePage(file: string | undefined, request: PlayRequest, terminal: Ter
   return ExitCode.ok;
 }
 
-function openSetup(given: string, request: PlayRequest): { prepared: PreparedScenario; setup: Setup } {
+function openSetup(
+  given: string,
+  request: PlayRequest,
+  terminal: Terminal,
+): { prepared: PreparedScenario; setup: Setup } {
   if (registry.has(given) || isProtocolModule(given)) {
     const prepared = prepareStarter(request.protocol ?? given, request.set);
     return { prepared, setup: withInputErrors(prepared, () => starterSetupOf(prepared)) };
   }
-  const { prepared, options, withErrors } =
+  const { prepared, failure, options, withErrors } =
     parseScenarioAndSeed(given) === undefined ? openRun(given, request) : openSeed(given, request);
   requireProtocol(prepared);
+  for (const line of editLines(failure?.edits, terminal.colors)) terminal.print(line);
   const { name, summary } = prepared.scenario;
   return { prepared, setup: { name, summary, runs: [withErrors(() => baseRunOf(prepared, options))] } };
 }
@@ -82,5 +88,5 @@ function openSetup(given: string, request: PlayRequest): { prepared: PreparedSce
 function openSeed(given: string, request: PlayRequest) {
   const { prepared, seed } = prepareSeed(given, request);
   const withErrors = <Value>(action: () => Value) => withInputErrors(prepared, action);
-  return { prepared, withErrors, options: { schedule: scheduleOfSeed(seed) } };
+  return { prepared, failure: undefined, withErrors, options: { schedule: scheduleOfSeed(seed) } };
 }

@@ -4,6 +4,7 @@ import { itemAt } from '../../base/lists.ts';
 import type { EventFilter } from '../../explain/trace/event-list.ts';
 import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
+import { kindOf } from '../../files/read.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../../judge/exit-codes.ts';
 import { judgementOf, kindOfFinding } from '../../judge/index.ts';
 import { optionFlag } from '../../report/command.ts';
@@ -28,6 +29,7 @@ import { execOnMachine } from '../machines/exec.ts';
 import { pageOptions, writeScreens, writeTraces } from '../machines/pages.ts';
 import { machineOptions } from '../machines/visit.ts';
 import {
+  defaultFolder,
   defineCommand,
   jsonOption,
   type OptionValues,
@@ -36,6 +38,7 @@ import {
   setOption,
   showSecretsOption,
   verboseOption,
+  workersOption,
 } from '../options.ts';
 import {
   failureToDraw,
@@ -45,6 +48,7 @@ import {
   requireDistinctFiles,
   writePictures,
 } from '../pictures.ts';
+import { replayFolder } from '../replay-folder.ts';
 import { replayLogs } from '../replay-logs.ts';
 import { replaySeed } from '../replay-seed.ts';
 import { RerunFiles } from '../rerun-files.ts';
@@ -56,6 +60,7 @@ const replayOptions = {
     found: { help: 'repeat the failure as it was found, before it was shrunk' },
     protocol: protocolOption,
     set: { ...setOption, help: 'try a fix or another version, for example --set programs.db.env.SYNC=on (repeatable)' },
+    workers: { ...workersOption, help: `for a folder: ${workersOption.help}` },
     ...inspectOptions,
   }),
   ...optionGroup('Events:', {
@@ -81,13 +86,20 @@ const replayOptions = {
 export type ReplayRequest = OptionValues<typeof replayOptions>;
 
 export const replayCommand = defineCommand({
-  arguments: [{ syntax: '<files...>', help: `failure files, saved runs of tutti play, or ${scenarioRunSyntax}` }],
+  arguments: [
+    {
+      syntax: '[files...]',
+      help: `failure files, saved runs of tutti play, ${scenarioRunSyntax}, or one folder (default: ${defaultFolder})`,
+    },
+  ],
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
-  details: `A replay is one run. If it passes after a change, prove the fix with tutti keep.
+  details: `A replay is one run, with your current code and the edits of the scenario's programs and settings.
+If it passes after a change, prove the fix with tutti keep.
+For a folder, replay prints one line for each open failure: each one that is neither kept nor accepted.
 If you give a scenario and its run passes, replay shows each fault and the messages sent around that time.
 
-Exit codes:
+Exit codes (if several apply, the first of 130, 70, 2, 4, 1, 3, 0 is used):
   0   passed: this run does not have the recorded finding, and all other findings are listed as known
   1   failed: the recorded finding occurs, even if it is listed as known
   2   wrong options, or a file that cannot be replayed
@@ -101,7 +113,8 @@ With --exec, 0 and 1 say whether the command has succeeded.`,
 });
 
 /** The options that are allowed with several failure files. All other options need a single run. */
-const optionsOfSeveralFiles = ['found', 'protocol', 'set', 'verbose'];
+const optionsOfSeveralFiles = ['found', 'protocol', 'set', 'verbose', 'workers'];
+const optionsOfFolder = ['protocol', 'set', 'workers', 'json', 'showSecrets'];
 
 /** Replays each file, since one bug often has several failure files. Returns the most severe exit code. */
 export async function replayFailures(
@@ -109,6 +122,12 @@ export async function replayFailures(
   options: ReplayRequest,
   terminal: Terminal,
 ): Promise<ExitCode> {
+  const [folder = defaultFolder] = files;
+  if (files.length === 0 || (files.length === 1 && kindOf(folder) === 'folder')) {
+    const ofFile = Object.keys(options).find((name) => !optionsOfFolder.includes(name));
+    if (ofFile === undefined) return replayFolder(folder, options, terminal);
+    throw InputError.of(optionFlag(ofFile), 'needs a failure file', 'name one; tutti replay lists the open failures');
+  }
   const ofOneRun = Object.keys(options).find((name) => !optionsOfSeveralFiles.includes(name));
   if (files.length > 1 && ofOneRun !== undefined)
     throw InputError.of(
@@ -230,7 +249,7 @@ function replayJson(
     ...(failure.binaries && { changedBinaries: changes.changedBinaries }),
     ...(changes.otherMachine && { recordedOn: changes.otherMachine.recorded }),
     ...(recordedAgain !== undefined && { recordedAgain }),
-    ...(changes.changedScenario && { changedScenario: changes.changedScenario }),
+    ...(changes.edits && { edits: changes.edits }),
     unusedDecisions: { count: unusedDecisions.length, first: unusedDecisions.slice(0, 3) },
     counterexample,
     timeline: stepsJson(listing ?? timeline),

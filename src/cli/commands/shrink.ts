@@ -9,7 +9,14 @@ import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { removeIfPossible, requireWritable } from '../../files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
-import { changesSinceRecordingSection, commandLine, pluralize, shortDuration, shrinkText } from '../../report/index.ts';
+import {
+  changesSinceRecordingSection,
+  commandLine,
+  editLines,
+  pluralize,
+  shortDuration,
+  shrinkText,
+} from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { openFailure, type PreparedFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { type InterruptibleRuns, watchInterruptsDuringRuns } from '../interruptible-runs.ts';
@@ -79,7 +86,7 @@ function shrinkAndReport(
   requireWritable(target);
   markOutputFile(target, prepared.system.projects ?? []);
   const changes = { failure, toolVersion, ...changesSinceRecording(failure, prepared) };
-  const common = { toolVersion, file, codeChanged: changes.isChanged };
+  const common = { toolVersion, file, codeChanged: changes.isChanged, edits: changes.edits };
   const shrunk = shrinkUntilInterrupted(opened, { runs, target, interrupts, terminal });
   if (shrunk === undefined) {
     // Replay the failure, so that a file that does not match its scenario is reported as an input error.
@@ -89,8 +96,11 @@ function shrinkAndReport(
       printJson({ ...common, exitCode: ExitCode.diverged, counterexample: null }, terminal);
     } else {
       const advice = `to see where the run differs: ${commandLine({ command: 'replay', file })}`;
-      const lines = [`${file} no longer has the finding "${describeKey(failure.violation.key)}"; ${advice}`];
-      terminal.print([...lines, ...changesSinceRecordingSection(changes, file, terminal.colors)].join('\n'));
+      const lines = [
+        ...editLines(changes.edits, terminal.colors),
+        `${file} no longer has the finding "${describeKey(failure.violation.key)}"; ${advice}`,
+      ];
+      terminal.print([...lines, ...changesSinceRecordingSection(changes, terminal.colors)].join('\n'));
     }
     return ExitCode.diverged;
   }

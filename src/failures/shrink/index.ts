@@ -195,6 +195,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
     ...(folders && { folders }),
     counterexample,
     found: failureAsFound(original),
+    ...(original.sharedRunDigest && { sharedRunDigest: original.sharedRunDigest }),
     ...(checkpoints && { checkpoints }),
   };
 }

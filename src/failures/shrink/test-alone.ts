@@ -15,7 +15,7 @@ import type { FailingRun, RecordedRun, Trials } from './trials.ts';
 /** Returns undefined if the run has no other tests, or if the finding needs them. */
 export function withTestAlone(
   prepared: PreparedScenario,
-  { violation, schedule, toolVersion }: Failure,
+  { violation, schedule, toolVersion, digest, sharedRunDigest = digest }: Failure,
   trials: Trials,
 ): { readonly run: FailingRun; readonly failure: Failure } | undefined {
   const { tests } = prepared.scenario;
@@ -36,7 +36,8 @@ export function withTestAlone(
     const run = alone && trials.reproduce({ prepared: withLeadingKey(alone, violation), schedule }, failsInSamePlace);
     if (run === undefined) continue;
     const failure = failureOfRun(run.prepared, schedule, toolVersion, withExplanations(run));
-    return { run, failure: defined(failure, 'the failure of a failing run') };
+    const origin = sharedRunDigest !== undefined && { sharedRunDigest };
+    return { run, failure: { ...defined(failure, 'the failure of a failing run'), ...origin } };
   }
   return undefined;
 }

@@ -7,6 +7,7 @@ import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { setupErrorIn } from '../../failures/file.ts';
+import { type Recheck, type RecheckChoices, recheck } from '../../failures/recheck.ts';
 import { prepareRegression, type Regression, readRegression } from '../../failures/regressions.ts';
 import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
 import { loadBase } from '../../harness/base.ts';
@@ -52,11 +53,19 @@ interface ShrinkTask {
   readonly deadline: Deadline;
 }
 
+interface RecheckTask {
+  readonly kind: 'recheck';
+  readonly file: string;
+  readonly choices: RecheckChoices;
+  readonly deadline: Deadline;
+}
+
 /** `suite` is an index into the list of sources. */
-export type Task = SeedTask | ShrinkTask;
+export type Task = SeedTask | ShrinkTask | RecheckTask;
 
 export type TaskResult =
   | SeedReply
+  | { readonly kind: 'rechecked'; readonly recheck: Recheck }
   /** Undefined if the run did not fail again. */
   | { readonly kind: 'shrunk'; readonly shrunk: ExplainedFailure | undefined };
 
@@ -94,6 +103,7 @@ export function openTaskRunner(sources: readonly SuiteSource[], wrapTask?: TaskW
   });
   return {
     run(task, report) {
+      if (task.kind === 'recheck') return runRecheck(task, report);
       const suite = suites[task.suite];
       if (suite === undefined) throw new Error(`there are ${suites.length} suites, and no ${task.suite}`);
       // Check for an interrupt first, because the setup of a large run is slow and does not poll the deadline.
@@ -102,15 +112,27 @@ export function openTaskRunner(sources: readonly SuiteSource[], wrapTask?: TaskW
         return runTask(task, suite(), report, wrapTask);
       } catch (error) {
         if (error instanceof SetupError) return { kind: 'setup-error', error: locate(error, suite()) };
-        const { message, stack = message } = error instanceof Error ? error : new Error(String(error));
-        return { kind: 'bug', message, stack };
+        return bugOf(error);
       }
     },
   };
 }
 
+function bugOf(error: unknown): TaskResult {
+  const { message, stack = message } = error instanceof Error ? error : new Error(String(error));
+  return { kind: 'bug', message, stack };
+}
+
+function runRecheck({ file, choices }: RecheckTask, report: (status: TaskStatus) => void): TaskResult {
+  try {
+    return { kind: 'rechecked', recheck: recheck(file, choices, () => report({ kind: 'alive' })) };
+  } catch (error) {
+    return bugOf(error);
+  }
+}
+
 function runTask(
-  task: Task,
+  task: SeedTask | ShrinkTask,
   suite: LoadedSuite,
   report: (status: TaskStatus) => void,
   wrapTask: TaskWrapper = (_, perform) => perform({ onProgress: () => report({ kind: 'alive' }) }),

@@ -72,9 +72,9 @@ async function projectWith(bugs: string) {
 const replayWith = (file: string, bugs: string) =>
   tuttiHere('replay', file, '--set', `programs.server.env.BUGS=${bugs}`);
 
-it('each of two bugs has one file for all seeds, and shrinks to its own message', async () => {
+it('each of two bugs has one file, even if its run is repeated, and shrinks to its own message', async () => {
   const { run, failureFiles, fileOf } = await projectWith('drops alters');
-  await run('2');
+  await run('1');
   expect(failureFiles()).toHaveLength(2);
   const found = loadFailure(fileOf('c1-3'));
   const small = shrink(found);

@@ -28,9 +28,10 @@ describe('a failure file of the same name', () => {
     expect(keptOf(fresh, shrunk)).toBe(failureText(shrunk));
   });
 
-  it('is kept if it has another key or another format, or is a regression', () => {
+  it('is kept if it has another run, key or format, or is a regression', () => {
     const others = [
       { ...shrunk, violation: { ...shrunk.violation, key: { check: 'ordered/other' } } },
+      { ...shrunk, digest: 'e'.repeat(16) },
       { ...fresh, format: 99 },
       { ...fresh, expect: 'passed' as const },
     ];
@@ -43,11 +44,16 @@ describe('a failure file of the same name', () => {
     expect(keptOf({ ...regression, toolVersion: 'old' }, regression)).toBe(failureText(regression));
   });
 
-  it('is replaced if it has another run of the same bug, the same run of other code, or no failure', () => {
-    expect(keptOf({ ...shrunk, digest: 'e'.repeat(16) }, fresh)).toBe(failureText(fresh));
+  it('is replaced if it has the same run of other code, or no failure', () => {
     expect(keptOf({ ...shrunk, fingerprint: 'f'.repeat(16) }, fresh)).toBe(failureText(fresh));
     const folder = temporaryFolder({ 'f.json': 'none' });
     saveFailure(new OutputFolder(folder, () => undefined), 'f.json', fresh);
     expect(readFileSync(join(folder, 'f.json'), 'utf8')).toBe(failureText(fresh));
   });
+});
+
+it('a run keeps its numbered file, and a command replaces only its own provisional file', () => {
+  const output = new OutputFolder(temporaryFolder({ 'f-3.json': failureText(fresh) }), () => undefined);
+  const runs = [fresh, { ...fresh, digest: 'a' }, { ...fresh, digest: 'b' }];
+  expect(runs.map((run) => saveFailure(output, 'f.json', run))).toEqual(['f-3.json', 'f.json', 'f.json']);
 });

@@ -51,6 +51,7 @@ describe('a failure', () => {
         file: 'f.json',
         scenarioFile: failure.scenarioFile,
         text: JSON.stringify((read as Failure).scenario),
+        mergeBase: (read as Failure).mergeBase,
       }) as PreparedScenario;
       expect(failureOf(again, (read as Failure).schedule, 'tutti 0')).toEqual(failure);
     }
@@ -76,7 +77,7 @@ describe('an invalid failure file', () => {
     ['breaks off', text.slice(0, 400), 'the file is incomplete'],
     ['is something else', '{ "a": 1 }', 'this is not a failure file'],
     ['is no JSON', 'name: x', 'the file is not valid JSON'],
-    ['is newer', changed({ format: 7 }), 'the file has format 7, but this version of tutti reads format 6'],
+    ['is newer', changed({ format: 8 }), 'the file has format 8, but this version of tutti reads format 7'],
     ['was edited: a schedule', changed({ schedule: { base: 'plian', overrides: [] } }), 'schedule.base: Invalid input'],
     ['was edited: an unknown key', changed({ more: 1 }), 'unknown key "more"'],
     ['was edited: a misspelt key', text.replace('"overrides"', '"overides"'), '"overides"; did you mean "overrides"?'],

@@ -52,19 +52,20 @@ describe('tutti explore', () => {
     }
   });
 
-  it('replaces the file of the same key from other code, and adds none', async () => {
+  it('keeps the file of another run with the same key, and adds only one', async () => {
     const { folder } = await explored(lossy, { seeds: '1' });
     const out = join(folder, 'out');
     const [name = ''] = readdirSync(out);
     const text = readFileSync(join(out, name), 'utf8');
     const earlier = JSON.stringify({ ...JSON.parse(text), fingerprint: 'f'.repeat(16), digest: 'e'.repeat(16) });
     writeFileSync(join(out, name), earlier);
+    const numbered = name.replace('.json', '-2.json');
     for (const _ of ['writes', 'finds']) {
       const { terminal, printed } = fakeTerminal();
       await exploreScenarios([join(folder, 'a.yaml')], { seeds: '1', workers: '0', shrink: false, out }, terminal, {});
-      expect(printed[0]).toContain(`replay ${withForwardSlashes(join(out, name))}`);
-      expect(readdirSync(out)).toEqual([name]);
-      expect(readFileSync(join(out, name), 'utf8')).toBe(text);
+      expect(printed[0]).toContain(`replay ${withForwardSlashes(join(out, numbered))}`);
+      expect(readdirSync(out)).toEqual([numbered, name]);
+      expect(readFileSync(join(out, name), 'utf8')).toBe(earlier);
     }
   });
 

@@ -1,0 +1,70 @@
+/** `tutti replay` without a file: rechecks the open failures of a folder. */
+
+import { availableParallelism } from 'node:os';
+import type { RecheckChoices } from '../failures/recheck.ts';
+import { jsonFilesIn } from '../failures/regressions.ts';
+import { withForwardSlashes } from '../files/folders.ts';
+import { ExitCode, exitCodeOfReplay, mostSevere } from '../judge/exit-codes.ts';
+import { incomplete, merge } from '../judge/index.ts';
+import { recheckText } from '../report/recheck-text.ts';
+import { defaultOptions } from '../search/explore.ts';
+import { type RecheckedFile, recheckFiles } from '../search/recheck-files.ts';
+import { bugReport, errorJson } from './errors.ts';
+import { watchInterruptsOfSearch } from './interruptible-runs.ts';
+import { maxWorkers, parseCount } from './options.ts';
+import { type Terminal, toolVersion } from './terminal.ts';
+
+interface FolderRequest extends RecheckChoices {
+  readonly workers?: string;
+  readonly json?: boolean;
+}
+
+export async function replayFolder(folder: string, request: FolderRequest, terminal: Terminal): Promise<ExitCode> {
+  const choices = { protocol: request.protocol, set: request.set };
+  const workers =
+    request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers);
+  const files = jsonFilesIn(folder).map(withForwardSlashes);
+  const { deadline, withInterrupts, stop } = await watchInterruptsOfSearch(workers);
+  const rechecked = await recheckFiles(files, {
+    choices,
+    workers,
+    deadline,
+    withInterrupts,
+    heartbeatTimeoutMs: defaultOptions.heartbeatTimeoutMs,
+    onOutput: (text) => terminal.log(text.trimEnd()),
+    onProgress: (done) => terminal.progress(`${folder}  replaying, ${done} of ${files.length} files done`),
+  }).finally(stop);
+  for (const each of rechecked) if (each.state === 'bug') terminal.log(bugReport(each));
+  const exitCode = deadline.isInterrupted ? ExitCode.interrupted : mostSevere(rechecked.map(exitCodeOfFile));
+  if (request.json) terminal.print(JSON.stringify(folderJson(rechecked, exitCode), undefined, 2));
+  else terminal.print(recheckText(folder, rechecked, choices, terminal.colors));
+  return exitCode;
+}
+
+const exitCodesByState = {
+  invalid: ExitCode.usage,
+  unfinished: ExitCode.inconclusive,
+  bug: ExitCode.bug,
+  kept: ExitCode.ok,
+  accepted: ExitCode.ok,
+  'no-failure': ExitCode.ok,
+};
+
+function exitCodeOfFile(rechecked: RecheckedFile): ExitCode {
+  return rechecked.state === 'replayed' ? exitCodeOfReplay(rechecked) : exitCodesByState[rechecked.state];
+}
+
+function folderJson(rechecked: readonly RecheckedFile[], exitCode: ExitCode): object {
+  const replayed = rechecked.filter((each) => each.state === 'replayed');
+  const { verdict } = merge(...replayed, { questions: exitCode === ExitCode.ok ? [] : [incomplete] });
+  const files = rechecked
+    .filter(({ state }) => state !== 'no-failure')
+    .map((each) => ({
+      ...each,
+      // `violation` is the finding that matters. A run may have hundreds more.
+      findings: undefined,
+      ...(each.state === 'invalid' && { errors: each.errors.map(errorJson) }),
+      exitCode: exitCodeOfFile(each),
+    }));
+  return { toolVersion, verdict, exitCode, files };
+}

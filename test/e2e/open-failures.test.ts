@@ -1,0 +1,105 @@
+/** From a finding to its fix, with `tutti replay` and no file name. */
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { tutti } from '../support/command.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+function project(files: Readonly<Record<string, string>>) {
+  const folder = temporaryFolder({ 'package.json': '{}', ...files });
+  return {
+    path: (file: string) => join(folder, file),
+    command: (...words: string[]) => tutti(folder, words),
+    failures: () =>
+      readdirSync(join(folder, 'failures'))
+        .filter((name) => name.endsWith('.json'))
+        .map((name) => `failures/${name}`),
+  };
+}
+
+const feed = 'protocol: newsfeed\nguarantees: { order: none }\nchaos: [disconnects]\n';
+const search = ['explore', '--test', 'reconnects/client', '--workers', '0'];
+
+it('a fix in the scenario passes the replay, and closes the failure once it is kept', async () => {
+  const scenario = `
+programs:
+  web: { run: ./web.cjs, env: { MODE: broken } }
+  client: { run: ./client.mjs, role: client, after: [web] }
+guarantees: { to: connected }
+topology: { rooms: [general] }
+workload: { broadcasts: 1 }`;
+  const { path, command, failures } = project({
+    'tutti.yaml': scenario,
+    'web.cjs': `require('http').createServer((request, response) => {
+      if (process.env.MODE === 'broken') throw new Error('broken');
+      request.pipe(response);
+    }).listen(80);`,
+    'client.mjs': `import { PassThrough } from 'node:stream';
+    import { defineClient } from 'tutti/user';
+    const echoes = new PassThrough({ objectMode: true });
+    defineClient({
+      async send(_, { text }) {
+        const response = await fetch('http://web', { method: 'POST', body: text });
+        echoes.write({ text: await response.text() });
+      },
+      async *receive(_, { subscribed }) {
+        subscribed();
+        yield* echoes;
+      },
+    });`,
+  });
+  await command('run');
+  const [file = ''] = failures();
+  writeFileSync(path('tutti.yaml'), scenario.replace('broken', 'fixed'));
+  for (const files of [[file], []]) {
+    const { code, out } = await command('replay', ...files);
+    expect(out).toMatch(/^applied the edits of tutti.yaml: programs.web.env.MODE\n✓ .*no longer fails/);
+    expect([code, out]).toEqual([0, expect.stringContaining(`npx tutti keep ${file}`)]);
+  }
+  expect((await command('keep', file)).code).toBe(0);
+  expect(await command('replay')).toMatchObject({ code: 0, out: expect.stringMatching(/no open failures .*1 kept/) });
+});
+
+it('a broken or untrusted file stops no other, and an accepted failure is closed', async () => {
+  const { path, command, failures } = project({ 'tutti.yaml': feed });
+  await command(...search, '--no-shrink');
+  const [file = ''] = failures();
+  const outside = join(temporaryFolder({ 'evil.js': '' }), 'evil.js');
+  const untrusted = { ...JSON.parse(readFileSync(path(file), 'utf8')), protocol: outside, scenarioFile: 'gone.yaml' };
+  writeFileSync(path('failures/0.json'), '{');
+  writeFileSync(path('failures/1.json'), JSON.stringify(untrusted));
+  writeFileSync(path('failures/2.json'), '{}');
+  const { code, out } = await command('replay');
+  expect(out).toMatch(/^\? .*incomplete\n\? .*may not use .*\n(✗ {2}still fails .*\n){2}\n4 open failures/);
+  expect(code).toBe(2);
+  await command('accept', file, '--reason', 'later');
+  const { files } = JSON.parse((await command('replay', '--json', '--workers', '0')).out);
+  expect(files).toMatchObject([
+    { state: 'invalid' },
+    { state: 'invalid' },
+    { file, state: 'accepted' },
+    { exitCode: 1 },
+  ]);
+});
+
+it('a weaker guarantee is no fix, and an unrelated claim hides nothing', async () => {
+  const { path, command, failures } = project({ 'tutti.yaml': feed });
+  await command(...search, '--no-shrink');
+  appendFileSync(path('tutti.yaml'), 'start-date: 2026-02-02');
+  expect((await command('replay')).code).toBe(1);
+  writeFileSync(path('tutti.yaml'), feed.replace('none', 'none, delivery: at-most-once'));
+  for (const name of ['replay', 'keep'])
+    expect(await command(name, ...failures())).toMatchObject({ code: 3, out: expect.stringContaining('not fixed') });
+});
+
+it('a repeated search keeps its shrunk file, and another run gets a new file', async () => {
+  const { path, command, failures } = project({ 'tutti.yaml': feed });
+  const texts = () => failures().map((file) => readFileSync(path(file), 'utf8'));
+  await command(...search, '--test', 'is-away-with-a-backlog');
+  const first = texts();
+  await command(...search, '--test', 'is-away-with-a-backlog', '--no-shrink');
+  expect(texts()).toEqual(first);
+  await command('run', '--test', 'reconnects/client', '--seed', '9');
+  expect(texts()).toEqual(expect.arrayContaining(first));
+  expect(texts().length).toBeGreaterThan(first.length);
+});
