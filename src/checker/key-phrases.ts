@@ -34,7 +34,7 @@ const phrasesOfMessages: Readonly<Record<string, string>> = {
   'edit-lost': 'a fresh client misses an acknowledged edit',
   'deletion-lost': 'a fresh client gets a deleted message',
   excluded: 'a removed member still gets messages',
-  stuck: 'a client can no longer send or receive',
+  stuck: 'a client can no longer send, or no longer receive',
 } satisfies Record<Exclude<MessageCheck, 'validity' | 'acknowledged-lost'> | 'lost' | 'stuck', string>;
 
 const verbsOfContract: Readonly<Record<ContractViolation['check'], string>> = {
@@ -58,13 +58,32 @@ const verbsOfFailures: Readonly<Record<string, string>> = {
   'exit-after-fault': 'exits after a fault',
 };
 
-const subjects: Readonly<Record<NonNullable<FindingKey['at']>, string>> = {
-  sender: 'the sender',
-  'connected-client': 'a connected client',
-  'reconnected-client': 'a client that reconnects',
-  'fresh-client': 'a fresh client',
-  'one-instance': 'a reader of one instance',
+/** A final read has shown these, but the finding may name any client that saw the same. */
+const phrasesOfHistory: Readonly<Record<string, string>> = {
+  'delivered-twice': 'a read of the history returns a message twice',
+  undelivered: 'a read of the history misses a message',
+  lost: 'a delivered message is lost',
 };
+
+/** Each phrase must be true for all findings that `messages/keys.ts` gives this viewpoint. */
+function phraseAt({ check, at }: FindingKey, phrase: string): string {
+  const withSubject = (subject: string) => phrase.replace(/^a (client|read)/, subject);
+  switch (at) {
+    case 'sender':
+      return withSubject('the sender');
+    case 'connected-client':
+      return withSubject('a connected client');
+    // The client's connection may have survived the outage, and the client may never come back.
+    case 'reconnected-client':
+      return `${phrase} around an outage or a join`;
+    case 'fresh-client':
+      return phrasesOfHistory[check] ?? phrase;
+    case 'one-instance':
+      return withSubject('a reader of one instance');
+    case undefined:
+      return phrase;
+  }
+}
 
 /** Returns all values that `check` can have in a finding's key, given the protocol's custom properties. */
 export function checksOfKeys(properties: readonly PropertyFactory[]): readonly string[] {
@@ -73,15 +92,15 @@ export function checksOfKeys(properties: readonly PropertyFactory[]): readonly s
   return [...tables.flatMap((table) => Object.keys(table)), ...own];
 }
 
-/** Describes a finding's key: `a client that reconnects misses a message`, `api crashes in parse of log.js`. */
+/** Describes a finding's key: `a connected client misses a message`, `api crashes in parse of log.js`. */
 export function describeKey(key: FindingKey): string {
   const { check, at, acknowledged, program = 'a node' } = key;
   if (acknowledged !== undefined)
-    return `no client gets ${acknowledged ? 'an acknowledged' : 'an unacknowledged'} message`;
+    return `no recipient gets ${acknowledged ? 'an acknowledged' : 'an unacknowledged'} message`;
   if (check === 'stuck' && at !== undefined) return 'a read of the history does not complete';
   if (Object.hasOwn(verbsOfFailures, check)) return `${program} ${verbsOfFailures[check]}${describeOrigin(key)}`;
   const phrase = Object.hasOwn(phrasesOfMessages, check) ? phrasesOfMessages[check] : undefined;
-  if (phrase !== undefined) return at === undefined ? phrase : phrase.replace(/^a (client|read)/, subjects[at]);
+  if (phrase !== undefined) return phraseAt(key, phrase);
   const property = invariants.find(({ checks }) => Object.hasOwn(checks, check))?.checks[check]?.property;
   return `a node violates ${property === undefined ? check : `${property}/${check}`}`;
 }

@@ -39,14 +39,18 @@ const statements: readonly Statement[] = [
   },
   { words: /(?<node>\w+) read them in the other order/, lines: [`{node} receives {other}[^]*${id}`] },
   { words: /sent (?:\S+ before \S+ to \w+|them in the other order)/, lines: [`{node} sends .*{other}[^]*${id}`] },
+  {
+    words: /(?:(?<node>\w+) )?sent (?<id>\S+) (?:before|again after) (?<other>\S+) to (?<to>\w+)( on two connections)?/,
+    lines: [sends, '{node} sends .*{other}'],
+  },
   { words: /delivered \S+ before \S+/, lines: [`{node} delivers {other}[^]*{node} delivers ${id}`] },
   { words: /(?<node>\w+) was asked to send (?<id>[^\s,]+)/, lines: [`{node} is asked to send ${id}`] },
   {
-    words: /(?<node>\w+) sent (?<id>\S+) to (?<to>\w+), which (?:never read it|read only a part of that write)/,
+    words: /(?<node>\w+) sent (?<id>\S+) to (?<to>\w+), which (?:never read that write|read only a part of that write)/,
     lines: [`${sends}.*{to} (never reads|reads only a part)`],
   },
   { words: /(?<node>\w+) sent (?<id>\S+) to (?<to>\w+)/, lines: [sends] },
-  { words: /(?<node>\w+) sent (?:it|(?<id>\S+)) again/, lines: [`({node} sends .*${id}[^]*){2}`] },
+  { words: /(?<node>\w+) sent (?<id>\S+) again/, lines: [`({node} sends .*${id}[^]*){2}`] },
   {
     words: /(?<node>\w+) read (both attempts|the first and the last attempt)/,
     lines: [`({node} receives .*${id}[^]*){2}`],
@@ -55,17 +59,12 @@ const statements: readonly Statement[] = [
   { words: /gave it to its user twice/, lines: [`({node} delivers ${id}[^]*){2}`] },
   { words: /did not send it to (?<to>\w+) until \S+/, lines: [sends, comparison] },
   { words: /did not send it to (?<to>\w+)/, lines: [`sends${comparison}`], absent: `{node} writes to {to} [^]*${id}` },
-  { words: /sent (?<to>\w+) only its acknowledgement/, lines: [`${sends}[^]*{to} reports ${id}`, comparison] },
+  { words: /sent (?<to>\w+) its id without its text/, lines: [sends, comparison] },
+  { words: /\w+ (never reconnected|had not reconnected by \S+)/, lines: ['connection|crashes|loses power|exits'] },
   { words: /did not write it to its disk/, lines: [`{node} writes${comparison}`], absent: `{node} stores [^]*${id}` },
   { words: /restarted/, lines: ['{node} .*, and restarts at'] },
   { words: /did not deliver it/, absent: `{node} delivers ${id}` },
-  {
-    words: /had not written it to its disk when its process ended/,
-    lines: [`{node} writes${comparison}`, '{node} (crashes|loses power|ends)'],
-    absent: `{node} stores [^]*${id}`,
-  },
-  { words: /(?:had )?printed `(?<text>[^`]+)`/, lines: ['{node} prints: {text}'] },
-  { words: /answered `(?<text>[^`]+)`/, lines: ['{node} sends to {from}: {text}'] },
+  { words: /(?:had )?printed `(?<text>[^`]+)`/, lines: ['{node} prints: .*{text}'] },
   {
     words: /(?<node>\w+) wrote (?<id>\S+) to (?:a file that became )?(?<file>[^\s,]+)/,
     lines: [`{node} writes .*${id}[^]* to {file}`],
@@ -88,7 +87,7 @@ const statements: readonly Statement[] = [
   { words: /delivered the altered text/, lines: [`{node} delivers ${id}`] },
   { words: /(?<node>\w+) ended with exit code \d+/, lines: ['{node} ends with'] },
   { words: /after an error at (?<frame>.+)/, lines: ['{node} ends with.*{frame}'] },
-  { words: /tutti cannot follow .*/ },
+  { words: /tutti cannot (follow|read) .*/ },
 ];
 
 /** Returns the sentence. Fails at a statement that has no evidence, or that is not in the table. */

@@ -33,7 +33,7 @@ interface Commit {
 
 export function conflictOf(subject: Subject, { order }: Pick<Guarantees, 'order'>): Conflict | undefined {
   const { graph, finding, endIndex } = subject;
-  const peers = order.includes('total') || finding.check === 'two-leaders' ? peersOf(graph) : [];
+  const peers = order.includes('total') || finding.check === 'two-leaders' ? graph.peers : [];
   if (peers.length === 0 && graph.trace.nodes.every((node) => node?.shard === undefined)) return undefined;
   const commits = commitsOf(subject, peers);
   const dispute = disputeAmong(commits, [finding.messageId, finding.related]);
@@ -59,12 +59,6 @@ export function conflictOf(subject: Subject, { order }: Pick<Guarantees, 'order'
 
 export function hasTable({ histories }: Conflict): boolean {
   return histories.length > 1;
-}
-
-/** Returns the clients of a protocol that exchange packets with each other. */
-function peersOf({ transfers, isClient }: HopGraph): readonly NodeId[] {
-  const direct = transfers.filter(({ from, to, connection }) => !connection && isClient(from) && isClient(to));
-  return [...new Set(direct.flatMap(({ from, to }) => [from, to]))].sort((one, other) => one - other);
 }
 
 /** Returns the replicas of each shard to which one of the nodes belongs. */

@@ -3,8 +3,9 @@ import { printable } from '../../base/escape.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { isRoutine, templateOf } from '../../programs/routine-output.ts';
 import { isFault, isObservation } from '../../simulator/index.ts';
+import { truncateText } from '../trace/describe.ts';
 import { isEvent } from '../trace/event-list.ts';
-import { commandsOf, promptUs, shapeOf } from '../trace/transfer-text.ts';
+import { commandsOf, promptUs, shapeOf, shorten } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { HopGraph } from './hop-graph.ts';
 
@@ -13,31 +14,50 @@ export interface Act {
   readonly text: string;
   /** A key for comparing similar acts: the text with numbers and ids masked, or for a packet, the packet's kind. */
   readonly pattern: string;
+  readonly namesError?: boolean;
 }
 
-/**
- * Matches the lines of a stack trace. Python indents the source line of a frame by four spaces. These lines can be
- * dropped, because the description of an exit already names the relevant frame.
- */
-const stackLine = /^(\s+(at|File) | {4}|\t|\W*$|Traceback \(|goroutine \d|created by |[\w/]+\.\S+\(.*\)$)/;
+/** Matches the lines of a stack trace. Python indents the source line of a frame by four spaces. */
+const stackLine = /^(\s+(at|File) | {4}|\t|\W*$|Traceback \(|goroutine \d|created by |(panic|[\w/]+\.\S+)\(.*\)$)/;
+
+/** Matches the line that names an error of Node, Python, Java or Go. */
+const errorLine = /(Error|Exception)( \[\w+\])?: |^[\w.$]*(Error|Exception)$|^Caused by: |\bpanic[: ]|^fatal error: /;
 
 /** Lines are truncated, because a line of minified code can be megabytes long. */
 const maxLineLength = 500;
 
-/** Returns the log lines that a node prints in this trace entry, without stack traces and routine output. */
-export function printedAt(graph: HopGraph, index: number): readonly Act[] {
-  const entry = graph.at(index);
-  if (!isObservation(entry, 'printed')) return [];
-  return entry.detail[0]
-    .split('\n')
-    .map((line) => line.slice(0, maxLineLength))
-    .filter((line) => !stackLine.test(line) && !isRoutine(line))
-    .map((line) => printable(line).trim())
-    .map((text) => ({ index, text, pattern: templateOf(shapeOf(text)) }));
+/** Returns the log lines that a node begins in this range, without stack traces and routine output. */
+export function outputOf(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): readonly Act[] {
+  let isInTraceback = false;
+  return linesOf(graph, node).flatMap(({ index, line }) => {
+    // A traceback of Python ends with its exception, which can have any name.
+    const endsTraceback = isInTraceback && /^\S/.test(line);
+    if (/^\S/.test(line)) isInTraceback = line.includes('Traceback (');
+    if (index < fromIndex || index >= endIndex || isRoutine(line)) return [];
+    const namesError = endsTraceback || errorLine.test(line);
+    const text = printable(line).trim();
+    return namesError || !stackLine.test(line) ? { index, text, pattern: templateOf(shapeOf(text)), namesError } : [];
+  });
 }
 
-export function outputOf(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): readonly Act[] {
-  return graph.indicesOf(graph.processOf(node), fromIndex, endIndex).flatMap((index) => printedAt(graph, index));
+/** A program may write a line in pieces, as Go does in a panic. A protocol prints complete lines. */
+function linesOf(graph: HopGraph, node: NodeId) {
+  const isProgram = graph.transfers[0]?.connection !== undefined;
+  const lines: { index: number; line: string }[] = [];
+  for (const index of graph.indicesOf(graph.processOf(node))) {
+    const entry = graph.at(index);
+    if (entry.what === 'boot') lines.push({ index, line: '' });
+    if (!isObservation(entry, 'printed')) continue;
+    const start = isProgram && lines.at(-1)?.line ? lines.pop() : undefined;
+    for (const [nth, line] of `${start?.line ?? ''}${entry.detail[0]}`.split('\n').entries())
+      lines.push({ index: start && nth === 0 ? start.index : index, line: line.slice(0, maxLineLength) });
+  }
+  return lines;
+}
+
+/** An error is not shortened in the middle, because its name may follow a long prefix. */
+export function quoteOf({ text, namesError }: Act): string {
+  return namesError ? truncateText(text, 200) : shorten(text);
 }
 
 /** The commands or replies in a transfer, without heartbeats. */
@@ -48,30 +68,25 @@ export function actsIn(graph: HopGraph, transfer: Transfer): readonly Act[] {
     .map(({ text }) => ({ index, text, pattern: content instanceof Uint8Array ? shapeOf(text) : content.kind }));
 }
 
-export interface Reaction {
-  /**
-   * The receiver's response to a transfer: its next write on the same connection, or its next packet to the sender.
-   * Heartbeats and transfers about other messages are skipped.
-   */
-  readonly answer: Transfer | undefined;
-  readonly output: readonly Act[];
-}
-
-/**
- * Returns how a node reacted to data that it read: its response and its log output. Looks only at the `promptUs` after
- * the read, and stops earlier if a fault hits the node.
- */
-export function reactionTo(graph: HopGraph, { from, to, ids, connection, readIndex }: Transfer): Reaction {
-  if (readIndex === undefined) return { answer: undefined, output: [] };
+/** Returns the range in which a node reacts to a read: for `promptUs`, or until a fault hits the node. */
+function reactionOf(graph: HopGraph, { to, readIndex }: Transfer): readonly [fromIndex: number, endIndex: number] {
+  if (readIndex === undefined) return [0, 0];
   const promptIndex = graph.endOfTime(graph.timeOf(readIndex) + promptUs);
   const isInjected = (index: number) => isFault(graph.at(index)) && !['disk', 'lost'].includes(graph.at(index).what);
-  const endIndex = graph.indicesOf(to, readIndex, promptIndex).find(isInjected) ?? promptIndex;
-  const isAnswer = (each: Transfer) => {
+  return [readIndex, graph.indicesOf(to, readIndex, promptIndex).find(isInjected) ?? promptIndex];
+}
+
+export function outputAfter(graph: HopGraph, input: Transfer): readonly Act[] {
+  return outputOf(graph, input.to, ...reactionOf(graph, input));
+}
+
+/** Returns the receiver's next write back to the sender, except for heartbeats and writes about other messages. */
+export function answerTo(graph: HopGraph, input: Transfer): Transfer | undefined {
+  const { from, to, ids, connection } = input;
+  return writesOf(graph, to, ...reactionOf(graph, input)).find((each) => {
     const isAboutOthers = each.ids.length > 0 && ids.length > 0 && !each.ids.some((id) => ids.includes(id));
     return each.to === from && each.connection === connection && !isAboutOthers && actsIn(graph, each).length > 0;
-  };
-  const answer = writesOf(graph, to, readIndex, endIndex).find(isAnswer);
-  return { answer, output: outputOf(graph, to, readIndex, endIndex) };
+  });
 }
 
 export function writesOf(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): readonly Transfer[] {

@@ -54,7 +54,7 @@ export function proofOfNoWrite(graph: HopGraph, path: MessagePath, node: NodeId,
 }
 
 /** Returns the copies of the message that the node wrote to disk before `endIndex`, oldest first. */
-export function copiesOf(graph: HopGraph, { id }: MessagePath, node: NodeId, endIndex: number): readonly Copy[] {
+export function copiesOf(graph: HopGraph, { id }: { id: MessageId }, node: NodeId, endIndex: number): readonly Copy[] {
   const writes = new Set(diskWritesOf(graph, id).filter((index) => graph.at(index).node === node));
   const [firstIndex = endIndex] = writes;
   const copies = new Set<Copy>();

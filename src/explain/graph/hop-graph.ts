@@ -34,6 +34,8 @@ export interface MessagePath {
 export interface Delivery {
   readonly node: NodeId;
   readonly index: number;
+  /** Its place among all deliveries. One trace entry can have several. */
+  readonly nth: number;
   readonly message: Message;
 }
 
@@ -57,10 +59,13 @@ export class HopGraph {
    * such client, this is the length of the trace.
    */
   readonly finalReadsIndex: number;
+  /** The clients of a protocol that exchange packets with each other. */
+  readonly peers: readonly NodeId[];
   readonly #written = new Map<number, Transfer>();
   readonly #read = new Map<number, Transfer[]>();
   readonly #ofNodes = new Map<NodeId, number[]>();
   readonly #withList = new Set<NodeId>();
+  #deliveryCount = 0;
 
   /** Returns the graph of the trace. It is cached, so that all findings of a run share one pass over the trace. */
   static of(trace: Trace): HopGraph {
@@ -82,6 +87,8 @@ export class HopGraph {
     }
     this.idsIn = idFinder(this.paths.keys());
     this.transfers = transfersOf(unmasked, this.messages, this.isClient, secrets);
+    const direct = this.transfers.filter(({ from, to, connection }) => !connection && [from, to].every(this.isClient));
+    this.peers = [...new Set(direct.flatMap(({ from, to }) => [from, to]))].sort((one, other) => one - other);
     const quotes = this.#findQuotes();
     for (const transfer of this.transfers) {
       if (quotes.size > 0) transfer.ids = withoutQuoted(transfer.ids, quotes);
@@ -153,6 +160,11 @@ export class HopGraph {
     return all.slice(placeOf(fromIndex), placeOf(endIndex));
   }
 
+  /** Returns the start of the process that the node runs at this trace entry. */
+  bootIndexOf(node: NodeId, index: number): number {
+    return this.indicesOf(this.processOf(node), 0, index).findLast((each) => this.at(each).what === 'boot') ?? 0;
+  }
+
   /** Returns the packet or socket write that starts at this trace entry, if any. */
   writtenAt(index: number): Transfer | undefined {
     return this.#written.get(index);
@@ -197,7 +209,7 @@ export class HopGraph {
     for (const message of deliveredIn(entry)) {
       const path = this.paths.get(message.id);
       const edit = path && this.paths.get(editShownBy(message, path) ?? '');
-      for (const each of [path, edit]) each?.deliveries.push({ node, index, message });
+      for (const each of [path, edit]) each?.deliveries.push({ node, index, nth: this.#deliveryCount++, message });
     }
   }
 }

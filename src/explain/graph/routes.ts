@@ -2,6 +2,7 @@
 import { itemAt, lastOf } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
+import { idFinder } from '../trace/mentions.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { type HopGraph, isRead, type MessagePath, type ReadHop } from './hop-graph.ts';
 
@@ -23,16 +24,24 @@ export function inputsOf(graph: HopGraph, { hops }: MessagePath, node: NodeId, i
 }
 
 /**
- * Returns the last hop that the sender read before it reported the message's outcome. This acknowledgement may contain
- * only the message's id, without its text.
+ * Counts the message's text in a hop, by its first letters. An acknowledgement or a cursor may have only the id.
+ * Counts the id instead after an edit, and if tutti sees no text at all between these two programs.
  */
-export function acknowledgementOf(graph: HopGraph, path: MessagePath): ReadHop | undefined {
-  const index = graph.outcomes.get(path.id);
-  if (index === undefined) return undefined;
-  const entry = graph.at(index);
-  // The client's own timeout reports `unknown`, without any answer.
-  if (entry.what === 'observe' && entry.name === 'outcome' && entry.detail[2] === 'unknown') return undefined;
-  return inputsOf(graph, path, path.sender, index).at(-1);
+export function textCountIn(graph: HopGraph, path: MessagePath, hop: Transfer): number {
+  const linkOf = ({ from, to }: Transfer) => `${graph.programOf(from)} ${graph.programOf(to)}`;
+  const showsText = (each: MessagePath) =>
+    each.hops.some((one) => linkOf(one) === linkOf(hop) && textsIn(each, one)?.length);
+  const links = getOrCreate(linksWithText, graph, () => new Map<string, boolean>());
+  const isVisible = getOrCreate(links, linkOf(hop), () => [...graph.paths.values()].some(showsText));
+  const texts = isVisible && path.changes.every(({ index }) => index > hop.index) ? textsIn(path, hop) : undefined;
+  return (texts ?? hop.ids.filter((id) => id === path.id)).length;
+}
+
+const linksWithText = new WeakMap<HopGraph, Map<string, boolean>>();
+
+function textsIn({ message }: MessagePath, { content }: Transfer): readonly string[] | undefined {
+  const start = /^\S+ \w*(?=[^\w~-])/.exec(Buffer.from(message.bytes).toString());
+  return start === null ? undefined : idFinder(start)(content);
 }
 
 /**
@@ -83,8 +92,7 @@ export function healthyRoute(graph: HopGraph, path: MessagePath, target: NodeId,
   arrivals.sort((one, other) => compareLists(one.dissimilarities, other.dissimilarities));
   for (const { other, delivery } of arrivals) {
     const inputs = inputsOf(graph, other, delivery.node, delivery.index);
-    const acknowledgement = acknowledgementOf(graph, other);
-    const last = inputs.findLast((hop) => hop !== acknowledgement) ?? inputs[0];
+    const last = inputs.findLast((hop) => textCountIn(graph, other, hop) > 0) ?? inputs[0];
     if (last === undefined || (delivery.node !== target && !peers.has(last.from))) continue;
     return { path: other, hops: chainTo(graph, other, last) };
   }

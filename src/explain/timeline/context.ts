@@ -1,5 +1,5 @@
 /**
- * Selects the surrounding events for a finding's timeline (rules 2 to 6 of `../README.md`). The event that explains a
+ * Selects the surrounding events for a finding's timeline (rules 2 to 5 of `../README.md`). The event that explains a
  * finding often does not contain the affected message: it may be a cursor update, a lock or an election. Each rule
  * picks the events that are nearest in time to the message's path. No rule depends on the name of a command.
  */
@@ -15,14 +15,13 @@ import {
   sidesOf,
   type TraceEntry,
 } from '../../simulator/index.ts';
-import { type Act, actsIn, outputOf, reactionTo, triggerOf, writesOf } from '../graph/acts.ts';
+import { type Act, actsIn, answerTo, outputAfter, outputOf, triggerOf, writesOf } from '../graph/acts.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import type { Subject } from '../title/subject.ts';
 import { formatTime, type Title } from '../title/title.ts';
-import { shorten } from '../trace/transfer-text.ts';
 import { isBetween, type Transfer } from '../trace/transfers.ts';
 import { beginsFault, endOfFault, nameOfFault } from './faults.ts';
-import { type Line, linesAt } from './lines.ts';
+import { type Line, linesAt, outputLine } from './lines.ts';
 
 /** The maximum number of events that one selection rule, such as "unusual log output", adds to a timeline. */
 export const maxPerRule = 4;
@@ -171,7 +170,7 @@ function sendLines(context: Context): readonly Line[] {
 export function connectionLines(context: Context): readonly Line[] {
   const { graph, title, endIndex } = context;
   const { node, peer = context.target } = title;
-  const answers = title.hops.map((hop) => reactionTo(graph, hop).answer);
+  const answers = title.hops.map((hop) => answerTo(graph, hop));
   const transfers = graph.transfers.filter((each) => each.index < endIndex && isBetween(each, [node, peer]));
   const healthyHops = title.route?.hops.filter((hop) => isBetween(hop, [node, peer])) ?? [];
   const hops = [...title.hops, ...healthyHops].filter((hop) => isBetween(hop, [node, peer]));
@@ -200,8 +199,8 @@ export function connectionLines(context: Context): readonly Line[] {
     ({ what, name, detail }) => what === 'socket' && ['close', 'error'].includes(name) && used.has(detail.connection),
   );
   const firstEnds = groupBy(ends, (index) => connectionAt(graph, index)).map(([index]) => ({ index }));
-  const replies = openings.map((each) => reactionTo(graph, each).answer).filter((each) => each?.ids.length === 0);
-  const complaints = answers.map((answer) => answer && reactionTo(graph, answer).output[0]);
+  const replies = openings.map((each) => answerTo(graph, each)).filter((each) => each?.ids.length === 0);
+  const complaints = answers.map((answer) => answer && outputAfter(graph, answer)[0]);
   const shown = [
     ...answers,
     ...complaints,
@@ -240,7 +239,9 @@ export function unusualLines(context: Context): readonly Line[] {
   const printers = [...new Set(Array.from(nodes, (node) => graph.processOf(node)))];
   const output = printers.flatMap((node) => outputOf(graph, node, 0, graph.entries.length));
   const naming = output.filter(({ text }) => path !== undefined && graph.idsIn(text).includes(path.id));
-  const printed = nearest(context, [...naming, ...unusual(output)], ({ pattern }) => pattern);
+  const candidates = [...naming, ...unusual(output)];
+  const errors = candidates.filter(({ namesError }) => namesError);
+  const printed = [candidates, errors].flatMap((lines) => nearest(context, lines, ({ pattern }) => pattern));
   // A server that never handled the message may still matter, such as a lock server. An uninvolved client does not.
   const isHeard = (node: NodeId) => nodes.has(node) || !graph.isClient(node);
   const isNear = ({ node, other }: TraceEntry) =>
@@ -250,10 +251,7 @@ export function unusualLines(context: Context): readonly Line[] {
   );
   const near = unusual(commands).filter(({ index }) => isNear(graph.at(index)));
   return [
-    ...printed.map(({ index, text }) => ({
-      index,
-      text: `${graph.nameOf(graph.at(index).node)} prints: ${shorten(text)}`,
-    })),
+    ...printed.map((line) => outputLine(graph, line)),
     ...nearest(context, near, ({ pattern }) => pattern).map(({ index }) => ({ index, remark: 'new' })),
     ...unrepeatedLines(context),
   ];
@@ -278,30 +276,6 @@ function unrepeatedLines({ graph, title, path, endIndex }: Context): readonly Li
   return last === undefined || faultIndex < hop.index ? [] : [{ index: last.index, remark: 'never repeated' }];
 }
 
-/**
- * Selects a message that may have raced with the affected one (rule 5). Both awaited their acknowledgement at the same
- * time, and both were sent to the server where things went wrong. Of several, the nearest in time is chosen.
- */
-export function concurrentLines(context: Context): readonly Line[] {
-  const { graph, title, path } = context;
-  if (path === undefined || graph.isClient(title.node)) return [];
-  const lifeOf = ({ id, sentIndex }: typeof path) => ({ from: sentIndex, to: graph.outcomes.get(id) ?? sentIndex });
-  const { from, to } = lifeOf(path);
-  const rivals = [...graph.paths.values()].filter((other) => other !== path && overlaps([lifeOf(other)], from, to));
-  const hops = rivals.flatMap(
-    (other) => other.hops.find((hop) => hop.to === title.node && hop.readIndex !== undefined) ?? [],
-  );
-  const own = path.hops
-    .filter((hop) => hop.to === title.node)
-    .slice(0, 1)
-    .map(({ index }) => index);
-  const apart = hops.filter(({ ids }) => !ids.includes(path.id));
-  return nearest({ ...context, anchors: own }, own.length > 0 ? apart : [], () => 'rival').map(({ index }) => ({
-    index,
-    remark: `overlaps ${path.id}`,
-  }));
-}
-
 /** The last reports of the failure detector to servers and to the nodes on the path, each with its crash. */
 export function detectionLines(context: Context): readonly Line[] {
   const { graph, nodes, finding } = context;
@@ -315,7 +289,7 @@ export function electionLines(context: Context): readonly Line[] {
   return linesWhere(context, (entry) => isObservation(entry, 'becameLeader')).slice(-maxPerRule);
 }
 
-/** Rule 6: leader changes and the rare events that a protocol reports, each with the packet that caused it. */
+/** Rule 5: leader changes and the rare events that a protocol reports, each with the packet that caused it. */
 export function protocolLines(context: Context): readonly Line[] {
   const { graph, target } = context;
   const reports = (...names: readonly string[]) =>

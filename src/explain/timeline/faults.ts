@@ -3,7 +3,7 @@
  */
 import type { MessageId } from '../../contract/index.ts';
 import { eventKinds, isFault, type LostData, operationOf, sidesOf, type TraceEntry } from '../../simulator/index.ts';
-import { loses } from '../graph/copies.ts';
+import { copiesOf, loses } from '../graph/copies.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { formatTime } from '../title/title.ts';
 import { describeEvent, describeLostData } from '../trace/describe.ts';
@@ -44,14 +44,15 @@ export function describeFault(graph: HopGraph, index: number, followed: readonly
   return nameOfFault(graph, index) + end + describeLosses(graph, index, followed);
 }
 
-/**
- * Describes the data that a power loss destroyed. Names one file, preferably one that contained a `followed` message.
- */
-function describeLosses({ entries }: HopGraph, powerLossIndex: number, followed: readonly MessageId[]): string {
+/** Names one file that a power loss damaged, preferably one with the last copy of a `followed` message. */
+function describeLosses(graph: HopGraph, powerLossIndex: number, followed: readonly MessageId[]): string {
+  const { node } = graph.at(powerLossIndex);
   const losses: LostData[] = [];
-  const nextEntry = () => entries[powerLossIndex + 1 + losses.length];
+  const nextEntry = () => graph.entries[powerLossIndex + 1 + losses.length];
   for (let next = nextEntry(); next?.what === 'data-loss'; next = nextEntry()) losses.push(next.detail);
-  const idIn = (loss: LostData) => followed.find((id) => loses(loss, id));
+  const copiesAfter = (id: MessageId) => copiesOf(graph, { id }, node, powerLossIndex + 1 + losses.length);
+  const gone = followed.filter((id) => copiesAfter(id).every(({ endIndex }) => endIndex !== undefined));
+  const idIn = (loss: LostData) => gone.find((id) => loses(loss, id));
   const shown = losses.find(idIn) ?? losses[0];
   if (shown === undefined) return '';
   const id = idIn(shown);

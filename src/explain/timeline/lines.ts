@@ -6,8 +6,9 @@ import { escapeInvisible } from '../../base/escape.ts';
 import type { Message, MessageId, Outcome } from '../../contract/index.ts';
 import { unusualCharacters } from '../../run/workload/body.ts';
 import { broadcastOf, type EntryOf, isFault } from '../../simulator/index.ts';
-import { printedAt } from '../graph/acts.ts';
+import { type Act, outputOf, quoteOf } from '../graph/acts.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
+import { endsOf } from '../graph/routes.ts';
 import { countBytes, describeEvent } from '../trace/describe.ts';
 import { describeStateChanges, dropsItem, stateChanges } from '../trace/state-changes.ts';
 import { promptUs, shorten, textOf } from '../trace/transfer-text.ts';
@@ -108,6 +109,18 @@ function describeDiskCall(graph: HopGraph, entry: EntryOf<'disk'>, followed: rea
   return `${verb} ${files}`.trimEnd() + (error === undefined ? '' : `, which fails (${error})`);
 }
 
+export function outputLine(graph: HopGraph, line: Act): Line {
+  const { index } = line;
+  return { index, text: `${graph.nameOf(graph.at(index).node)} ${describeOutput(graph, index, line)}` };
+}
+
+/** Quotes one line of a write to the log, by default the first, with its error and that error's root cause. */
+function describeOutput(graph: HopGraph, index: number, chosen?: Act): string {
+  const lines = outputOf(graph, graph.at(index).node, index, index + 1);
+  const shown = [chosen ?? lines[0], ...endsOf(lines.filter(({ namesError }) => namesError))];
+  return `prints: ${[...new Set(shown.flatMap((line) => (line ? quoteOf(line) : [])))].join(' | ')}`;
+}
+
 const outcomeWords: Readonly<Record<Outcome, string>> = {
   acknowledged: 'acknowledged',
   rejected: 'rejected',
@@ -122,11 +135,7 @@ function describeReport(
 ): string | undefined {
   switch (name) {
     case 'printed':
-      return `prints: ${shorten(
-        printedAt(graph, index)
-          .map(({ text }) => text)
-          .join(' | '),
-      )}`;
+      return describeOutput(graph, index);
     case 'outcome':
       return `reports ${detail[1]} as ${outcomeWords[detail[2]]}${detail[3] ? `: ${detail[3]}` : ''}`;
     case 'applied':

@@ -16,11 +16,11 @@ import { holdersOf } from '../title/storage.ts';
 import type { MessageSubject, Subject } from '../title/subject.ts';
 import type { Title } from '../title/title.ts';
 import { mentions } from '../trace/mentions.ts';
-import { promptUs, shorten } from '../trace/transfer-text.ts';
+import { promptUs } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { maxPerRule } from './context.ts';
 import { beginsFault } from './faults.ts';
-import { type Line, linesAt } from './lines.ts';
+import { type Line, linesAt, outputLine } from './lines.ts';
 
 export function pathLines(subject: MessageSubject, title: Title): readonly Line[] {
   const { graph, finding, path, target, isMissing, endIndex } = subject;
@@ -194,13 +194,10 @@ export function causeLines(graph: HopGraph, event: number, maxCount: number): re
 export function exitLines(graph: HopGraph, exitIndex: number): readonly Line[] {
   const { node, atUs } = graph.at(exitIndex);
   const own = graph.indicesOf(node, 0, exitIndex);
-  const bootIndex = own.findLast((index) => graph.at(index).what === 'boot') ?? 0;
+  const bootIndex = graph.bootIndexOf(node, exitIndex);
   const readIndex = own.findLast((index) => index > bootIndex && graph.at(index).name === 'read');
   const isRecent = readIndex !== undefined && graph.timeOf(readIndex) + promptUs >= atUs;
   const input = isRecent ? [graph.readAt(readIndex).at(-1)?.index, readIndex] : [];
   const output = groupBy(outputOf(graph, node, bootIndex, exitIndex), ({ index }) => index).slice(-maxPerRule);
-  const lastLines = output
-    .map(lastOf)
-    .map(({ index, text }) => ({ index, text: `${graph.nameOf(node)} prints: ${shorten(text)}` }));
-  return [...linesAt(exitIndex, ...input), ...lastLines];
+  return [...linesAt(exitIndex, ...input), ...output.map((lines) => outputLine(graph, lastOf(lines)))];
 }

@@ -15,7 +15,6 @@ import { formatTime, type Title } from '../title/title.ts';
 import { describeEvent } from '../trace/describe.ts';
 import { promptUs } from '../trace/transfer-text.ts';
 import {
-  concurrentLines,
   connectionAt,
   connectionLines,
   contextOf,
@@ -66,7 +65,7 @@ export function stepsOf(
   const rules =
     conflict && hasTable(conflict)
       ? [unusualLines, electionLines, detectionLines]
-      : [connectionLines, unusualLines, concurrentLines, protocolLines, detectionLines];
+      : [connectionLines, unusualLines, protocolLines, detectionLines];
   const around = [...faults.lines, ...rules.flatMap((rule) => rule(context))].filter(({ index }) => index < lastIndex);
   const lines = [...ofPath, ...healthy.map((line) => ({ ...line, remark: 'for comparison' })), ...around];
   const ofExits = firstExitsIn(graph, lines).flatMap((index) => exitLines(graph, index));

@@ -5,15 +5,14 @@
 import { printable } from '../../base/escape.ts';
 import { isPacketEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
-import { outputOf, triggerOf } from '../graph/acts.ts';
-import type { MessagePath } from '../graph/hop-graph.ts';
+import { outputOf, quoteOf, triggerOf } from '../graph/acts.ts';
 import { inputsOf } from '../graph/routes.ts';
-import { shorten } from '../trace/transfer-text.ts';
 import { missingTitle } from './missing.ts';
-import { erasureAt, holdersOf, unsyncedTitle } from './storage.ts';
+import { orderTitle } from './order.ts';
+import { unsyncedTitle } from './storage.ts';
 import type { MessageSubject, Subject } from './subject.ts';
 import { clause, readClause, type Title } from './title.ts';
-import { alterationTitle, delayTitle, duplicateTitle, lastArrivalOf, orderTitle } from './wrong-output.ts';
+import { alterationTitle, delayTitle, duplicateTitle, lastArrivalOf } from './wrong-output.ts';
 
 /**
  * Returns the one-sentence explanation of a finding. It has no clauses if the trace reveals nothing beyond the
@@ -33,52 +32,18 @@ function titleOfKind(subject: MessageSubject): Title | undefined {
   if (isMissing) return missingTitle(subject);
   switch (finding.kind) {
     case 'duplicated':
-      return coveredLoss(subject) ?? duplicateTitle(subject);
+      return duplicateTitle(subject);
     case 'out-of-order':
-      return other && (coveredLoss(subject) ?? coveredLoss({ ...subject, path: other }) ?? swapOrGap(subject, other));
+      return other && orderTitle(subject, other);
     case 'altered':
       return alterationTitle(subject);
     case 'late':
       return delayTitle(subject) ?? missingTitle(subject);
     case 'not-durable':
-      return unsyncedTitle(subject);
+      return subject.path.hops.length === 0 ? missingTitle(subject) : unsyncedTitle(subject);
     default:
       return undefined;
   }
-}
-
-/**
- * A duplicate or a wrong order may really be a loss that a retry has hidden:
- *
- * 1. The server writes m1 without a sync, and sends it to c2.
- * 2. A power loss destroys m1 before c1 gets an acknowledgement.
- * 3. c1 retries. c2 gets m1 again, and the history has m1 at a later position.
- */
-function coveredLoss(subject: MessageSubject): Title | undefined {
-  const { graph, path, endIndex } = subject;
-  const retry = path.hops.findLast(({ from, readIndex = endIndex }) => from === path.sender && readIndex < endIndex);
-  if (retry?.readIndex === undefined) return undefined;
-  const before = { ...subject, endIndex: retry.readIndex };
-  const [erasure] = holdersOf(before).flatMap((node) => erasureAt(before, node) ?? []);
-  const passedOn = path.hops.find(({ to }) => graph.isClient(to) && to !== path.sender);
-  if (erasure === undefined || erasure.step === 'erased' || !passedOn || passedOn.index > erasure.index)
-    return undefined;
-  const again = clause(`${graph.nameOf(path.sender)} sent it again`, retry.index);
-  return { ...erasure, hops: [passedOn, retry], clauses: [...erasure.clauses, again] };
-}
-
-/**
- * Explains a wrong order. If no node swapped the two messages, the older one may not yet have been sent to the target
- * when the newer one arrived.
- */
-function swapOrGap(subject: MessageSubject, other: MessagePath): Title | undefined {
-  const swap = orderTitle(subject, other);
-  if (swap?.step !== undefined) return swap;
-  const arrivalOf = ({ deliveries }: MessagePath) => deliveries.find(({ node }) => node === subject.target)?.index ?? 0;
-  const [older, newer] = subject.path.sentIndex < other.sentIndex ? [subject.path, other] : [other, subject.path];
-  const isSkipped = arrivalOf(newer) < arrivalOf(older);
-  const gap = isSkipped ? missingTitle({ ...subject, path: older, endIndex: arrivalOf(newer) + 1 }) : undefined;
-  return gap?.step === 'not-sent' ? { ...gap, hops: [...gap.hops, ...(swap?.hops ?? [])] } : swap;
 }
 
 /**
@@ -87,6 +52,8 @@ function swapOrGap(subject: MessageSubject, other: MessagePath): Title | undefin
  */
 function plainTitle(subject: MessageSubject): Title | undefined {
   const { graph, path, target, endIndex } = subject;
+  const handling = graph.peers.includes(target) ? handlerTitle(subject) : undefined;
+  if (handling !== undefined) return handling;
   const input = lastArrivalOf(subject)?.input ?? inputsOf(graph, path, target, endIndex).at(-1);
   if (input !== undefined)
     return { node: target, peer: input.from, hops: [input], clauses: [readClause(graph, path.id, input)] };
@@ -112,9 +79,9 @@ function exitTitle({ graph, target, endIndex }: Subject): Title | undefined {
   const { status = 0 } = exit.origin ?? {};
   const frame = exit.frame === undefined ? '' : `, after an error at ${printable(exit.frame)}`;
   const ending = `${graph.nameOf(node)} ended with ${typeof status === 'number' ? `exit code ${status}` : status}${frame}`;
-  const bootIndex = own.findLast((each) => each < index && graph.at(each).what === 'boot') ?? 0;
-  const line = exit.frame === undefined ? outputOf(graph, node, bootIndex, index).at(-1) : undefined;
-  const output = line ? [clause(`had printed \`${shorten(line.text)}\``, line.index)] : [];
+  const lines = exit.frame === undefined ? outputOf(graph, node, graph.bootIndexOf(node, index), index) : [];
+  const line = lines.findLast(({ text, namesError }) => namesError && exit.detail.includes(text)) ?? lines.at(-1);
+  const output = line ? [clause(`had printed \`${quoteOf(line)}\``, line.index)] : [];
   return { node, hops: [], clauses: [clause(ending, index), ...output] };
 }
 

@@ -4,12 +4,12 @@
  */
 import { itemAt, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
-import { type Act, actsIn, outputOf, reactionTo } from '../graph/acts.ts';
+import { deliveredId, eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
+import { outputAfter, outputOf, quoteOf, triggerOf, writesOf } from '../graph/acts.ts';
 import { copiesOf, proofOfNoWrite } from '../graph/copies.ts';
-import { isRead, type ReadHop } from '../graph/hop-graph.ts';
-import { acknowledgementOf, healthyRoute, inputsOf, isObservable, type Route } from '../graph/routes.ts';
-import { promptUs, shorten } from '../trace/transfer-text.ts';
+import { type HopGraph, isRead, type ReadHop } from '../graph/hop-graph.ts';
+import { healthyRoute, inputsOf, isObservable, type Route, textCountIn } from '../graph/routes.ts';
+import { promptUs } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { erasureAt, holdersOf } from './storage.ts';
 import type { MessageSubject } from './subject.ts';
@@ -30,24 +30,61 @@ interface Gap {
 
 export function missingTitle(subject: MessageSubject): Title | undefined {
   const { graph, path, target, endIndex } = subject;
+  const atPeer = graph.peers.includes(target) ? inputsOf(graph, path, target, endIndex).at(-1) : undefined;
+  if (atPeer !== undefined) return erasureAt(subject, target) ?? peerTitle(subject, atPeer);
   const route = graph.isClient(target) ? healthyRoute(graph, path, target, endIndex) : undefined;
   const atTarget = graph.isClient(target) ? titleAtTarget(subject) : undefined;
   if (atTarget?.step === 'not-delivered') return { ...atTarget, route };
   const onNetwork =
     atTarget ?? (route && titleOnRoute(subject, route)) ?? leaderTitle(subject) ?? lastSeenTitle(subject);
+  const lastDeliveryIndex = path.deliveries.at(-1)?.index ?? -1;
   // Not every erased copy explains the loss: a queue deletes each job that it has handed out, and a replica may lose
   // data that other replicas still have.
   const erasures = holdersOf(subject)
     .flatMap((node) => erasureAt(subject, node) ?? [])
     .filter(({ step }) => atTarget === undefined || step !== 'erased')
-    .filter(({ node, index }) => node === onNetwork?.node || !graph.isClient(target) || isLastSign(subject, index))
+    .filter(({ node, index }) => node === onNetwork?.node || !graph.isClient(target) || index > lastDeliveryIndex)
     .sort((one, other) => one.index - other.index);
-  return erasures[0] ?? (onNetwork && { ...onNetwork, route });
+  if (erasures.length > 0 || onNetwork === undefined) return erasures[0];
+  return { ...onNetwork, route, clauses: [...onNetwork.clauses, ...reconnectClauses(subject, onNetwork)] };
 }
 
-/** Whether no client got the message after the trace entry at `index`. */
-function isLastSign({ path }: MessageSubject, index: number): boolean {
-  return path.deliveries.every((delivery) => delivery.index < index);
+/** Says so if all connections of the target had ended when the message stopped, and it opened no new one. */
+function reconnectClauses({ graph, path, target, endIndex }: MessageSubject, { hops }: Title): readonly Clause[] {
+  const open = new Map<string, NodeId>();
+  let closeIndex: number | undefined;
+  let verb = 'never reconnected';
+  for (const [index, { what, name, node, other, detail }] of graph.entries.entries()) {
+    const isOwn = graph.isAt(node, target);
+    const { size } = open;
+    if (what === 'socket' && isOwn && (name === 'connect' || name === 'read')) {
+      if (index < endIndex) open.set(detail.connection, other);
+      else verb = `had not reconnected by ${formatTime(graph.timeOf(endIndex - 1))}`;
+    }
+    if (what === 'socket' && ['close', 'eof', 'error'].includes(name)) open.delete(detail.connection);
+    if (eventKinds[what].endsProcess) for (const [id, peer] of open) if (isOwn || peer === node) open.delete(id);
+    if (open.size < size) closeIndex = index;
+  }
+  if (closeIndex === undefined || open.size > 0 || graph.trace.firstEvent > 0 || !graph.isClient(target)) return [];
+  const isLater =
+    closeIndex >= endIndex || graph.timeOf(closeIndex) > graph.timeOf(hops[0]?.index ?? path.sentIndex) + promptUs;
+  return isLater ? [] : [clause(`${graph.nameOf(target)} ${verb}`, closeIndex)];
+}
+
+/** A peer may read a message long before it can deliver it. So this names the packet on which it delivered another. */
+function peerTitle({ graph, path, target, endIndex }: MessageSubject, input: ReadHop): Title {
+  const read = clause(`${graph.nameOf(target)} last read ${path.id} ${sourceOf(graph, input)}`, input.readIndex);
+  const index = graph.indicesOf(target, 0, endIndex).findLast((each) => deliveredId(graph.at(each))) ?? 0;
+  const id = deliveredId(graph.at(index));
+  const [trigger] = id ? graph.readAt(triggerOf(graph, graph.at(index).event) ?? -1) : [];
+  const next = trigger
+    ? [clause(`last delivered ${id}, ${sourceOf(graph, trigger, 'on')}`, trigger.readIndex, index)]
+    : [];
+  return { step: 'last-seen', node: target, peer: input.from, hops: [input], clauses: [read, ...next] };
+}
+
+function sourceOf({ nameOf }: HopGraph, { from, content }: Transfer, preposition = 'in'): string {
+  return `${content instanceof Uint8Array ? '' : `${preposition} \`${content.kind}\` `}from ${nameOf(from)}`;
 }
 
 /** Explains what the target did with the message. Returns undefined if no node sent the message to the target. */
@@ -56,13 +93,15 @@ function titleAtTarget(subject: MessageSubject): Title | undefined {
   // A room member that only finds the message by reading the history has still missed its live delivery.
   const counts = (index: number) => graph.isFreshClient(target) || graph.at(index).name !== 'readReturned';
   const deliveries = path.deliveries.filter(({ node, index }) => node === target && counts(index));
-  const acknowledgement = acknowledgementOf(graph, path);
   // Also search the trace after the violation, because a client may first skip a message and read it from the network
   // only later.
-  const horizon = path.deliveries.some(({ node }) => node === target)
-    ? endIndex
-    : Math.max(endIndex, graph.finalReadsIndex);
-  const hops = path.hops.filter((hop) => graph.isAt(hop.to, target) && hop !== acknowledgement && hop.index < horizon);
+  const horizon =
+    graph.peers.includes(target) || path.deliveries.some(({ node }) => node === target)
+      ? endIndex
+      : Math.max(endIndex, graph.finalReadsIndex);
+  const hops = path.hops.filter(
+    (hop) => graph.isAt(hop.to, target) && hop.index < horizon && textCountIn(graph, path, hop),
+  );
   const read = hops.find(({ readIndex = horizon }) => readIndex < horizon);
   if (read === undefined) return hops.length === 0 ? undefined : unreadTitle(subject, lastOf(hops));
   // An edit also contains the id of its message, but the client may be unable to use the edit without the original.
@@ -79,12 +118,24 @@ function titleAtTarget(subject: MessageSubject): Title | undefined {
   return { ...place, step: 'not-delivered', clauses: [first, last] };
 }
 
-function unreadTitle({ graph, path }: MessageSubject, hop: Transfer): Title {
-  const { from, to, index, reads, readIndex } = hop;
-  const never = reads.length === 0 ? 'never read it' : 'read only a part of that write';
-  const fate = readIndex === undefined ? never : `read it only at ${formatTime(graph.timeOf(readIndex))}`;
-  const text = `${graph.nameOf(from)} sent ${path.id} to ${graph.nameOf(to)}, which ${fate}`;
-  return { step: 'not-read', node: from, peer: to, hops: [hop], clauses: [clause(text, index, readIndex)] };
+const lossPhrases: Readonly<Record<string, string>> = {
+  cut: 'a partition dropped that packet',
+  down: 'that packet arrived while its receiver was down',
+  'sender-down': 'that packet was lost in the crash of its sender',
+};
+
+export function unreadTitle({ graph, path }: MessageSubject, hop: Transfer): Title {
+  const { from, to, index, reads, readIndex, connection, faults } = hop;
+  const place = { step: 'not-read', node: from, peer: to, hops: [hop] } as const;
+  const sent = `${graph.nameOf(from)} sent ${path.id} to ${graph.nameOf(to)}`;
+  const which = (fate: string) => ({ ...place, clauses: [clause(`${sent}, which ${fate}`, index, readIndex)] });
+  if (readIndex !== undefined) return which(`read it only at ${formatTime(graph.timeOf(readIndex))}`);
+  if (connection !== undefined) return which(`${reads.length === 0 ? 'never read' : 'read only a part of'} that write`);
+  const lossIndex = faults.find((each) => ['lost', 'corrupt'].includes(graph.at(each).what));
+  if (lossIndex === undefined) return which(`had not read that packet by ${formatTime(lastOf(graph.entries).atUs)}`);
+  const { what, name = '' } = graph.at(lossIndex);
+  const loss = lossPhrases[name] ?? `the network ${what === 'lost' ? 'dropped' : 'corrupted'} that packet`;
+  return { ...place, clauses: [clause(sent, index), clause(loss, lossIndex)] };
 }
 
 /**
@@ -120,96 +171,59 @@ function titleOnRoute(subject: MessageSubject, { hops: healthy }: Route): Title 
 function gapTitle(subject: MessageSubject, gap: Gap): Title | undefined {
   const { graph, path, endIndex } = subject;
   const { node, input, next, healthyOutput } = gap;
-  const acknowledgement = acknowledgementOf(graph, path);
   const onward = path.hops.filter(({ from, to }) => graph.isAt(from, node) && graph.isAt(to, next));
-  const late = onward.find((hop) => hop !== acknowledgement);
+  const late = onward.find((hop) => textCountIn(graph, path, hop) > 0);
   if (node === next || (late && late.index < endIndex) || !isObservable(graph, path, node, next)) return undefined;
   const first = input
     ? readClause(graph, path.id, input)
     : clause(`${graph.nameOf(node)} was asked to send ${path.id}`, path.sentIndex);
   const place = { node, peer: next, hops: input ? [input] : [] };
-  const exitIndex = input && endOfProcessAt(subject, node);
-  const writeIndex = input && proofOfNoWrite(graph, path, node, endIndex);
-  if (exitIndex !== undefined && writeIndex !== undefined) {
-    const unstored = clause('had not written it to its disk when its process ended', exitIndex);
-    return { ...place, step: 'not-stored', clauses: [first, { ...unstored, healthyIndex: writeIndex }] };
-  }
   const name = graph.nameOf(next);
-  const never = onward.length === 0 ? `did not send it to ${name}` : `sent ${name} only its acknowledgement`;
+  const never = onward.length === 0 ? `did not send it to ${name}` : `sent ${name} its id without its text`;
   const text = late === undefined ? never : `did not send it to ${name} until ${formatTime(graph.timeOf(late.index))}`;
   const absence = { ...clause(text, (late ?? onward[0])?.index), healthyIndex: healthyOutput.index };
-  const { clauses: reaction, output } = unusualReaction(subject, gap);
-  const clauses = [...reaction, ...restartClauses(subject, node, exitIndex)];
+  const { clauses: reaction, output } = unusualOutput(subject, gap);
+  const clauses = [...reaction, ...(input ? restartClauses(subject, node) : [])];
   const healthyIndex = input && !late ? proofOfNoWrite(graph, path, node, graph.entries.length) : undefined;
   if (healthyIndex === undefined) return { ...place, step: 'not-sent', output, clauses: [first, ...clauses, absence] };
   const unwritten = { ...clause('did not write it to its disk'), healthyIndex };
   return { ...place, step: 'not-stored', output, clauses: [first, ...clauses, unwritten, absence] };
 }
 
-/** Returns the index of the node's first exit or crash after it last read the message. */
-function endOfProcessAt({ graph, path, endIndex }: MessageSubject, node: NodeId): number | undefined {
+/** Says that the node restarted after its last read of the message, unless tutti sees a copy on its disk. */
+function restartClauses({ graph, path, endIndex }: MessageSubject, node: NodeId): readonly Clause[] {
   const later = graph.indicesOf(node, inputsOf(graph, path, node, endIndex).at(-1)?.readIndex, endIndex);
   const isEnd = ({ what }: TraceEntry) => what === 'exit-reason' || eventKinds[what].endsProcess;
-  return later.find((index) => isEnd(graph.at(index)));
-}
-
-/**
- * Returns the clause "restarted" if the node restarted and tutti sees no copy of the message on its disk. Only then
- * could the restart have lost the message.
- */
-function restartClauses(
-  { graph, path, endIndex }: MessageSubject,
-  node: NodeId,
-  exitIndex = endIndex,
-): readonly Clause[] {
-  const boots = graph.indicesOf(node, exitIndex, endIndex).some((index) => graph.at(index).what === 'boot');
+  const exitIndex = later.find((index) => isEnd(graph.at(index))) ?? endIndex;
+  const boots = graph.bootIndexOf(node, endIndex) > exitIndex;
   return boots && copiesOf(graph, path, node, endIndex).length === 0 ? [clause('restarted', exitIndex)] : [];
 }
 
-/**
- * Quotes a reaction that the node had to this message, but not to a comparable message that arrived. Prefers a log
- * line, and otherwise quotes the node's response.
- */
-function unusualReaction(
+/** Quotes a line that the node printed after this message, but not after a healthy one. Prefers an error's name. */
+function unusualOutput(
   { graph, path }: MessageSubject,
   { node, input, healthyInput }: Pick<Gap, 'node' | 'input' | 'healthyInput'>,
 ): Pick<Title, 'clauses' | 'output'> {
-  const reactionOf = (hop: Transfer) => {
-    const { answer, output } = reactionTo(graph, hop);
-    return { output, answers: answer === undefined || answer.ids.length > 0 ? [] : actsIn(graph, answer) };
-  };
-  const healthy = healthyInput && reactionOf(healthyInput);
-  const usual = healthy ? [...healthy.output, ...healthy.answers] : [];
-  const isUnusual = (act: Act) => usual.every(({ pattern }) => pattern !== act.pattern);
+  const usual = healthyInput ? outputAfter(graph, healthyInput) : [];
   const afterRequest = graph.endOfTime(graph.timeOf(path.sentIndex) + promptUs);
-  const own = input ? reactionOf(input) : { output: outputOf(graph, node, path.sentIndex, afterRequest), answers: [] };
-  const line = own.output.find(isUnusual);
-  if (line !== undefined)
-    return { output: line.pattern, clauses: [clause(`printed \`${shorten(line.text)}\``, line.index)] };
-  const answer = input?.connection === undefined ? undefined : own.answers.find(isUnusual);
-  return { clauses: answer ? [clause(`answered \`${shorten(answer.text)}\``, answer.index)] : [] };
+  const own = input ? outputAfter(graph, input) : outputOf(graph, node, path.sentIndex, afterRequest);
+  const lines = own.filter((line) => usual.every(({ pattern }) => pattern !== line.pattern));
+  const line = lines.find(({ namesError }) => namesError) ?? lines[0];
+  return { output: line?.pattern, clauses: line ? [clause(`printed \`${quoteOf(line)}\``, line.index)] : [] };
 }
 
 /**
  * Explains a message that a replica lacks. A replica has no delivery route to compare with, so this names the latest
- * election, which decided whose log is authoritative. Without an election, it names the rival message.
+ * election, which decided whose log is authoritative.
  */
-function leaderTitle({ graph, finding, path, target, endIndex }: MessageSubject): Title | undefined {
+function leaderTitle({ graph, path, target, endIndex }: MessageSubject): Title | undefined {
   if (graph.isClient(target)) return undefined;
   const { entries, nameOf } = graph;
-  const applies = (entry: TraceEntry, id?: string) => isObservation(entry, 'applied') && entry.detail[2].id === id;
-  const appliedIndex = entries.findIndex((entry) => applies(entry, path.id));
+  const appliedIndex = entries.findIndex((entry) => isObservation(entry, 'applied') && entry.detail[2].id === path.id);
   const index = entries.findLastIndex((entry, at) => at < endIndex && isObservation(entry, 'becameLeader'));
-  if (appliedIndex < 0) return undefined;
+  if (appliedIndex < 0 || index < appliedIndex) return undefined;
   const holder = graph.at(appliedIndex).node;
   const applied = clause(`${nameOf(holder)} applied ${path.id}`, appliedIndex);
-  if (index < appliedIndex) {
-    const rivalIndex = graph
-      .indicesOf(target, appliedIndex, endIndex)
-      .findLast((at) => applies(graph.at(at), finding.related));
-    const replaced = clause(`${nameOf(target)} later applied ${finding.related}`, rivalIndex);
-    return rivalIndex === undefined ? undefined : { node: target, hops: [], clauses: [applied, replaced] };
-  }
   const { node } = graph.at(index);
   const elected = clause(`${nameOf(node)} then became the leader`, index);
   const replication = path.hops.find(({ from, to }) => !graph.isClient(from) && !graph.isClient(to));
@@ -219,24 +233,19 @@ function leaderTitle({ graph, finding, path, target, endIndex }: MessageSubject)
   return { step: 'not-read', node, hops: [], clauses: [applied, unaware] };
 }
 
-/**
- * Names the last server that the message is known to have reached. This is the fallback if a comparison with a
- * delivered message explains nothing.
- */
+/** Names the last node that the message is known to have reached, if no comparison shows a missing step. */
 function lastSeenTitle(subject: MessageSubject): Title | undefined {
   const { graph, path, endIndex } = subject;
+  const { nameOf } = graph;
   const hops = path.hops.filter(({ index }) => index < endIndex);
   const reads = hops.filter(isRead).filter(({ readIndex }) => readIndex < endIndex);
-  const firstReads = holdersOf(subject).flatMap((node) => reads.find(({ to }) => to === node) ?? []);
-  const input = firstReads.at(-1) ?? reads[0];
+  const ofServers = reads.filter(({ to }) => !graph.isClient(to) || graph.peers.includes(to));
+  const input = ofServers.sort((one, other) => one.readIndex - other.readIndex).at(-1) ?? reads[0];
   if (input === undefined) return hops.length === 0 ? undefined : unreadTitle(subject, lastOf(hops));
-  const { clauses, output } = unusualReaction(subject, { node: input.to, input, healthyInput: undefined });
-  const text = `${path.id} was last seen at ${graph.nameOf(input.to)}, which read it from ${graph.nameOf(input.from)}`;
-  return {
-    step: 'last-seen',
-    node: input.to,
-    hops: [input],
-    output,
-    clauses: [clause(text, input.readIndex), ...clauses],
-  };
+  const { to: node, readIndex } = input;
+  const { clauses: printed, output } = unusualOutput(subject, { node, input, healthyInput: undefined });
+  const text = `${path.id} was last seen at ${nameOf(node)}, which read it ${sourceOf(graph, input)}`;
+  const hidden = writesOf(graph, node, readIndex, endIndex).find(({ isUnreadable }) => isUnreadable);
+  const limit = hidden ? [clause(`tutti cannot read what it then sent to ${nameOf(hidden.to)}`, hidden.index)] : [];
+  return { step: 'last-seen', node, hops: [input], output, clauses: [clause(text, readIndex), ...printed, ...limit] };
 }

@@ -1,12 +1,9 @@
-/**
- * Walks upstream from a client, to the first node whose output has a duplicate, a wrong order, an altered text or a
- * delay.
- */
+/** Walks upstream from a client, to the first node whose output has a duplicate, an altered text or a delay. */
 import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
 import type { Message, NodeId } from '../../contract/index.ts';
-import { writesOf } from '../graph/acts.ts';
-import { type Delivery, type HopGraph, isRead, type MessagePath, type ReadHop } from '../graph/hop-graph.ts';
-import { acknowledgementOf, chainTo, endsOf, inputsOf, isObservable } from '../graph/routes.ts';
+import { actsIn, writesOf } from '../graph/acts.ts';
+import { type Delivery, type HopGraph, isRead, type ReadHop } from '../graph/hop-graph.ts';
+import { chainTo, endsOf, inputsOf, isObservable, textCountIn } from '../graph/routes.ts';
 import { hasText } from '../trace/mentions.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { MessageSubject } from './subject.ts';
@@ -19,10 +16,6 @@ export function lastArrivalOf({ graph, path, target, endIndex }: MessageSubject)
   return delivery && input && { delivery, input };
 }
 
-function countIn({ ids }: Transfer, { id }: MessagePath): number {
-  return ids.filter((each) => each === id).length;
-}
-
 export function duplicateTitle(subject: MessageSubject): Title | undefined {
   const { graph, finding, path, target, endIndex } = subject;
   const { nameOf } = graph;
@@ -30,8 +23,8 @@ export function duplicateTitle(subject: MessageSubject): Title | undefined {
   const deliveries = path.deliveries.filter(({ node, index }) => finding.nodes.includes(node) && index < endIndex);
   const receivers = [...new Set([...deliveries.slice(-2).map(({ node }) => node), target])];
   const all = receivers.flatMap((node) => inputsOf(graph, path, node, deliveries.at(-1)?.index ?? endIndex));
-  const acknowledgement = all.length > 2 ? acknowledgementOf(graph, path) : undefined;
-  const inputs = all.filter((hop) => hop !== acknowledgement).sort((one, other) => one.index - other.index);
+  const countIn = (hop: Transfer) => textCountIn(graph, path, hop);
+  const inputs = all.filter((hop) => countIn(hop) > 0).sort((one, other) => one.index - other.index);
   const second = inputs.at(-1);
   if (second === undefined) return undefined;
   const isPartlyRead = (hop: Transfer) => hop.to === second.to && !isRead(hop) && hop.reads.length > 0;
@@ -40,7 +33,7 @@ export function duplicateTitle(subject: MessageSubject): Title | undefined {
     const text = `${nameOf(second.to)} received one packet with ${path.id} from ${nameOf(second.from)} more than once`;
     return { step: 'delivered-again', node: target, hops: [second], clauses: [clause(text, ...endsOf(second.reads))] };
   }
-  const isReadOnce = first === second && countIn(second, path) === 1;
+  const isReadOnce = first === second && countIn(second) === 1;
   const hops = [first, second];
   // The sender has its own message from the start. So if it reads that message from the network even once, it may show
   // a duplicate.
@@ -55,11 +48,7 @@ export function duplicateTitle(subject: MessageSubject): Title | undefined {
   }
   const place = { step: 'sent-again', node: second.from, peer: second.to, hops } as const;
   const sent = `${nameOf(first.from)} sent ${path.id} to ${nameOf(first.to)}`;
-  if (first === second)
-    return {
-      ...place,
-      clauses: [clause(`${sent} in a write that names it ${countIn(first, path)} times`, first.index)],
-    };
+  if (first === second) return { ...place, clauses: [clause(`${sent} in a write that repeats it`, first.index)] };
   return { ...place, clauses: [clause(sent, first.index), clause(describeRepeat(graph, first, second), second.index)] };
 }
 
@@ -69,54 +58,29 @@ function describeRepeat({ nameOf }: HopGraph, first: Transfer, { from, to, conne
   return connection === first.connection ? 'again on the same connection' : 'again on another connection';
 }
 
-/**
- * Whether the duplicate affects all clients. Fresh clients are the best evidence, because a server restart can make
- * every room member get a message again even though it is stored only once.
- */
-function isRepeatedForAll({ graph, path, target }: MessageSubject): boolean {
-  if (!graph.isClient(target)) return true;
-  const ofClients = groupBy(path.deliveries, ({ node }) => node);
-  const ofReaders = ofClients.filter(([{ node }]) => graph.isFreshClient(node));
-  const repeats = (own: readonly Delivery[]) =>
-    own.slice(1).some((each, nth) => isInOnePass(graph, itemAt(own, nth), each));
-  return ofReaders.length > 0 ? ofReaders.some(repeats) : ofClients.every(repeats);
+/** Whether the duplicate affects all clients. If it does not, the system has recognized any retry. */
+function isRepeatedForAll({ graph, finding, path, target }: MessageSubject): boolean {
+  if (!graph.isClient(target) || finding.key.at === 'fresh-client') return true;
+  const isReread = ({ node, index }: Delivery) => graph.at(index).name === 'readReturned' && !graph.isFreshClient(node);
+  const deliveries = path.deliveries.filter((each) => !isReread(each));
+  return groupBy(deliveries, ({ node }) => node).every(({ length }) => length > 1);
 }
 
-/**
- * Whether the client neither restarted nor read the history from its start between two deliveries. After either of
- * those, it may get all messages again.
- */
-function isInOnePass(graph: HopGraph, first: Delivery, second: Delivery): boolean {
-  return graph.indicesOf(first.node, first.index + 1, second.index + 1).every((index) => {
-    const { what, name, detail } = graph.at(index);
-    return what !== 'boot' && !(what === 'observe' && name === 'readReturned' && detail[1] === 1);
-  });
-}
-
-/**
- * Explains a duplicate as the result of a retry, by finding the first node that retried. The sending client has retried
- * if it sent the message in more than one request. A server has retried if it used more requests for this message than
- * for some other message.
- */
+/** Finds the first node that repeats a request: the sender with any command, or a server with the same command. */
 function retryTitle({ graph, path, endIndex }: MessageSubject, hops: readonly Transfer[]): Title | undefined {
   const { nameOf } = graph;
-  // Ignore requests after the first edit or deletion, because those contain the message's id too.
-  const requestsOf = (each: MessagePath) =>
-    each.hops
-      .filter(isRead)
-      .filter(({ isRequest, index }) => isRequest && index < (each.changes[0]?.index ?? endIndex));
-  const isRepeated = (own: readonly ReadHop[]) => {
-    const { from } = itemAt(own, 0);
-    if (graph.isClient(from)) return graph.isAt(from, path.sender) && own.length > 1;
-    const counts = Array.from(
-      graph.paths.values(),
-      (other) => requestsOf(other).filter((hop) => hop.from === from).length,
-    );
-    return counts.some((count) => count > 0 && count < own.length);
-  };
+  const requests = path.hops
+    .filter(isRead)
+    // Requests after the first edit or deletion contain the message's id too.
+    .filter(({ isRequest, index }) => isRequest && index < (path.changes[0]?.index ?? endIndex))
+    .filter((hop) => (graph.isAt(hop.from, path.sender) || !graph.isClient(hop.from)) && textCountIn(graph, path, hop));
+  const commandOf = (hop: Transfer) => actsIn(graph, hop).find(({ text }) => text.includes(path.id))?.pattern;
+  // A peer, like a server, may send one message to many nodes and in several rounds.
+  const isUser = (node: NodeId) => graph.isClient(node) && !graph.peers.includes(node);
+  const kindOf = (hop: Transfer) => (isUser(hop.from) ? hop.from : `${hop.from} ${hop.to} ${commandOf(hop)}`);
   // A retry cannot have caused the duplicate if it was read only after the duplicate was sent.
   const isInTime = (hop: ReadHop) => hops.includes(hop) || hop.readIndex < lastOf(hops).index;
-  const attempts = groupBy(requestsOf(path).filter(isInTime), ({ from }) => from).find(isRepeated);
+  const attempts = groupBy(requests.filter(isInTime), kindOf).find(({ length }) => length > 1);
   if (attempts === undefined) return undefined;
   const { from, to } = lastOf(attempts);
   const shown = endsOf(attempts);
@@ -127,76 +91,6 @@ function retryTitle({ graph, path, endIndex }: MessageSubject, hops: readonly Tr
     clause(`${readers} read ${which}`, ...shown.map(({ readIndex }) => readIndex)),
   ];
   return { step: 'retried', node: to, peer: from, hops: [...shown, ...hops], clauses };
-}
-
-/**
- * Explains why the message `early` overtook the finding's message at the target client. The finding also names a second
- * client, which saw the opposite order.
- */
-export function orderTitle({ graph, finding, path, target }: MessageSubject, early: MessagePath): Title | undefined {
-  const [, observer] = finding.nodes;
-  const titles = [
-    inversionAt(graph, target, early, path),
-    observer ? inversionAt(graph, observer, path, early) : undefined,
-  ];
-  // Either client may be the one with the wrong order.
-  return titles.find((title) => title?.step !== undefined) ?? titles[0];
-}
-
-/**
- * Finds the node that swapped two messages. Starts at a client that delivered `first` before `second`, and walks
- * towards the sender for as long as each node also received them in that order.
- */
-function inversionAt(graph: HopGraph, client: NodeId, first: MessagePath, second: MessagePath): Title | undefined {
-  const { nameOf } = graph;
-  const order = `${first.id} before ${second.id}`;
-  const reverse = `${second.id} before ${first.id}`;
-  let outputs = [first, second].map(({ deliveries }) => deliveries.findLast(({ node }) => node === client)?.index);
-  let passedOn = `delivered ${order}`;
-  let title: Title | undefined;
-  const hops: Transfer[] = [];
-  for (let node = client; ; ) {
-    const one = firstInputOf(graph, first, node, outputs[0]);
-    const other = firstInputOf(graph, second, node, outputs[1]);
-    if (one === undefined || other === undefined) return title;
-    hops.push(one, other);
-    const isWrittenFirst =
-      one === other ? one.ids.indexOf(first.id) < one.ids.indexOf(second.id) : one.index < other.index;
-    const isReadFirst = one.readIndex === other.readIndex ? isWrittenFirst : one.readIndex < other.readIndex;
-    const read = (text: string) => clause(`${nameOf(node)} read ${text}`, one.readIndex, other.readIndex);
-    const output = clause(passedOn, ...outputs);
-    // A client that shows a list may load its history newest first, so reading in reverse order is not a swap.
-    const step = graph.showsList(node) ? undefined : 'swapped';
-    if (!isReadFirst) return { step, node, peer: title?.peer ?? one.from, hops, clauses: [read(reverse), output] };
-    if (one.from !== other.from) {
-      const sources = `${first.id} from ${nameOf(one.from)} before ${second.id} from ${nameOf(other.from)}`;
-      return { node, peer: title?.peer, hops, clauses: [read(sources), output] };
-    }
-    const place = { node: one.from, peer: node, hops };
-    const sent = (text: string) => clause(`${nameOf(one.from)} sent ${text}`, one.index, other.index);
-    if (!isWrittenFirst) {
-      const ways = one.connection === undefined ? '' : ' on two connections';
-      return { ...place, step: 'raced', clauses: [sent(reverse + ways), read('them in the other order')] };
-    }
-    passedOn = `sent ${order} to ${nameOf(node)}`;
-    outputs = [one.index, other.index];
-    title = { ...place, clauses: [sent(`${order} to ${nameOf(node)}`)] };
-    node = one.from;
-    if (node !== first.sender || node !== second.sender || first.sentIndex < second.sentIndex) continue;
-    const asked = clause(`${nameOf(node)} was asked to send ${reverse}`, first.sentIndex, second.sentIndex);
-    return { ...place, step: 'swapped', clauses: [asked, clause('sent them in the other order', ...outputs)] };
-  }
-}
-
-/**
- * Returns the read that determined the message's place in a node's order. For a client, that is its last read of the
- * message. For a server, take the peer that sent it the message most recently, and return the first read from that
- * peer.
- */
-function firstInputOf(graph: HopGraph, path: MessagePath, node: NodeId, outputIndex = 0): ReadHop | undefined {
-  const inputs = inputsOf(graph, path, node, outputIndex);
-  const last = inputs.at(-1);
-  return graph.isClient(node) ? last : inputs.find(({ from }) => from === last?.from);
 }
 
 /**

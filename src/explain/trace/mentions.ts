@@ -4,8 +4,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
-import type { AnyPacket, Message, MessageId } from '../../contract/index.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
+import type { AnyPacket, MessageId } from '../../contract/index.ts';
 import { isTcpPacket, type TcpPacket } from '../../simulator/network/tcp-packet.ts';
 
 /**
@@ -58,19 +57,6 @@ interface Segment extends TcpPacket {
 
 export function isSegment(packet: AnyPacket): packet is Segment {
   return isTcpPacket(packet) && 'bytes' in packet && packet.bytes instanceof Uint8Array;
-}
-
-/**
- * Returns a function that lists the messages whose ids occur in some bytes, in order. It knows only the messages that
- * were sent in the trace `entries`.
- */
-export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Array) => readonly Message[] {
-  const messages = new Map<MessageId, Message>();
-  for (const { what, detail } of entries) {
-    if (what === 'operation' && detail.kind === 'broadcast') messages.set(detail.message.id, detail.message);
-  }
-  const idsIn = idFinder(messages.keys());
-  return (bytes) => idsIn(bytes).flatMap((id) => messages.get(id) ?? []);
 }
 
 /** Returns a function that lists which of these ids occur in the strings and bytes of a value, in order. */

@@ -6,8 +6,8 @@
 
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
-import { isSegment, mentions, messageFinder } from '../../explain/trace/mentions.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
+import { idFinder, isSegment, mentions } from '../../explain/trace/mentions.ts';
+import { broadcastOf, type TraceEntry } from '../../simulator/index.ts';
 import type { FaultTime, Schedule, ScheduledOperation } from '../../simulator/random/index.ts';
 
 export interface Departure {
@@ -21,7 +21,7 @@ export type Departures = ReadonlyMap<MessageId, Departure>;
 
 /** Finds when each message left its client. Omits messages that never left or were sent compressed or encrypted. */
 export function departuresOf(entries: readonly TraceEntry[], workloadStartUs: number): Departures {
-  const messagesIn = messageFinder(entries);
+  const idsIn = idFinder(entries.flatMap((entry) => broadcastOf(entry)?.message.id ?? []));
   const queues = new Map<NodeId, Set<MessageId>>();
   const waitedForConnection = new Set<MessageId | undefined>();
   const departures = new Map<MessageId, Departure>();
@@ -30,7 +30,7 @@ export function departuresOf(entries: readonly TraceEntry[], workloadStartUs: nu
     if (what === 'operation' && detail.kind === 'broadcast') queue.add(detail.message.id);
     if (what !== 'send' || queue.size === 0) continue;
     if (detail.kind === 'syn') waitedForConnection.add(queue.values().next().value);
-    for (const { id } of isSegment(detail) ? messagesIn(detail.bytes) : []) {
+    for (const id of isSegment(detail) ? idsIn(detail.bytes) : []) {
       if (queue.delete(id))
         departures.set(id, { atUs: atUs - workloadStartUs, hasWaitedForConnection: waitedForConnection.has(id) });
     }

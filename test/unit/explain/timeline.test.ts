@@ -65,7 +65,7 @@ function expectInOrder(lines: readonly string[], ...patterns: readonly RegExp[])
   expect(lines.join('\n')).toMatch(new RegExp(patterns.map(({ source }) => source).join('.*\n[^]*?')));
 }
 
-const prints = (line: string) => report(server, 'printed', line);
+const prints = (line: string) => report(server, 'printed', `${line}\n`);
 const heal: Entry = { what: 'heal' };
 const skipped = { kind: 'not-delivered', messageId: 'c1-2', related: 'c1-3', nodes: [c2] } as const;
 
@@ -497,16 +497,20 @@ it('ends at the step back of a message, although its edits have more hops than a
   expectInOrder(lines, /c2 shows \[the edit c1-edit-9/, /✗ c2 shows \[the original of c1-1/);
 });
 
-it('rule 5: shows a message that overlaps the missing one', () => {
-  const acknowledged = report(c1, 'outcome', 'general', 'c1-2', 'acknowledged');
-  const lines = timeline(
-    [start, passed('c1-1'), uploaded('c1-2'), uploaded('c1-4'), acknowledged, passed('c1-3')],
-    skipped,
-  );
-  expect(lines.filter((line) => line.includes('overlaps'))).toEqual(['c1 sends c1-4 to server  (overlaps c1-2)']);
+it('does not say that a power loss took a message that another file still has', () => {
+  const { bytes } = message('c1-2');
+  const ranges = [{ before: bytes, after: Buffer.alloc(0) }];
+  const loss: Entry[] = [
+    { what: 'power-loss' },
+    { what: 'data-loss', detail: { file: 'new', isNameLost: true, ranges } },
+  ];
+  const write = (file: string): Entry => ({ name: 'write', diskArguments: [file, 0, bytes] });
+  const withFiles = (...files: string[]) => timeline([uploaded('c1-2'), files.map(write), loss, heal], skipped).join();
+  expect(withFiles('new')).toContain('with c1-2');
+  expect(withFiles('old', 'new')).not.toContain('with c1-2');
 });
 
-it('rule 6: shows a change of leader, and the step at which a state drops the message', () => {
+it('rule 5: shows a change of leader, and the step at which a state drops the message', () => {
   const state = (...log: string[]): Entry => ({ what: 'state', detail: { log } });
   const trace = [uploaded('c1-2'), state('c1-2'), report(db, 'becameLeader', 1, 2), state(), heal];
   const lines = timeline(trace, { kind: 'lost', messageId: 'c1-2', nodes: [db] });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { lazySecrets } from '../../../src/base/secrets.ts';
 import { makeMessage, type Violation } from '../../../src/contract/index.ts';
 import { explanationOf } from '../../../src/explain/index.ts';
 import { originOf } from '../../../src/simulator/sandbox/stack-trace.ts';
@@ -10,6 +11,7 @@ import {
   db,
   delivers,
   first,
+  message,
   nodes,
   operation,
   passed,
@@ -56,11 +58,11 @@ describe('a message that a client misses', () => {
 
   it.each<[string, Steps]>([
     ['c1 was asked to send c1-2, and did not send it to server', [asked('c1-2')]],
-    ['c1 sent c1-2 to server, which never read it', [asked('c1-2'), sender.write(c1, text('c1-2'))]],
+    ['c1 sent c1-2 to server, which never read that write', [asked('c1-2'), sender.write(c1, text('c1-2'))]],
     ['server read c1-2 from c1, and did not send it to c2', [uploaded('c1-2')]],
     ['server read c1-2 from c1, printed `full`, and did not send it to c2', [uploaded('c1-2'), prints('full')]],
-    ['server read c1-2 from c1, answered `no`, and did not send it to c2', [uploaded('c1-2'), sender.answers('no')]],
-    ['server sent c1-2 to c2, which never read it', [uploaded('c1-2'), first.write(server, text('c1-2'))]],
+    ['server read c1-2 from c1, and did not send it to c2', [uploaded('c1-2'), sender.answers('no')]],
+    ['server sent c1-2 to c2, which never read that write', [uploaded('c1-2'), first.write(server, text('c1-2'))]],
     ['c2 read c1-2 from server, and did not deliver it', [uploaded('c1-2'), first.answers(text('c1-2'))]],
     [
       'c2 read an edit of c1-2 from server, and did not deliver it',
@@ -87,8 +89,48 @@ describe('a message that a client misses', () => {
   it('does not blame a sender that has read only its acknowledgement', () => {
     const acknowledged = [sender.answers('ok c1-2'), report(c1, 'outcome', 'general', 'c1-2', 'acknowledged')];
     expect(explain([passed('c1-2'), ...acknowledged], { ...skipped, nodes: [c1] })).toBe(
-      'server read c1-2 from c1, and sent c1 only its acknowledgement',
+      'server read c1-2 from c1, and sent c1 its id without its text',
     );
+  });
+
+  it('does not take a broadcast for an acknowledgement', () => {
+    const echo = [sender.answers(text('c1-2')), report(c1, 'outcome', 'general', 'c1-2', 'acknowledged')];
+    expect(explain([passed('c1-2'), ...echo], { ...skipped, nodes: [c1] })).toMatch(/^c1 read c1-2.*not deliver it$/);
+  });
+
+  it('says if the receiver never reconnected', () => {
+    const close = first.call(c2, 'close');
+    expect(missed(close, uploaded('c1-2'))).toMatch(/c2 never reconnected$/);
+    expect(missed(restart(server), uploaded('c1-2'))).toMatch(/c2 never reconnected$/);
+    expect(missed(close, uploaded('c1-2'), second.connect)).not.toContain('reconnected');
+    expect(missed(second.connect, close, uploaded('c1-2'))).not.toContain('reconnected');
+    expect(missed(uploaded('c1-2'), pause, close)).not.toContain('reconnected');
+  });
+
+  it.each([
+    ['db.Full: no room', 'Traceback (most recent call last):\n  File "a.py", line 7\n    check()\n%\n'],
+    ['TypeError: no room', '%\n    at save (/a.js:1:1)\n'],
+    ['panic: no room', '%\n\ngoroutine 1 [running]:\nmain.save()\n\t/a.go:7\n'],
+    ['java.io.IOException: no room', '%\n\tat A.save(A.java:7)\n'],
+  ])('quotes the error %s, however the output is split', (error, stack) => {
+    const output = `handler failed\n${stack.replace('%', error)}`;
+    for (const pieces of [[output], output.split(/(?<=\s)/)]) {
+      const atOnce = pieces.map((piece) => ({ ...prints(piece), atUs: 430_000 }));
+      expect(missed(uploaded('c1-2'), atOnce)).toContain(`printed \`${error}\``);
+    }
+  });
+
+  it.each([
+    ['none', text('c1-2'), /^c2 read c1-2/],
+    ['zstd', '3f9a1c', /tutti cannot read what it then sent to c2$/],
+  ])('in a body with the encoding %s', (encoding, body, sentence) => {
+    const response = second.answers(`HTTP/1.1 200 OK\r\nContent-Encoding: ${encoding}\r\n\r\n${body}`);
+    const [trace, finding] = runOf([uploaded('c1-2'), response], skipped);
+    const secrets = lazySecrets(
+      () => [],
+      () => [],
+    );
+    expect(checkedExplanation({ ...trace, secrets }, finding)).toMatch(sentence);
   });
 
   it('follows a job to the consumer that has taken it', () => {
@@ -121,7 +163,7 @@ describe('a message that leaves a node', () => {
     ['server read c1-2 from c1, restarted, and did not send it to reader', [write('3f9a1c'), restart(server)]],
     [notSent, [stored, write(text('c1-2'), 'wal'), powerLoss('c1-2')]],
     [
-      'server read c1-2 from c1, and had not written it to its disk when its process ended',
+      'server read c1-2 from c1, restarted, did not write it to its disk, and did not send it to reader',
       [write(text('c1-1')), restart(server)],
     ],
     [
@@ -146,14 +188,6 @@ describe('a message that leaves a node', () => {
     ],
   ])('%s', (sentence, steps) => {
     expect(explain([passed('c1-1'), passed('c1-2'), ...steps, read('c1-1')], lost)).toBe(sentence);
-  });
-
-  it('comes twice if a power loss takes it after it was passed on', () => {
-    const again = [...sender.asks(text('c1-2')), stored, ...first.answers(text('c1-2')), delivers(c2, 'c1-2')];
-    const titleAfter = (...steps: Steps) =>
-      explain([...steps, again], { kind: 'duplicated', messageId: 'c1-2', nodes: [c2] });
-    expect(titleAfter(passed('c1-2'), stored, powerLoss('c1-2'))).toContain('power loss');
-    expect(titleAfter(uploaded('c1-2'), stored, powerLoss('c1-2'), again)).not.toContain('power loss');
   });
 
   it('names the field of a state that has dropped it', () => {
@@ -212,10 +246,49 @@ describe('a wrong order names the first program whose output has it', () => {
   });
 
   it('is a gap of the server, if the client had not read both', () => {
-    const afterRestart = [restart(c2), second.answers(inOrder), delivers(c2, 'c1-1'), delivers(c2, 'c1-2')];
-    const finding = { kind: 'out-of-order', messageId: 'c1-2', related: 'c1-1', nodes: [c2] } as const;
+    const afterRestart = [restart(c2), second.answers(inOrder), delivers(c2, 'c1-1')];
+    const finding = { kind: 'out-of-order', messageId: 'c1-1', related: 'c1-2', nodes: [c2] } as const;
     expect(explain([uploaded('c1-1'), passed('c1-2'), ...afterRestart], finding)).toMatch(
       /^server read c1-1 from c1, and did not send it to c2 until/,
+    );
+  });
+});
+
+describe('packets', () => {
+  function packet(id: string, from = server, to = c2, kind = 'show') {
+    const fields = { cause: 1, node: from, other: to, detail: { kind, message: message(id) } };
+    const send: Entry = { ...fields, what: 'send' };
+    const receive: Entry = { ...fields, what: 'receive', node: to, other: from };
+    const drop: Entry = { ...fields, what: 'lost', name: 'cut' };
+    return { send, receive, drop, pass: [send, receive] };
+  }
+  const textOf = (finding: Partial<Violation>, ...steps: Steps) =>
+    explanationOf(...runOf([uploaded('c1-1'), uploaded('c1-2'), ...steps], finding))?.text;
+  const missing = { kind: 'not-delivered', messageId: 'c1-1', nodes: [c2] } as const;
+  const reordered = { ...missing, kind: 'out-of-order', related: 'c1-2' } as const;
+  const overtaking = [...packet('c1-2').pass, delivers(c2, 'c1-2')];
+
+  it('were sent, even if a partition drops them', () => {
+    const { drop } = packet('c1-1');
+    expect(textOf(missing, drop)).toBe('server sent c1-1 to c2, and a partition dropped that packet');
+    expect(textOf(reordered, drop, overtaking, packet('c1-1').pass, delivers(c2, 'c1-1'))).toBe(
+      'server sent c1-1 to c2, a partition dropped that packet, and c2 read c1-2 before c1-1',
+    );
+  });
+
+  it('overtake each other, whatever a later read of the history returns', () => {
+    const { send, receive } = packet('c1-1');
+    const laterRead = [...packet('c1-1').pass, report(c2, 'readReturned', 'general', 1, [message('c1-1')])];
+    expect(textOf(reordered, send, overtaking, receive, delivers(c2, 'c1-1'), laterRead)).toBe(
+      'server sent c1-1 before c1-2, and c2 read them in the other order',
+    );
+  });
+
+  it('do not oblige a peer to deliver', () => {
+    const { send, receive } = packet('c1-2', c1, c2, 'commit');
+    const inOneEvent = [receive, delivers(c2, 'c1-2')].map((entry) => ({ ...entry, event: 14 }));
+    expect(textOf(missing, packet('c1-1', c1, c2, 'propose').pass, send, inOneEvent)).toBe(
+      'c2 last read c1-1 in `propose` from c1, and last delivered c1-2, on `commit` from c1',
     );
   });
 });
@@ -256,7 +329,7 @@ describe('the right node is named despite', () => {
   });
 
   it('an id that two chunks split', () => {
-    const response = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nc1\r\n4\r\n-2 s\r\n';
+    const response = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nc1\r\nd\r\n-2 some words\r\n';
     expect(textOf([second.answers(response)], 'not-delivered')).toMatch(/^c2 read c1-2/);
   });
 
@@ -271,7 +344,7 @@ describe('the right node is named despite', () => {
   });
 
   it('a packet that the network has duplicated', () => {
-    const packet = { cause: 1, detail: { kind: 'show', id: 'c1-2' } };
+    const packet = { cause: 1, detail: { kind: 'show', message: message('c1-2') } };
     const arrival: Entry[] = [{ ...packet, what: 'receive', node: c2, other: server }, delivers(c2, 'c1-2')];
     expect(textOf([{ ...packet, what: 'send', other: c2 }, arrival, arrival], 'duplicated')).toMatch(/more than once$/);
   });

@@ -7,6 +7,9 @@ import { noBytes, type Range, type Replacement, type Section, type WrittenStream
 const maxHeadBytes = 65_536;
 const maxChunkLineBytes = 100;
 
+/** A body in any other encoding, such as `none` or `utf-8`, is searched as it is. */
+const compression = /\b(gzip|deflate|br|zstd|compress|dcb|dcz|snappy|lz4)\b/;
+
 interface Body {
   readonly chunks: readonly Range[];
   readonly end: number;
@@ -19,7 +22,8 @@ export function readHttpMessage(stream: WrittenStream, start: number): Section |
   const head = bytes.toString('latin1', start, start + headLength).toLowerCase();
   if (!/^(\S+ \S+ )?http\/1\./.test(head)) return undefined;
   const { chunks, end } = bodyOf(head, bytes, start + headLength + '\r\n\r\n'.length);
-  const encoding = headerOf(head, 'content-encoding') || 'identity';
+  const declared = headerOf(head, 'content-encoding');
+  const encoding = compression.test(declared) ? declared : 'identity';
   return {
     end: Math.min(end, bytes.length),
     replacements: encoding === 'identity' && chunks.length <= 1 ? [] : inflateChunks(stream, encoding, chunks),
