@@ -4,7 +4,7 @@
  */
 import type { FindingKey } from '../contract/finding-key.ts';
 import type { Finding } from '../judge/index.ts';
-import type { RunResult } from '../run/index.ts';
+import type { FailureReport } from '../run/result.ts';
 
 export interface UsualFix {
   /** Includes its label: `hint: the usual fix is to catch up by cursor`. */
@@ -34,7 +34,7 @@ const rows: readonly Row[] = [
 ];
 
 /** `run` is the result that reports the finding, with its timeline. */
-export function usualFixOf({ key, explanation }: Finding, run: RunResult): UsualFix | undefined {
+export function usualFixOf({ key, explanation }: Finding, run: FailureReport): UsualFix | undefined {
   // A conflict between replicas is a flaw of the replication protocol, whatever its symptom.
   if (run.stateTable !== undefined) return undefined;
   const row = rows
