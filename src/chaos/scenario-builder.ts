@@ -106,6 +106,16 @@ function hasOutsiders({ topology: { rooms, clients } }: Scenario): boolean {
 }
 
 /**
+ * Returns the rooms that list their own members by name. A service may rightly refuse anybody else, as in a direct
+ * conversation. A protocol has no such rooms, because it declares whether it supports joins.
+ */
+function privateRoomsOf({ data, scenario }: ChaosInput): readonly string[] {
+  if (scenario.programs === undefined) return [];
+  const { rooms = {} } = (data.topology ?? {}) as { rooms?: Record<string, ScenarioFragment | null> };
+  return scenario.topology.rooms.map(({ name }) => name).filter((name) => Array.isArray(rooms[name]?.members));
+}
+
+/**
  * Returns the two rooms that most tests use. With three or more clients, one receive-only client is not a member of the
  * second room. Peers are in both rooms.
  */
@@ -138,6 +148,7 @@ export class ScenarioBuilder {
     const stated = {
       rooms: namesRooms || scenario.operations.length > 0,
       members: isStated(data, 'topology', 'members') || hasOutsiders(input.scenario),
+      privateRooms: privateRoomsOf(input),
       size: isStated(data, 'workload', 'size'),
       alphabet: isStated(data, 'workload', 'alphabet'),
       clients: input.scenario.topology.clients,

@@ -119,6 +119,7 @@ function memberships(system: System, isMember: boolean): readonly (Subject & Sen
   const all = able.toReversed().flatMap(({ name: client, program }) =>
     system.rooms
       .filter((room) => system.membersOf(room).includes(client) === isMember)
+      .filter((room) => isMember || !system.stated.privateRooms.includes(room))
       .filter((room) => system.sendersIn(room).some((sender) => sender.client !== client))
       .map((room) => {
         return {

@@ -18,6 +18,8 @@ export interface Stated {
   /** Whether the scenario sets the rooms, or has its own operations, which may refer to rooms. */
   readonly rooms: boolean;
   readonly members: boolean;
+  /** The rooms that no other client may join. */
+  readonly privateRooms: readonly string[];
   readonly size: boolean;
   readonly alphabet: boolean;
   /** The scenario's total number of clients, including virtual users. */

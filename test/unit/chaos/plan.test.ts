@@ -21,3 +21,10 @@ it('cheap races come before heavy loads', () => {
   const earlierKinds = names.slice(0, firstLoad).map((name) => name.split('/')[0]);
   expect(earlierKinds).toEqual(expect.arrayContaining(['crashes-at-each-step', 'reconnects-at-each-step']));
 });
+
+it('no third client joins a room that lists its two members by name', () => {
+  const testsWith = (members: unknown) =>
+    testsOf({ chaos: [], topology: { rooms: { general: {}, pair: { members } } } }, 'smoke');
+  expect(testsWith(2)).toContain('joins/client');
+  expect(testsWith(['c1', 'c2'])).toEqual(testsWith(2).filter((name) => name !== 'joins/client'));
+});
