@@ -3,7 +3,16 @@ import { filesIn } from './transcripts.ts';
 
 const pages = (...names: readonly string[]) => names.map((name) => `scenarios/manual/${name}.md`);
 
-export const slowPages = pages('node-service', 'client', 'failures', 'protocol', 'paper', 'compare');
+export const slowPages = pages(
+  'correct-chat',
+  'direct-messages',
+  'node-service',
+  'client',
+  'failures',
+  'protocol',
+  'paper',
+  'compare',
+);
 export const linuxPages = pages('broker', 'python-and-go', 'work-queue');
 export const browserPages = pages('browser');
 export const composePages = pages('tutorial', 'compose');

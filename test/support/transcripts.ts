@@ -72,11 +72,9 @@ async function rendered(document: string, folder: string, setup: Setup): Promise
   const { PATH = '', HOME = '' } = process.env;
   const env = { PATH: `${bin}${delimiter}${PATH}`, HOME, NO_COLOR: '1', LC_ALL: 'C', ...setup(work) };
   const outputs: string[] = [];
-  for (const { groups } of document.matchAll(blockPattern)) {
+  for (const { 0: block, groups } of document.matchAll(blockPattern)) {
     const { language, content = '', typed, shown = '' } = groups!;
-    const file = /^(?:#|\/\/) (\S+\.\w+)\n/.exec(content)?.[1];
-    if (file !== undefined) writeFileSync(join(work, file), content);
-    if (language === 'diff') applyDiff(content, work);
+    applyEdits(block, work);
     if (language === 'sh') await runEach(content.match(/^npx tutti .*/gm) ?? [], work, env);
     if (typed === undefined) continue;
     const command = typed.replace(/^ {4}[$>] /gm, '').trimEnd();
@@ -90,6 +88,16 @@ async function rendered(document: string, folder: string, setup: Setup): Promise
 function isExcerpt(shown: string, output: string): boolean {
   const parts = shown.split(`${indent}…\n`).map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
   return parts.length > 1 && new RegExp(`^${parts.join('(?:.*\\n)*?')}$`).test(output);
+}
+
+/** Writes the files and applies the diffs of a part of a document. */
+export function applyEdits(text: string, folder: string): void {
+  for (const { groups } of text.matchAll(blockPattern)) {
+    const { language, content = '' } = groups!;
+    const file = /^(?:#|\/\/) (\S+\.\w+)\n/.exec(content)?.[1];
+    if (file !== undefined) writeFileSync(join(folder, file), content);
+    if (language === 'diff') applyDiff(content, folder);
+  }
 }
 
 function applyDiff(diff: string, folder: string): void {

@@ -96,7 +96,8 @@ topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 100ms }
 ${startDateLine()}
 
-# The default is atomic broadcast: ordered, exactly once, to all members, persisted. If your service claims less:
+# The default is atomic broadcast: ordered, exactly once, to all members, persisted.
+# node_modules/tutti/scenarios/manual/correct-chat.md shows how to get there. If your service claims less:
 # guarantees: { to: connected, delivery: at-least-once }
 # If a fresh client gets only the newest messages: guarantees: { history: 100 }
 
