@@ -44,7 +44,7 @@ function compare(title, expected, actual) {
 
 /** By file. Empty if the command fails. */
 function identities([command, ...leading], files) {
-  const words = [...leading, 'dist/cli/main.js', 'run', ...files, '--json'];
+  const words = [...leading, 'dist/cli/main.js', 'run', ...files, '--json', '--verbose'];
   const ran = spawnSync(command, words, { encoding: 'utf8', maxBuffer: 1 << 28, stdio: ['ignore', 'pipe', 'inherit'] });
   try {
     const { runs } = JSON.parse(ran.stdout);

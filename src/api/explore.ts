@@ -65,8 +65,8 @@ export interface Exploration extends Judgement {
   /** The runs and the verdict of each scenario with at least one run, in the given order. */
   readonly batches: readonly Batch[];
   /**
-   * One shrunk failure for each distinct finding that the scenario does not accept with `known` or `expect`. These are
-   * the failures that `tutti explore` writes to files. You can pass each to `replay`.
+   * One failure for each entry that `tutti explore` lists: the worst finding about a message, unless the scenario
+   * accepts it with `known` or `expect`. You can pass each to `replay`.
    */
   readonly failures: readonly Failure[];
   /** The test plan of each scenario that has the key `chaos`. Empty if the option `seeds` is a list. */

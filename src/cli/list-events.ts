@@ -21,7 +21,3 @@ export function listEvents(
   const message = `no event concerns ${JSON.stringify(follow)}${near === undefined ? '' : `; did you mean "${near}"?`}`;
   throw InputError.of('--follow', message, "give a node's name, a message's id, or ROOM#POSITION");
 }
-
-export function stepsJson(steps: readonly TimelineStep[]): readonly object[] {
-  return steps.map(({ mark, nodes: _, index: _index, ...step }) => ({ ...step, mark: mark ?? null }));
-}

@@ -8,11 +8,12 @@ import type { EventFilter } from '../explain/trace/event-list.ts';
 import { markOutputFile } from '../files/output-marker.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { judgementOf, judgeRun } from '../judge/index.ts';
+import { findingJson, findingRecordOf, stepsJson } from '../report/finding-record.ts';
 import { commandLine } from '../report/index.ts';
 import { seedReplayText } from '../report/seed-replay-text.ts';
 import { firstKeyOf, type RunResult, runWithDetails, traceOf, withStates } from '../run/index.ts';
 import { inspectIfAsked, type inspectOptions } from './inspect.ts';
-import { listEvents, stepsJson } from './list-events.ts';
+import { listEvents } from './list-events.ts';
 import { type OpenedRun, openRun, type RunChoice } from './open-run.ts';
 import type { OptionValues } from './options.ts';
 import { inputFilesOf, pictureFiles, type pictureOptions, requireDistinctFiles, writePictures } from './pictures.ts';
@@ -47,7 +48,8 @@ export async function replaySeed(
     const { scenario, seed, digest, events, stateTable } = result;
     const timeline = stepsJson(listing ?? result.timeline);
     const report = { toolVersion, ...judgementOf(result), exitCode, file, scenario, seed, digest, events, timeline };
-    terminal.print(JSON.stringify({ ...report, stateTable }, undefined, 2));
+    const failures = result.findings.length === 0 ? [] : [findingJson(findingRecordOf(result, command))];
+    terminal.print(JSON.stringify({ ...report, stateTable, failures }, undefined, 2));
   }
   return exitCode;
 }

@@ -13,7 +13,7 @@ import { isTrustedPath } from '../harness/trust.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { merge, outOfTime } from '../judge/index.ts';
 import { weakerClaimLines } from '../report/base.ts';
-import { screensFileOf } from '../report/entries.ts';
+import { pathsOf, screensFileOf } from '../report/entries.ts';
 import {
   annotations,
   commandLine,
@@ -33,8 +33,7 @@ import type { Markup } from '../report/pictures/markup.ts';
 import { questionLines } from '../report/verdict.ts';
 import { nameOfRun } from '../run/index.ts';
 import { formatError } from '../scenario/index.ts';
-import { isJudgedAfterSearch } from '../search/base/rare-findings.ts';
-import { listedEntries } from '../search/entries.ts';
+import type { FoundFailure } from '../search/entries.ts';
 import { type ExplorationResults, type Shard, unsharded } from '../search/results.ts';
 import { blobLines, blobName } from '../search/shards.ts';
 import { type ExplorationSummary, isOutOfTime, savedFileNames, summarize } from '../search/summary.ts';
@@ -75,8 +74,10 @@ export interface ReportRequest {
   readonly environment: Environment;
   /** Errors that have already been printed, and that the JSON report must list too. */
   readonly knownErrors?: readonly ErrorJson[];
-  /** Whether to print the failures with the summary, because they were not printed when they were found. */
-  readonly showsFailures?: boolean;
+  /** The other entries are printed with their timelines before the summary. */
+  readonly wasPrinted?: (entry: FoundFailure) => boolean;
+  /** Says how far an interrupted command got. */
+  readonly interruption?: string;
   /** The screenshots of browser clients that were written, by file name. */
   readonly screens?: ReadonlyMap<string, Markup> | undefined;
   /** Runs that the HTML report shows after the findings, such as those with an expected finding. */
@@ -95,31 +96,34 @@ export function saveExploration(results: ExplorationResults, output: OutputFolde
   return exploration;
 }
 
-/** Writes the reports. Returns the exit code. */
-export function reportExploration(exploration: ExplorationSummary, request: ReportRequest): ExitCode {
-  return writeReports(exploration, request, () => printExploration(exploration, request));
-}
-
 function printExploration(
   exploration: ExplorationSummary,
-  { terminal, output, showsFailures, screens, isVerbose }: ReportRequest,
+  {
+    terminal,
+    output,
+    wasPrinted,
+    screens,
+    isVerbose,
+    interruption = 'while running seeds or shrinking failures',
+  }: ReportRequest,
 ): void {
   const { results, batches } = exploration;
   const { colors } = terminal;
   // Print the summary even if nothing ran, unless an error already explains why nothing ran.
   if (batches.length > 0 || (results.errors.length === 0 && results.bug === undefined)) {
     const options = { colors, out: output.path, unwritten: output.failedFiles, screens, isVerbose };
-    const failures = exploration.failures.filter(({ file }) => showsFailures || isJudgedAfterSearch(file.recorded));
+    const failures = exploration.failures.filter((entry) => !wasPrinted?.(entry));
     for (const text of foundTexts({ failures }, options)) terminal.print(text);
-    terminal.print(explorationText(exploration, options));
+    const text = explorationText(exploration, options);
+    if (text !== '') terminal.print(text);
   }
   if (isOutOfTime(results)) terminal.print(questionLines(merge({ questions: [outOfTime] }), colors).join('\n'));
-  if (results.ended === 'interrupted') terminal.print('interrupted while running seeds or shrinking failures');
+  if (results.ended === 'interrupted') terminal.print(`interrupted ${interruption}`);
   for (const error of results.errors) terminal.log(formatError(error));
 }
 
-/** Returns the exit code. */
-export function writeReports(exploration: ExplorationSummary, request: ReportRequest, printText: () => void): ExitCode {
+/** Writes the reports. Returns the exit code. */
+export function reportExploration(exploration: ExplorationSummary, request: ReportRequest): ExitCode {
   const { output, terminal, json, knownErrors = [], environment } = request;
   const { results } = exploration;
   const bug = results.bug === undefined ? [] : [usageError('tutti', bugReport(results.bug))];
@@ -130,6 +134,7 @@ export function writeReports(exploration: ExplorationSummary, request: ReportReq
       errors: errors(),
       out: output.path,
       unwritten: output.failedFiles,
+      isVerbose: request.isVerbose,
     });
   const exitCode = () =>
     exitCodeOf(exploration, {
@@ -144,7 +149,7 @@ export function writeReports(exploration: ExplorationSummary, request: ReportReq
     for (const line of annotationLines) terminal.annotate('stderr', line);
     for (const piece of reportChunks(report())) terminal.print(piece);
   } else {
-    printText();
+    printExploration(exploration, request);
     for (const line of annotationLines) terminal.annotate('stdout', line);
     if (results.bug !== undefined) terminal.log(bugReport(results.bug));
   }
@@ -194,14 +199,15 @@ function htmlPages(
     ...errors,
     ...results.runsWithoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`),
   ];
-  const runs = listedEntries(failures).map((entry): ReportedRun => {
-    const { file: saved, report, suite, seed, planned } = entry;
+  const runs = failures.map((entry): ReportedRun => {
+    const { file: saved, suite } = entry;
     const { name, protocol, mutant } = suite;
-    const { failure } = saved.recorded;
+    const { failure, report, seed, planned } = saved.recorded;
     const file = pathInFolder(out, saved.name);
     const command = commandLine({ command: 'replay', file });
     const result = { ...report, scenario: name, protocol, mutant, seed, planned };
-    const run = { result, entry, file, command, screens: screens?.get(screensFileOf(saved.name)) };
+    const furtherFiles = pathsOf(entry.furtherFiles, { out });
+    const run = { result, entry, file, furtherFiles, command, screens: screens?.get(screensFileOf(saved.name)) };
     const prepared = prepareFailure({ file, failure, text: failureText(failure) });
     if ('errors' in prepared) return { ...run, warning: `Not drawn: ${prepared.errors.map(formatError).join(' ')}` };
     return { ...failureToDraw(failure, prepared, command), ...run };

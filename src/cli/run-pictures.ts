@@ -4,9 +4,11 @@ import { dirname } from 'node:path';
 import { defined } from '../base/assert.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import { runOptionsOf } from '../harness/prepare.ts';
+import { rerunCall } from '../report/entries.ts';
 import { commandLine } from '../report/index.ts';
 import type { PageRun } from '../report/pictures/findings.ts';
-import { type Batch, firstKeyOf, withEachKeyFirst } from '../run/index.ts';
+import { firstKeyOf, withEachKeyFirst } from '../run/index.ts';
+import type { FoundFailure, SavedFailure } from '../search/entries.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
 import { scenarioOfRun } from '../search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
@@ -14,13 +16,16 @@ import type { OutputFolder } from './output-folder.ts';
 import { type RunToDraw, writePictures } from './pictures.ts';
 import type { RunRequest } from './run-options.ts';
 import type { ScenarioRuns } from './run-plan.ts';
-import { rerunOf } from './run-text.ts';
 import type { Terminal } from './terminal.ts';
 
 export type DrawnRun = PageRun & RunToDraw;
 
 /** Returns the first run for each distinct finding. If the command makes only one run, returns it even if it passed. */
-export function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): DrawnRun[] {
+export function runsToDraw(
+  one: ScenarioRuns,
+  { suite, batch: { runs } }: ExplorationSummary['batches'][number],
+  isOnlyRun: boolean,
+): DrawnRun[] {
   // A regression test consists of a recorded run and variations of it with other timing. Only the recorded run can be
   // drawn here, because each variation has its own scenario and schedule. To draw a failing variation, use the failure
   // file that `tutti keep` saves for it.
@@ -34,7 +39,7 @@ export function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolea
     if (!isOnlyRun && (key === undefined || keys.findIndex((each) => isSameKey(each, key)) < nth)) return [];
     const schedule = one.regression?.failureFile.failure.schedule ?? scheduleOfSeed(planned.seed);
     const options = runOptionsOf(scenarioOfRun(one.prepared, planned), schedule);
-    const command = commandLine(rerunOf(one, result, request));
+    const command = commandLine(rerunCall(suite, result));
     const folder = one.prepared.folder ?? dirname(one.prepared.file);
     return { options, folder, result, key, command };
   });
@@ -49,12 +54,15 @@ export function drawOnlyRun(
 ): void {
   const [run] = toDraw;
   if (run === undefined) return;
-  const entry = summaries[0]?.failures.find(({ key }) => isSameKey(key, run.key));
-  writePictures({ ...run, file: entry && output.pathOf(entry.file.name) }, request, terminal);
+  const [file] = summaries[0]?.failures.flatMap((entry) => fileOfRun(run, entry) ?? []) ?? [];
+  writePictures({ ...run, file: file && output.pathOf(file.name) }, request, terminal);
 }
 
 export function runsWithoutEntry(toDraw: readonly DrawnRun[], { failures }: ExplorationSummary): readonly DrawnRun[] {
-  const hasEntry = ({ key, result }: DrawnRun) =>
-    failures.some((entry) => isSameKey(entry.key, key) && entry.suite.name === result.scenario);
-  return toDraw.filter((run) => !hasEntry(run));
+  return toDraw.filter((run) => !failures.some((entry) => fileOfRun(run, entry)));
+}
+
+function fileOfRun({ key, result }: DrawnRun, { suite, file, furtherFiles }: FoundFailure): SavedFailure | undefined {
+  if (suite.name !== result.scenario) return undefined;
+  return [file, ...furtherFiles].find(({ recorded }) => isSameKey(recorded.purpose.key, key));
 }

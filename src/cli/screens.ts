@@ -11,7 +11,7 @@ import { screensSvg } from '../report/pictures/screens.ts';
 import type { FailureReport, RunOptions } from '../run/index.ts';
 import { screensAt, stopPointOfFinding } from '../run/screens.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import { type FoundFailure, worstFirst } from '../search/entries.ts';
+import type { FoundFailure } from '../search/entries.ts';
 import type { InterruptibleRuns } from './interruptible-runs.ts';
 import type { OutputFolder } from './output-folder.ts';
 import type { Terminal } from './terminal.ts';
@@ -42,13 +42,13 @@ export function writeScreensOfFailures(
   terminal: Terminal,
 ): ReadonlyMap<string, Markup> {
   const written = new Map<string, Markup>();
-  for (const { file: saved, number } of worstFirst(failures)) {
+  for (const { file: saved } of failures) {
     if (written.size === 0 ? deadline.isInterrupted : deadline.hasPassed) break;
     const { failure, report } = saved.recorded;
     if (!failure.hasPages || output.failedFiles.has(saved.name)) continue;
     const prepared = prepareFailure({ file: join(output.path, saved.name), failure, text: failureText(failure) });
     if ('errors' in prepared) continue;
-    terminal.progress(`taking screenshots of failure #${number}; Ctrl-C skips the remaining screenshots`);
+    terminal.progress(`taking screenshots of ${saved.name}; Ctrl-C skips the remaining screenshots`);
     const picture = withInterrupts(() => drawScreens(replayOptionsOf(failure, prepared), report));
     if (picture === undefined) continue;
     const name = screensFileOf(saved.name);

@@ -1,10 +1,3 @@
-/**
- * Groups findings for display, which affects no verdict.
- * - Findings with the same key (the same type of violation) are shown as separate variants if their messages went wrong
- *   at different steps. For example, one message was never forwarded, and another was never synced to disk.
- * - Findings with different keys are shown together if they concern the same message, or went wrong at the same step.
- */
-import { itemAt } from '../base/lists.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import type { Finding, PathDifference } from '../judge/index.ts';
 
@@ -50,8 +43,6 @@ export function variantsAmong<Item>(items: readonly Item[], of: (item: Item) => 
   return variants;
 }
 
-export type Relation = 'message' | 'difference';
-
 /** Both findings must come from the same run, because different runs reuse message ids. */
 export function isAboutSameMessage(one: Finding, other: Finding): boolean {
   return subjectsOf(one).some((id) => subjectsOf(other).includes(id));
@@ -66,31 +57,21 @@ function subjectsOf({ kind, explanation, messageId, related }: Finding): readonl
   return ids.filter((id) => id !== undefined);
 }
 
-interface Grouped<Item> {
-  readonly item: Item;
-  /** How this item is related to the first item of its group. Undefined for that first item. */
-  readonly link?: { readonly first: Item; readonly by: Relation };
-}
-
 /**
- * Moves each item into the first group that it is related to. An item is compared only with the first item of a group,
- * so that a chain of relations cannot join unrelated findings. Findings with the same key never share a group.
+ * Puts each item into the first group whose first item it `belongsTo`. Only that item is compared, so that a chain of
+ * messages cannot join unrelated findings. Findings with the same key never share a group.
  */
 export function inGroups<Item>(
   items: readonly Item[],
   findingOf: (item: Item) => Finding,
-  shareMessage: (one: Item, other: Item) => boolean,
-): readonly Grouped<Item>[] {
-  const groups: Grouped<Item>[][] = [];
+  belongsTo: (item: Item, first: Item) => boolean,
+): readonly (readonly [Item, ...Item[]])[] {
+  const groups: [Item, ...Item[]][] = [];
   for (const item of items) {
-    const finding = findingOf(item);
-    const open = groups.filter((group) => !group.some((each) => isSameKey(findingOf(each.item).key, finding.key)));
-    const ofMessage = open.find((group) => shareMessage(itemAt(group, 0).item, item));
-    const hasDifference = (group: readonly Grouped<Item>[]) =>
-      isSameDifference(differenceOf(findingOf(itemAt(group, 0).item)), differenceOf(finding));
-    const group = ofMessage ?? open.find(hasDifference);
-    if (group === undefined) groups.push([{ item }]);
-    else group.push({ item, link: { first: itemAt(group, 0).item, by: ofMessage ? 'message' : 'difference' } });
+    const open = groups.filter((group) => !group.some((each) => isSameKey(findingOf(each).key, findingOf(item).key)));
+    const group = open.find(([first]) => belongsTo(item, first));
+    if (group === undefined) groups.push([item]);
+    else group.push(item);
   }
-  return groups.flat();
+  return groups;
 }

@@ -216,11 +216,14 @@ export class ProgramDiagnosis implements Diagnosis {
     const failedCommands = programs.flatMap(({ status }) =>
       Array.from(status.commandFailures, ([step, reason]) => `the ${step} of ${status.name} failed: ${reason}`),
     );
+    const exits = programs.flatMap(({ isClient, status: { name, harmlessExit } }) =>
+      isClient || harmlessExit === undefined ? [] : `${name} ${harmlessExit}, and was restarted`,
+    );
     const crashes = programs.flatMap(({ status }) =>
       Array.from(status.crashReasons, (reason) => ({ program: status.name, reason })),
     );
     return {
-      warnings: [...unknownHostsOf(programs), ...new Set([...warnings, ...failedCommands])],
+      warnings: [...unknownHostsOf(programs), ...new Set([...warnings, ...failedCommands, ...exits])],
       crashes: [...new Map(crashes.map((crash) => [`${crash.program} ${crash.reason}`, crash])).values()],
       uncheckedEntries: this.#uncheckedEntries(),
     };

@@ -12,32 +12,32 @@ import {
   unwaivedKeys,
   withoutCoverageGaps,
 } from '../judge/index.ts';
-import { type FoundFailure, listedEntries, shownFinding } from '../search/entries.ts';
+import type { FoundFailure } from '../search/entries.ts';
 import { entriesOf, type PlanTable, type TriedTest } from '../search/plan-table.ts';
 import type { Suite } from '../search/results.ts';
 import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
 import { weakerClaimLines } from './base.ts';
 import { checkedText, uncheckedEntryLines } from './checked-lines.ts';
-import { commandLine, pathInFolder } from './command.ts';
+import { commandLine } from './command.ts';
 import {
+  allowedExitLines,
   type EntryOptions,
   entryLabel,
   entryLines,
-  entryTitle,
+  entryRecordOf,
   existingLines,
-  linkLines,
   occurrenceText,
+  rerunCall,
   sidesLines,
 } from './entries.ts';
-import { regressionCall } from './explore-text.ts';
-import { explanationLines, findingHeadline } from './finding.ts';
+import { findingTitle } from './finding.ts';
 import { colorsAt, pluralize } from './format.ts';
 import { gapsOfPass, inconclusiveCounts } from './gaps.ts';
 import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
 import { extentText, type ResultTable, resultTable } from './table.ts';
 import { findingLabel, questionText, verdictInWords, verdictStyles } from './verdict.ts';
-import { checkedSection, counterexampleSection, failureTitle, violationLines } from './violation.ts';
+import { counterexampleSection, findingLines, recordLines } from './violation.ts';
 
 /** One GitHub Actions workflow command for each problem. `out` is the folder of failure files. */
 export function annotations(
@@ -83,38 +83,35 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
     title,
     '',
     ...weakerClaimLines(results).flatMap((line) => [`${cellMarks.warn} ${escapeMarkdown(line)}`, '']),
-    ...differenceMarkdown(exploration, out),
+    ...entriesMarkdown(exploration, out),
     '| | scenario | protocol | verdict | | checked |',
     '|---|---|---|---|---|---|',
     ...rows,
     '',
-    ...exploration.tables.flatMap((table) =>
-      tableMarkdown({ ...resultTable(table, out), ...(table.suite.hasBase && { entries: [] }) }),
-    ),
+    ...exploration.tables.flatMap((table) => tableMarkdown(resultTable(table, out))),
     ...errors.map(({ file, message }) => `- ${escapeMarkdown(`${file}: ${message}`)}`),
     ...problems.flatMap(problemMarkdown),
     '',
   ].join('\n');
 }
 
-/** Lists the findings compared with the base revision. Returns no lines if there is no base or no finding. */
-function differenceMarkdown(exploration: ExplorationSummary, out: string): string[] {
-  const { failures, batches } = exploration;
-  const compared = failures.filter(({ suite }) => suite.hasBase);
+function entriesMarkdown(exploration: ExplorationSummary, out: string): string[] {
+  const { failures, known, batches } = exploration;
   const lines = [
-    ...entryLines(compared, [], batches.length > 1, plainOptions(out)),
+    ...entryLines(failures, known, batches.length > 1, plainOptions(out)),
+    ...allowedExitLines(exploration, plainOptions(out)),
     ...existingLines(exploration, plainOptions(out)),
   ];
   return lines.length === 0 ? [] : ['```text', ...lines.map(escapeFence), '```', ''];
 }
 
 function plainOptions(out: string): EntryOptions {
-  return { colors: noColors, out, unwritten: new Set() };
+  return { colors: noColors, out };
 }
 
 const cellMarks = { good: '✅', warn: '⚠️', bad: '❌', faint: '' };
 
-function tableMarkdown({ title, columns, rows, facts, advice, entries }: ResultTable): string[] {
+function tableMarkdown({ title, columns, rows, facts, advice }: ResultTable): string[] {
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
   const body = rows.map(({ name, cells }) => {
     const marks = cells.map(({ text, mark }) =>
@@ -131,7 +128,6 @@ function tableMarkdown({ title, columns, rows, facts, advice, entries }: ResultT
     '',
     ...facts.flatMap(({ label, lines }) => lines.map((text) => `- **${label}** ${escapeMarkdown(text)}`)),
     ...advice.map(({ text, command }) => `- ${text}${command === undefined ? '' : ` \`${command}\``}`),
-    ...(entries.length === 0 ? [] : ['', '```text', ...entries.map(escapeFence), '```']),
     '',
   ];
 }
@@ -211,6 +207,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
   const notes = [
     ...weakerClaimLines(results),
     ...existingLines(exploration, plainOptions(out)),
+    ...allowedExitLines(exploration, plainOptions(out)),
     ...gapLines(exploration),
   ];
   return documentOf(cases, notes, results.timing.wallMs);
@@ -236,11 +233,7 @@ function junitCasesOfTests(table: PlanTable, isShard: boolean, out: string): rea
     if (verdict === 'inconclusive')
       return { ...own, skipped: `inconclusive: ${questions.map(questionText).join('. ')}` };
     if (verdict === 'passed') return findings.length === 0 ? own : { ...own, skipped: title };
-    const details = entriesOf(table, test).flatMap((found) => [
-      numberedTitle(found),
-      ...sidesLines(found),
-      replayLine(pathInFolder(out, found.file.name)),
-    ]);
+    const details = entriesOf(table, test).flatMap((found) => problemOfEntry(found, out).details);
     return { ...own, problems: [{ kind: 'failure', title, description: `${name} fails: ${title}`, details }] };
   };
   return tests.filter(({ hasRun }) => hasRun || !isShard).map(caseOf);
@@ -317,12 +310,20 @@ function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
 
 const noColors = colorsAt(0);
 
-function numberedTitle(found: FoundFailure): string {
-  return `${entryLabel(found)} ${entryTitle(found, found.suite)}`;
-}
-
-function replayLine(file: string): string {
-  return commandLine({ command: 'replay', file });
+function problemOfEntry(found: FoundFailure, out: string): Problem {
+  const record = entryRecordOf(found, { out });
+  return {
+    kind: 'failure',
+    title: findingTitle(record.finding),
+    description: record.finding.description,
+    details: [
+      `${entryLabel(found)} ${record.title}`,
+      ...sidesLines(found),
+      occurrenceText(found),
+      ...recordLines(record, noColors),
+      ...counterexampleSection(found.file.recorded.failure, noColors),
+    ],
+  };
 }
 
 /** Returns the problems of all scenarios, in scenario order. */
@@ -331,41 +332,13 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Suit
   const problems: SuiteProblem[] = [];
   for (const { suite, batch } of batches) {
     const own = failures.filter((failure) => failure.suite === suite);
-    for (const found of listedEntries(own)) {
-      const { report, file: failureFile } = found;
-      const finding = shownFinding(found);
-      const replayLines = [replayLine(pathInFolder(out, failureFile.name))];
-      const timeline = violationLines(report, noColors).slice(findingHeadline(finding, noColors).length);
-      const shrunk = counterexampleSection(failureFile.recorded.failure, noColors);
-      const reportLines = [...timeline, ...checkedSection(report, noColors), ...shrunk].map((line) => line.slice(2));
-      problems.push({
-        suite,
-        kind: 'failure',
-        title: failureTitle(report),
-        description: finding.description,
-        details: [
-          ...explanationLines(finding),
-          numberedTitle(found),
-          ...linkLines(found),
-          ...sidesLines(found),
-          occurrenceText(found),
-          ...reportLines,
-          ...replayLines,
-        ],
-      });
-    }
+    for (const found of own) problems.push({ suite, ...problemOfEntry(found, out) });
     // A failing regression test writes no new failure file, so take its findings from the scenario's combined result.
     for (const finding of own.length === 0 ? findingsToReport(batch) : []) {
       const { description, key } = finding;
       const run = batch.runs.find((each) => includesKey(unwaivedKeys(each), key));
-      const replayLines = suite.isRegression && run ? [commandLine(regressionCall(suite.file, run))] : [];
-      problems.push({
-        suite,
-        kind: 'failure',
-        title: findingLabel(finding),
-        description,
-        details: [...explanationLines(finding), ...replayLines],
-      });
+      const details = run ? findingLines(run, noColors, commandLine(rerunCall(suite, run))) : [];
+      problems.push({ suite, kind: 'failure', title: findingLabel(finding), description, details });
     }
     // A finding can end its run early and so cause coverage gaps. Do not report those gaps for a scenario that failed.
     const { questions } = batch.verdict === 'failed' ? withoutCoverageGaps(batch) : batch;

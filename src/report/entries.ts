@@ -2,23 +2,30 @@
 
 import { escapeLineBreaks } from '../base/escape.ts';
 import { describeKeyUnder } from '../checker/index.ts';
-import { isSameKey } from '../contract/finding-key.ts';
-import { isOtherDifference } from '../explain/groups.ts';
-import { type Extent, type FoundFailure, type KnownEntry, listedEntries, shownFinding } from '../search/entries.ts';
+import { includesKey, isSameKey } from '../contract/finding-key.ts';
+import { differenceOf, isOtherDifference } from '../explain/groups.ts';
+import { isVariationSeed } from '../failures/variations.ts';
+import type { RunIdentity } from '../run/index.ts';
+import type { Extent, FoundFailure, KnownEntry, SavedFailure } from '../search/entries.ts';
 import type { Suite } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
-import { fixedLines, resultInWords, sidesText } from './base.ts';
-import { commandLine, pathInFolder } from './command.ts';
-import { relationText } from './finding.ts';
+import { fixedLines, sidesText } from './base.ts';
+import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOptionsOf, shellQuoted } from './command.ts';
+import { explanationLines, findingTitle } from './finding.ts';
+import { type FindingRecord, findingRecordOf, titleOf, usualFixLines } from './finding-record.ts';
 import { type Colors, pluralize } from './format.ts';
-import { failureTitle, neededLines } from './violation.ts';
+import { section } from './sections.ts';
+import { neededLines } from './violation.ts';
 
-export interface EntryOptions {
-  readonly colors: Colors;
+export interface FailureFiles {
   /** The folder of failure files. */
   readonly out: string;
   /** Names of failure files that could not be written. */
-  readonly unwritten: ReadonlySet<string>;
+  readonly unwritten?: ReadonlySet<string> | undefined;
+}
+
+export interface EntryOptions extends FailureFiles {
+  readonly colors: Colors;
   readonly isVerbose?: boolean | undefined;
   /** The names of the screenshot files that were written. */
   readonly screens?: Pick<ReadonlySet<string>, 'has'> | undefined;
@@ -33,28 +40,41 @@ export function screensFileOf(failureFile: string): string {
  * Returns the path of a failure's screenshots, or else the command that creates them. Returns no lines for a run
  * without browser clients.
  */
-export function screensLines(
-  { file: { name, recorded } }: FoundFailure,
-  { out, unwritten, screens }: EntryOptions,
-): string[] {
-  if (!recorded.failure.hasPages || unwritten.has(name)) return [];
+function screensLines({ file: { name, recorded } }: FoundFailure, { out, unwritten, screens }: EntryOptions): string[] {
+  if (!recorded.failure.hasPages || unwritten?.has(name)) return [];
   const picture = pathInFolder(out, screensFileOf(name));
   if (screens?.has(screensFileOf(name))) return [picture];
   return [commandLine({ command: 'replay', file: pathInFolder(out, name), options: { screens: picture } })];
 }
 
-/** `#2`, or `#2b` for a variant. */
-export function entryLabel({ number, letter = '' }: { readonly number: number; readonly letter?: string }): string {
-  return `#${number}${letter}`;
+export function entryLabel({ number }: Pick<FoundFailure, 'number'>): string {
+  return `#${number}`;
 }
 
-/**
- * Says how a finding relates to the first one in its group: `#3 shares a message with #1`. Returns no lines for that
- * first finding.
- */
-export function linkLines(found: FoundFailure): string[] {
-  const { link } = found;
-  return link === undefined ? [] : [`${entryLabel(found)} ${relationText(link.by, entryLabel(link.first))}`];
+/** The part of an entry that is known during the search. */
+export type EntryDraft = Pick<FoundFailure, 'suite' | 'file' | 'furtherFiles' | 'comparison'>;
+
+export function entryRecordOf(entry: EntryDraft, { out, unwritten }: FailureFiles): FindingRecord {
+  const { suite, file, furtherFiles } = entry;
+  const replay = { command: 'replay', file: pathInFolder(out, file.name) } as const;
+  const command = commandLine(unwritten?.has(file.name) ? rerunCall(suite, file.recorded) : replay);
+  const others = furtherFiles.map(({ recorded }) => recorded.failure.violation);
+  const record = findingRecordOf(file.recorded.report, command, others);
+  // A shrunk run was not compared with the base, so only the entry has that result.
+  const { key, comparison } = record.finding;
+  return { ...record, title: titleOf({ key, comparison: entry.comparison ?? comparison }, suite) };
+}
+
+/** A replay may pass although a variation of a regression fails. `keep` repeats that variation, and saves it. */
+export function rerunCall(suite: Suite, run: RunIdentity): CommandCall {
+  const { file, isRegression } = suite;
+  if (!isRegression) return repeatCall(file, run, scenarioOptionsOf(suite));
+  return { command: isVariationSeed(run.seed) ? 'keep' : 'replay', file };
+}
+
+/** The paths of those files that were written. */
+export function pathsOf(files: readonly SavedFailure[], { out, unwritten }: FailureFiles): string[] {
+  return files.filter(({ name }) => !unwritten?.has(name)).map(({ name }) => pathInFolder(out, name));
 }
 
 /** Returns the label of an entry in the scenario's `known` list, such as `k2`. */
@@ -82,34 +102,43 @@ export function entryLines(
     const title = escapeLineBreaks(describeKeyUnder(entry.suite.to, entry.finding)) + scenarioOf(entry.suite);
     return block(knownLabel(entry.number), colors.warn, [title, knownText(entry, colors)]);
   });
-  const ofFailures = listedEntries(failures).flatMap((found) => {
-    const title = colors.strong(escapeLineBreaks(entryTitle(found, found.suite))) + scenarioOf(found.suite);
-    const lines = block(entryLabel(found), colors.bad, [title, ...detailLines(found, known, options)]);
-    return found.link === undefined ? lines : lines.map((line) => ' '.repeat(labelWidth) + line);
+  const ofFailures = failures.flatMap((found) => {
+    const record = entryRecordOf(found, options);
+    const title = `${colors.strong(escapeLineBreaks(record.title))}, ${occurrenceText(found)}${scenarioOf(found.suite)}`;
+    return block(entryLabel(found), colors.bad, [title, ...detailLines(found, record, known, options)]);
   });
-  const accept = `${commandLine({ command: 'accept', file: 'FILE' })} --reason TEXT`;
   const isCompared = failures.some(({ comparison }) => comparison !== undefined);
-  const heading = isCompared
-    ? 'New or worse than in the base:'
-    : `Findings, worst first. To accept one as known: ${accept}`;
+  const heading = isCompared ? 'New or worse than in the base:' : 'Findings, worst first:';
   return [
     ...(known.length === 0 ? [] : ['Known findings:', ...ofKnown]),
-    ...(failures.length === 0 ? [] : [heading, ...ofFailures]),
+    ...(failures.length === 0 ? [] : [heading, ...ofFailures, ...nextStepLines(failures, isCompared, options)]),
   ];
 }
 
 const labelWidth = 4;
 
-/**
- * Returns a title such as `a client gets a message twice`. When comparing with a base revision, adds a prefix such as
- * `worse:`.
- */
-export function entryTitle(
-  { key, comparison }: Pick<FoundFailure, 'key' | 'comparison'>,
-  { to }: Pick<Suite, 'to'>,
-): string {
-  const phrase = describeKeyUnder(to, key);
-  return comparison === undefined ? phrase : `${resultInWords(comparison)}: ${phrase}`;
+function nextStepLines(failures: readonly FoundFailure[], isCompared: boolean, options: EntryOptions): string[] {
+  const saved = failures.map(({ file }) => file);
+  if (pathsOf(saved, options).length === 0) return [];
+  const unshrunk = saved.filter(({ recorded }) => !recorded.failure.counterexample?.isMinimal);
+  const [file] = pathsOf(unshrunk, options);
+  const recheck = `after a fix: ${commandLine({ command: 'replay', file: options.out })}`;
+  const accept = `to accept an entry: ${commandLine({ command: 'accept', file: 'ALL-ITS-FILES' })} --reason TEXT`;
+  const lines = [
+    recheck,
+    ...(file === undefined ? [] : [`for a smaller run: ${commandLine({ command: 'shrink', file })}`]),
+    ...(isCompared ? [] : [accept]),
+  ];
+  return section('next', lines, options.colors.strong);
+}
+
+/** Lists the exits of programs that do not fail the search. */
+export function allowedExitLines({ allowedExits }: ExplorationSummary, options: EntryOptions): string[] {
+  const lines = allowedExits.flatMap((exit) => {
+    const { finding, command = [] } = entryRecordOf(exit, options);
+    return [finding.description, explanationLines(finding), command].flat();
+  });
+  return section('allowed', lines, options.colors.warn);
 }
 
 /** Says how often the finding occurs in the changed code and in the base revision. Returns no lines without a base. */
@@ -126,74 +155,58 @@ export function existingLines(
   const lines = existing.flatMap((entry) => {
     const { suite, comparison, files } = entry;
     const scenario = namesScenarios ? ` of ${suite.name}` : '';
-    const text = `  ${escapeLineBreaks(entryTitle(entry, suite))}, ${extentText(entry, suite)}${scenario}`;
+    const text = `  ${escapeLineBreaks(titleOf(entry, suite))}, ${extentText(entry)}${scenario}`;
     if (comparison.result === 'existing') return text;
     const remark = comparison.result === 'maybe-new' ? '; `tutti merge` decides whether it fails' : '';
     return [
       colors.warn(`${text}; ${sidesText(comparison, entry.key)}${remark}`),
-      ...files.filter((name) => !unwritten.has(name)).map((name) => `    ${pathInFolder(out, name)}`),
+      ...files.filter((name) => !unwritten?.has(name)).map((name) => `    ${pathInFolder(out, name)}`),
     ];
   });
   return [...fixedLines(results), ...(lines.length === 0 ? [] : ['Not attributed to this change:', ...lines])];
 }
 
-function detailLines(found: FoundFailure, known: readonly KnownEntry[], options: EntryOptions): string[] {
-  const { out, unwritten } = options;
-  const { name, recorded } = found.file;
-  const { counterexample } = recorded.failure;
-  const file = pathInFolder(out, name);
-  const namesakes = known.filter(({ suite, finding }) => suite === found.suite && isSameKey(finding, found.key));
-  const remarks = [
-    occurrenceText(found),
-    ...namesakes.map(({ number }) => `${knownLabel(number)} accepts it only under other faults`),
-  ];
-  const isPartlyShrunk = counterexample?.isMinimal === false;
-  const fileLine = isPartlyShrunk ? `to shrink further: ${commandLine({ command: 'shrink', file })}` : file;
-  return [
+/** The list is an index: each entry has already been printed with its timeline. */
+function detailLines(
+  found: FoundFailure,
+  record: FindingRecord,
+  known: readonly KnownEntry[],
+  options: EntryOptions,
+): string[] {
+  const { finding } = record;
+  const keysOfFiles = found.furtherFiles.map(({ recorded }) => recorded.purpose.key);
+  const alsoViolated = record.alsoViolated.filter(({ key }) => includesKey(keysOfFiles, key));
+  const { counterexample, found: unshrunk } = found.file.recorded.failure;
+  const before = unshrunk?.violation.explanation;
+  const hasChanged = before !== undefined && isOtherDifference(before.difference, differenceOf(finding));
+  const namesakes = known.filter((each) => each.suite === found.suite && isSameKey(each.finding, found.key));
+  const lines = [
     ...sidesLines(found),
-    ...sentenceLines(found).map(escapeLineBreaks),
-    ...linkLines(found),
-    remarks.join('; '),
-    ...(counterexample === undefined ? [] : neededLines(failureTitle(found.report), counterexample)),
-    ...(unwritten.has(name) ? [] : [fileLine]),
-    ...furtherFileLines(found, options),
+    [finding.description, finding.explanation?.text ?? []].flat().join('; '),
+    ...(found.comparison === undefined ? [] : (finding.notes ?? [])),
+    hasChanged ? `before shrinking (replay --found): ${before.text}` : '',
+    alsoViolated.length === 0 ? '' : `and: ${alsoViolated.map(({ title }) => title).join('; ')}`,
+    ...(counterexample?.isMinimal ? neededLines(findingTitle(finding), counterexample) : []),
+    ...usualFixLines(record),
+    ...namesakes.map(({ number }) => `${knownLabel(number)} accepts it only under other faults`),
+    pathsOf([found.file, ...found.furtherFiles], options)
+      .map(shellQuoted)
+      .join(' '),
     ...screensLines(found, options).map((line) => `screens: ${line}`),
   ];
-}
-
-/**
- * Returns the finding's description and explanation. Without an explanation, returns no lines, because the title says
- * enough.
- */
-function sentenceLines(found: FoundFailure): string[] {
-  const { description, explanation } = shownFinding(found);
-  if (explanation === undefined) return [];
-  const before = found.file.recorded.failure.found?.violation.explanation;
-  const hasChanged = before !== undefined && isOtherDifference(before.difference, explanation.difference);
-  return [description, explanation.text, ...(hasChanged ? [`before shrinking (replay --found): ${before.text}`] : [])];
-}
-
-function furtherFileLines({ furtherFiles, variants }: FoundFailure, { out, unwritten }: EntryOptions): string[] {
-  return furtherFiles
-    .filter(({ name }) => !unwritten.has(name) && !variants.some(({ file }) => file.name === name))
-    .map(({ name, causeKey, faults }) => {
-      const circumstances = faults.length === 0 ? 'without a fault' : `under ${faults.join('+')}`;
-      return `${causeKey ? 'a likely consequence, ' : ''}${circumstances}: ${pathInFolder(out, name)}`;
-    });
+  return lines.filter(Boolean).map(escapeLineBreaks);
 }
 
 /** Says where a finding occurred, such as `in 12 tests and 3 random runs, under crashes, power-loss`. */
 export function occurrenceText(found: FoundFailure): string {
-  const { faults, number, letter } = found;
-  const cause = faults === 'any' ? 'and needs no fault' : `under ${faults.join(', ')}`;
-  const variant = letter === '' ? '' : `a variant of ${entryLabel({ number })}, `;
-  return `${variant}${extentText(found, found.suite)}, ${cause}`;
+  const cause = found.faults === 'any' ? 'and needs no fault' : `under ${found.faults.join(', ')}`;
+  return `${extentText(found)}, ${cause}`;
 }
 
-function extentText({ tests, seeds }: Extent, { hasChaos }: Suite): string {
+function extentText({ tests, seeds }: Extent): string {
   const counts = [
     ...(tests.length === 0 ? [] : [`${pluralize(tests.length, 'test')} (${firstNames(tests)})`]),
-    ...(seeds.length === 0 ? [] : [pluralize(seeds.length, hasChaos ? 'random run' : 'run')]),
+    ...(seeds.length === 0 ? [] : [pluralize(seeds.length, tests.length > 0 ? 'random run' : 'run')]),
   ];
   // Both counts can be zero. If the first run of the test plan is repeated with other senders, the original run
   // belongs to no test.
@@ -212,6 +225,6 @@ function knownText(entry: KnownEntry, colors: Colors): string {
     return colors.warn(
       `warning: stale entry, this finding did not occur. If the bug is fixed, remove the entry from ${suite.file}`,
     );
-  const extent = tests.length + seeds.length === 0 ? 'not in this part of the search' : extentText(entry, suite);
+  const extent = tests.length + seeds.length === 0 ? 'not in this part of the search' : extentText(entry);
   return `${extent}: ${entry.reason.replace(/\s+/g, ' ').trim()}`;
 }

@@ -11,7 +11,6 @@ import {
   guaranteeValues,
   isAtomicBroadcast,
 } from '../contract/index.ts';
-import type { Relation } from '../explain/groups.ts';
 import type { Finding } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
@@ -57,10 +56,6 @@ export function explanationLines({ explanation, notes = [] }: Finding): string[]
 /** Returns the text fields of a finding, for JSON objects that do not include the complete finding. */
 export function sentencesOf({ description, explanation, notes }: Finding) {
   return { description, ...(explanation && { explanation }), ...(notes && { notes }) };
-}
-
-export function relationText(relation: Relation, other: string): string {
-  return `${relation === 'message' ? 'shares a message with' : 'goes wrong at the same step as'} ${other}`;
 }
 
 const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-order'];

@@ -11,12 +11,6 @@ export { type ErrorJson, type Report, reportJsonSchema, reportSchema } from './j
 export { keepText } from './keep-text.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
 export { replayHeadline, replayText, shrinkText } from './replay-text.ts';
-export {
-  batchesSummary,
-  batchText,
-  batchWidths,
-  passText,
-  runText,
-} from './run-text.ts';
+export { passText, runText } from './run-text.ts';
 export { resultTable, tableText } from './table.ts';
 export { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';

@@ -80,32 +80,49 @@ const knownSchema = z.strictObject({
   isStale: z.boolean().describe('true if a complete search had no finding that this `known` entry waives'),
 });
 
+const timelineFields = {
+  timeline: z
+    .array(
+      z.strictObject({
+        atUs: countSchema,
+        event: countSchema,
+        text: z.string(),
+        mark: z.enum(['fault', 'violation']).nullable(),
+        detail: z.string().optional().describe('the event as the trace describes it'),
+      }),
+    )
+    .describe('the timeline of the failure'),
+  stateTable: stateTableSchema
+    .optional()
+    .describe('the states of the replicas, if the failure is a conflict between them'),
+};
+
+const violatedFields = {
+  title: z.string().describe('the symptom in general words'),
+  guarantee: z.string(),
+  key: findingKeySchema,
+  ...sentenceFields,
+};
+
 const failureSchema = z.strictObject({
   ...scenarioFields,
   number: countSchema.describe(
-    'the number of the failure in the report, from 1 in each scenario; 0 for a program exit that the scenario allows',
+    'the number of the failure in the report, from 1; 0 for a program exit that the scenario allows',
   ),
-  key: findingKeySchema,
+  ...violatedFields,
+  alsoViolated: z.array(z.strictObject(violatedFields)).describe('the other findings of this entry'),
+  ...timelineFields,
+  usualFix: z.strictObject({ text: z.string(), link: z.string() }).nullable().describe('only a hint'),
+  command: z.string().nullable().describe('repeats the failure'),
   faults: acceptedFaultsSchema.describe(
     'the minimal sets of fault classes that preceded the finding, such as `network+crashes`; `any` if it needs no fault',
   ),
-  ...sentenceFields,
   seed: z.string().describe('the seed of the failure file'),
   planned: plannedSchema,
   ...extentFields,
   comparison: comparisonSchema.optional(),
   file: z.string().nullable().describe('the path of the failure file; null if the file was not written'),
-  furtherFiles: z
-    .array(z.string())
-    .describe(
-      'more failure files: for this finding under other fault classes, for its variants, and for findings that it probably caused',
-    ),
-  variants: z
-    .array(z.strictObject({ letter: z.string(), ...sentenceFields, ...extentFields, file: z.string().nullable() }))
-    .optional()
-    .describe(
-      'the same violation with a different cause, such as a message that was not forwarded instead of not synced',
-    ),
+  furtherFiles: z.array(z.string()).describe('for other keys and fault classes; accept them together with `file`'),
   counterexample: z
     .strictObject({
       elements: z.array(
@@ -166,19 +183,8 @@ const explorationFields = {
   failures: z
     .array(failureSchema)
     .optional()
-    .describe('one entry for each finding key that is not waived, with its failure file'),
+    .describe('the findings that are not waived, worst first; findings about one message are one entry'),
   known: z.array(knownSchema).optional().describe('the entries of `known`'),
-  related: z
-    .array(
-      z.strictObject({
-        scenario: z.string(),
-        entry: z.string(),
-        to: z.string(),
-        by: z.enum(['message', 'difference']),
-      }),
-    )
-    .optional()
-    .describe('failures and variants, such as #1 and #2b, that concern the same message or go wrong at the same step'),
   allowedExits: z
     .array(failureSchema)
     .optional()
@@ -366,20 +372,7 @@ const runSchema = z.strictObject({
     .array(z.string())
     .readonly()
     .describe('the message checks that failed, including those that failed as a consequence of another finding'),
-  timeline: z
-    .array(
-      z.strictObject({
-        atUs: countSchema,
-        event: countSchema,
-        text: z.string(),
-        mark: z.enum(['fault', 'violation']).nullable(),
-        detail: z.string().optional().describe('the event as the trace describes it'),
-      }),
-    )
-    .describe('the timeline of the failure'),
-  stateTable: stateTableSchema
-    .optional()
-    .describe('the states of the replicas, if the failure is a conflict between them'),
+  ...timelineFields,
   digest: z.string().describe('identifies the run: 16 hex digits'),
   events: countSchema,
   virtualUs: countSchema,
@@ -499,6 +492,9 @@ const scenarioResultSchema = z.strictObject({
   protocol: z.string(),
   mutant: mutantSchema,
   ...judgementFields,
+  checked: z.array(z.string()).describe('the guarantees, the fault model and the gaps in coverage'),
+  exercised: z.strictObject({ runs: countSchema, deliveries: countSchema, faults: countsSchema }),
+  warnings: z.array(z.string()),
   selfChecks: z.array(selfCheckSchema).describe('one for each run that was repeated'),
 });
 
@@ -518,7 +514,7 @@ export const reportSchema = z.strictObject({
   interrupted: z.boolean(),
   errors: z.array(errorSchema).describe('errors that prevented runs from starting'),
   scenarios: z.array(scenarioResultSchema).describe('the result of each scenario over all its seeds'),
-  runs: z.array(runSchema),
+  runs: z.array(runSchema).optional().describe('only with --verbose'),
   ...explorationFields,
 });
 

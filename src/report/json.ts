@@ -3,15 +3,17 @@
 import type { Counterexample } from '../failures/failure.ts';
 import { type Judgement, judgementOf } from '../judge/index.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
-import { type FoundFailure, listedEntries } from '../search/entries.ts';
+import type { FoundFailure } from '../search/entries.ts';
 import { entriesOf, stages } from '../search/plan-table.ts';
 import type { RunWithoutResult } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
 import { fixedHaltsOf, weakerClaimLines } from './base.ts';
+import { checkedLines } from './checked-lines.ts';
 import { pathInFolder } from './command.ts';
-import { entryLabel } from './entries.ts';
-import { sentencesOf } from './finding.ts';
+import { entryRecordOf, type FailureFiles, pathsOf } from './entries.ts';
+import { findingJson, stepsJson } from './finding-record.ts';
 import type { ErrorJson, Report, SelfCheckJson } from './json-schema.ts';
+import { sumCounts, sumOf, uniqueTexts } from './totals.ts';
 
 export function reportOf(outcome: {
   readonly toolVersion: string;
@@ -20,10 +22,10 @@ export function reportOf(outcome: {
   readonly interrupted: boolean;
   readonly errors: readonly ErrorJson[];
   readonly batches: readonly Batch[];
-  /** Additional runs to report, which are not part of any scenario's result. */
-  readonly runs?: readonly RunResult[] | undefined;
+  /** Adds the data of each run. */
+  readonly isVerbose?: boolean | undefined;
 }): Report {
-  const { toolVersion, judgement, exitCode, interrupted, errors, batches, runs = [] } = outcome;
+  const { toolVersion, judgement, exitCode, interrupted, errors, batches, isVerbose } = outcome;
   return {
     toolVersion,
     verdict: judgement.verdict,
@@ -32,11 +34,18 @@ export function reportOf(outcome: {
     interrupted,
     errors: [...errors],
     // Leave out `unit`, which only tells the text report whether to count "seeds" or "runs".
-    scenarios: batches.map(({ runs: _, unit: __, selfChecks, ...rest }) => ({
+    scenarios: batches.map(({ runs, unit: _, selfChecks, ...rest }) => ({
       ...rest,
+      checked: checkedLines(runs, false),
+      exercised: {
+        runs: runs.length,
+        deliveries: sumOf(runs, ({ deliveries }) => deliveries),
+        faults: Object.fromEntries([...sumCounts(runs.map(({ faults }) => faults))].sort()),
+      },
+      warnings: uniqueTexts(runs.flatMap(({ warnings }) => warnings)),
       selfChecks: selfChecks.map(selfCheckJson),
     })),
-    runs: [...batches.flatMap((batch) => batch.runs), ...runs].map(runJson),
+    ...(isVerbose && { runs: batches.flatMap((batch) => batch.runs).map(runJson) }),
   };
 }
 
@@ -45,7 +54,7 @@ export function runLine(result: RunResult): string {
   return JSON.stringify(runJson(result));
 }
 
-function runJson(result: RunResult): Report['runs'][number] {
+function runJson(result: RunResult): NonNullable<Report['runs']>[number] {
   // Destructuring removes these internal fields from the output.
   const { limit, unchecked, unmet, endedEarly, usage, base, failedGroups, ...shown } = result;
   const { crashes, backlogs, ...run } = shown;
@@ -53,7 +62,7 @@ function runJson(result: RunResult): Report['runs'][number] {
     ...run,
     ...(crashes.length > 0 && { crashes: [...crashes] }),
     ...(backlogs.length > 0 && { backlogs }),
-    timeline: result.timeline.map(({ mark, nodes: _, index: _index, ...step }) => ({ ...step, mark: mark ?? null })),
+    timeline: stepsJson(result.timeline),
     tests: result.tests.map((each) => ({ ...each, faults: Object.fromEntries([...each.faults].sort()) })),
     wallMs: Math.round(result.wallMs),
     faults: Object.fromEntries([...result.faults].sort()),
@@ -80,9 +89,9 @@ export function reportChunks(report: Report): Generator<string> {
 function* reportLines({ runs, ...rest }: Report): Generator<string> {
   // JSON strings contain no raw newlines, so this text can only match the top-level `runs` key.
   const member = '\n  "runs": []';
-  const withoutRuns = JSON.stringify({ ...rest, runs: [] }, undefined, 2);
+  const withoutRuns = JSON.stringify({ ...rest, runs: runs && [] }, undefined, 2);
   const offset = withoutRuns.lastIndexOf(member);
-  if (runs.length === 0) yield withoutRuns;
+  if (runs === undefined || runs.length === 0) yield withoutRuns;
   else {
     yield `${withoutRuns.slice(0, offset)}\n  "runs": [`;
     for (const [index, run] of runs.entries()) {
@@ -108,17 +117,14 @@ export function* joinLines(lines: Iterable<string>): Generator<string> {
   if (chunk.length > 0) yield chunk.join('\n');
 }
 
-export interface ReportContext {
+export interface ReportContext extends FailureFiles {
   readonly exitCode: number;
   readonly errors: readonly ErrorJson[];
-  /** The folder of failure files. */
-  readonly out: string;
-  /** Names of failure files that could not be written. */
-  readonly unwritten?: ReadonlySet<string>;
+  readonly isVerbose?: boolean | undefined;
 }
 
 export function explorationReport(exploration: ExplorationSummary, context: ReportContext): Report {
-  const { exitCode, errors } = context;
+  const { exitCode, errors, isVerbose } = context;
   const { results, batches, failures, known, allowedExits, coverage } = exploration;
   const { toolVersion, ended, suites, runsWithoutResult, shard } = results;
   const scenarioFieldsOf = (suite: number) => {
@@ -135,14 +141,11 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     interrupted: ended === 'interrupted',
     errors,
     batches: batches.map(({ batch }) => batch),
+    isVerbose,
   });
-  const related = listedEntries(failures).flatMap(({ suite, link, ...found }) =>
-    link ? { scenario: suite.name, entry: entryLabel(found), to: entryLabel(link.first), by: link.by } : [],
-  );
   return {
     ...report,
     failures: failures.map((failure) => failureJson(failure, context)),
-    ...(related.length > 0 && { related }),
     ...(allowedExits.length > 0 && { allowedExits: allowedExits.map((exit) => failureJson(exit, context)) }),
     ...(known.length > 0 && { known: known.map(({ suite, ...entry }) => ({ scenario: suite.name, ...entry })) }),
     ...(suites.some(({ hasBase }) => hasBase) && { base: baseJson(exploration, context) }),
@@ -150,7 +153,7 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
       scenario: table.suite.name,
       tests: table.tests.map((test) => {
         const { name, row, program, stage, job, hasRun, rejected } = test;
-        const failures = [...new Set(entriesOf(table, test).map(({ number }) => number))];
+        const failures = entriesOf(table, test).map(({ number }) => number);
         return { name, row, program, stage, job, hasRun, ...judgementOf(test), rejected, failures };
       }),
       sizes: Object.fromEntries(stages.map((stage) => [stage, table.totals?.[stage].count ?? 0])),
@@ -185,30 +188,23 @@ function baseJson({ results, existing }: ExplorationSummary, { out, unwritten }:
   };
 }
 
-function failureJson(
-  { suite, number, key, faults, comparison, variants, seed, planned, tests, seeds, file, furtherFiles }: FoundFailure,
-  { out, unwritten }: ReportContext,
-): NonNullable<Report['failures']>[number] {
-  const pathOf = ({ name }: { readonly name: string }) => (unwritten?.has(name) ? null : pathInFolder(out, name));
-  const variantJson = ({ letter, file, tests, seeds }: FoundFailure) => {
-    return { letter, ...sentencesOf(file.recorded.failure.violation), tests, seeds, file: pathOf(file) };
-  };
+function failureJson(found: FoundFailure, files: FailureFiles): NonNullable<Report['failures']>[number] {
+  const { suite, number, faults, comparison, tests, seeds, file, furtherFiles } = found;
+  const { seed, planned } = file.recorded;
   return {
     scenario: suite.name,
     protocol: suite.protocol,
     mutant: suite.mutant,
     number,
-    key,
+    ...findingJson(entryRecordOf(found, files)),
     faults,
     ...(comparison && { comparison }),
-    ...sentencesOf(file.recorded.failure.violation),
     seed,
     planned,
     tests,
     seeds,
-    file: pathOf(file),
-    furtherFiles: furtherFiles.flatMap((each) => pathOf(each) ?? []),
-    ...(variants.length > 0 && { variants: variants.map(variantJson) }),
+    file: pathsOf([file], files)[0] ?? null,
+    furtherFiles: pathsOf(furtherFiles, files),
     counterexample: counterexampleJson(file.recorded.failure.counterexample),
   };
 }

@@ -9,13 +9,15 @@ import type { TriedVariation } from '../failures/variations.ts';
 import { hasKey, type Judgement } from '../judge/index.ts';
 import { editLines } from './changes-text.ts';
 import { checkedLines } from './checked-lines.ts';
+import { commandLine } from './command.ts';
 import { environmentLines, restoreCommands } from './environment-text.ts';
+import { type FindingRecord, findingRecordOf } from './finding-record.ts';
 import type { Colors } from './format.ts';
 import { otherFindingLines } from './other-findings.ts';
 import { headline, knownLines, shownFindings } from './replay-text.ts';
 import { section } from './sections.ts';
 import { questionLines } from './verdict.ts';
-import { findingLines } from './violation.ts';
+import { recordLines } from './violation.ts';
 
 export interface SavedVariation extends ExplainedFailure {
   /** Names the variation, such as `variation 7-v2` or `larger messages`. */
@@ -37,15 +39,10 @@ interface KeepReport {
 
 /** Formats the report, without a trailing newline. */
 export function keepText(report: KeepReport, colors: Colors): string {
-  const { judgement, replayed, variations, harder, changes, saved, next, repeat } = report;
+  const { judgement, replayed, variations, harder, changes, next, repeat } = report;
   const { result, failure } = replayed;
   const { key } = failure.violation;
-  const timelines =
-    saved.length === 0
-      ? shownFindings(replayed).map((one) => findingLines(one, colors))
-      : saved.map(({ report, source, file }) =>
-          findingLines(report, colors, { source, repeat: { command: 'replay', file } }),
-        );
+  const timelines = keepFindings(report).map(({ record, source }) => recordLines(record, colors, source));
   return [
     ...editLines(changes.edits, colors),
     headline(judgement, describeOutcome(report), result, colors),
@@ -64,6 +61,14 @@ export function keepText(report: KeepReport, colors: Colors): string {
     ...section('next', [next], colors.good),
     ...section('repeat', [repeat], colors.strong),
   ].join('\n');
+}
+
+/** The findings that refute the fix: those of the variations, or else those of the recorded run. */
+export function keepFindings({ saved, replayed }: KeepReport): { record: FindingRecord; source?: string }[] {
+  if (saved.length === 0) return shownFindings(replayed).map((run) => ({ record: findingRecordOf(run) }));
+  return saved.map(({ report, source, file }) => {
+    return { record: findingRecordOf(report, commandLine({ command: 'replay', file })), source };
+  });
 }
 
 function describeOutcome({ judgement, replayed }: KeepReport): string {

@@ -5,8 +5,8 @@ import { itemAt } from '../base/lists.ts';
 import { describeEvent } from '../explain/trace/describe.ts';
 import { type LogEntry, printableLines } from '../explain/trace/run-log.ts';
 import { firstKeyOf, type NameOf, type RunResult, withEachKeyFirst } from '../run/index.ts';
+import { findingTitle } from './finding.ts';
 import { type Colors, formatTimestamp } from './format.ts';
-import { failureTitle } from './violation.ts';
 
 export interface LogLine {
   readonly atUs: number;
@@ -21,7 +21,7 @@ export interface LogLine {
 /** The first finding of a failed run. */
 function findingLogLine(result: RunResult): LogLine {
   const { event, atUs, description } = itemAt(result.findings, 0);
-  const text = `${failureTitle(result)}: ${description}`;
+  const text = `${findingTitle(itemAt(result.findings, 0))}: ${description}`;
   return { atUs, event, kind: 'violation', node: null, text: printable(text) };
 }
 

@@ -81,9 +81,7 @@ export class ExplorationProgress {
   addResult(result: RunResult): void {
     const { scenario } = result;
     this.#runs++;
-    // Of a mutant's run, only the first finding is reported.
-    const keys = unwaivedKeys(result).slice(0, result.mutant === null ? undefined : 1);
-    for (const key of keys) this.#findings.add(`${scenario} ${idOfKey(key)}`);
+    for (const key of unwaivedKeys(result)) this.#findings.add(`${scenario} ${idOfKey(key)}`);
     this.#last = `${scenario} ${nameOfRun(result)}`;
   }
 

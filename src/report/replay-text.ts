@@ -13,6 +13,7 @@ import { commandLine } from './command.ts';
 import { restoreCommands } from './environment-text.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { otherFindingLines } from './other-findings.ts';
+import { crashLines } from './run-sections.ts';
 import { runTitle } from './run-text.ts';
 import { section } from './sections.ts';
 import { questionLines, verdictStyles } from './verdict.ts';
@@ -67,6 +68,7 @@ export function replayText(
     ...section('also', otherFindingLines(replay, replay), colors.warn),
     ...section('known', replay.isKnown ? knownLines(replay) : [], colors.warn),
     ...section('checked', checkedLines([result], isVerbose), colors.strong),
+    ...section('crashed', crashLines([result]), colors.warn),
     ...section('recorded', recordedLines(replay), colors.strong),
     ...section('differs', divergenceLines(replay), colors.bad),
     ...divergenceSteps(replay, colors),

@@ -57,8 +57,15 @@ export function briefSections(runs: readonly RunResult[], colors: Colors): strin
 }
 
 function unreachedSection(runs: readonly RunResult[], colors: Colors): string[] {
-  const items = unreachedPoints(runs).map((name, nth) => (nth === 0 ? `coverage points: ${name}` : name));
-  return section('unreached', wrapItems(items), colors.warn);
+  return section('unreached', neverLines('coverage points:', unreachedPoints(runs)), colors.warn);
+}
+
+/** Longer lists of names are shortened. */
+const maxNames = 24;
+
+export function neverLines(prefix: string, names: readonly string[]): string[] {
+  const rest = names.length > maxNames ? [`and ${names.length - maxNames} more`] : [];
+  return wrapItems([...names.slice(0, maxNames), ...rest].map((name, nth) => (nth === 0 ? `${prefix} ${name}` : name)));
 }
 
 function broadcastsText(runs: readonly RunResult[]): string {

@@ -4,6 +4,7 @@ import type { RunResult, TimelineStep } from '../run/index.ts';
 import { checkedLines } from './checked-lines.ts';
 import type { Colors } from './format.ts';
 import { timelineStepLines } from './replay-text.ts';
+import { crashLines } from './run-sections.ts';
 import { runTitle } from './run-text.ts';
 import { section } from './sections.ts';
 import { questionLines, verdictText } from './verdict.ts';
@@ -29,6 +30,7 @@ export function seedReplayText(result: RunResult, { colors, listing, command, is
     ...timelineStepLines(listing ?? [], colors),
     '',
     ...section('checked', checkedLines([result], isVerbose), colors.strong),
+    ...section('crashed', crashLines([result]), colors.warn),
     ...section('digest', [result.digest], colors.strong),
     ...section('repeat', [command], colors.strong),
   ].join('\n');

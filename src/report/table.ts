@@ -15,9 +15,9 @@ import { resultInWords } from './base.ts';
 import { triedLines } from './bounds.ts';
 import { checkedLines } from './checked-lines.ts';
 import { type CommandCall, commandLine, pathInFolder, scenarioOptionsOf } from './command.ts';
-import { entryLabel, entryLines, knownLabel } from './entries.ts';
+import { entryLabel, knownLabel } from './entries.ts';
 import { kindInWords } from './finding.ts';
-import { type Colors, colorsAt, columnWidths, formatCount, pluralize, roughTime, shortDuration } from './format.ts';
+import { type Colors, columnWidths, formatCount, pluralize, roughTime, shortDuration } from './format.ts';
 import { inconclusiveCounts } from './gaps.ts';
 import { crashLines, slowestLines } from './run-sections.ts';
 import { section } from './sections.ts';
@@ -35,8 +35,6 @@ export interface ResultTable {
   readonly facts: readonly { readonly label: string; readonly lines: readonly string[] }[];
   /** The most useful advice comes first. */
   readonly advice: readonly Advice[];
-  /** The list of findings, as plain text. The cells refer to these findings by number. */
-  readonly entries: readonly string[];
 }
 
 interface TableRow {
@@ -113,8 +111,7 @@ export function resultTable(table: PlanTable, out: string, isVerbose = true): Re
       { label: 'tried', lines: isVerbose ? triedLines(runs.filter(({ verdict }) => verdict === 'passed')) : [] },
       { label: 'reduced', lines: table.omissions },
     ],
-    advice: adviceOf(table).slice(0, maxAdvice),
-    entries: entryLines(table.failures, table.known, false, { colors: colorsAt(0), out, unwritten: new Set() }),
+    advice: adviceOf(table),
   };
 }
 
@@ -158,8 +155,7 @@ function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCe
   if (cell.verdict === 'failed') {
     const entries = entriesOf(table, cell);
     const files = entries.map(({ file }) => pathInFolder(out, file.name));
-    // For a mutant (a protocol with a deliberate bug), later findings get no numbered entry, so the cell just says
-    // "failed".
+    // The consequences of a mutant's finding have no entry.
     return otherCellOf(entries.map(entryLabel).join(' ') || 'failed', 'bad', files);
   }
   const labels = cell.findings.flatMap(({ waiver, comparison }) => {
@@ -247,7 +243,7 @@ function slowestWithoutFaults(tests: readonly TriedTest[]): string[] {
     : [`without faults, slowest delivery ${shortDuration(slowest.slowestDeliveryUs)} (${slowest.name})`];
 }
 
-function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: PlanTable): Advice[] {
+export function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: PlanTable): Advice[] {
   const withCommand = (text: string, command: CommandCall['command'], options: CommandCall['options']) => ({
     text,
     command: commandLine({ command, file: suite.file, options: { ...options, ...scenarioOptionsOf(suite) } }),
@@ -267,7 +263,9 @@ function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: 
     failsWithRooms && {
       text: 'If the service has only certain rooms, or ignores rooms, list the rooms to test in `topology.rooms`.',
     },
-    inconclusive !== undefined && withCommand('To see an inconclusive test:', 'run', { test: inconclusive.name }),
+    isGreen &&
+      inconclusive !== undefined &&
+      withCommand('To see an inconclusive test:', 'run', { test: inconclusive.name }),
     inconclusiveRuns[0] !== undefined &&
       withCommand(
         `${pluralize(inconclusiveRuns.length, 'random run is', 'random runs are')} inconclusive. See why:`,
@@ -276,7 +274,7 @@ function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: 
           seed: inconclusiveRuns[0].seed,
         },
       ),
-    slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
+    isGreen && slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
     isPowerLossHarmless(runs) && { text: 'Not tested: recovery from lost writes (no power loss hit unsynced data).' },
     isGreen &&
       hasSmokeTests &&
@@ -291,7 +289,7 @@ function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: 
         text: 'Not tested: overload. Simulated servers are infinitely fast unless you give them a `capacity`.',
       },
   ];
-  return advice.filter((each) => each !== false);
+  return advice.filter((each) => each !== false).slice(0, maxAdvice);
 }
 
 /**
@@ -345,8 +343,8 @@ function wrapNames(names: readonly string[]): readonly string[] {
   return lines;
 }
 
-/** Formats the table for the terminal, without its title, its list of findings or a trailing newline. */
-export function tableText({ columns, rows, facts, advice }: ResultTable, colors: Colors): string {
+/** Formats the table for the terminal, without its title, its advice or a trailing newline. */
+export function tableText({ columns, rows, facts }: ResultTable, colors: Colors): string {
   const header = { name: '', cells: columns.map((text) => otherCellOf(text, 'faint')) };
   const grid = rows.length === 0 ? [] : [header, ...folded(rows)];
   const widths = columnWidths(grid.map(({ name, cells }) => [name, ...cells.map(({ text }) => text)]));
@@ -358,11 +356,5 @@ export function tableText({ columns, rows, facts, advice }: ResultTable, colors:
     );
     return `  ${[name.padEnd(widthOf(0)), ...texts].join('   ')}`.trimEnd();
   });
-  return [
-    ...lines,
-    '',
-    ...facts.flatMap(({ label, lines }) => section(label, lines, colors.strong)),
-    ...(advice.length === 0 ? [] : ['']),
-    ...advice.map(({ text, command }) => (command === undefined ? text : `${text} ${command}`)),
-  ].join('\n');
+  return [...lines, '', ...facts.flatMap(({ label, lines }) => section(label, lines, colors.strong))].join('\n');
 }

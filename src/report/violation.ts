@@ -3,47 +3,39 @@
 import { escapeLineBreaks } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
-import { describeKey } from '../checker/index.ts';
-import { distinctKeys, idOfKey, includesKey, isSameKey } from '../contract/finding-key.ts';
+import { idOfKey, isSameKey } from '../contract/finding-key.ts';
 import { nounOf } from '../contract/groups.ts';
-import { differenceOf, inGroups, isAboutSameMessage, isSameDifference, variantsAmong } from '../explain/groups.ts';
+import { differenceOf, isSameDifference, variantsAmong } from '../explain/groups.ts';
 import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts';
 import { type Finding, findingsToReport } from '../judge/index.ts';
 import { type FailureReport, leadsWithStuck } from '../run/index.ts';
 import { backlogLines } from './backlogs.ts';
 import { resultInWords } from './base.ts';
-import { type CommandCall, commandLine } from './command.ts';
-import {
-  countsLines,
-  explanationLines,
-  findingHeadline,
-  findingTitle,
-  guaranteesText,
-  relationText,
-} from './finding.ts';
+import { countsLines, explanationLines, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
+import { alsoViolatedLines, type FindingRecord, findingRecordOf, usualFixLines } from './finding-record.ts';
 import { type Colors, formatCount, pluralize } from './format.ts';
 import { section, wrapItems } from './sections.ts';
 import { stateTableLines } from './state-table.ts';
 import { questionLines } from './verdict.ts';
 
-interface FindingOptions {
-  /** The run, such as `chat, seed 7`. */
-  readonly source?: string | undefined;
-  readonly repeat?: CommandCall | undefined;
+/** The first finding of a failed run as one block: headline, timeline, and the command that repeats it. */
+export function findingLines(run: FailureReport, colors: Colors, command?: string): string[] {
+  return recordLines(findingRecordOf(run, command), colors);
 }
 
-/** The first finding of a failed run as one block: headline, timeline, and the command that repeats it. */
-export function findingLines(run: FailureReport, colors: Colors, { source, repeat }: FindingOptions = {}): string[] {
-  const violation = itemAt(run.findings, 0);
+/** `source` names the run, such as `chat, seed 7`. */
+export function recordLines(record: FindingRecord, colors: Colors, source?: string): string[] {
+  const { finding: violation, run, command } = record;
   const [first, ...rest] = findingHeadline(violation, colors, violation.kind !== undefined && !leadsWithStuck(run));
   return [
     `  ${first}${source === undefined ? '' : `   ${colors.strong(escapeLineBreaks(source))}`}`,
     ...rest.map((line) => `  ${line}`),
-    ...consequenceLines(run).map((line) => `    ${colors.faint(line)}`),
     ...timelineLines(run, colors).map(escapeLineBreaks),
     ...stateTableLines(run.stateTable, colors),
     ...stateLines(run, colors),
-    ...section('repeat', repeat === undefined ? [] : [commandLine(repeat)], colors.strong),
+    ...section('and', alsoViolatedLines(record), colors.strong),
+    ...usualFixLines(record).map((line) => `  ${line}`),
+    ...section('repeat', command === undefined ? [] : [command], colors.strong),
   ];
 }
 
@@ -90,11 +82,6 @@ function lastOutputLines({ stuck }: FailureReport, colors: Colors): string[] {
   ]);
 }
 
-/** The title of the first violation, such as `lost` or `not delivered to c2`. */
-export function failureTitle({ findings }: FailureReport): string {
-  return findingTitle(itemAt(findings, 0));
-}
-
 export function checkedSection({ guarantees }: Pick<FailureReport, 'guarantees'>, colors: Colors): string[] {
   return section('checked', [guaranteesText(guarantees)], colors.strong);
 }
@@ -127,17 +114,14 @@ const maxNeeded = 8;
 
 /**
  * Lists what a shrunk failure needs, such as `lost needs: c1 sends c1-7; db crashes`. For more than `maxNeeded` items,
- * gives only their number.
+ * returns no lines.
  */
 export function neededLines(title: string, { elements, values = [], isMinimal }: Counterexample): string[] {
   const needs = `${title} needs${isMinimal ? '' : ' at most'}`;
   const [first, ...others] = elements.map(({ description }) => description);
   if (first === undefined) return [`${title} needs no fault and no operation`];
-  const items =
-    elements.length > maxNeeded
-      ? [`${needs} ${pluralize(elements.length, 'element')}`]
-      : [`${needs}: ${first}`, ...others];
-  return wrapItems([...items, ...values], ';', neededColumns);
+  if (elements.length > maxNeeded) return [];
+  return wrapItems([`${needs}: ${first}`, ...others, ...values], ';', neededColumns);
 }
 
 /** `2 web servers, 3 replicas, 2 gateways and 5 clients`. */
@@ -209,19 +193,9 @@ export function timelineLines({ timeline: steps }: FailureReport, colors: Colors
   });
 }
 
-/** One line that names the consequences of the first finding, if it has any. */
-function consequenceLines({ findings }: FailureReport): string[] {
-  const keys = [itemAt(findings, 0).key];
-  for (const cause of keys) {
-    const effects = distinctKeys(findings.filter(({ causedBy }) => isSameKey(causedBy?.key, cause)));
-    keys.push(...effects.filter((key) => !includesKey(keys, key)));
-  }
-  return keys.length === 1 ? [] : [`consequences: ${keys.slice(1).map(describeKey).join('; ')}`];
-}
-
 /**
- * Lists the run's findings after the first one. Findings with the same key and cause get one line, and related findings
- * are listed together. A finding that is a consequence of another is listed only if it would fail the run by itself.
+ * Lists the run's findings about other messages than that of its first finding. Findings with the same key and cause get
+ * one line. A finding that is a consequence of another is listed only if it would fail the run by itself.
  */
 function otherFindingLines(run: FailureReport): string[] {
   const causes = run.findings.filter(({ causedBy }, index) => index === 0 || causedBy === undefined);
@@ -229,16 +203,12 @@ function otherFindingLines(run: FailureReport): string[] {
   for (const finding of new Set([...causes, ...findingsToReport(run)]))
     getOrCreate(byKey, idOfKey(finding.key), () => []).push(finding);
   const variants = [...byKey.values()].flatMap(countedVariants);
-  const grouped = inGroups(
-    variants,
-    ({ finding }) => finding,
-    (one, other) => isAboutSameMessage(one.finding, other.finding),
-  );
-  return grouped.slice(1).flatMap(({ item: { finding, count }, link }) => {
+  const { alsoViolated } = findingRecordOf(run);
+  return variants.slice(1).flatMap(({ finding, count }) => {
+    if (alsoViolated.some(({ key, event }) => isSameKey(key, finding.key) && event === finding.event)) return [];
     const others = count === 1 ? '' : ` (and in ${pluralize(count - 1, 'more test')})`;
     const result = finding.comparison === undefined ? '' : `${resultInWords(finding.comparison)}: `;
-    const relation = link ? [`this ${relationText(link.by, `"${findingTitle(link.first.finding)}" above`)}`] : [];
-    const below = [...explanationLines(finding), ...relation].map((line) => `  ${line}`);
+    const below = explanationLines(finding).map((line) => `  ${line}`);
     return [`${result}${findingTitle(finding)}: ${finding.description}${others}`, ...below];
   });
 }

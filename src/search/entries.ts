@@ -1,24 +1,16 @@
 /**
- * Builds the entries of a search report: one for each finding key that is not waived, with its variants, and one for
- * each item of the scenario's `known` list.
+ * The entries of a search report: its failures, the items of the scenario's `known` list, and the findings that the
+ * base version waives. `failure-entries.ts` builds the first kind.
  */
 
 import { defined } from '../base/assert.ts';
-import { groupBy, itemAt } from '../base/lists.ts';
+import { groupBy } from '../base/lists.ts';
 import { type FindingKey, idOfKey, isSameKey } from '../contract/finding-key.ts';
-import {
-  differenceOf,
-  inGroups,
-  isAboutSameMessage,
-  isOtherDifference,
-  isSameDifference,
-  type Relation,
-} from '../explain/groups.ts';
 import { type BaseComparison, comparisonResults } from '../judge/comparison.ts';
 import { type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
-import { type FailureReport, finalCrashName, labelOfRun } from '../run/index.ts';
+import { finalCrashName, labelOfRun } from '../run/index.ts';
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
-import type { ExplorationResults, FilePurpose, RecordedFailure, Suite } from './results.ts';
+import type { ExplorationResults, RecordedFailure, Suite } from './results.ts';
 
 /** Where the findings of an entry have occurred. */
 export interface Extent {
@@ -28,31 +20,32 @@ export interface Extent {
   readonly seeds: readonly string[];
 }
 
+export interface SavedFailure {
+  /** The name of the failure file. */
+  readonly name: string;
+  readonly recorded: RecordedFailure;
+}
+
 /**
- * A report entry: all unwaived findings with one key, and their failure file. Also used for an allowed program exit.
+ * A report entry: the unwaived findings about one message, and their recurrences in other runs. Also used for an allowed
+ * program exit.
  */
 export interface FoundFailure extends Extent {
   readonly suite: Suite;
-  /** The entry's number in the report, counted from 1 in each suite. 0 for a program exit that the scenario allows. */
+  /** The entry's position in the report, from 1. 0 for a program exit that the scenario allows. */
   readonly number: number;
-  /** `b` or `c` for a variant, which shares the number of its main entry. Empty for a main entry. */
-  readonly letter: string;
+  /** The key of the worst finding. */
   readonly key: FindingKey;
   /** The minimal sets of fault classes that preceded the findings. `any` if one of them occurs without faults. */
   readonly faults: AcceptedFaults;
   /** With `--base`: the worst comparison result among the entry's findings. */
   readonly comparison?: BaseComparison | undefined;
-  /** The report with the timeline. After shrinking, it describes the shrunk run. */
-  readonly report: FailureReport;
-  readonly seed: string;
-  readonly planned: RecordedFailure['planned'];
-  readonly file: { readonly name: string; readonly recorded: RecordedFailure };
-  /** Extra failure files for other fault classes, for variants, and for likely consequences. They are not shrunk. */
-  readonly furtherFiles: readonly (FilePurpose & { readonly name: string })[];
-  /** Sub-entries for findings with the same key whose message went wrong at a different step of its delivery. */
-  readonly variants: readonly FoundFailure[];
-  /** Set by `listedEntries` if this entry is listed under a related entry, `first`. */
-  readonly link?: { readonly first: FoundFailure; readonly by: Relation } | undefined;
+  /** The failure that the entry shows. */
+  readonly file: SavedFailure;
+  /** The failures for the entry's other keys and fault classes. Accepting the entry needs them too. */
+  readonly furtherFiles: readonly SavedFailure[];
+  /** Whether a finding of the suite counts toward this entry. */
+  includes(finding: Finding): boolean;
 }
 
 export interface KnownEntry extends KnownFinding, Extent {
@@ -152,71 +145,4 @@ function isSearchComplete({ ended, shard, plans, runsWithoutResult }: Exploratio
   const hasWholePlan = plan === undefined || (plan.selection === undefined && plan.outcomes.length >= plan.defaultSize);
   const hasAllResults = runsWithoutResult.every((run) => run.suite !== suite);
   return ended === 'done' && shard === undefined && hasWholePlan && hasAllResults;
-}
-
-/**
- * Finding kinds by severity, irreparable damage first. A finding without a kind, such as a crash or a broken invariant,
- * ranks as `stuck`.
- */
-const kindsFromWorst = [
-  'lost',
-  'lost-update',
-  'altered',
-  'unexpected',
-  'stuck',
-  'not-delivered',
-  'diverged',
-  'reverted',
-  'out-of-order',
-  'duplicated',
-  'late',
-];
-
-/** Ranks a finding by the severity of its kind. 0 is the most severe. */
-export function rankOfKind({ kind = 'stuck' }: Finding): number {
-  return kindsFromWorst.indexOf(kind);
-}
-
-/** Sorts by the severity of the kind. Ties put findings that need no fault first, and then more frequent ones. */
-export function worstFirst(failures: readonly FoundFailure[]): readonly FoundFailure[] {
-  const rankOf = (found: FoundFailure) => rankOfKind(shownFinding(found));
-  const needsFault = ({ faults }: FoundFailure) => Number(faults !== 'any');
-  const countOf = ({ tests, seeds }: FoundFailure) => tests.length + seeds.length;
-  return failures.toSorted(
-    (one, other) => rankOf(one) - rankOf(other) || needsFault(one) - needsFault(other) || countOf(other) - countOf(one),
-  );
-}
-
-export function withVariants(failures: readonly FoundFailure[]): readonly FoundFailure[] {
-  return failures.flatMap((found) => [found, ...found.variants]);
-}
-
-/**
- * Returns the finding that the report's timeline shows. If shrinking did not finish, the failure file may hold a
- * smaller run than this report.
- */
-export function shownFinding({ report }: FoundFailure): Finding {
-  return itemAt(report.findings, 0);
-}
-
-export function isOfVariant({ key, difference }: FilePurpose): (finding: Finding) => boolean {
-  return (finding) => isNewWith(key)(finding) && isSameDifference(differenceOf(finding), difference);
-}
-
-/** Entries and variants in the order of a report: worst first, each followed by those that are related to it. */
-export function listedEntries(failures: readonly FoundFailure[]): readonly FoundFailure[] {
-  const sorted = withVariants(worstFirst(failures));
-  const grouped = groupBy(sorted, ({ suite }) => suite).flatMap((own) =>
-    inGroups(own, shownFinding, (one, other) => showsWithItsMessage(one, other) || showsWithItsMessage(other, one)),
-  );
-  const rankOf = ({ item, link }: (typeof grouped)[number]) => sorted.indexOf(link?.first ?? item);
-  return grouped.sort((one, other) => rankOf(one) - rankOf(other)).map(({ item, link }) => ({ ...item, link }));
-}
-
-/** Whether the run of `entry` also has the finding of `other`, and both findings are about the same message. */
-function showsWithItsMessage(entry: FoundFailure, other: FoundFailure): boolean {
-  return entry.report.findings
-    .filter(isNewWith(other.key))
-    .filter((finding) => !isOtherDifference(differenceOf(finding), differenceOf(shownFinding(other))))
-    .some((finding) => isAboutSameMessage(finding, shownFinding(entry)));
 }

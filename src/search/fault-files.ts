@@ -44,11 +44,11 @@ export function findingsToRecord(result: RunResult, seen: readonly FilePurpose[]
       ...(difference && { difference }),
     };
   };
-  // A mutant has exactly one seeded bug. So only its first finding gets a file, which stands for all faults.
+  // A mutant has exactly one seeded bug. So each key gets one file, which stands for all faults.
   const candidates: readonly Candidate[] =
     result.mutant === null
       ? [...reported, ...consequences].map((finding) => ({ finding, purpose: purposeOf(finding) }))
-      : reported.slice(0, 1).map((finding) => ({ finding, purpose: { key: finding.key, faults: [] } }));
+      : reported.map((finding) => ({ finding, purpose: { key: finding.key, faults: [] } }));
   const purposes = [...seen];
   return [...candidates, ...waivedCandidates(result)].flatMap(({ finding, purpose }) => {
     if (!needsFile(purpose, purposes)) return [];

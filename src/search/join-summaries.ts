@@ -2,6 +2,7 @@
 
 import { toolVersion } from '../installation/version.ts';
 import { incomplete, merge } from '../judge/index.ts';
+import { numbered } from './failure-entries.ts';
 import type { ExplorationResults } from './results.ts';
 import { coverageOf, type ExplorationSummary } from './summary.ts';
 
@@ -37,8 +38,9 @@ export function joinSummaries(
     ...merge(...summaries, { questions: ended === 'done' ? [] : [incomplete] }),
     results,
     batches: summaries.flatMap(({ batches }) => batches),
-    failures: summaries.flatMap(({ failures }) => failures),
-    known: summaries.flatMap(({ known }) => known),
+    failures: numbered(summaries.flatMap(({ failures }) => failures)),
+    // A few chosen runs cannot show that an entry is stale.
+    known: summaries.flatMap(({ known }) => known).filter(({ seeds }) => seeds.length > 0),
     existing: [],
     allowedExits: summaries.flatMap(({ allowedExits }) => allowedExits),
     coverage: coverageOf(results),

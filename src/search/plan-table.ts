@@ -3,9 +3,9 @@
  */
 import { type PlanEntry, rowNames } from '../chaos/index.ts';
 import type { Guarantees } from '../contract/index.ts';
-import { type Finding, type Judgement, merge, notRun, unreadAfterFinalCrash } from '../judge/index.ts';
+import { type Judgement, merge, notRun, unreadAfterFinalCrash } from '../judge/index.ts';
 import { finalCrashName, type RunResult } from '../run/index.ts';
-import { type FoundFailure, isNewWith, isOfVariant, type KnownEntry } from './entries.ts';
+import type { FoundFailure, KnownEntry } from './entries.ts';
 import { withoutFigures } from './group-runs.ts';
 import type { JobId, PlanResults, Suite, TestOutcome } from './results.ts';
 import { weakerGuarantees } from './weaker-guarantees.ts';
@@ -71,12 +71,7 @@ function finalCrashOf(run: RunResult): Judgement | undefined {
   return merge({ questions: run.finalReads.isHistoryUnchecked ? [unreadAfterFinalCrash] : [] });
 }
 
-/** Returns the report entries and variants that these findings belong to, in the order of their numbers. */
+/** Returns the report entries that these findings belong to, in the order of their numbers. */
 export function entriesOf({ failures }: PlanTable, { findings }: Judgement): readonly FoundFailure[] {
-  return failures.flatMap((found) => {
-    const ownerOf = (finding: Finding) =>
-      found.variants.find(({ file }) => isOfVariant(file.recorded.purpose)(finding)) ?? found;
-    const owners = findings.filter(isNewWith(found.key)).map(ownerOf);
-    return [found, ...found.variants].filter((each) => owners.includes(each));
-  });
+  return failures.filter((found) => findings.some(found.includes));
 }

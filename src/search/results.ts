@@ -35,7 +35,6 @@ export interface Suite {
   /** All coverage points that the protocol can report. */
   readonly reachable: readonly string[];
   readonly to: Guarantees['to'];
-  readonly hasChaos: boolean;
   /** Set if the suite's findings are compared with the base version (`--base`). */
   readonly hasBase?: true;
   /** Describes each kind of claim that is weaker than in the base version. */
@@ -63,7 +62,6 @@ export function suiteOf(prepared: PreparedScenario): Suite {
     reachable: system.sometimes ?? system.sometimesInSource ?? [],
     known: scenario.known,
     to: scenario.guarantees.to,
-    hasChaos: scenario.chaos !== undefined,
     hasPrograms: scenario.programs !== undefined,
   };
 }
@@ -159,8 +157,8 @@ export interface RecordedFailure extends ExplainedFailure, JobId {
   /** The planned tests of the run that found the failure. The failed test comes first. */
   readonly planned: readonly string[];
   /**
-   * The failure before shrinking replaced it. When CI shards are merged, this failure may become a sub-entry (variant)
-   * of another shard's failure, and sub-entries are reported unshrunk.
+   * The failure before shrinking replaced it. When CI shards are merged, this failure may become a variant
+   * of another shard's failure, and variants are reported unshrunk.
    */
   readonly original?: ExplainedFailure;
 }

@@ -7,8 +7,9 @@
 import { itemAt } from '../base/lists.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import { formatDuration } from '../scenario/index.ts';
+import { byMessage } from './failure-entries.ts';
 import { type FailureListener, FailureLog, recordOf } from './failure-log.ts';
-import { inBlocks, keyOfFailure } from './first-failures.ts';
+import { keyOfFailure } from './first-failures.ts';
 import type { Attempt, Job, JobRunner } from './job.ts';
 import { JobOrder } from './job-order.ts';
 import type { ExplorationResults, RecordedFailure, RunRecord, RunWithoutResult, Suite } from './results.ts';
@@ -30,8 +31,8 @@ export interface SeedListener extends FailureListener {
   /** Called even if the run has no result. */
   onRunEnd?(request: RunRequest, suite: Suite): void;
   onRun?(ran: RunRecord): void;
-  /** Called to print related failures (see `inBlocks`), after `onFailure` and `onRun`. Each key is printed once. */
-  onShow?(block: readonly RecordedFailure[], suite: Suite): void;
+  /** Called to print the failures of one message, worst first, after `onFailure` and `onRun`. A key leads only once. */
+  onShow?(group: readonly RecordedFailure[], suite: Suite): void;
 }
 
 export interface SeedLoopOptions {
@@ -161,10 +162,12 @@ export class SeedLoop {
   }
 
   #showNewFailures(): void {
-    const unshown = this.failures.shown.filter((found) => !this.#shownKeys.has(keyOfFailure(found)));
-    for (const found of unshown) this.#shownKeys.add(keyOfFailure(found));
-    for (const block of inBlocks(unshown, (found) => found))
-      this.#options.listener.onShow?.(block, itemAt(this.#suites, itemAt(block, 0).suite));
+    for (const group of byMessage(this.failures.shown, (found) => found)) {
+      const [worst] = group;
+      if (this.#shownKeys.has(keyOfFailure(worst))) continue;
+      this.#shownKeys.add(keyOfFailure(worst));
+      this.#options.listener.onShow?.(group, itemAt(this.#suites, worst.suite));
+    }
   }
 
   #addRunWithoutResult(request: RunRequest, run: RunWithoutResult): Attempt {

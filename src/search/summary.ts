@@ -3,14 +3,11 @@
  * that were reached, and the result tables of test plans.
  */
 
-import { assert, defined } from '../base/assert.ts';
+import { assert } from '../base/assert.ts';
 import { isMeant } from '../chaos/index.ts';
 import { distinctKeys, idOfKey, includesKey } from '../contract/finding-key.ts';
-import type { Failure } from '../failures/failure.ts';
-import { failureFileName } from '../failures/file-names.ts';
 import {
   conclusiveRuns,
-  type Finding,
   incomplete,
   isUnwaived,
   type Judgement,
@@ -25,37 +22,24 @@ import {
   withQuestions,
 } from '../judge/index.ts';
 import { type Batch, batchOf, labelOfRun, nameOfRun } from '../run/index.ts';
-import { acceptedFaultsOf } from '../scenario/known.ts';
 import { withRareFindingsJudged } from './base/rare-findings.ts';
 import {
   type ExistingEntry,
   existingEntriesOf,
-  extentOf,
   type FoundFailure,
-  isNewWith,
-  isOfVariant,
   type KnownEntry,
   knownEntriesOf,
-  worstComparisonOf,
 } from './entries.ts';
-import { furtherFailuresOf } from './fault-files.ts';
-import { firstFailures, isFinding, keyOfFailure, numberOf } from './first-failures.ts';
+import { failureEntriesOf, furtherFileName, type SaveFailure } from './failure-entries.ts';
+import { firstFailures, keyOfFailure } from './first-failures.ts';
 import { type PlanTable, planTableOf } from './plan-table.ts';
-import type {
-  ExplorationResults,
-  FilePurpose,
-  PlanResults,
-  RecordedFailure,
-  RunRecord,
-  RunWithoutResult,
-  Suite,
-} from './results.ts';
+import type { ExplorationResults, PlanResults, RunRecord, RunWithoutResult, Suite } from './results.ts';
 
 export interface ExplorationSummary extends Judgement {
   readonly results: ExplorationResults;
   /** The runs and verdict of each suite that has run. A suite that a scenario error aborted is omitted if it passed. */
   readonly batches: readonly { readonly suite: Suite; readonly batch: Batch }[];
-  /** One for each finding key that is not waived, sorted by suite and number. */
+  /** The entries of the findings that are not waived: by suite, and then worst first. */
   readonly failures: readonly FoundFailure[];
   readonly known: readonly KnownEntry[];
   readonly existing: readonly ExistingEntry[];
@@ -65,9 +49,6 @@ export interface ExplorationSummary extends Judgement {
   /** One for each suite with a test plan, unless a scenario error aborted the suite. */
   readonly tables: readonly PlanTable[];
 }
-
-/** Saves a failure and returns its file name, which differs from `preferredName` if another failure has that name. */
-type SaveFailure = (preferredName: string, failure: Failure) => string;
 
 /** Evaluates the results of a search. If only some seeds were run, unreached coverage points do not fail a suite. */
 export function summarize(searched: ExplorationResults, save: SaveFailure = (name) => name): ExplorationSummary {
@@ -96,12 +77,10 @@ export function summarize(searched: ExplorationResults, save: SaveFailure = (nam
     const questions = [...unfinished, ...ofPlan, ...ofSelection, ...(lacksRuns ? [incomplete] : [])];
     return { suite, batch: withQuestions(batch, questions) };
   });
-  const saved = failuresOf(results, save);
-  const allowedExits = saved.filter(({ file }) => !isFinding(file.recorded));
-  const failures = saved.filter((each) => !allowedExits.includes(each));
+  const { failures, allowedExits } = failureEntriesOf(results, save);
   const known = batches.flatMap(({ suite }) => knownEntriesOf(results, suite));
   const existing = suites.flatMap((suite) =>
-    existingEntriesOf(results, suite, (found) => save(furtherFileName(found, suite, undefined), found.failure)),
+    existingEntriesOf(results, suite, (found) => save(furtherFileName(found, suite), found.failure)),
   );
   const tables = results.plans.flatMap((plan) => {
     const { suite, batch } = batches.find((each) => each.suite === suites[plan.suite]) ?? {};
@@ -155,8 +134,8 @@ function assertEachFindingIsReported({ suites, runs, recorded }: ExplorationResu
   const files = new Set(firstFailures(recorded).map(keyOfFailure));
   for (const ran of runs) {
     const { suite, result } = ran;
-    // A regression test needs no new failure file. A mutant's run gets only one file for all its findings.
-    const needsFiles = suites[suite]?.isRegression === false && result.mutant === null;
+    // A regression test needs no new failure file.
+    const needsFiles = suites[suite]?.isRegression === false;
     for (const key of unwaivedKeys(result)) {
       const isReported = includesKey(reported, key) && (!needsFiles || files.has(`${suite} ${idOfKey(key)}`));
       assert(isReported, `${idOfKey(key)} in ${labelOfRun(ran.result)} is reported or waived`);
@@ -205,80 +184,6 @@ export function savedFileNames({ failures, existing, allowedExits }: Exploration
     .flatMap(({ file, furtherFiles }) => [file, ...furtherFiles])
     .map(({ name }) => name)
     .concat(existing.flatMap(({ files }) => files));
-}
-
-/** The name of the failure file. */
-export function recordedFileName(
-  { failure }: RecordedFailure,
-  { protocol, inputHash }: Pick<Suite, 'protocol' | 'inputHash'>,
-): string {
-  return failureFileName(failure, { protocol, inputHash });
-}
-
-function furtherFileName(
-  { failure, purpose }: RecordedFailure,
-  { protocol, inputHash }: Suite,
-  variant: string | undefined,
-): string {
-  const { causeKey, faults, waivedAs } = purpose;
-  const words = [
-    ...(waivedAs ? [waivedAs] : []),
-    ...(causeKey ? ['consequence'] : []),
-    ...(variant ? ['variant', variant] : []),
-    ...(faults.length === 0 ? ['no-fault'] : faults),
-  ];
-  return failureFileName(failure, { protocol, inputHash, run: words.join('-') });
-}
-
-function faultsOfEntry({ violation }: Failure, further: readonly FilePurpose[]): FoundFailure['faults'] {
-  const own = further.filter(({ causeKey }) => causeKey === undefined);
-  return acceptedFaultsOf([violation, ...own].map(({ faults }) => faults));
-}
-
-function failuresOf(results: ExplorationResults, save: SaveFailure): readonly FoundFailure[] {
-  return firstFailures(results.recorded).map((first) => {
-    const { failure } = first;
-    const suite = defined(results.suites[first.suite], 'the suite of a failure');
-    const file = { name: save(recordedFileName(first, suite), failure), recorded: first };
-    const variants: FoundFailure[] = [];
-    const furtherFiles = furtherFailuresOf(first, results.recorded).map(({ isVariant, ...recorded }) => {
-      const { purpose } = recorded;
-      const letter = String.fromCharCode('b'.charCodeAt(0) + variants.length);
-      const name = save(furtherFileName(recorded, suite, isVariant ? letter : undefined), recorded.failure);
-      if (isVariant) variants.push({ ...entryOf({ name, recorded }, isOfVariant(purpose), results), letter });
-      return { ...purpose, name };
-    });
-    return {
-      ...entryOf(file, isNewWith(failure.violation.key), results),
-      faults: faultsOfEntry(failure, furtherFiles),
-      furtherFiles,
-      variants,
-    };
-  });
-}
-
-/** Builds the report entry of a single failure file. */
-function entryOf(
-  file: FoundFailure['file'],
-  isOwn: (finding: Finding) => boolean,
-  results: ExplorationResults,
-): FoundFailure {
-  const { suite, failure, report, seed, planned } = file.recorded;
-  return {
-    suite: defined(results.suites[suite], 'the suite of a failure'),
-    number: numberOf(file.recorded, results.recorded),
-    letter: '',
-    key: failure.violation.key,
-    faults: faultsOfEntry(failure, []),
-    comparison: worstComparisonOf(results, suite, isOwn),
-    ...extentOf(results, suite, isOwn),
-    report,
-    seed,
-    planned,
-    file,
-    furtherFiles: [],
-    variants: [],
-  };
 }
 
 /** The coverage points that a protocol reached in all its scenarios. */

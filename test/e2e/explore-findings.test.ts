@@ -3,9 +3,10 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure } from '../../src/api/index.ts';
-import { type Report, reportSchema } from '../../src/report/index.ts';
+import { reportSchema } from '../../src/report/index.ts';
 import { tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
+import { type VerboseReport, verboseReportSchema } from '../support/verbose-report.ts';
 
 /** It loses the messages that a client misses. */
 const lossy = {
@@ -19,8 +20,8 @@ const unordered = { protocol: 'best-effort', guarantees: { order: 'total' }, wor
 
 const folderWith = (scenario: object) => temporaryFolder({ 'chat.yaml': JSON.stringify(scenario) });
 
-async function reportOf(folder: string, ...words: readonly string[]): Promise<Report> {
-  return reportSchema.parse(JSON.parse((await tutti(folder, [...words, '--json'])).out));
+async function reportOf(folder: string, ...words: readonly string[]): Promise<VerboseReport> {
+  return verboseReportSchema.parse(JSON.parse((await tutti(folder, [...words, '--json', '-v'])).out));
 }
 
 it('explore ends with a table, and each report names the file of a red cell', async () => {
@@ -58,7 +59,7 @@ it('a bug that occurs in several rows is printed, shrunk and saved once', async 
 it('a failure with large messages in its schedule replays', async () => {
   const workload = { broadcasts: 6, every: '1us', size: '100KiB' };
   const folder = folderWith({ ...unordered, chaos: undefined, topology: { rooms: 1 }, workload });
-  const [{ file }] = JSON.parse((await tutti(folder, ['run', 'chat.yaml', '--json'])).out).failures;
+  const [{ file }] = JSON.parse((await tutti(folder, ['run', 'chat.yaml', '--json', '-v'])).out).failures;
   await tutti(folder, ['shrink', file, '--runs', '1', '--out', 'large.json']);
   expect(readFileSync(join(folder, 'large.json')).length).toBeGreaterThan(500_000);
   expect((await tutti(folder, ['replay', 'large.json'])).out).toContain('reproduced');
@@ -97,10 +98,22 @@ it('an accepted finding passes, and hides no other', async () => {
   expect(await reportOf(folder, ...search, '--set', 'guarantees.order=total')).toMatchObject({ exitCode: 1 });
 });
 
+it('the findings about one message are one entry, and accepting its files passes the run', async () => {
+  const workload = { senders: ['c1'], broadcasts: 2, every: '1us' };
+  const guarantees = { order: ['per-sender', 'total'] };
+  const folder = folderWith({ protocol: 'best-effort', guarantees, topology: { clients: 8, rooms: 1 }, workload });
+  const { failures = [] } = await reportOf(folder, 'run', 'chat.yaml');
+  expect(failures).toMatchObject([{ number: 1, alsoViolated: [{ guarantee: 'ordered' }] }]);
+  const files = failures.flatMap(({ file, furtherFiles }) => [file!, ...furtherFiles]);
+  const { out } = await tutti(folder, ['accept', ...files, '--reason', 'Ticket 7.', '--json']);
+  expect(JSON.parse(out).files).toMatchObject(files.map((file) => ({ file, change: 'added' })));
+  expect((await tutti(folder, ['run', 'chat.yaml'])).code).toBe(0);
+});
+
 it('each fault class has a file, and an accepted class waives no other', async () => {
   const folder = folderWith({ ...lossy, chaos: ['disconnects', 'crashes', 'power-loss'] });
   const search = ['explore', 'chat.yaml', '--test', 'smoke', '--workers', '0', '--no-shrink'];
-  const classesOf = ({ failures = [] }: Report) => failures.flatMap(({ faults }) => faults);
+  const classesOf = ({ failures = [] }: VerboseReport) => failures.flatMap(({ faults }) => faults);
   const first = await reportOf(folder, ...search);
   const files = readdirSync(join(folder, 'failures')).map((name) => `failures/${name}`);
   const ofPowerLoss = files.filter((file) => loadFailure(join(folder, file)).violation.faults.includes('power-loss'));
@@ -136,6 +149,7 @@ it('a stale entry only warns', async () => {
   const folder = withKnown('finding: { check: late }, faults: any, reason: old');
   const { code, out } = await tutti(folder, ['explore', '--workers', '0']);
   expect([code, out]).toEqual([0, expect.stringMatching(/k1 {2}.* deadline\n +warning: stale/)]);
+  expect((await tutti(folder, ['run'])).out).not.toContain('stale');
 });
 
 it.each([

@@ -8,10 +8,10 @@ import { describe, expect, it } from 'vitest';
 import { planScenarios } from '../../src/cli/inputs.ts';
 import { readFailure } from '../../src/failures/file-text.ts';
 import { Deadline } from '../../src/harness/deadline.ts';
-import { type Report, reportSchema } from '../../src/report/index.ts';
 import { defaultOptions, explore as explorePlan } from '../../src/search/explore.ts';
 import { type CommandResult, tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
+import { type VerboseReport, verboseReportSchema } from '../support/verbose-report.ts';
 
 const relay = resolve('test/fixtures/protocols/relay.ts');
 
@@ -22,13 +22,13 @@ topology: { clients: 2, rooms: 1 }
 workload: { broadcasts: 4, every: 5ms }
 `;
 
-function reportOf({ out }: CommandResult): Report {
-  return reportSchema.parse(JSON.parse(out));
+function reportOf({ out }: CommandResult): VerboseReport {
+  return verboseReportSchema.parse(JSON.parse(out));
 }
 
 /** All but wall time. */
 function lasting({ out }: CommandResult): unknown {
-  const { measured: _, ...report } = JSON.parse(out, (key, value) => (key === 'wallMs' ? 0 : value)) as Report;
+  const { measured: _, ...report } = JSON.parse(out, (key, value) => (key === 'wallMs' ? 0 : value)) as VerboseReport;
   return report;
 }
 
@@ -37,7 +37,7 @@ describe('an exploration with worker threads', () => {
     const lossy = small.replace('broadcasts: 4', 'broadcasts: 2');
     const folder = temporaryFolder({ 's/lossy.yaml': `${lossy}network: { loss: 40% }`, 's/calm.yaml': small });
     const explore = (...words: readonly string[]) =>
-      tutti(folder, ['explore', 's', '--seeds', '4', '--self-check', '30%', '--json', ...words]);
+      tutti(folder, ['explore', 's', '--seeds', '4', '--self-check', '30%', '--json', '-v', ...words]);
     const whole = await explore('--workers', '2');
     expect(whole.code).toBe(1);
     expect(reportOf(whole).failures?.[0]?.counterexample?.elements.length).toBeGreaterThan(0);
@@ -45,19 +45,21 @@ describe('an exploration with worker threads', () => {
       const { code } = await explore('--workers', '0', '--shard', `${part}/2`, '--reporter', 'blob', '--out', 'parts');
       expect([0, 1]).toContain(code);
     }
-    const merged = await tutti(folder, ['merge', 'parts', '--json']);
+    const merged = await tutti(folder, ['merge', 'parts', '--json', '-v']);
     expect(merged.code).toBe(1);
     expect(lasting(merged)).toEqual(lasting(whole));
   });
 
   it('ends with the same first failure for any number of threads', async () => {
     const folder = temporaryFolder({ 'a.yaml': `${small}network: { loss: 10% }` });
-    const words = ['explore', 'a.yaml', '--stop-on-first', '--no-shrink', '--json'];
+    const words = ['explore', 'a.yaml', '--stop-on-first', '--no-shrink', '--json', '-v'];
     const [one, two] = [await tutti(folder, [...words, '-w', '0']), await tutti(folder, [...words, '-w', '2'])];
     expect(lasting(one)).toEqual(lasting(two));
     const { failures = [] } = reportOf(one);
     expect(new Set(failures.map(({ seed }) => seed)).size).toBe(1);
-    expect(readdirSync(join(folder, 'failures'))).toHaveLength(failures.length);
+    expect(readdirSync(join(folder, 'failures'))).toHaveLength(
+      failures.flatMap(({ file, furtherFiles }) => [file, ...furtherFiles]).length,
+    );
   });
 
   it('loses only one seed if a thread runs out of memory or does not answer', async () => {
@@ -75,7 +77,7 @@ describe('an exploration with worker threads', () => {
     expect(hanging.runsWithoutResult).toMatchObject([{ seed: '2', why: 'its worker did not respond for 1s' }]);
     expect(hanging.runs.map(({ result }) => result.seed)).toEqual(['1', '3']);
     // Slow, because a thread collects garbage for long before it gives up.
-    const words = ['explore', 'a.yaml', '-n', '3', '-w', '1', '--json', '-p', './hoards.ts'];
+    const words = ['explore', 'a.yaml', '-n', '3', '-w', '1', '--json', '-v', '-p', './hoards.ts'];
     const environment = { NODE_OPTIONS: '--max-old-space-size=64' };
     expect(reportOf(await tutti(folder, words, { environment }))).toMatchObject({
       exitCode: 3,
@@ -86,7 +88,18 @@ describe('an exploration with worker threads', () => {
 
   it.each(['SIGINT', 'SIGTERM'] as const)('leaves complete reports and failure files at %s', async (signal) => {
     const folder = temporaryFolder({ 'a.yaml': `${small}network: { loss: 40% }` });
-    const words = ['explore', 'a.yaml', '-n', '100000', '-w', '2', '--json', '--reporter', 'junit,json,ndjson,blob'];
+    const words = [
+      'explore',
+      'a.yaml',
+      '-n',
+      '100000',
+      '-w',
+      '2',
+      '--json',
+      '-v',
+      '--reporter',
+      'junit,json,ndjson,blob',
+    ];
     const found = () => existsSync(join(folder, 'failures')) && names().some((name) => name.startsWith('a-'));
     const names = () => readdirSync(join(folder, 'failures'));
     const ended = await tutti(folder, words, { interruptAt: found, signal });

@@ -64,6 +64,13 @@ it("fails a new bug that needs an earlier test, and does not shrink it to that t
   expect([code, loadFailure(join(change, fileIn(out))).violation.test]).toEqual([1, 'c']);
 });
 
+it('names a newly affected message if a worse finding shows that of the old bug', async () => {
+  const keys = { workload: { senders: ['c1'], broadcasts: 12, every: '1s' } };
+  const base = checkout({ keys, receive: `${deliver} if (message.id === 'c1-1') ${deliver}` });
+  const { out } = await gate(checkout({ keys, receive: twice }), base);
+  expect(out).toMatch(/worse: .*the base also fails for c1-1, but not for c1-2/s);
+});
+
 describe('a finding that does not recur', () => {
   const seeds = ['--seeds', '100'];
 

@@ -52,6 +52,12 @@ it('refuses a weaker guarantee that hides the race from the variations', async (
   expect([code, out]).toEqual([1, expect.stringContaining('with the recorded guarantees and time limits: failed')]);
 });
 
+it('prints one object under --json, with the record of the finding', async () => {
+  const { out } = await projectWith(failure).command('keep', '--json');
+  const record = { title: expect.any(String), timeline: expect.any(Array), command: 'npx tutti keep failure.json' };
+  expect(JSON.parse(out)).toMatchObject({ exitCode: 1, files: [{ kept: null, failures: [record] }] });
+});
+
 it('finds the bug at another step if its fault no longer happens', async () => {
   const faults = [{ ...(failure.scenario.faults as object[])[0], nth: 999 }];
   const { code, out } = await projectWith({ ...failure, scenario: { ...failure.scenario, faults } }).command('keep');

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { explore, loadFailure } from '../../src/api/index.ts';
-import { type Report, reportSchema } from '../../src/report/index.ts';
 import { tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
+import { type VerboseReport, verboseReportSchema } from '../support/verbose-report.ts';
 
-async function reportOf(folder: string, ...words: readonly string[]): Promise<Report> {
-  return reportSchema.parse(JSON.parse((await tutti(folder, [...words, '--json'])).out));
+async function reportOf(folder: string, ...words: readonly string[]): Promise<VerboseReport> {
+  return verboseReportSchema.parse(JSON.parse((await tutti(folder, [...words, '--json', '-v'])).out));
 }
 
 function seedsAndDigests(runs: readonly { seed: string; digest: string }[] = []): string[] {

@@ -2,17 +2,17 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { type Report, reportSchema } from '../../src/report/index.ts';
 import { tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
+import { type VerboseReport, verboseReportSchema } from '../support/verbose-report.ts';
 
 const files = { 'tutti.yaml': 'protocol: chat-server\nchaos: [power-loss]\n' };
 /** It loses the messages that a client misses. */
 const lossy = { 'tutti.yaml': 'protocol: newsfeed\nguarantees: { order: none }\nchaos: [disconnects]\n' };
 const test = 'loses-power/chat1';
 
-async function reportOf(folder: string, ...words: readonly string[]): Promise<Report> {
-  return reportSchema.parse(JSON.parse((await tutti(folder, [...words, '--json'])).out));
+async function reportOf(folder: string, ...words: readonly string[]): Promise<VerboseReport> {
+  return verboseReportSchema.parse(JSON.parse((await tutti(folder, [...words, '--json', '-v'])).out));
 }
 
 it('tutti plan lists the tests that explore tries, and random runs alternate with them', async () => {
@@ -76,7 +76,7 @@ it.each([
 it('one worker, two workers and three merged shards make the same runs, and decide the same tests', async () => {
   const folder = temporaryFolder(lossy);
   const explore = (...words: readonly string[]) => reportOf(folder, 'explore', '--seeds', '9', '--no-shrink', ...words);
-  const lasting = ({ exitCode, runs, plans, failures }: Report) => {
+  const lasting = ({ exitCode, runs, plans, failures }: VerboseReport) => {
     return { exitCode, plans, failures, runs: runs.map(({ planned, seed, digest }) => `${planned} ${seed} ${digest}`) };
   };
   const one = lasting(await explore('--workers', '1'));

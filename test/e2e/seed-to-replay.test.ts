@@ -17,7 +17,7 @@ network: { loss: 40% }
 it('leads from a seed to a file, and from there to the same failure', async () => {
   const folder = temporaryFolder({ 'lossy.yaml': lossy });
   const run = await tutti(folder, ['run', 'lossy.yaml', '--seed', '3']);
-  const [, file = ''] = /^ {2}shrink +npx tutti shrink (failures\/\S+\.json)$/m.exec(run.out) ?? [];
+  const [, file = ''] = /npx tutti shrink (failures\/\S+\.json)$/m.exec(run.out) ?? [];
   expect((await tutti(folder, ['replay', file])).out).toMatch(
     /^✗ {2}failed {2}reproduced {2}lossy {2}newsfeed {2}seed 3\n/,
   );

@@ -3,9 +3,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure } from '../../src/api/index.ts';
-import { reportSchema } from '../../src/report/index.ts';
 import { startTutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
+import { verboseReportSchema } from '../support/verbose-report.ts';
 
 /** Prints a line when its run has begun. Its timers then keep the run busy for 80 million events. */
 const busyProtocol = `import { relay } from '${resolve('test/fixtures/protocols/relay.ts')}';
@@ -30,7 +30,7 @@ network: { loss: 40% }
 async function interrupted(words: readonly string[], signal: NodeJS.Signals) {
   const folder = temporaryFolder({ 'busy.ts': busyProtocol, 'busy.yaml': busy, 'lossy.yaml': lossy });
   const interruptAt = () => command.err().includes('running');
-  const command = startTutti(folder, [...words, 'lossy.yaml', 'busy.yaml', '--json'], { interruptAt, signal });
+  const command = startTutti(folder, [...words, 'lossy.yaml', 'busy.yaml', '--json', '-v'], { interruptAt, signal });
   const { code, out } = await command.ended;
   const failures = readdirSync(join(folder, 'failures')).map((name) => loadFailure(join(folder, 'failures', name)));
   return { code, out, failures };
@@ -45,7 +45,7 @@ it.each([
   ['explore --workers 0', 'SIGTERM'],
 ] as const)('tutti %s ends its run at %s, and reports and keeps the failure before it', async (words, signal) => {
   const { code, out, failures } = await interrupted(words.split(' '), signal);
-  const { runs } = reportSchema.parse(JSON.parse(out));
+  const { runs } = verboseReportSchema.parse(JSON.parse(out));
   expect([code, failures.length]).toEqual([130, 1]);
   expect(runs).toMatchObject([{ scenario: 'lossy', verdict: 'failed' }]);
 });

@@ -44,7 +44,7 @@ describeLinux('the screens of pages', ['chromium'], () => {
     expect(code).toBe(1);
     expect(out).toMatch(/c2 prints: page error: TypeError: Cannot read properties of undefined/);
     expect(out).not.toContain('net::ERR_');
-    const picture = defined(/screens +(\S+\.svg)/.exec(out)?.[1], 'the picture');
+    const picture = defined(/screens: (\S+\.svg)/.exec(out)?.[1], 'the picture');
     const svg = readFileSync(picture, 'utf8');
     expect([...svg.matchAll(/<text.*?>(.*?)</g)].map(([, text]) => text).slice(-4)).toEqual([
       'c1, the sender of c1-s1',

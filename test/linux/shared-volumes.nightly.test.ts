@@ -235,7 +235,7 @@ describeLinux('nginx with php-fpm', [...imageTools, 'nginx', fpm, ...(hasPlugin 
     cpSync('/usr/share/zoneinfo/Etc/UTC', join(folder, 'php/root/usr/share/zoneinfo/UTC'), { dereference: true });
     const environment = imageEnvironment(temporaryFolder());
     const run = async () =>
-      JSON.parse((await tutti(folder, ['run', 'tutti.yaml', '--json'], { environment })).out).runs[0];
+      JSON.parse((await tutti(folder, ['run', 'tutti.yaml', '--json', '-v'], { environment })).out).runs[0];
     const first = await run();
     const finalReads = { restarted: ['php', 'proxy'] };
     expect(first).toMatchObject({ verdict: 'passed', persistence: 'tested', finalReads });

@@ -5,9 +5,9 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { FindingKey } from '../../src/contract/finding-key.ts';
 import { keysOf } from '../../src/judge/index.ts';
-import { reportSchema } from '../../src/report/json-schema.ts';
 import { tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
+import { verboseReportSchema } from '../support/verbose-report.ts';
 import { runs } from './runs.ts';
 
 const source = (name: string) => resolve(`test/fixtures/programs/encoded-chat/${name}.mjs`);
@@ -51,9 +51,9 @@ async function outcomeOf(env: object, faults: readonly object[], known: readonly
     known,
   };
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
-  const options = ['--workers', '0', '--no-shrink', '--self-check', '0', '--json'];
+  const options = ['--workers', '0', '--no-shrink', '--self-check', '0', '--json', '-v'];
   const { code, out } = await tutti(folder, ['explore', '--seeds', '1', ...options]);
-  const report = reportSchema.parse(JSON.parse(out));
+  const report = verboseReportSchema.parse(JSON.parse(out));
   expect(report.errors).toEqual([]);
   return { code, keys: report.runs.flatMap(keysOf) };
 }

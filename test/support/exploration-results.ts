@@ -20,7 +20,6 @@ export function suiteWith(given: Partial<Suite> = {}): Suite {
     sometimes: [],
     known: [],
     to: 'members',
-    hasChaos: false,
     hasPrograms: true,
     reachable: [],
     cost: { timeoutMs: undefined, keepsTrace: false, needsCodeCache: false },

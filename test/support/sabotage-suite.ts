@@ -7,9 +7,9 @@ import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { FindingKey } from '../../src/contract/finding-key.ts';
 import { nameOfKind, unwaivedKeys, unwaivedKinds } from '../../src/judge/index.ts';
-import { reportSchema } from '../../src/report/index.ts';
 import { tutti } from './command.ts';
 import { temporaryFolder } from './temporary-folder.ts';
+import { verboseReportSchema } from './verbose-report.ts';
 
 interface Sabotage {
   readonly bug: string;
@@ -89,9 +89,9 @@ export async function exploreSabotaged(
     known,
   };
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
-  const options = ['--test', test, '--workers', '0', '--no-shrink', '--self-check', '0', '--json'];
+  const options = ['--test', test, '--workers', '0', '--no-shrink', '--self-check', '0', '--json', '-v'];
   const { code, out } = await tutti(folder, ['explore', 'tutti.yaml', ...options]);
-  return { code, report: reportSchema.parse(JSON.parse(out)) };
+  return { code, report: verboseReportSchema.parse(JSON.parse(out)) };
 }
 
 export function testSabotages(chosen: readonly Sabotage[]): void {

@@ -17,11 +17,12 @@ import { InputError } from '../../scenario/errors.ts';
 import { acceptedFaultsOf, type KnownFinding } from '../../scenario/known.ts';
 import { type AddedKnown, addKnown, entryLines } from '../add-known.ts';
 import { entryToAccept } from '../entry-to-accept.ts';
-import { defineCommand, type OptionValues } from '../options.ts';
-import type { Terminal } from '../terminal.ts';
+import { defineCommand, jsonOption, type OptionValues } from '../options.ts';
+import { type Terminal, toolVersion } from '../terminal.ts';
 
 const acceptOptions = {
   reason: { value: 'text', help: 'why the findings are acceptable, or their ticket (required)' },
+  json: jsonOption,
 } as const;
 
 export const acceptCommand = defineCommand({
@@ -41,7 +42,7 @@ Exit codes:
 
 function acceptFailures(
   files: readonly string[],
-  { reason = '' }: OptionValues<typeof acceptOptions>,
+  { reason = '', json }: OptionValues<typeof acceptOptions>,
   terminal: Terminal,
 ): ExitCode {
   if (!isOneLine(reason)) {
@@ -56,34 +57,38 @@ function acceptFailures(
     terminal.progress(`${file}  replaying`);
     const { key, faults } = entryToAccept(file);
     const entry = { finding: key, faults: acceptedFaultsOf([faults]), reason: reason.trim() };
-    return { scenarioFile, path: realpathSync(scenarioFile), entry };
+    return { file, scenarioFile, path: realpathSync(scenarioFile), entry };
   });
   const paths = new Set(additions.map(({ path }) => path));
-  terminal.print(withLocks([...paths], () => writeEntries(additions)).join('\n'));
+  const accepted = withLocks([...paths], () => writeEntries(additions));
+  if (json) terminal.print(JSON.stringify({ toolVersion, exitCode: ExitCode.ok, files: accepted }, undefined, 2));
+  else terminal.print(accepted.flatMap(changeLines).join('\n'));
   return ExitCode.ok;
 }
 
 interface Addition {
+  /** The failure file. */
+  readonly file: string;
   readonly scenarioFile: string;
   /** `scenarioFile` with symbolic links resolved. */
   readonly path: string;
   readonly entry: KnownFinding;
 }
 
-/**
- * Adds the entries to the `known` sections of the scenario files. Returns lines that describe the changes to the user.
- */
-function writeEntries(additions: readonly Addition[]): readonly string[] {
+type Accepted = Omit<Addition, 'path'> & Pick<AddedKnown, 'change'>;
+
+/** Adds the entries to the `known` sections of the scenario files. */
+function writeEntries(additions: readonly Addition[]): readonly Accepted[] {
   const editedTexts = new Map<string, string>();
-  const lines: string[] = [];
-  for (const { scenarioFile, path, entry } of additions) {
+  const accepted: Accepted[] = [];
+  for (const { file, scenarioFile, path, entry } of additions) {
     const added = addKnown(editedTexts.get(path) ?? readScenario(scenarioFile), scenarioFile, entry);
     if (added.change !== 'none') editedTexts.set(path, added.text);
-    lines.push(...changeLines(added, scenarioFile));
+    accepted.push({ file, scenarioFile, change: added.change, entry: added.entry });
   }
   for (const path of editedTexts.keys()) requireWritable(path);
   for (const [path, text] of editedTexts) writeAtomically(path, [text]);
-  return lines;
+  return accepted;
 }
 
 function isOneLine(text: string): boolean {
@@ -162,6 +167,6 @@ const changeTexts: Readonly<Record<AddedKnown['change'], string>> = {
   none: 'accepts this finding already',
 };
 
-function changeLines({ change, entry }: AddedKnown, scenarioFile: string): readonly string[] {
+function changeLines({ scenarioFile, change, entry }: Accepted): readonly string[] {
   return [`${scenarioFile} ${changeTexts[change]}:`, ...entryLines(entry).map((line) => `  ${line}`)];
 }

@@ -129,6 +129,7 @@ export async function exploreScenarios(
   const show = () => terminal.progress(progress.text());
   // Also update the progress line on a timer, because a single run may take minutes.
   const progressTimer = setInterval(show, 1_000);
+  const { wasPrinted, ...watcher } = watchFailures(output, terminal, json);
   try {
     const results = await explore(plan, {
       ...settings,
@@ -138,7 +139,7 @@ export async function exploreScenarios(
       withInterrupts: interrupts.withInterrupts,
       onOutput: (text) => terminal.log(text.trimEnd()),
       listener: {
-        ...watchFailures(output, terminal, json),
+        ...watcher,
         onPlan: (results) => {
           const { entries, jobCount } = results;
           // With only a time limit, the number of runs is open, so the progress bar counts only the smoke tests.
@@ -169,8 +170,8 @@ export async function exploreScenarios(
       interrupts = duringReplays;
       screens = takeScreens(summary, output, duringReplays, terminal);
     }
-    const drawing = { screens, deadline, beforeDrawing: interrupts.stop };
-    return reportExploration(summary, { reporters, json, isVerbose, output, terminal, environment, ...drawing });
+    const shown = { wasPrinted, screens, deadline, beforeDrawing: interrupts.stop };
+    return reportExploration(summary, { reporters, json, isVerbose, output, terminal, environment, ...shown });
   } finally {
     clearInterval(progressTimer);
     interrupts.stop();

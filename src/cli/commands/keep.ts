@@ -10,17 +10,18 @@ import { replay } from '../../failures/replay.ts';
 import { type TriedVariation, tryVariations } from '../../failures/variations.ts';
 import { createFolder, writeAtomically } from '../../files/write.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../../judge/exit-codes.ts';
-import { hasKey, isInDoubt, judgeFix } from '../../judge/index.ts';
+import { hasKey, isInDoubt, type Judgement, judgeFix } from '../../judge/index.ts';
+import { findingJson } from '../../report/finding-record.ts';
 import { commandLine, keepText } from '../../report/index.ts';
-import type { SavedVariation } from '../../report/keep-text.ts';
+import { keepFindings, type SavedVariation } from '../../report/keep-text.ts';
 import { describeSeed } from '../../simulator/random/index.ts';
 import { openFailure, type PreparedFailure, withErrorsInFile } from '../inputs.ts';
 import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
-import { defaultFolder, defineCommand, type OptionValues, protocolOption } from '../options.ts';
+import { defaultFolder, defineCommand, jsonOption, type OptionValues, protocolOption } from '../options.ts';
 import { RerunFiles } from '../rerun-files.ts';
-import type { Terminal } from '../terminal.ts';
+import { type Terminal, toolVersion } from '../terminal.ts';
 
-const keepOptions = { protocol: protocolOption } as const;
+const keepOptions = { protocol: protocolOption, json: jsonOption } as const;
 
 type KeepRequest = OptionValues<typeof keepOptions>;
 
@@ -48,13 +49,26 @@ export async function keepFailures(
   request: KeepRequest,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const codes: ExitCode[] = [];
-  for (const file of files)
-    if (!codes.includes(ExitCode.interrupted)) codes.push(await keepFailure(file, request, terminal));
-  return mostSevere(codes);
+  const results: KeepResult[] = [];
+  for (const file of files) {
+    if (results.at(-1)?.exitCode === ExitCode.interrupted) break;
+    results.push(await keepFailure(file, request, terminal));
+  }
+  const exitCode = mostSevere(results.map((each) => each.exitCode));
+  if (request.json) terminal.print(JSON.stringify({ toolVersion, exitCode, files: results }, undefined, 2));
+  return exitCode;
 }
 
-async function keepFailure(given: string, { protocol }: KeepRequest, terminal: Terminal): Promise<ExitCode> {
+interface KeepResult extends Pick<Judgement, 'verdict' | 'questions'> {
+  readonly file: string;
+  readonly exitCode: ExitCode;
+  readonly hasRecordedFinding: boolean;
+  /** The path of the regression file. */
+  readonly kept: string | null;
+  readonly failures: readonly object[];
+}
+
+async function keepFailure(given: string, { protocol, json }: KeepRequest, terminal: Terminal): Promise<KeepResult> {
   const opened = openFailure(given, { ...(protocol !== undefined && { protocol }) }, asRegression);
   const { file, failure, prepared } = opened;
   terminal.progress(`${file}  replaying`);
@@ -72,11 +86,22 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
   const judgement = judgeFix({ key, replayed, variations, harder, isInterrupted, isOnlyEnvironment });
   const files = new RerunFiles(defaultFolder, prepared, terminal);
   const saved = saveFirstOfEachKey(tried, files);
-  const next = judgement.verdict === 'passed' ? writeRegression(opened, protocol) : 'nothing was kept';
+  const kept = judgement.verdict === 'passed' ? writeRegression(opened, protocol) : null;
+  const explore = commandLine({ command: 'explore', file: ownScenarioFile(prepared.scenarioFile) ?? 'scenarios' });
+  const next = kept === null ? 'nothing was kept' : `kept as ${kept}: commit it; it runs with ${explore}`;
   const repeat = commandLine({ command: 'keep', file, options: { protocol } });
-  terminal.print(keepText({ judgement, replayed, variations, harder, changes, saved, next, repeat }, terminal.colors));
+  const report = { judgement, replayed, variations, harder, changes, saved, next, repeat };
+  if (!json) terminal.print(keepText(report, terminal.colors));
   const hasRecordedFinding = hasKey(judgement, key);
-  return exitCodeOfReplay({ ...judgement, hasRecordedFinding }, { isInterrupted, hasErrors: files.hasErrors });
+  const exitCode = exitCodeOfReplay(
+    { ...judgement, hasRecordedFinding },
+    { isInterrupted, hasErrors: files.hasErrors },
+  );
+  const { verdict, questions } = judgement;
+  const failures = keepFindings(report).map(({ record }) =>
+    findingJson({ ...record, command: record.command ?? repeat }),
+  );
+  return { file, verdict, questions, exitCode, hasRecordedFinding, kept, failures };
 }
 
 async function tryUntilInterrupt(opened: PreparedFailure, terminal: Terminal) {
@@ -107,7 +132,7 @@ function saveFirstOfEachKey(tried: readonly TriedVariation[], files: RerunFiles)
   return saved;
 }
 
-/** Returns the advice on what to do with the new file. */
+/** Returns the path of the regression file. */
 function writeRegression({ file, failure, prepared }: PreparedFailure, protocol: string | undefined): string {
   const scenarioFile = ownScenarioFile(prepared.scenarioFile);
   const folder = folderToKeepIn(scenarioFile);
@@ -123,5 +148,5 @@ function writeRegression({ file, failure, prepared }: PreparedFailure, protocol:
   // tutti's output.
   createFolder(dirname(kept));
   writeAtomically(kept, [failureText(regression)]);
-  return `kept as ${kept}: commit it; it runs with ${commandLine({ command: 'explore', file: scenarioFile ?? 'scenarios' })}`;
+  return kept;
 }

@@ -62,7 +62,6 @@ export async function mergeReports(
   const reportRequest = { reporters, json, output, terminal, environment, knownErrors: knownErrors.map(errorJson) };
   return reportExploration(saveExploration(results, output), {
     ...reportRequest,
-    showsFailures: true,
     isVerbose: request.verbose,
   });
 }
@@ -104,11 +103,11 @@ const wrongTypeCodes = ['invalid_type', 'invalid_value', 'invalid_union'];
  */
 function whyNotReportable(results: ExplorationResults): string | undefined {
   const out = defaultFolder;
-  const options = { colors: colorsAt(0), out, unwritten: new Set<string>(), isVerbose: true };
+  const options = { colors: colorsAt(0), out, isVerbose: true };
   try {
     const summary = summarize(results);
     const errors = results.errors.map(errorJson);
-    const report = explorationReport(summary, { exitCode: 0, errors, out });
+    const report = explorationReport(summary, { exitCode: 0, errors, out, isVerbose: true });
     const issue = reportSchema.safeParse(report).error?.issues.find(({ code }) => wrongTypeCodes.includes(code));
     if (issue !== undefined) return `${issue.path.join('.')}: ${issue.message}`;
     for (const buildText of [foundTexts, explorationText]) buildText(summary, options);

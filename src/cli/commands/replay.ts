@@ -1,15 +1,15 @@
 import { dirname } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
-import { itemAt } from '../../base/lists.ts';
 import type { EventFilter } from '../../explain/trace/event-list.ts';
 import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { kindOf } from '../../files/read.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../../judge/exit-codes.ts';
-import { judgementOf, kindOfFinding } from '../../judge/index.ts';
+import { judgementOf } from '../../judge/index.ts';
 import { optionFlag } from '../../report/command.ts';
-import { sentencesOf } from '../../report/finding.ts';
+import { findingJson, findingRecordOf, stepsJson } from '../../report/finding-record.ts';
 import { commandLine, replayText } from '../../report/index.ts';
+import { shownFindings } from '../../report/replay-text.ts';
 import type { TimelineStep } from '../../run/index.ts';
 import { seedOf } from '../../simulator/random/index.ts';
 import { duration, readQuantity } from '../../values/units.ts';
@@ -23,7 +23,7 @@ import {
   withErrorsInFile,
 } from '../inputs.ts';
 import { inspectIfAsked, inspectOptions } from '../inspect.ts';
-import { listEvents, stepsJson } from '../list-events.ts';
+import { listEvents } from '../list-events.ts';
 import { copyFromMachine } from '../machines/copy.ts';
 import { execOnMachine } from '../machines/exec.ts';
 import { pageOptions, writeScreens, writeTraces } from '../machines/pages.ts';
@@ -197,7 +197,9 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   // only object that `--json` prints.
   writePictures({ ...failureToDraw(failure, prepared, command), file }, options, terminal);
   if (json)
-    terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing, recordedAgain }), undefined, 2));
+    terminal.print(
+      JSON.stringify(replayJson(result, { file, command, exitCode, listing, recordedAgain }), undefined, 2),
+    );
   return exitCode;
 }
 
@@ -215,16 +217,15 @@ function parseUntil(until: string): NonNullable<EventFilter['until']> {
 
 interface ReplayOutput {
   readonly file: string;
+  readonly command: string;
   readonly exitCode: ExitCode;
   readonly listing: readonly TimelineStep[] | undefined;
   /** The path of the file for `Replay.recordedAgain`. */
   readonly recordedAgain: string | undefined;
 }
 
-function replayJson(
-  { failure, result, violation: found, divergence, isChanged, unusedDecisions, ...changes }: Replay,
-  { file, exitCode, listing, recordedAgain }: ReplayOutput,
-): object {
+function replayJson(replayed: Replay, { file, command, exitCode, listing, recordedAgain }: ReplayOutput): object {
+  const { failure, result, violation: found, divergence, isChanged, unusedDecisions, ...changes } = replayed;
   const { verdict, digest, events, scenario, protocol, mutant, timeline } = result;
   const { violation, schedule, counterexample = null } = failure;
   return {
@@ -254,16 +255,6 @@ function replayJson(
     counterexample,
     timeline: stepsJson(listing ?? timeline),
     stateTable: result.stateTable,
-    otherFindings: changes.otherFindings.map(({ findings, timeline, stateTable }) => {
-      const violation = itemAt(findings, 0);
-      const { key } = violation;
-      return {
-        kind: kindOfFinding(violation),
-        key,
-        ...sentencesOf(violation),
-        timeline: stepsJson(timeline),
-        stateTable,
-      };
-    }),
+    failures: shownFindings(replayed).map((run) => findingJson(findingRecordOf(run, command))),
   };
 }

@@ -1,10 +1,11 @@
 /**
  * `tutti run`: runs one scenario after another with the given seeds, in this thread and without shrinking. Prints each
- * distinct finding as soon as it occurs, and each scenario's result as soon as the scenario is done.
+ * distinct finding as soon as it occurs, and then the same report as `tutti explore`.
  */
 
 import { markOutputFile } from '../../files/output-marker.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
+import { pluralize, shortDuration } from '../../report/index.ts';
 import type { Markup } from '../../report/pictures/markup.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
@@ -19,11 +20,10 @@ import { type InterruptibleRuns, watchInterruptsDuringRuns } from '../interrupti
 import { defaultFolder, defineCommand, scenariosArgument } from '../options.ts';
 import { OutputFolder, saveFailure } from '../output-folder.ts';
 import { pictureFiles } from '../pictures.ts';
-import { type Environment, type ReportRequest, reportersOf, writeReports } from '../reporters.ts';
+import { type Environment, type ReportRequest, reportExploration, reportersOf } from '../reporters.ts';
 import { checkOutputs, type RunRequest, runOptions } from '../run-options.ts';
 import { type DrawnRun, drawOnlyRun, runsToDraw, runsWithoutEntry } from '../run-pictures.ts';
 import { planRuns, type ScenarioRuns } from '../run-plan.ts';
-import { batchPrinter, countRuns, printEnd } from '../run-text.ts';
 import { withSavedScreenshot, writeScreensOfFailures } from '../screens.ts';
 import type { Terminal } from '../terminal.ts';
 import { openTrace, traceFiles } from '../trace-file.ts';
@@ -86,11 +86,11 @@ async function runAndReport(
   interrupts: InterruptibleRuns,
   { reporters, terminal, environment }: Pick<ReportRequest, 'reporters' | 'terminal' | 'environment'>,
 ): Promise<ExitCode> {
-  const { json = false } = options;
+  const { json = false, verbose: isVerbose } = options;
   const { deadline, withInterrupts } = interrupts;
   // `--test` needs a profiling run. If that run is interrupted, the reports still have to name the scenarios.
   const scenarios = withInterrupts(() => planRuns(plan, options)) ?? planRuns(plan, {});
-  const runs = countRuns(scenarios);
+  const runs = scenarios.reduce((total, each) => total + each.runs.length, 0);
   const outcome: RunOutcome = { summaries: [], toDraw: [], screens: new Map(), errors: [], reachedUs: 0 };
   const addError = (error: ScenarioError | undefined) => {
     if (error === undefined) return;
@@ -108,11 +108,10 @@ async function runAndReport(
   const trace = scenarios[0] && openTrace(options, scenarios[0].prepared.system);
   if (plan.skippedNote !== undefined && !json) terminal.log(plan.skippedNote);
   const startedMs = performance.now();
-  const print = json ? undefined : batchPrinter(scenarios, options, output, terminal);
   const isDrawing = reporters.has('html') || pictureFiles(options).length > 0;
   const onReached = (virtualUs: number) => (outcome.reachedUs = virtualUs);
   const context = { terminal, trace, onReached };
-  const listener = watchFailures(output, terminal, json);
+  const { wasPrinted, ...listener } = watchFailures(output, terminal, json);
   try {
     for (const planned of scenarios) {
       const results = await runScenario(planned, {
@@ -123,15 +122,11 @@ async function runAndReport(
       });
       const errors = results.errors.map((error) => withSavedScreenshot(error, output));
       const summary = summarize({ ...results, errors }, (name, failure) => saveFailure(output, name, failure));
-      if (!json) for (const error of errors) terminal.log(formatError(error));
       const screens = writeScreensOfFailures(summary.failures, output, interrupts, terminal);
       for (const [name, picture] of screens) outcome.screens.set(name, picture);
       outcome.summaries.push(summary);
       output.removeCreatedExcept(new Set(outcome.summaries.flatMap(savedFileNames)));
-      for (const { batch } of summary.batches) {
-        if (isDrawing) outcome.toDraw.push(...runsToDraw(planned, batch, runs === 1, options));
-        print?.(batch, planned, summary, screens);
-      }
+      if (isDrawing) outcome.toDraw.push(...summary.batches.flatMap((each) => runsToDraw(planned, each, runs === 1)));
       // After an interrupt, the remaining scenarios make no runs, and are reported as incomplete.
       if (results.bug !== undefined) break;
     }
@@ -147,9 +142,12 @@ async function runAndReport(
   const joined = joinSummaries(outcome.summaries, { ended: deadline.isInterrupted ? 'interrupted' : 'done', timing });
   const request = { reporters, json, output, terminal, environment, knownErrors: outcome.errors.map(errorJson) };
   const pictures = { screens: outcome.screens, otherRuns: runsWithoutEntry(outcome.toDraw, joined) };
-  return writeReports(joined, { ...request, ...pictures, deadline, beforeDrawing: interrupts.stop }, () =>
-    printEnd(joined, outcome.reachedUs, scenarios, terminal),
-  );
+  const reached = outcome.reachedUs
+    ? `; the next run had reached ${shortDuration(outcome.reachedUs)} of virtual time`
+    : '';
+  const interruption = `after ${joined.results.runs.length} of ${pluralize(runs, 'run')}${reached}`;
+  const text = { isVerbose, wasPrinted, interruption };
+  return reportExploration(joined, { ...request, ...text, ...pictures, deadline, beforeDrawing: interrupts.stop });
 }
 
 /** Returns the V8 flags for a new process with more heap, or undefined if no scenario is marked `large`. */

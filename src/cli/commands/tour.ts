@@ -20,7 +20,6 @@ import { entryLines } from '../../report/entries.ts';
 import { formatCount, foundTexts, replayHeadline, resultTable, shortDuration, tableText } from '../../report/index.ts';
 import { verdictText } from '../../report/verdict.ts';
 import { InputError } from '../../scenario/errors.ts';
-import { worstFirst } from '../../search/entries.ts';
 import { defaultOptions, explore } from '../../search/explore.ts';
 import { defineCommand } from '../options.ts';
 import { OutputFolder } from '../output-folder.ts';
@@ -113,13 +112,13 @@ async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
   const output = new OutputFolder(join(folder, 'failures'), ({ message }) => terminal.log(message), [folder]);
   const exploration = saveExploration(results, output);
   const { tables, failures, known } = exploration;
-  const loss = defined(worstFirst(failures)[0], 'the lost message of the tour');
+  const loss = defined(failures[0], 'the lost message of the tour');
   const { failure } = loss.file.recorded;
   assert(failure.violation.kind === 'lost', `the tour finds a lost message, and not: ${failure.violation.description}`);
   const table = resultTable(defined(tables[0], 'the plan of the tour'), output.path);
   const options = { colors, out: output.path, unwritten: output.failedFiles };
   for (const text of foundTexts({ ...exploration, failures: [loss] }, options)) terminal.print(text);
-  terminal.print(tableText({ ...table, facts: [], advice: [] }, colors));
+  terminal.print(tableText({ ...table, facts: [] }, colors));
   terminal.print(entryLines(failures, known, false, options).join('\n'));
   const page = join(output.path, 'lost.html');
   writeFileSync(

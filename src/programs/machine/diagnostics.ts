@@ -56,6 +56,8 @@ export class Diagnostics implements ProgramStatus {
   readonly timersUs = new Set<number>();
   /** The errors with which it has crashed by itself, and was restarted. */
   readonly crashReasons = new Set<string>();
+  /** Describes the first unexpected exit that counts as no crash, and that a restart followed. */
+  harmlessExit: string | undefined;
   /** How often it has exited by itself. */
   exitCount = 0;
   /** The signal, the error or the exit code of the latest exit. */

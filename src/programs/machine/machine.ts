@@ -415,6 +415,8 @@ export class ProgramMachine implements Machine<Packet> {
     const isNeverAllowed = fatalSignals.some((name) => isEndedBy(exit, name));
     const isCrash = isRequested ? hasFailed && isNeverAllowed : hasFailed;
     if (isCrash) diagnostics.crashed({ ...crash, isNeverAllowed });
+    else if (!isRequested) diagnostics.harmlessExit ??= 'exited by itself with code 0';
+    else if (exit.error !== undefined) diagnostics.harmlessExit ??= `exited during its shutdown with ${crash.error}`;
     host.exit({ restartUs, hasFailed, isRequested });
   }
 

@@ -4,8 +4,9 @@ import type { Counterexample } from '../../failures/failure.ts';
 import { type FailureReport, nameOfRun, type RunResult } from '../../run/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
 import { commandLine } from '../command.ts';
-import { entryLabel, entryTitle, linkLines, occurrenceText, sidesLines } from '../entries.ts';
+import { entryLabel, occurrenceText, sidesLines } from '../entries.ts';
 import { explanationLines, findingTitle } from '../finding.ts';
+import { alsoViolatedLines, findingRecordOf, titleOf, usualFixLines } from '../finding-record.ts';
 import { runTitle } from '../run-text.ts';
 import { counterexampleSection, detailLines, neededLines, timelineLines } from '../violation.ts';
 import { type Markup, markup } from './markup.ts';
@@ -19,6 +20,8 @@ export interface PageRun {
   readonly command: string;
   /** The path of the run's failure file. */
   readonly file?: string | undefined;
+  /** The paths of the entry's other failure files. */
+  readonly furtherFiles?: readonly string[] | undefined;
   /** The finding's numbered entry in the report of a search. Undefined for a waived finding. */
   readonly entry?: FoundFailure | undefined;
   readonly counterexample?: Counterexample | undefined;
@@ -57,22 +60,30 @@ function headlineOf({ result, entry }: PageRun): Markup {
   if (finding === undefined) return verdictOf(result);
   if (entry === undefined && result.verdict !== 'failed')
     return markup`${verdictOf({ verdict: result.verdict })}, with a known or expected finding: ${describeKeyUnder(result.guarantees.to, finding.key)}`;
-  return markup`${entry && markup`<span class="bad">${entryLabel(entry)}</span> `}${entryTitle(entry ?? finding, result.guarantees)}`;
+  return markup`${entry && markup`<span class="bad">${entryLabel(entry)}</span> `}${titleOf(entry ?? finding, result.guarantees)}`;
 }
 
 function summaryOf({ result, warning, entry }: PageRun): Markup {
   const [finding] = result.findings;
-  const below = [...(finding ? explanationLines(finding) : []), ...(entry ? linkLines(entry) : [])];
+  const others = entry?.furtherFiles.map(({ recorded }) => recorded.failure.violation);
+  const record = finding && findingRecordOf(result, undefined, others);
+  const below = record
+    ? [...explanationLines(record.finding), ...alsoViolatedLines(record), ...usualFixLines(record)]
+    : [];
   return markup`${warning && markup`<p class="warn">${warning}</p>`}
 ${finding && markup`<p class="summary"><b class="bad">✗ ${findingTitle(finding)}</b> ${finding.description}${below.map((line) => markup`<br>${line}`)}</p>`}`;
 }
 
-function factsOf({ result, entry, counterexample, command, file }: PageRun): Markup {
+function factsOf({ result, entry, counterexample, command, file, furtherFiles = [] }: PageRun): Markup {
   const [finding] = result.findings;
   const isPlanned = result.planned.length > 0;
   const title = runTitle({ ...result, seed: isPlanned ? undefined : result.seed });
   const needs = finding && counterexample && neededLines(findingTitle(finding), counterexample).join(' ');
-  const accept = finding && file && !entry?.comparison && `${commandLine({ command: 'accept', file })} --reason TEXT`;
+  const accept =
+    finding &&
+    file &&
+    !entry?.comparison &&
+    `${commandLine({ command: 'accept', file: [file, ...furtherFiles] })} --reason TEXT`;
   return markup`<dl>
 <dt>run<dd>${title}${isPlanned && `, ${nameOfRun(result)}`}
 ${entry && markup`${sidesLines(entry).map((line) => markup`<dt>counts<dd>${line}`)}<dt>occurred<dd>${occurrencesOf(entry)}`}

@@ -6,11 +6,12 @@
 import type { Batch } from '../../run/index.ts';
 import type { KnownEntry } from '../../search/entries.ts';
 import type { ExplorationSummary } from '../../search/summary.ts';
-import { entryLines, existingLines } from '../entries.ts';
+import { allowedExitLines, entryLines, existingLines } from '../entries.ts';
 import { pluralize } from '../format.ts';
 import { gapsOfPass } from '../gaps.ts';
 import { exercisedSections } from '../run-sections.ts';
-import { protocolLabel, verdictCounts } from '../run-text.ts';
+import { protocolLabel } from '../run-text.ts';
+import { verdictCounts } from '../scenario-text.ts';
 import { section } from '../sections.ts';
 import type { ResultTable } from '../table.ts';
 import { questionText, verdictInWords, verdictStyles } from '../verdict.ts';
@@ -63,9 +64,12 @@ export function coverageOf({ batches, tables, known, search }: Overview, linkTo:
     return markup`<details${(table !== undefined || batch.verdict !== 'passed') && ' open'}>
 <summary>${verdictOf(batch)} <b>${batch.scenario}</b> <span class="faint">${runs}</span></summary>${bounds}</details>`;
   });
-  const options = { colors, out: search?.out ?? '.', unwritten: new Set<string>() };
+  const options = { colors, out: search?.out ?? '.' };
   const knownLines = entryLines([], known, batches.length > 1, options);
-  const waivedLines = [...knownLines, ...(search ? existingLines(search.exploration, options) : [])];
+  const ofSearch = search
+    ? [existingLines(search.exploration, options), allowedExitLines(search.exploration, options)]
+    : [];
+  const waivedLines = [knownLines, ...ofSearch].flat();
   return markup`${terminalText(waivedLines)}${parts.length > 0 && markup`<h2>Coverage</h2>`}${parts}`;
 }
 

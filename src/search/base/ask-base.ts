@@ -63,9 +63,21 @@ export function askBase(options: AskOptions): RunResult {
   });
   const findings = result.findings.map((finding) => {
     const group = groups.find((each) => each.includes(finding));
-    return group === undefined ? finding : { ...finding, comparison: decided.get(group) ?? undecided(group, options) };
+    if (group === undefined) return finding;
+    const compared = { ...finding, comparison: decided.get(group) ?? undecided(group, options) };
+    return compared.comparison.result === 'worse' ? withNewMessage(compared, group, runs) : compared;
   });
   return withQuestions(withBaseWaivers({ ...result, findings, base: runs.facts() }), questions);
+}
+
+/** A finding describes the first of its messages. If the base harms that one too, a note names a newly harmed one. */
+function withNewMessage(finding: Finding, group: Group, runs: BaseRuns): Finding {
+  const { messageId, notes = [] } = finding;
+  const old = runs.messagesAffectedBy(finding);
+  if (messageId === undefined || !old.has(messageId)) return finding;
+  const added = group.flatMap(({ affectedMessageIds = [] }) => affectedMessageIds).find((id) => !old.has(id));
+  const advice = added === undefined ? '' : `, but not for ${added}: replay with --follow ${added}`;
+  return { ...finding, notes: [...notes, `in this run, the base also fails for ${messageId}${advice}`] };
 }
 
 function whyUnknown(obstacle: string | undefined) {

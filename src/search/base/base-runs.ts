@@ -112,6 +112,13 @@ export class BaseRuns {
     };
   }
 
+  /** The messages that have a finding of this kind when the base repeats the run. */
+  messagesAffectedBy({ kind }: Finding): ReadonlySet<string> {
+    const repeated = this.#sidesOf(null).base(0);
+    const alike = 'reason' in repeated ? [] : repeated.findings.filter((each) => each.kind === kind);
+    return new Set(alike.flatMap(({ affectedMessageIds = [] }) => affectedMessageIds));
+  }
+
   obstacleTo(group: readonly Finding[]): string | undefined {
     return this.#obstacles.get(group);
   }

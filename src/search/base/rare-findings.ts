@@ -6,7 +6,7 @@ import { itemAt } from '../../base/lists.ts';
 import { distinctKeys, includesKey } from '../../contract/finding-key.ts';
 import { judgeRareFindings } from '../../judge/base.ts';
 import { firstFailures, keyOfFailure } from '../first-failures.ts';
-import type { ExplorationResults, RecordedFailure } from '../results.ts';
+import type { ExplorationResults } from '../results.ts';
 
 /** The results of one shard stay unchanged, because the base may show a finding in another shard. */
 export function withRareFindingsJudged(results: ExplorationResults): ExplorationResults {
@@ -32,9 +32,4 @@ export function withRareFindingsJudged(results: ExplorationResults): Exploration
       return needsFile ? { ...found, purpose } : [];
     }),
   };
-}
-
-/** Whether this became a failure only after the search, which has therefore neither printed nor shrunk it. */
-export function isJudgedAfterSearch({ failure }: RecordedFailure): boolean {
-  return failure.violation.comparison?.result === 'maybe-new';
 }

@@ -26,7 +26,7 @@ function countBlocks(file: string): number {
 
 it('is the same for a run and its replay, and changes neither', async () => {
   const folder = chat('memory', { workload: { broadcasts: 5 }, heal: { within: '5s' }, ...lateCrash });
-  const run = (...words: string[]) => tutti(folder, ['run', 'chat.yaml', '--json', ...words]);
+  const run = (...words: string[]) => tutti(folder, ['run', 'chat.yaml', '--json', '-v', ...words]);
   const digestOf = ({ out }: { out: string }) => /"digest": "(\w+)"/.exec(out)![1];
   expect(digestOf(await run('--pcap', 'run.pcapng', '--trace', 'run.jsonl'))).toBe(digestOf(await run()));
   const [failure] = readdirSync(join(folder, 'failures')).filter((name) => name.endsWith('.json'));

@@ -40,7 +40,7 @@ const otherFlags = { NODE_OPTIONS: '--max-old-space-size=1000' };
 
 /** By seed. Each call runs in a new folder. */
 async function digestsOf(words: readonly string[], environment = {}): Promise<Record<string, string>> {
-  const { out } = await tutti(temporaryFolder(files), [...words, 'tutti.yaml', '--json'], { environment });
+  const { out } = await tutti(temporaryFolder(files), [...words, 'tutti.yaml', '--json', '-v'], { environment });
   const results: { seed: string; digest: string; verdict: string }[] = JSON.parse(out).runs;
   expect(results.map(({ verdict }) => verdict)).not.toContain('failed');
   return Object.fromEntries(results.map(({ seed, digest }) => [seed, digest]));

@@ -47,6 +47,12 @@ it.each([
   const run = runWithJob(`process.on('SIGTERM', () => { ${ending} })`, 0, [{ at: '500ms', deploy: 'job' }]);
   expect(outcomeOf(run)).toMatch(outcome);
   expect(run.crashes).toHaveLength(crashCount);
+  expect(run.warnings.join().includes('exited during its shutdown')).toBe(ending.startsWith('throw'));
+});
+
+it('lists a server that exits with code 0, and passes', () => {
+  const { verdict, warnings } = runWithJob('process.exit(0)', 500, []);
+  expect([verdict, warnings]).toEqual(['passed', ['job exited by itself with code 0, and was restarted']]);
 });
 
 /** Clients connect to `relay`, and that to `store`. The `fragile` program exits when one of its connections ends. */

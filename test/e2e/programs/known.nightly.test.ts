@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { type Report, reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { type VerboseReport, verboseReportSchema } from '../../support/verbose-report.ts';
 
 const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
 
@@ -25,13 +25,13 @@ chaos: [disconnects, deploys, crashes]
 const tests = ['crashes-when-idle', 'crashes-twice', 'is-deployed-when-idle', 'is-away-with-a-backlog'];
 const search = [...tests.flatMap((name) => ['--test', name]), '--no-shrink', '--self-check', '0'];
 
-async function explore(folder: string, ...words: readonly string[]): Promise<Report> {
-  const { out } = await tutti(folder, ['explore', 'tutti.yaml', '--json', ...words]);
-  return reportSchema.parse(JSON.parse(out));
+async function explore(folder: string, ...words: readonly string[]): Promise<VerboseReport> {
+  const { out } = await tutti(folder, ['explore', 'tutti.yaml', '--json', '-v', ...words]);
+  return verboseReportSchema.parse(JSON.parse(out));
 }
 
-const digestsOf = ({ runs }: Report) => runs.map(({ digest }) => digest);
-const filesOf = ({ failures = [] }: Report) =>
+const digestsOf = ({ runs }: VerboseReport) => runs.map(({ digest }) => digest);
+const filesOf = ({ failures = [] }: VerboseReport) =>
   failures.flatMap(({ file, furtherFiles }) => [file ?? [], furtherFiles].flat());
 
 it('a bug has one entry and a file for each class, costs no further run of the plan, and once accepted hides no other', async () => {
@@ -59,15 +59,15 @@ it('a bug has one entry and a file for each class, costs no further run of the p
     readFileSync(scenario, 'utf8').replace(/\[(deploys, crashes|crashes, deploys)\]/, '[crashes]'),
   );
   const { code, out } = await tutti(folder, ['explore', 'tutti.yaml', ...search, '--workers', '1']);
-  expect([code, out]).toEqual([1, expect.stringContaining('under deploys; k1 accepts it only under other faults')]);
+  expect([code, out]).toEqual([1, expect.stringMatching(/under deploys\n.*k1 accepts it only under other faults/s)]);
   expect(out).toMatch(/crashes +k1\n/);
 });
 
 it('a known finding passes in random runs', async () => {
   const folder = projectWith('repeats-after-restart');
   const run = async () => {
-    const { out } = await tutti(folder, ['run', '--seed', '2', '--seeds', '2', '--json']);
-    return reportSchema.parse(JSON.parse(out));
+    const { out } = await tutti(folder, ['run', '--seed', '2', '--seeds', '2', '--json', '-v']);
+    return verboseReportSchema.parse(JSON.parse(out));
   };
   const first = await run();
   await tutti(folder, ['accept', ...filesOf(first), '--reason', 'Ticket 7.']);

@@ -3,10 +3,10 @@
 import { cpSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
 import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { verboseReportSchema } from '../../support/verbose-report.ts';
 
 /** Runs a copy, so that the packages of `npm run bugs` play no part. Its symbolic link rules out Windows. */
 async function searchWith(clientPackage: string) {
@@ -15,9 +15,9 @@ async function searchWith(clientPackage: string) {
     cpSync(join('test/bugs', path), join(folder, path));
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
   const version = `programs.client.env.VERSION=${clientPackage}`;
-  const options = ['--test', 'reconnects', '--stop-on-first', '--workers', '1', '--no-shrink', '--json'];
+  const options = ['--test', 'reconnects', '--stop-on-first', '--workers', '1', '--no-shrink', '--json', '-v'];
   const { out } = await tutti(folder, ['explore', 'sio-5258/tutti.yaml', '--set', version, ...options]);
-  return reportSchema.parse(JSON.parse(out));
+  return verboseReportSchema.parse(JSON.parse(out));
 }
 
 it.skipIf(isWindows)('explore finds that the client of Socket.IO 4.8.1 duplicates messages', async () => {

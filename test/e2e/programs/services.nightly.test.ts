@@ -22,7 +22,7 @@ const seeds = process.env.TUTTI_SEEDS ?? '2';
 
 /** Verdict and digest of each seed. */
 async function explore(file: string, workers: string): Promise<ReadonlyMap<string, string>> {
-  const words = ['explore', file, '--seeds', seeds, '--workers', workers, '--no-shrink', '--json'];
+  const words = ['explore', file, '--seeds', seeds, '--workers', workers, '--no-shrink', '--json', '-v'];
   // The comparison of two searches repeats each seed already.
   const options = ['--self-check', '0%', '--out', temporaryFolder()];
   const { out } = await tutti('.', [...words, ...options]);

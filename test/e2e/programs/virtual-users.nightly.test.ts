@@ -79,7 +79,7 @@ describe('the plan', () => {
     'stops-reading-in-a-crowd/client',
   ];
   const run = async (folder: string, test: string) =>
-    JSON.parse((await tutti(folder, ['run', '--test', test, '--json'])).out).runs[0];
+    JSON.parse((await tutti(folder, ['run', '--test', test, '--json', '-v'])).out).runs[0];
 
   it('has virtual users only with users, and a correct chat passes with them', async () => {
     const folder = folderOf('', { users: 24 });

@@ -137,7 +137,7 @@ describe('toPass()', () => {
     const talk = { summary: 'Two people talk.', protocol: countsRuns.name, topology: { clients: 2 } };
     const diverged = await explore(talk, { protocol: countsRuns, seeds: 2 });
     expect(complaintOf(() => expect(diverged).toPass())).toMatch(
-      /but the verdict is inconclusive\n\n\? {2}inconclusive .*\n.*\n {2}\? seed 1 /,
+      /but the verdict is inconclusive\n\n\? {2}inconclusive .*\n {2}\? seed 1 /,
     );
   });
 

@@ -33,9 +33,7 @@ const errors = [{ file: 'a,b:c.yaml', line: 3, column: 7, message: '100%\nwrong'
 
 function text(exploration: typeof fine, unwritten: readonly string[] = []): string {
   const options = { colors: colorsAt(0), out: 'failures', unwritten: new Set(unwritten) };
-  return [...foundTexts(exploration, options), explorationText(exploration, { ...options, isVerbose: true })].join(
-    '\n',
-  );
+  return [...foundTexts(exploration, options), explorationText(exploration, options)].join('\n');
 }
 
 describe('an exploration as text', () => {
@@ -50,14 +48,14 @@ describe('an exploration as text', () => {
     );
   });
 
-  it('only counts the many elements of a failure that is not fully shrunk, and the command that goes on', () => {
+  it('leaves out the many elements of a failure that is not fully shrunk, and has the command that goes on', () => {
     const recorded = recordedAt(
       failing,
       Array.from({ length: 40 }, (_, nth) => `crash-leader #${nth + 1}`),
     );
     const failure = { ...recorded.failure, counterexample: { ...recorded.failure.counterexample!, isMinimal: false } };
     expect(text(summarize(explorationWith({ runs: [failing], recorded: [{ ...recorded, failure }] })))).toMatch(
-      /needs at most 40 elements\n.* npx tutti shrink failures\//,
+      /twice\n +failures.*\n.*\n.* npx tutti shrink failures\//,
     );
   });
 
@@ -69,15 +67,12 @@ describe('an exploration as text', () => {
   repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-426d40.json
 
 ✗  failed        leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
-   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; 1,600 possible deliveries: 1,592 delivered, 8 not expected
+   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes
   ✗ twice  with 1 of 2 seeds (2)
 ?  inconclusive  steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
-   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; 800 possible deliveries: 796 delivered, 4 not expected; persistence was not exercised: no server restarted while it had to keep a message
+   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; persistence was not exercised: no server restarted while it had to keep a message
 
   faults      crash 9, drop 636
-  waits       slowest delivery 412ms (leader-crash, seed 1)
-              after a fault, no receiver waited more than 1s
-  sometimes   leader-changed 3
   unreached   coverage points of rooms: torn
   no result   steady seed 2: out of memory, with 64 MB of heap
               raise --timeout, lower --workers, or see where it hangs with \`tutti run\`
@@ -86,11 +81,13 @@ describe('an exploration as text', () => {
   ? steady  rooms
 2 scenarios: 1 failed, 1 inconclusive, 3 runs, 2s
 
-Findings, worst first. To accept one as known: npx tutti accept FILE --reason TEXT
-  #1  a node violates exactly-once/twice   leader-crash
-      in 1 run, and needs no fault
+Findings, worst first:
+  #1  a node violates exactly-once/twice, in 1 run, and needs no fault   leader-crash
+      c7 delivered general#41 twice
       exactly-once/twice needs: crash-leader #1 happens
-      failures/leader-crash-rooms-exactly-once-426d40.json`.slice(1),
+      failures/leader-crash-rooms-exactly-once-426d40.json
+  next        after a fix: npx tutti replay failures
+              to accept an entry: npx tutti accept ALL-ITS-FILES --reason TEXT`.slice(1),
     );
   });
 
@@ -143,11 +140,8 @@ describe('an exploration for JUnit', () => {
       <failure message="failed: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD" type="ordered/gap">ordered/gap: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD
 #1 a node violates ordered/gap
 in 1 run, and needs no fault
-
-messages    400 sent (including any probe messages), 398 acknowledged: 0 lost, 0 duplicated, 0 out of order
-            800 possible deliveries: 796 delivered, 4 not expected
-checked     atomic broadcast: exactly-once, all four orders, to all members, persisted
-npx tutti replay f/leader-crash-rooms-ordered-a3da5b.json</failure>
+  ✗ ordered/gap  a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD
+  repeat      npx tutti replay f/leader-crash-rooms-ordered-a3da5b.json</failure>
     </testcase>
   </testsuite>
 </testsuites>
@@ -174,11 +168,10 @@ describe('an exploration for GitHub', () => {
     expect(wrong).toBe('::error file=a%2Cb%3Ac.yaml,line=3,col=7,title=tutti::100%25%0Awrong');
     expect(failure).toBe(
       '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
-        '%0A#1 a node violates exactly-once/twice%0Ain 1 run, and needs no fault%0A%0Amessages    400 sent (including any probe messages), 398 acknowledged: 0 lost, 0 duplicated, 0 out of order' +
-        '%0A            800 possible deliveries: 796 delivered, 4 not expected' +
-        '%0Achecked     atomic broadcast: exactly-once, all four orders, to all members, persisted' +
-        '%0Ashrunk      from 120 elements to 1, and each one is needed' +
-        '%0A            crash-leader #1 happens (without this: passed)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-426d40.json',
+        '%0A#1 a node violates exactly-once/twice%0Ain 1 run, and needs no fault%0A  ✗ exactly-once/twice  c7 delivered general#41 twice' +
+        '%0A  repeat      npx tutti replay f/leader-crash-rooms-exactly-once-426d40.json' +
+        '%0A  shrunk      from 120 elements to 1, and each one is needed' +
+        '%0A              crash-leader #1 happens (without this: passed)',
     );
     expect(lost).toContain('title=steady%3A inconclusive::seed 2 has no result: out of memory');
     expect(annotations(fine, [], 'f')).toEqual([]);
@@ -189,7 +182,7 @@ describe('an exploration for GitHub', () => {
     expect(summary).toContain('| ❌ | leader-crash | rooms | failed | 2 seeds |');
     expect(summary).toContain('### leader-crash, rooms: exactly-once/twice\n\nc7 delivered general\\#41 twice\n');
     expect(summary).toContain(
-      '```text\n#1 a node violates exactly-once/twice\nin 1 run, and needs no fault\n\nmessages    400 sent (including any probe messages)',
+      '```text\n#1 a node violates exactly-once/twice\nin 1 run, and needs no fault\n  ✗ exactly-once/twice',
     );
     expect(summary).toContain('- a,b:c.yaml: 100% wrong');
   });

@@ -15,6 +15,7 @@ describe('chunks', () => {
       interrupted: false,
       errors: [],
       batches,
+      isVerbose: true,
     });
     const text = [...reportChunks(report)].join('\n');
     expect(JSON.parse(text)).toEqual(report);

@@ -12,6 +12,7 @@ const base = {
   interrupted: false,
   errors: [],
   batches: [],
+  isVerbose: true,
 };
 
 describe('the JSON report', () => {
@@ -35,15 +36,21 @@ describe('the JSON report', () => {
     expect(reportOf({ ...base, judgement })).toMatchObject({ verdict: 'inconclusive', questions: [incomplete] });
   });
 
+  it('says what was exercised, and has no runs without --verbose', () => {
+    const report = reportOf({ ...base, isVerbose: false, batches: [batchOf(passed, [resultWith()])] });
+    expect(report).not.toHaveProperty('runs');
+    expect(report.scenarios[0]?.exercised).toEqual({ runs: 1, deliveries: 4_800, faults: { crash: 3, drop: 212 } });
+  });
+
   it('has each run, with its counts by name', () => {
-    const [run] = reportOf({ ...base, batches: [batchOf(passed, [resultWith()])] }).runs;
+    const [run] = reportOf({ ...base, batches: [batchOf(passed, [resultWith()])] }).runs!;
     expect(run).toMatchObject({ verdict: 'passed', findings: [], digest: '9f31c2d40b77aa01', seed: '1' });
     expect(JSON.stringify(run?.faults)).toBe('{"crash":3,"drop":212}');
   });
 
   it('separates the first violation from the others', () => {
     const findings = [violationOf('ordered/gap'), violationOf('no-stale-reads/stale')];
-    const [run] = reportOf({ ...base, batches: [batchOf(passed, [resultWith({ findings })])] }).runs;
+    const [run] = reportOf({ ...base, batches: [batchOf(passed, [resultWith({ findings })])] }).runs!;
     expect(run?.findings[0]).toMatchObject({ property: 'ordered', check: 'gap' });
     expect(run?.findings.slice(1).map(({ property }) => property)).toEqual(['no-stale-reads']);
   });
@@ -80,6 +87,6 @@ describe('the JSON report', () => {
   });
 
   it('has a JSON Schema', () => {
-    expect(reportJsonSchema()).toMatchObject({ type: 'object', required: expect.arrayContaining(['runs']) });
+    expect(reportJsonSchema()).toMatchObject({ type: 'object', required: expect.arrayContaining(['scenarios']) });
   });
 });

@@ -1,9 +1,12 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { shellQuoted } from '../../../src/report/command.ts';
-import { batchesSummary, batchText, batchWidths, colorsAt, runText } from '../../../src/report/index.ts';
+import { colorsAt, runText } from '../../../src/report/index.ts';
 import { passText } from '../../../src/report/run-text.ts';
+import { batchesSummary, scenariosText } from '../../../src/report/scenario-text.ts';
 import { type Batch, batchOf, type RunResult } from '../../../src/run/index.ts';
+import { summarize } from '../../../src/search/summary.ts';
+import { explorationWith, failingAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
 import { resultWith, scenarioWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 
 const passed = scenarioWith({ kind: 'passed' });
@@ -28,15 +31,16 @@ function text(
   batch: Batch,
   options: { detail?: 'line' | 'full'; isVerbose?: boolean; colours?: 0 | 1; hasShownFailures?: boolean } = {},
 ): string {
-  const { scenario, protocol, mutant, runs } = batch;
-  return batchText(batch, {
-    colors: colorsAt(options.colours ?? 0),
-    widths: batchWidths([{ scenario, protocol, mutant, seeds: runs.map(({ seed }) => seed) }]),
-    detail: options.detail ?? 'line',
-    isVerbose: options.isVerbose ?? false,
-    hasShownFailures: options.hasShownFailures ?? false,
-    rerun: ({ seed }) => ({ command: 'run', file: 'x y.yaml', options: { seed, set: ['network.loss=5%'] } }),
-  });
+  const suite = suiteWith({ file: 'x y.yaml', sets: ['network.loss=5%'] });
+  const recorded = options.hasShownFailures ? [recordedAt(failingAt(0, 'a/b', 1))] : [];
+  const timing = { wallMs: 140 * batch.runs.length, workers: 0 };
+  const summary = summarize(explorationWith({ suites: [suite], recorded, timing }));
+  // A scenario is brief only among others.
+  const other = { suite: suiteWith(), batch: { ...batchOf(passed, [resultWith()]), scenario: 'other' } };
+  const batches = [{ suite, batch }, ...(options.detail === 'full' ? [] : [other])];
+  const colors = colorsAt(options.colours ?? 0);
+  const all = scenariosText({ ...summary, batches }, { colors, out: 'f', isVerbose: options.isVerbose });
+  return all.replace(/\n+✓ +passed +other .*/s, '');
 }
 
 function lines(...expected: readonly string[]): string {
@@ -58,7 +62,7 @@ describe('a self-check', () => {
   it('that diverged comes first, with the command to repeat it', () => {
     const divergence = { cause: 'unrepeatable', firstDifference: undefined } as const;
     expect(text(batchOf(passed, runs, { selfChecks: [{ seed: '1', divergence }] }))).toMatch(
-      /^\? {2}inconclusive .*\n {3}checked for .*\n {2}\? seed 1 gives two different runs: .*\n.*\n {2}repeat {6}npx .* --seed 1 --set .* --seeds 2$/,
+      /^\? {2}inconclusive .*\n {2}\? seed 1 gives two different runs: .*\n.*\n {3}checked for .*\n {2}repeat {6}npx .* --seed 1 --set .* --seeds 2$/,
     );
   });
 });
@@ -177,7 +181,7 @@ describe('a batch that passed', () => {
 describe('a batch that has not passed', () => {
   it('shows the violation, its causes, other violations and the command to repeat it', () => {
     expect(
-      text(batchOf(passed, [violation]))
+      text(batchOf(passed, [violation]), { detail: 'full' })
         .split('\n')
         .slice(0, 11)
         .join('\n'),

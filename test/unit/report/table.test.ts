@@ -97,7 +97,7 @@ function summaryOf(
     })),
   );
   const recorded = failuresToKeep(failed.map((ran) => recordedAt(ran)));
-  const suites = [suiteWith({ name: 'chat', file: 'chat.yaml', hasChaos: true })];
+  const suites = [suiteWith({ name: 'chat', file: 'chat.yaml' })];
   return summarize(explorationWith({ suites, plans: [plan], runs, recorded, ...given }));
 }
 
@@ -242,14 +242,13 @@ describe('the list of findings', () => {
   it('ends the report, with the worst first, and says where each has occurred', () => {
     const states = { 'restarts/client': 'duplicated', 'is-paused/db': 'duplicated' } as const;
     const random = [lostUnder('crashes'), lostUnder('crashes'), lostUnder('deploys', 'power-loss')];
-    const lines = textOf(states, random).split('\n').slice(-7);
-    expect(lines.map((line) => line.trim().replace(/f\/.*json$/, 'FILE'))).toEqual([
-      '#2  a node violates lost/y',
-      'in 3 random runs, under crashes, deploys+power-loss',
-      'FILE',
-      'under deploys+power-loss: FILE',
-      '#1  a node violates duplicated/x',
-      'in 2 tests (restarts/client, is-paused/db), and needs no fault',
+    const lines = textOf(states, random).split('\n').slice(-9, -3);
+    expect(lines.map((line) => line.trim().replace(/f\/\S+json/g, 'FILE'))).toEqual([
+      '#1  a node violates lost/y, in 3 runs, under crashes, deploys+power-loss',
+      'c7 delivered general#41 twice',
+      'FILE FILE',
+      '#2  a node violates duplicated/x, in 2 tests (restarts/client, is-paused/db), and needs no fault',
+      'c7 delivered general#41 twice',
       'FILE',
     ]);
   });
@@ -262,7 +261,7 @@ describe('the list of findings', () => {
 
   it('calls a known entry stale only after a whole search', () => {
     const known = [{ finding: { check: 'gone' }, faults: 'any', reason: 'old' }] as const;
-    const suites = [suiteWith({ name: 'chat', file: 'chat.yaml', hasChaos: true, known })];
+    const suites = [suiteWith({ name: 'chat', file: 'chat.yaml', known })];
     expect(textOf(calm, [], { suites })).toMatch(/k1 {2}a node violates gone\n +warning: stale/);
     expect(textOf({ ...calm, 'is-paused/db': 'not run' }, [], { suites })).not.toContain('stale');
   });
@@ -369,7 +368,7 @@ describe('other reports of a plan', () => {
     }
     expect(reportSchema.parse(explorationReport(summary, { exitCode: 0, errors: [], out: 'f' }))).toMatchObject({
       plans: [{ omissions: ['no second room'] }],
-      runs: [{}, { uncheckedEntries: { count: 2 } }],
+      scenarios: [{ checked: expect.arrayContaining([expect.stringContaining('up to 2 entries')]) }],
     });
   });
 

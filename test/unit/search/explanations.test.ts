@@ -5,6 +5,7 @@ import {
   explorationReport,
   explorationText,
   foundTexts,
+  jobSummary,
   junitText,
   reportSchema,
   runText,
@@ -40,14 +41,16 @@ function jsonOf(results: ExplorationResults) {
 
 const options = { colors: colorsAt(0), out: 'f', unwritten: new Set<string>() };
 
-it('the first three differences of a key each get a block and a file', () => {
+it('the first three differences of a key each get an entry and a file', () => {
   const results = resultsOf(...['x', undefined, 'y', 'x', 'y', 'z', 'w'].map((step) => [findingOf('a', step)]));
   const variants = [
     { explanation: { text: 'stopped at y' }, seeds: ['3', '5'], file: expect.stringContaining('variant-b') },
     { explanation: { text: 'stopped at z' }, seeds: ['6'], file: expect.stringContaining('variant-c') },
   ];
-  expect(jsonOf(results).failures).toMatchObject([{ explanation: { text: 'stopped at x' }, variants }]);
-  expect(explorationText(summarize(results), options)).toMatch(/^#1b .*\n.*saw a.*\n +stopped at y\n.*variant-b/);
+  expect(jsonOf(results).failures).toMatchObject([
+    { explanation: { text: 'stopped at x' }, seeds: ['1', '2', '4', '7'] },
+    ...variants,
+  ]);
 });
 
 it('a variant is the same if a shard has shrunk it as its first failure', () => {
@@ -65,25 +68,60 @@ it('a variant is the same if a shard has shrunk it as its first failure', () => 
 
 const chain = [findingOf('a', 'x'), findingOf('b', 'y', 'm2'), findingOf('c', 'y')];
 
-it('entries are grouped by a message of one run or by their difference, and form no chain', () => {
-  expect(jsonOf(resultsOf(chain, [findingOf('d', 'y')], [findingOf('e', undefined)])).related).toMatchObject([
-    { entry: '#2', to: '#1', by: 'message' },
-    { entry: '#4', to: '#3', by: 'difference' },
-  ]);
+function checksOf(results: ExplorationResults) {
+  return jsonOf(results).failures?.map((entry) => [entry, ...entry.alsoViolated].map(({ key }) => key.check).join(''));
+}
+
+it('findings are one entry only if they concern one message in one run', () => {
+  expect(checksOf(resultsOf(chain, [findingOf('d', 'y')], [findingOf('e', undefined)]))).toEqual(['ac', 'b', 'd', 'e']);
 });
 
-it('the related findings of one run are one block, which the worst one leads', () => {
-  const lost: Finding = { ...findingOf('b', 'y'), kind: 'lost' };
-  const summary = summarize(resultsOf([findingOf('a', 'x'), lost], [findingOf('c', 'y')]));
-  expect(foundTexts(summary, options)).toEqual([
-    expect.stringMatching(/^#1 .*saw b.*related .*\(#2\).*saw a.*tutti replay/s),
-    expect.stringMatching(/^#3 .*saw c/s),
+const lost: Finding = { ...findingOf('b', 'y'), kind: 'lost' };
+
+it('the worst finding leads its entry and the list, and the numbers follow the list', () => {
+  const results = resultsOf([findingOf('c', 'y')], [findingOf('a', 'x'), lost]);
+  expect(foundTexts(summarize(results), options)).toEqual([
+    expect.stringMatching(/^#1 .*saw b.*saw a.*stopped at x.*tutti replay/s),
+    expect.stringMatching(/^#2 .*saw c/s),
   ]);
+  expect(explorationText(summarize(results), options).match(/^ +#\d/gm)).toEqual(['  #1', '  #2']);
+  expect(jsonOf(results).failures?.[0]?.furtherFiles).toHaveLength(1);
 });
 
-it('the other findings of a run are listed in groups, with their variants', () => {
+it('a finding that was found alone keeps its entry', () => {
+  expect(checksOf(resultsOf([findingOf('a', 'x')], [findingOf('a', 'x'), lost]))).toEqual(['ba', 'a']);
+});
+
+it('a run lists each finding once, with its variants', () => {
   const text = runText(resultWith({ findings: [...chain, findingOf('a', 'z')] }));
-  expect(text.match(/saw \w|shares a message/g)).toEqual(['saw a', 'saw c', 'shares a message', 'saw a', 'saw b']);
+  expect(text.match(/saw \w/g)).toEqual(['saw a', 'saw c', 'saw a', 'saw b']);
+});
+
+function reportsOf(results: ExplorationResults): string[] {
+  const summary = summarize(results);
+  const text = [...foundTexts(summary, options), explorationText(summary, options)].join('\n');
+  return [text, junitText(summary, [], 'f'), jobSummary(summary, [], 'f'), JSON.stringify(jsonOf(results))];
+}
+
+it('each report has the title, both sentences, the timeline, the usual fix and the command', () => {
+  const finding = {
+    ...findingOf('lost', 'x'),
+    key: { check: 'lost', at: 'fresh-client' },
+    faults: ['crashes'],
+  } as const;
+  const ran = ranAt(0, { findings: [finding], timeline: [{ atUs: 1, event: 1, text: 'HTTP 401', mark: undefined }] });
+  for (const report of reportsOf(explorationWith({ runs: [ran], recorded: failuresOf(ran) }))) {
+    expect(report).toMatch(
+      /a delivered message is lost.*saw lost.*stopped at x.*HTTP 401.*usual fix.*tutti replay f\//s,
+    );
+    expect(report.split('usual fix')[0]).not.toContain('tutti accept');
+  }
+});
+
+it('each report of a pass lists an allowed exit', () => {
+  const exit = ranAt(0, { findings: [violationOf('allowed-exit/exit-after-fault', 'db crashes with EIO')] });
+  for (const report of reportsOf(explorationWith({ recorded: [recordedAt(exit)] })))
+    expect(report).toContain('db crashes with EIO');
 });
 
 it('the explanation follows the description, and the notes follow both', () => {

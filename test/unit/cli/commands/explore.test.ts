@@ -98,11 +98,15 @@ describe('tutti explore', () => {
   });
 
   it('writes each requested report, with the shard in its name', async () => {
-    const { folder, printed } = await explored(lossy, { reporter: ['junit,json', 'ndjson'], shard: '2/3' });
+    const { folder, printed } = await explored(lossy, {
+      reporter: ['junit,json', 'ndjson'],
+      shard: '2/3',
+      verbose: true,
+    });
     const names = readdirSync(join(folder, 'out')).filter((name) => !name.startsWith('a-'));
     expect(names.sort()).toEqual(['junit-2-of-3.xml', 'report-2-of-3.json', 'runs-2-of-3.ndjson']);
     const report: Report = reportSchema.parse(JSON.parse(readFileSync(join(folder, 'out/report-2-of-3.json'), 'utf8')));
-    expect(report.runs.map(({ seed }) => seed)).toEqual(['2']);
+    expect(report.runs?.map(({ seed }) => seed)).toEqual(['2']);
     expect(printed.join()).toMatch(/shard +2 of 3/);
   });
 

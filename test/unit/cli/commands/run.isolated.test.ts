@@ -80,10 +80,10 @@ describe('tutti run', () => {
 
   it('prints one object under --json that fits the schema', async () => {
     const { terminal, printed } = fakeTerminal();
-    await runScenarios([fileWith(small)], { json: true, seeds: '2' }, terminal);
+    await runScenarios([fileWith(small)], { json: true, verbose: true, seeds: '2' }, terminal);
     expect(printed).toHaveLength(1);
     const report: Report = reportSchema.parse(JSON.parse(printed[0] ?? ''));
-    expect(report.runs.map(({ seed }) => seed)).toEqual(['1', '2']);
+    expect(report.runs?.map(({ seed }) => seed)).toEqual(['1', '2']);
   });
 
   it('writes the reports of explore, each with all scenarios', async () => {
@@ -112,7 +112,7 @@ describe('tutti run', () => {
       /^\? {2}inconclusive {2}small .*\n {2}\? seed 1 runs differently if each process loads its own copy of the protocol: .*; at event 5, /,
     );
     const json = fakeTerminal();
-    expect(await runScenarios([fileWith(small)], { ...given, json: true }, json.terminal)).toBe(4);
+    expect(await runScenarios([fileWith(small)], { ...given, json: true, verbose: true }, json.terminal)).toBe(4);
     const report: Report = reportSchema.parse(JSON.parse(json.printed.join('')));
     expect(report).toMatchObject({
       exitCode: 4,
@@ -138,8 +138,8 @@ describe('tutti run', () => {
     const digests = async (given: RunRequest) => {
       const { terminal, printed } = fakeTerminal();
       const protocol = 'test/fixtures/protocols/counts-boots.ts';
-      await runScenarios([fileWith(small)], { ...given, protocol, json: true }, terminal);
-      return (JSON.parse(printed.join('')) as Report).runs.map(({ digest }) => digest);
+      await runScenarios([fileWith(small)], { ...given, protocol, json: true, verbose: true }, terminal);
+      return (JSON.parse(printed.join('')) as Report).runs!.map(({ digest }) => digest);
     };
     expect((await digests({ seeds: '3' }))[2]).toBe((await digests({ seed: '3' }))[0]);
   });
@@ -151,7 +151,7 @@ describe('tutti run', () => {
         if (progress.endsWith('3 of 9')) interruptNow(signal);
       };
       const { terminal, printed } = fakeTerminal(interrupt);
-      expect(await runScenarios([fileWith(small)], { json: true, seeds: '9' }, terminal)).toBe(130);
+      expect(await runScenarios([fileWith(small)], { json: true, verbose: true, seeds: '9' }, terminal)).toBe(130);
       const report: Report = JSON.parse(printed[0] ?? '');
       expect(report).toMatchObject({ interrupted: true, verdict: 'inconclusive', exitCode: 130 });
       expect(report.runs).toHaveLength(2);
@@ -194,14 +194,14 @@ describe('tutti run', () => {
       expect(progress).not.toMatch(/^c /);
       if (progress.startsWith('b ')) interruptNow();
     });
-    expect(await runScenarios([folder], { json: true }, terminal)).toBe(130);
-    expect((JSON.parse(printed[0] ?? '') as Report).runs.map(({ scenario }) => scenario)).toEqual(['a']);
+    expect(await runScenarios([folder], { json: true, verbose: true }, terminal)).toBe(130);
+    expect((JSON.parse(printed[0] ?? '') as Report).runs?.map(({ scenario }) => scenario)).toEqual(['a']);
   });
 
   it('continues after an expected violation', async () => {
     const { terminal, printed } = fakeTerminal();
-    expect(await runScenarios([forgets], { json: true }, terminal)).toBe(0);
-    const [run] = (JSON.parse(printed[0] ?? '') as Report).runs;
+    expect(await runScenarios([forgets], { json: true, verbose: true }, terminal)).toBe(0);
+    const [run] = (JSON.parse(printed[0] ?? '') as Report).runs ?? [];
     expect(run?.events).toBeGreaterThan(run?.findings[0]?.event ?? 0);
   });
 
@@ -213,7 +213,7 @@ describe('tutti run', () => {
     expect(printed[0]).toContain('2 seeds');
     expect(logged.join('\n')).toMatch(/^the invariant is broken: 3\nThis is a bug in tutti/);
     const json = fakeTerminal();
-    expect(await runScenarios([file], { seeds: '5', json: true }, json.terminal)).toBe(70);
+    expect(await runScenarios([file], { seeds: '5', json: true, verbose: true }, json.terminal)).toBe(70);
     const report: Report = reportSchema.parse(JSON.parse(json.printed.join('')));
     expect(report.runs).toHaveLength(2);
     expect(report.errors[0]?.message).toContain('the invariant is broken: 3');
@@ -256,8 +256,8 @@ describe('tutti run', () => {
     const file = fileWith(small);
     const digestWith = async (given: RunRequest) => {
       const { terminal, printed } = fakeTerminal();
-      await runScenarios([file], { ...given, json: true }, terminal);
-      return (JSON.parse(printed[0] ?? '') as Report).runs[0]?.digest;
+      await runScenarios([file], { ...given, json: true, verbose: true }, terminal);
+      return (JSON.parse(printed[0] ?? '') as Report).runs?.[0]?.digest;
     };
     expect(await digestWith({ trace: join(temporaryFolder(), 't') })).toBe(await digestWith({}));
   });
@@ -294,7 +294,7 @@ describe('tutti run', () => {
     lines.push("  ...relay('mine'),", `  ${member},`, '};');
     const file = join(temporaryFolder({ 'my.ts': lines.join('\n') }), 'my.ts');
     const { terminal, printed } = fakeTerminal();
-    expect(await runScenarios([fileWith(small)], { protocol: file, json: true }, terminal)).toBe(2);
+    expect(await runScenarios([fileWith(small)], { protocol: file, json: true, verbose: true }, terminal)).toBe(2);
     const report: Report = JSON.parse(printed.join(''));
     expect(report.errors).toMatchObject([
       { file, line: 4, message: expect.stringMatching(/it throws RangeError: no$/) },

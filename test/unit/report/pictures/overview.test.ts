@@ -21,7 +21,6 @@ const table: ResultTable = {
   rows: [{ name: 'crashes', cells }],
   facts: [{ label: 'crashed', lines: [hostile] }],
   advice: [{ text: `Claim \`${hostile}\`:`, command: hostile }],
-  entries: ['#1 drawn.json', '#2 other.json', hostile],
 };
 const linkTo = (file: string) => (file === 'drawn.json' ? '#finding-1' : undefined);
 
