@@ -83,7 +83,7 @@ const withoutSingleModules = {
 const webPlatform = {
   name: 'web-platform',
   resolveId(name, importer) {
-    if (name.endsWith('/platform/index.ts')) return resolve('src/platform/web-worker.ts');
+    if (name.endsWith('/platform/index.ts')) return resolve('src/base/platform/web-worker.ts');
     if (name === 'node:buffer') return this.resolve('buffer/index.js', importer);
     return name.startsWith('node:') ? this.error(`${importer} imports ${name}, which a browser lacks`) : null;
   },
@@ -92,7 +92,7 @@ const webPlatform = {
 const playBundle = (input, file) => ({
   input,
   platform: 'browser',
-  tsconfig: 'src/play/browser/tsconfig.json',
+  tsconfig: 'src/report/play/browser/tsconfig.json',
   plugins: [webPlatform],
   checks: { bundlerTimings: false },
   output: {
@@ -123,8 +123,8 @@ export default defineConfig([
     plugins: [dts({ dtsInput: true, tsconfig: false })],
     output: { dir: 'dist/types', cleanDir: true },
   },
-  playBundle('src/play/browser/main.tsx', 'dist/play/page.bundle.js'),
-  playBundle('src/play/worker/main.ts', 'dist/play/worker.bundle.js'),
+  playBundle('src/report/play/browser/main.tsx', 'dist/report/play/page.bundle.js'),
+  playBundle('src/report/play/worker/main.ts', 'dist/report/play/worker.bundle.js'),
   {
     input: 'src/report/pictures/browser/main.tsx',
     tsconfig: 'src/report/pictures/browser/tsconfig.json',
@@ -136,10 +136,10 @@ export default defineConfig([
     },
   },
   {
-    input: 'src/user/index.ts',
+    input: 'src/clients/user/index.ts',
     platform: 'neutral',
     plugins: [withoutSingleModules],
-    output: { dir: 'dist/user', sourcemap: 'hidden', sourcemapExcludeSources: true },
+    output: { dir: 'dist/clients/user', sourcemap: 'hidden', sourcemapExcludeSources: true },
   },
   {
     input: ['src/programs/node/thread/start.ts', 'src/programs/node/thread/main.ts'],

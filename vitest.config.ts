@@ -39,7 +39,7 @@ const isolated = 'test/**/*.isolated.test.ts';
 const linuxOnly = [
   'test/{differential,linux}/**',
   'test/unit/programs/{images,processor}.test.ts',
-  'test/e2e/server/**',
+  'test/e2e/cluster/**',
   'test/unit/cli/init-workflow.test.ts',
 ];
 

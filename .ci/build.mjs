@@ -26,7 +26,7 @@ async function buildIfStale() {
   if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === hash) return;
   rmSync('dist', { recursive: true, force: true });
   await compile('tsconfig.build.json');
-  await compile('src/browser/dom');
+  await compile('src/clients/browser/dom');
   const { build } = await import('rolldown');
   const { default: bundles } = await import('../rolldown.config.mjs');
   await build(bundles);

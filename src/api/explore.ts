@@ -1,11 +1,11 @@
 /** `explore()` is the library form of the command `tutti explore`. It writes no files and prints nothing. */
 
-import type { Failure } from '../failures/failure.ts';
-import { loadRegression, type Regression, regressionFilesOf } from '../failures/regressions.ts';
-import { Deadline } from '../harness/deadline.ts';
 import { incomplete, type Judgement, judgementOf, merge } from '../judge/index.ts';
 import type { Batch } from '../run/index.ts';
 import type { ExploredScenario } from '../search/explore.ts';
+import type { Failure } from '../search/failures/failure.ts';
+import { loadRegression, type Regression, regressionFilesOf } from '../search/failures/regressions.ts';
+import { Deadline } from '../search/load/deadline.ts';
 import type { PlannedRun } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
 import {

@@ -1,19 +1,19 @@
 /** The API to load, replay, shrink and save failures. */
 
 import { join } from 'node:path';
+import { markOutputPath } from '../base/files/output-marker.ts';
+import { createFolder, writeAtomically } from '../base/files/write.ts';
 import { describeKey } from '../checker/index.ts';
-import { withCurrentScenario } from '../failures/current-scenario.ts';
-import type { Failure } from '../failures/failure.ts';
-import { findProgramsFolder, withRenameHint } from '../failures/file.ts';
-import { availableFileName } from '../failures/file-names.ts';
-import { failureText, readFailure } from '../failures/file-text.ts';
-import { type Replay, replay as replayOf } from '../failures/replay.ts';
-import { type ShrinkOptions, shrink as shrinkFailure } from '../failures/shrink/index.ts';
-import { markOutputPath } from '../files/output-marker.ts';
-import { createFolder, writeAtomically } from '../files/write.ts';
-import { registry } from '../harness/built-in-protocols.ts';
-import { isProtocolFile, type PreparedScenario, prepare } from '../harness/prepare.ts';
-import { refusalOfProtocol } from '../harness/trust.ts';
+import { withCurrentScenario } from '../search/failures/current-scenario.ts';
+import type { Failure } from '../search/failures/failure.ts';
+import { findProgramsFolder, withRenameHint } from '../search/failures/file.ts';
+import { availableFileName } from '../search/failures/file-names.ts';
+import { failureText, readFailure } from '../search/failures/file-text.ts';
+import { type Replay, replay as replayOf } from '../search/failures/replay.ts';
+import { type ShrinkOptions, shrink as shrinkFailure } from '../search/failures/shrink/index.ts';
+import { registry } from '../search/load/built-in-protocols.ts';
+import { isProtocolFile, type PreparedScenario, prepare } from '../search/load/prepare.ts';
+import { refusalOfProtocol } from '../search/load/trust.ts';
 import {
   InputError,
   type ProtocolSource,

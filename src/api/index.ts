@@ -8,22 +8,6 @@ export type { AnomalyCounts, ExemptedCount, MessageCounts, Persistence } from '.
 export type { Ledger, LedgerEntry } from '../checker/messages/ledger.ts';
 export type { Outage } from '../checker/messages/outages.ts';
 export type { Unchecked } from '../checker/messages/size-limit.ts';
-export type { ChangedBinary, Changes } from '../failures/changes.ts';
-export type {
-  Counterexample,
-  CounterexampleElement,
-  EncodedRunHashes,
-  Failure,
-  FailureAsFound,
-  NodeCounts,
-  ScenarioEdits,
-} from '../failures/failure.ts';
-export type { Replay, ReplayDivergence } from '../failures/replay.ts';
-export type { ShrinkOptions, ShrinkProgress } from '../failures/shrink/index.ts';
-export type { FaultClass } from '../faults/define.ts';
-export type { ChangedEntry } from '../harness/fingerprint.ts';
-export type { ChosenProtocol as LoadedProtocol } from '../harness/prepare.ts';
-export type { MergeBase } from '../harness/scenario-edits.ts';
 export type { BatchDimension } from '../judge/batch.ts';
 export type { BaseComparison, BaseFacts, FixedHalt, SideCounts } from '../judge/comparison.ts';
 export type { UnmetExpectation } from '../judge/expectations.ts';
@@ -60,8 +44,24 @@ export type {
   TimelineStep,
 } from '../run/result.ts';
 export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
+export type { FaultClass } from '../scenario/faults/define.ts';
 export type { LossLimit } from '../scenario/lost-servers.ts';
 export type { ModelPlan } from '../scenario/model.ts';
+export type { ChangedBinary, Changes } from '../search/failures/changes.ts';
+export type {
+  Counterexample,
+  CounterexampleElement,
+  EncodedRunHashes,
+  Failure,
+  FailureAsFound,
+  NodeCounts,
+  ScenarioEdits,
+} from '../search/failures/failure.ts';
+export type { Replay, ReplayDivergence } from '../search/failures/replay.ts';
+export type { ShrinkOptions, ShrinkProgress } from '../search/failures/shrink/index.ts';
+export type { ChangedEntry } from '../search/load/fingerprint.ts';
+export type { ChosenProtocol as LoadedProtocol } from '../search/load/prepare.ts';
+export type { MergeBase } from '../search/load/scenario-edits.ts';
 export type { NodeOutput, ProgramUsage, RealUsage, RootCause } from '../simulator/diagnosis.ts';
 export type {
   Count,

@@ -1,10 +1,14 @@
 /** Loads and validates the scenarios, protocols and options that callers pass to the library. */
 import { fileURLToPath } from 'node:url';
+import { FileError } from '../base/files/file-error.ts';
+import { readText as readFile } from '../base/files/read.ts';
 import type { Protocol } from '../contract/index.ts';
-import { FileError } from '../files/file-error.ts';
-import { readText as readFile } from '../files/read.ts';
-import { registry } from '../harness/built-in-protocols.ts';
-import { loadOwnProtocol, scenarioTextOf } from '../harness/own-protocol.ts';
+import { ScheduleError, SetupError } from '../run/index.ts';
+import { InputError } from '../scenario/errors.ts';
+import { type Scenario, type ScenarioError, seedError } from '../scenario/index.ts';
+import { didYouMean, quoteValue } from '../scenario/values/wording.ts';
+import { registry } from '../search/load/built-in-protocols.ts';
+import { loadOwnProtocol, scenarioTextOf } from '../search/load/own-protocol.ts';
 import {
   asScenarioError,
   type ChosenProtocol,
@@ -12,13 +16,9 @@ import {
   type PreparedScenario,
   prepare,
   type ScenarioInput,
-} from '../harness/prepare.ts';
-import { validateProtocol } from '../harness/validate-protocol.ts';
-import { ScheduleError, SetupError } from '../run/index.ts';
-import { InputError } from '../scenario/errors.ts';
-import { type Scenario, type ScenarioError, seedError } from '../scenario/index.ts';
+} from '../search/load/prepare.ts';
+import { validateProtocol } from '../search/load/validate-protocol.ts';
 import { displayPath } from '../simulator/sandbox/stack-trace.ts';
-import { didYouMean, quoteValue } from '../values/wording.ts';
 import type { ScenarioKeys } from './scenario-types.ts';
 
 export { InputError };

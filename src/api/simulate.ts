@@ -1,9 +1,9 @@
 /** `simulate()`: runs a scenario once, from a program or a test. */
 
-import { type Failure, failureOf } from '../failures/failure.ts';
-import { type PreparedScenario, runPrepared } from '../harness/prepare.ts';
-import { toolVersion } from '../installation/version.ts';
+import { toolVersion } from '../base/installation/version.ts';
 import type { RunResult } from '../run/index.ts';
+import { type Failure, failureOf } from '../search/failures/failure.ts';
+import { type PreparedScenario, runPrepared } from '../search/load/prepare.ts';
 import { type Schedule, scheduleOfSeed } from '../simulator/random/index.ts';
 import {
   InputError,

@@ -1,5 +1,5 @@
 /** Formats reports as text for API users. Control characters are escaped, as in the output of the commands. */
-import type { Replay } from '../failures/replay.ts';
+
 import type { Colors } from '../report/format.ts';
 import {
   type CounterexampleTextOptions,
@@ -7,6 +7,7 @@ import {
   runText as unsafeRunText,
 } from '../report/run-text.ts';
 import type { RunResult } from '../run/index.ts';
+import type { Replay } from '../search/failures/replay.ts';
 import { safeOutput, withTokens } from './safe-output.ts';
 
 /**

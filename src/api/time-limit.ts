@@ -2,7 +2,7 @@
  * The timeout of the vitest test that calls tutti. When vitest ends a test at its timeout, the report of any failure
  * found so far is lost. So `explore()` and `shrink()` stop earlier. `tutti/vitest` provides the limit.
  */
-import type { Deadline } from '../harness/deadline.ts';
+import type { Deadline } from '../search/load/deadline.ts';
 
 export interface TimeLimit {
   readonly timeoutMs: number;

@@ -7,12 +7,12 @@
 import { basename } from 'node:path';
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { escapeOutput } from '../base/escape.ts';
-import type { Failure } from '../failures/failure.ts';
-import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
-import { Deadline } from '../harness/deadline.ts';
 import { withoutCoverageGaps } from '../judge/index.ts';
 import { colorsAt, explorationText, foundTexts, passText } from '../report/index.ts';
 import type { RunResult } from '../run/index.ts';
+import type { Failure } from '../search/failures/failure.ts';
+import { failureFileName, fileNamePartsOf } from '../search/failures/file-names.ts';
+import { Deadline } from '../search/load/deadline.ts';
 import { summarize } from '../search/summary.ts';
 import type { Exploration } from './explore.ts';
 import { replay, shrink, writeFailureFile } from './failures.ts';

@@ -1,11 +1,11 @@
 /** The command `tutti`: parses the command line, runs one command, and turns errors into exit codes. */
 
 import { Command, CommanderError } from 'commander';
-import { FileError } from '../files/file-error.ts';
-import { ignoreSandboxRejections } from '../harness/rejections.ts';
+import { FileError } from '../base/files/file-error.ts';
 import { ExitCode } from '../judge/exit-codes.ts';
 import { InputError } from '../scenario/errors.ts';
-import { nearest } from '../values/wording.ts';
+import { nearest } from '../scenario/values/wording.ts';
+import { ignoreSandboxRejections } from '../search/load/rejections.ts';
 import { commanderError, fileProblem, reportBug, reportUsageErrors, toError } from './errors.ts';
 import { withExecWordsAsValues } from './exec-words.ts';
 import type { CommandSetup } from './options.ts';

@@ -1,7 +1,7 @@
-import { replayOptionsOf } from '../failures/replay.ts';
 import { type Finding, hasKey } from '../judge/index.ts';
 import { runWithDetails } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
+import { replayOptionsOf } from '../search/failures/replay.ts';
 import { openFailure, type PreparedFailure, withErrorsInFile } from './inputs.ts';
 
 /**

@@ -1,9 +1,9 @@
 import type { CommanderError } from 'commander';
-import { FileError } from '../files/file-error.ts';
+import { FileError } from '../base/files/file-error.ts';
 import { ExitCode } from '../judge/exit-codes.ts';
 import type { ErrorJson } from '../report/index.ts';
 import { errorAt, formatError, InputError, type ScenarioError } from '../scenario/errors.ts';
-import { didYouMean } from '../values/wording.ts';
+import { didYouMean } from '../scenario/values/wording.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
 
 /** A mistake on the command line. `option` names the option or argument. */

@@ -1,9 +1,9 @@
 /** `--history`: executes a run again, and writes its messages and faults as a log for `tutti check`. */
 
+import { writeAtomically } from '../base/files/write.ts';
 import type { HistoryEvent } from '../checker/index.ts';
-import { writeAtomically } from '../files/write.ts';
-import { exportHistory } from '../logs/export.ts';
 import { nodeNamerOf, type RunOptions, runWithDetails } from '../run/index.ts';
+import { exportHistory } from '../run/logs/export.ts';
 import type { Terminal } from './terminal.ts';
 
 export function historyLines(options: RunOptions): Iterable<string> {

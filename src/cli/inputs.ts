@@ -1,32 +1,32 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { InputError, withInputErrors } from '../api/inputs.ts';
-import { withCurrentScenario } from '../failures/current-scenario.ts';
-import { asFound, type Failure, runToFailure } from '../failures/failure.ts';
+import { kindOf, readFolder, readText } from '../base/files/read.ts';
+import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../base/installation/shipped-scenarios.ts';
+import { judgeRun } from '../judge/index.ts';
+import { SetupError } from '../run/index.ts';
+import { nearest, type ScenarioError, seedError } from '../scenario/index.ts';
+import { withCurrentScenario } from '../search/failures/current-scenario.ts';
+import { asFound, type Failure, runToFailure } from '../search/failures/failure.ts';
 import {
   type FailureFile,
   prepareFailure,
   type RunFile,
   regressionFolderName,
   setupErrorIn,
-} from '../failures/file.ts';
-import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
-import { failureText, isFailureText, readFailure } from '../failures/file-text.ts';
-import { loadRegression, type Regression, regressionFilesOf } from '../failures/regressions.ts';
-import { openSavedRun, requireSavedDigest } from '../failures/saved-run.ts';
-import { kindOf, readFolder, readText } from '../files/read.ts';
-import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../harness/own-protocol.ts';
+} from '../search/failures/file.ts';
+import { failureFileName, fileNamePartsOf } from '../search/failures/file-names.ts';
+import { failureText, isFailureText, readFailure } from '../search/failures/file-text.ts';
+import { loadRegression, type Regression, regressionFilesOf } from '../search/failures/regressions.ts';
+import { openSavedRun, requireSavedDigest } from '../search/failures/saved-run.ts';
+import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../search/load/own-protocol.ts';
 import {
   asScenarioError,
   chooseProtocol,
   type PreparedScenario,
   prepare,
   type ScenarioInput,
-} from '../harness/prepare.ts';
-import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../installation/shipped-scenarios.ts';
-import { judgeRun } from '../judge/index.ts';
-import { SetupError } from '../run/index.ts';
-import { nearest, type ScenarioError, seedError } from '../scenario/index.ts';
+} from '../search/load/prepare.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
 import { fileProblem, usageError } from './errors.ts';
 import { defaultFolder, type OptionValues, type scenarioOptions } from './options.ts';

@@ -1,14 +1,14 @@
 /** The worker thread that executes the run of `replay --inspect`. The main thread stays free to serve the debugger. */
 import { parentPort, threadId, workerData } from 'node:worker_threads';
 import { defined } from '../base/assert.ts';
-import { ignoreSandboxRejections } from '../harness/rejections.ts';
-import { inheritTrust } from '../harness/trust.ts';
-import { RunLink } from '../inspector/run-link.ts';
 import { SetupError } from '../run/index.ts';
 import { runUnderDebugger } from '../run/run.ts';
 import { InputError } from '../scenario/errors.ts';
+import { ignoreSandboxRejections } from '../search/load/rejections.ts';
+import { inheritTrust } from '../search/load/trust.ts';
 import { installDebugHooks } from '../simulator/sandbox/debug-hooks.ts';
 import type { InspectThreadData } from './inspect.ts';
+import { RunLink } from './inspector/run-link.ts';
 import { openRun } from './open-run.ts';
 
 const { file, request, trust, memory }: InspectThreadData = workerData;

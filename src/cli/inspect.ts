@@ -4,13 +4,13 @@
  */
 import { Worker } from 'node:worker_threads';
 import { defined } from '../base/assert.ts';
-import { FileError } from '../files/file-error.ts';
-import type { PreparedScenario } from '../harness/prepare.ts';
-import { projectFolderOf } from '../harness/program-files.ts';
-import { currentTrust, type Trust } from '../harness/trust.ts';
+import { FileError } from '../base/files/file-error.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
-import { didYouMean } from '../values/wording.ts';
+import { didYouMean } from '../scenario/values/wording.ts';
+import type { PreparedScenario } from '../search/load/prepare.ts';
+import { projectFolderOf } from '../search/load/program-files.ts';
+import { currentTrust, type Trust } from '../search/load/trust.ts';
 import { filesIn, type openFailure, type PreparedFailure } from './inputs.ts';
 import type { OptionValues } from './options.ts';
 import type { Terminal } from './terminal.ts';
@@ -44,7 +44,7 @@ export async function inspectIfAsked(
   if (request.inspect === undefined) return;
   const programs = selectPrograms(prepared, request.inspect);
   // Loaded on demand, because Node may be built without its inspector.
-  const { inspect } = await import('../inspector/inspector.ts');
+  const { inspect } = await import('./inspector/inspector.ts');
   const digest = await inspect({
     port: defaultPort,
     title: `tutti replay ${file}`,

@@ -5,7 +5,7 @@
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { Deadline } from '../harness/deadline.ts';
+import { Deadline } from '../search/load/deadline.ts';
 import { runInterruptible } from '../simulator/sandbox/time-limit.ts';
 import { type Interrupts, stopSignals, watchClosedOutput, watchInterrupts } from './terminal.ts';
 

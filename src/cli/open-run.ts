@@ -3,13 +3,13 @@
  * or a scenario with a seed.
  */
 import { withInputErrors } from '../api/inputs.ts';
-import { changesSinceRecording } from '../failures/changes.ts';
-import type { Failure } from '../failures/failure.ts';
-import { replayOptionsOf } from '../failures/replay.ts';
-import { type OpenedSavedRun, openSavedRun } from '../failures/saved-run.ts';
-import { readText } from '../files/read.ts';
-import { type PreparedScenario, runOptionsOf } from '../harness/prepare.ts';
+import { readText } from '../base/files/read.ts';
 import type { RunOptions } from '../run/index.ts';
+import { changesSinceRecording } from '../search/failures/changes.ts';
+import type { Failure } from '../search/failures/failure.ts';
+import { replayOptionsOf } from '../search/failures/replay.ts';
+import { type OpenedSavedRun, openSavedRun } from '../search/failures/saved-run.ts';
+import { type PreparedScenario, runOptionsOf } from '../search/load/prepare.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
 import { openFailure, parseScenarioAndSeed, prepareSeed, withErrorsInFile } from './inputs.ts';
 

@@ -5,12 +5,12 @@
  */
 
 import { type Command, Option } from 'commander';
-import { expandPattern } from '../files/patterns.ts';
-import { setShowsSecrets } from '../harness/show-secrets.ts';
+import { expandPattern } from '../base/files/patterns.ts';
 import type { ExitCode } from '../judge/exit-codes.ts';
 import { optionFlag } from '../report/command.ts';
 import { InputError } from '../scenario/errors.ts';
-import { duration, type QuantityKind, readQuantity } from '../values/units.ts';
+import { duration, type QuantityKind, readQuantity } from '../scenario/values/units.ts';
+import { setShowsSecrets } from '../search/load/show-secrets.ts';
 import type { Terminal } from './terminal.ts';
 
 /** One option. Its flag comes from its key in the table: `stopOnFirst` is `--stop-on-first`. */

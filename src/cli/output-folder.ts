@@ -5,14 +5,20 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InputError } from '../api/inputs.ts';
-import { type Failure, isSameOriginalRun } from '../failures/failure.ts';
-import { availableFileName } from '../failures/file-names.ts';
-import { failureText, readFailure, tryReadFailure } from '../failures/file-text.ts';
-import { FileError } from '../files/file-error.ts';
-import { markOutputPath } from '../files/output-marker.ts';
-import { appendText, createFolder, removeIfPossible, requireWritableFolder, writeAtomically } from '../files/write.ts';
+import { FileError } from '../base/files/file-error.ts';
+import { markOutputPath } from '../base/files/output-marker.ts';
+import {
+  appendText,
+  createFolder,
+  removeIfPossible,
+  requireWritableFolder,
+  writeAtomically,
+} from '../base/files/write.ts';
 import { pathInFolder } from '../report/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
+import { type Failure, isSameOriginalRun } from '../search/failures/failure.ts';
+import { availableFileName } from '../search/failures/file-names.ts';
+import { failureText, readFailure, tryReadFailure } from '../search/failures/file-text.ts';
 import { fileProblem, usageError } from './errors.ts';
 
 /** File names are relative to the folder. */

@@ -2,13 +2,9 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { requireWritable, writeAtomically } from '../base/files/write.ts';
 import { describeKey } from '../checker/index.ts';
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
-import type { Failure } from '../failures/failure.ts';
-import { replayOptionsOf } from '../failures/replay.ts';
-import { requireWritable, writeAtomically } from '../files/write.ts';
-import { type Deadline, unlessAborted } from '../harness/deadline.ts';
-import type { PreparedScenario } from '../harness/prepare.ts';
 import type { DiagramData } from '../report/pictures/diagram-data.ts';
 import type { PageRun } from '../report/pictures/findings.ts';
 import type { Overview } from '../report/pictures/overview.ts';
@@ -17,6 +13,10 @@ import { type DiagramLimits, recordDiagram } from '../report/pictures/record.ts'
 import { svgOf } from '../report/pictures/svg.ts';
 import { firstKeyOf, type RunOptions, type RunResult, SetupError } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
+import type { Failure } from '../search/failures/failure.ts';
+import { replayOptionsOf } from '../search/failures/replay.ts';
+import { type Deadline, unlessAborted } from '../search/load/deadline.ts';
+import type { PreparedScenario } from '../search/load/prepare.ts';
 import { writeHistory } from './history.ts';
 import type { OptionValues } from './options.ts';
 import { projectNameOf } from './project-name.ts';

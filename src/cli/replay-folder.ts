@@ -1,13 +1,13 @@
 /** `tutti replay` without a file: rechecks the open failures of a folder. */
 
 import { availableParallelism } from 'node:os';
-import type { RecheckChoices } from '../failures/recheck.ts';
-import { jsonFilesIn } from '../failures/regressions.ts';
-import { withForwardSlashes } from '../files/folders.ts';
+import { withForwardSlashes } from '../base/files/folders.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../judge/exit-codes.ts';
 import { incomplete, merge } from '../judge/index.ts';
 import { recheckText } from '../report/recheck-text.ts';
 import { defaultOptions } from '../search/explore.ts';
+import type { RecheckChoices } from '../search/failures/recheck.ts';
+import { jsonFilesIn } from '../search/failures/regressions.ts';
 import { type RecheckedFile, recheckFiles } from '../search/recheck-files.ts';
 import { bugReport, errorJson } from './errors.ts';
 import { watchInterruptsOfSearch } from './interruptible-runs.ts';

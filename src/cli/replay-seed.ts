@@ -3,9 +3,9 @@
  * which helps the user to adjust the faults' times and targets. With `--set`, the run may still have a finding.
  */
 
+import { markOutputFile } from '../base/files/output-marker.ts';
 import { withExplanations, withTimeline } from '../explain/index.ts';
 import type { EventFilter } from '../explain/trace/event-list.ts';
-import { markOutputFile } from '../files/output-marker.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { judgementOf, judgeRun } from '../judge/index.ts';
 import { findingJson, findingRecordOf, stepsJson } from '../report/finding-record.ts';

@@ -5,11 +5,7 @@
 
 import { dirname } from 'node:path';
 import { InputError } from '../api/inputs.ts';
-import { prepareFailure } from '../failures/file.ts';
-import { failureText } from '../failures/file-text.ts';
-import { appendText } from '../files/write.ts';
-import type { Deadline } from '../harness/deadline.ts';
-import { isTrustedPath } from '../harness/trust.ts';
+import { appendText } from '../base/files/write.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { merge, outOfTime } from '../judge/index.ts';
 import { weakerClaimLines } from '../report/base.ts';
@@ -34,6 +30,10 @@ import { questionLines } from '../report/verdict.ts';
 import { nameOfRun } from '../run/index.ts';
 import { formatError } from '../scenario/index.ts';
 import type { FoundFailure } from '../search/entries.ts';
+import { prepareFailure } from '../search/failures/file.ts';
+import { failureText } from '../search/failures/file-text.ts';
+import type { Deadline } from '../search/load/deadline.ts';
+import { isTrustedPath } from '../search/load/trust.ts';
 import { type ExplorationResults, type Shard, unsharded } from '../search/results.ts';
 import { blobLines, blobName } from '../search/shards.ts';
 import { type ExplorationSummary, isOutOfTime, savedFileNames, summarize } from '../search/summary.ts';

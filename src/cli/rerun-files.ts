@@ -1,8 +1,9 @@
 /** Saves the new failures of `tutti replay` and `tutti keep`, without overwriting the failure that they repeat. */
-import type { Failure } from '../failures/failure.ts';
-import { failureFileName, fileNamePartsOf } from '../failures/file-names.ts';
-import type { PreparedScenario } from '../harness/prepare.ts';
+
 import { formatError } from '../scenario/index.ts';
+import type { Failure } from '../search/failures/failure.ts';
+import { failureFileName, fileNamePartsOf } from '../search/failures/file-names.ts';
+import type { PreparedScenario } from '../search/load/prepare.ts';
 import { OutputFolder, saveFailure } from './output-folder.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
 

@@ -3,12 +3,12 @@
 import { dirname } from 'node:path';
 import { defined } from '../base/assert.ts';
 import { isSameKey } from '../contract/finding-key.ts';
-import { runOptionsOf } from '../harness/prepare.ts';
 import { rerunCall } from '../report/entries.ts';
 import { commandLine } from '../report/index.ts';
 import type { PageRun } from '../report/pictures/findings.ts';
 import { firstKeyOf, withEachKeyFirst } from '../run/index.ts';
 import type { FoundFailure, SavedFailure } from '../search/entries.ts';
+import { runOptionsOf } from '../search/load/prepare.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
 import { scenarioOfRun } from '../search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';

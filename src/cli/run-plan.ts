@@ -1,13 +1,13 @@
 /** The runs that `tutti run` makes of each scenario: one for each seed or test. */
 
-import type { Regression } from '../failures/regressions.ts';
-import { variationCount, variationSeed } from '../failures/variations.ts';
-import { type ProfilingHooks, planOf, type TestPlan, testsMeant } from '../harness/generated.ts';
-import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
 import { SetupError } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { seedError } from '../scenario/index.ts';
 import type { ExplorePlan } from '../search/explore.ts';
+import type { Regression } from '../search/failures/regressions.ts';
+import { variationCount, variationSeed } from '../search/failures/variations.ts';
+import { type ProfilingHooks, planOf, type TestPlan, testsMeant } from '../search/load/generated.ts';
+import { asScenarioError, type PreparedScenario } from '../search/load/prepare.ts';
 import type { PlannedRun } from '../search/results.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import type { Plan } from './inputs.ts';

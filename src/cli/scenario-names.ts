@@ -1,7 +1,7 @@
 /** Finds a scenario by its name, as `tutti list scenarios` prints it. */
 import { relative, resolve } from 'node:path';
-import { readText } from '../files/read.ts';
-import { shippedScenarios } from '../installation/shipped-scenarios.ts';
+import { readText } from '../base/files/read.ts';
+import { shippedScenarios } from '../base/installation/shipped-scenarios.ts';
 import { nameOfScenario } from '../scenario/parse.ts';
 
 /**

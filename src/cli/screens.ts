@@ -1,9 +1,6 @@
 /** Writes screenshots of browser clients: one beside each failure file, and one for an error in a page. */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { prepareFailure } from '../failures/file.ts';
-import { failureText } from '../failures/file-text.ts';
-import { replayOptionsOf } from '../failures/replay.ts';
 import { screensFileOf } from '../report/entries.ts';
 import { findingTitle } from '../report/finding.ts';
 import type { Markup } from '../report/pictures/markup.ts';
@@ -12,6 +9,9 @@ import type { FailureReport, RunOptions } from '../run/index.ts';
 import { screensAt, stopPointOfFinding } from '../run/screens.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import type { FoundFailure } from '../search/entries.ts';
+import { prepareFailure } from '../search/failures/file.ts';
+import { failureText } from '../search/failures/file-text.ts';
+import { replayOptionsOf } from '../search/failures/replay.ts';
 import type { InterruptibleRuns } from './interruptible-runs.ts';
 import type { OutputFolder } from './output-folder.ts';
 import type { Terminal } from './terminal.ts';

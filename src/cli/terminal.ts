@@ -5,11 +5,11 @@ import { format } from 'node:util';
 import chalk from 'chalk';
 import { safeOutput, withTokens } from '../api/safe-output.ts';
 import { escapeControls, escapeLineBreaks } from '../base/escape.ts';
-import { Deadline } from '../harness/deadline.ts';
 import { ExitCode } from '../judge/exit-codes.ts';
 import { type Colors, colorsAt } from '../report/format.ts';
+import { Deadline } from '../search/load/deadline.ts';
 
-export { toolVersion, version } from '../installation/version.ts';
+export { toolVersion, version } from '../base/installation/version.ts';
 
 export type StreamName = 'stdout' | 'stderr';
 

@@ -4,10 +4,10 @@
  * its entries are written when the run ends or is interrupted.
  */
 
+import { openStream } from '../base/files/write.ts';
 import type { Secrets } from '../base/secrets.ts';
 import { describeEvent } from '../explain/trace/describe.ts';
 import { maskedEntries } from '../explain/trace/masked-trace.ts';
-import { openStream } from '../files/write.ts';
 import { traceEndLine, traceHeaderLine, traceLine } from '../report/index.ts';
 import { nodeNamesOf, type RunOptions, type RunResult } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';

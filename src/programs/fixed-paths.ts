@@ -4,8 +4,8 @@
  */
 import { readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
+import { contains } from '../base/files/folders.ts';
 import { getOrCreate } from '../base/maps.ts';
-import { contains } from '../files/folders.ts';
 import { basePythonOf, isScript, sameBinaryOnPath } from './binaries.ts';
 import { installationOf, isSystemFile } from './linux/files/system-layer.ts';
 import { type MovedFiles, orUndefined } from './machine/files/source-tree.ts';

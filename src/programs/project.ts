@@ -6,7 +6,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { defined } from '../base/assert.ts';
-import { ancestorsOf, contains, nearestWith } from '../files/folders.ts';
+import { ancestorsOf, contains, nearestWith } from '../base/files/folders.ts';
 import { versionsOf } from '../scenario/programs.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import { basePythonOf, binariesOf, commandsOf, cwdOnRealMachine, withInterpreters } from './binaries.ts';

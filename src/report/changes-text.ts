@@ -1,8 +1,8 @@
 /** Says what has changed since a failure file was written: the code, the environment, the scenario or tutti. */
 
 import { escapeLineBreaks } from '../base/escape.ts';
-import type { Changes } from '../failures/changes.ts';
-import type { Failure, ScenarioEdits } from '../failures/failure.ts';
+import type { Changes } from '../search/failures/changes.ts';
+import type { Failure, ScenarioEdits } from '../search/failures/failure.ts';
 import { environmentLines } from './environment-text.ts';
 import type { Colors } from './format.ts';
 import { section } from './sections.ts';

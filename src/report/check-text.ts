@@ -4,7 +4,7 @@ import { defined } from '../base/assert.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Guarantees } from '../contract/index.ts';
 import type { Finding } from '../judge/index.ts';
-import type { CheckResult, LogEvidence } from '../logs/check.ts';
+import type { CheckResult, LogEvidence } from '../run/logs/check.ts';
 import { countsLines, findingHeadline, guaranteesText } from './finding.ts';
 import { type Colors, columnWidths, formatRow, pluralize } from './format.ts';
 import { section } from './sections.ts';

@@ -1,6 +1,5 @@
 /** The result of `tutti compare`: as the JSON of `--json`, and as a table that is made from that JSON. */
 import { getOrCreate } from '../base/maps.ts';
-import type { Failure } from '../failures/failure.ts';
 import { type Claim, claimsByGuarantee } from '../judge/claims.ts';
 import { isCoverageGap } from '../judge/verdict.ts';
 import type { RunResult } from '../run/index.ts';
@@ -8,6 +7,7 @@ import type { ModelPlan } from '../scenario/model.ts';
 import type { Cell, ComparisonRow, ModelResult } from '../search/compare/index.ts';
 import { messageDelay } from '../search/compare/scenarios.ts';
 import type { UntestedFailure } from '../search/compare/untested-failures.ts';
+import type { Failure } from '../search/failures/failure.ts';
 import { commandLine } from './command.ts';
 import { type Colors, formatAverage, pluralize, shortDuration } from './format.ts';
 import { modelText } from './model-text.ts';

@@ -2,7 +2,7 @@
  * Says how the environment of a replay differs from the recorded environment, and which commands restore the recorded
  * one.
  */
-import type { ChangedBinary, Changes } from '../failures/changes.ts';
+import type { ChangedBinary, Changes } from '../search/failures/changes.ts';
 
 /**
  * Describes the differences. Removes duplicate lines, because a scenario with both `run` and `exec: node` has two

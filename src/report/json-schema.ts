@@ -7,14 +7,14 @@ import { z } from 'zod';
 import { exemptionReasons } from '../checker/index.ts';
 import { changeKinds, findingKinds, guaranteeValues } from '../contract/index.ts';
 import { modelValues } from '../contract/model.ts';
+import { questionKinds } from '../judge/index.ts';
 import {
   comparisonSchema,
   findingKeySchema,
   findingSchema,
   sentenceFields,
   stateTableSchema,
-} from '../failures/finding-schema.ts';
-import { questionKinds } from '../judge/index.ts';
+} from '../search/failures/finding-schema.ts';
 import { stages } from '../search/plan-table.ts';
 
 const countSchema = z.int().nonnegative();

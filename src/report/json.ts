@@ -1,9 +1,9 @@
 /** Builds the report that `--json` prints. */
 
-import type { Counterexample } from '../failures/failure.ts';
 import { type Judgement, judgementOf } from '../judge/index.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
 import type { FoundFailure } from '../search/entries.ts';
+import type { Counterexample } from '../search/failures/failure.ts';
 import { entriesOf, stages } from '../search/plan-table.ts';
 import type { RunWithoutResult } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';

@@ -2,11 +2,11 @@
 
 import { describeKeyUnder } from '../checker/index.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
-import type { Changes } from '../failures/changes.ts';
-import type { ExplainedFailure } from '../failures/failure.ts';
-import type { Replay } from '../failures/replay.ts';
-import type { TriedVariation } from '../failures/variations.ts';
 import { hasKey, type Judgement } from '../judge/index.ts';
+import type { Changes } from '../search/failures/changes.ts';
+import type { ExplainedFailure } from '../search/failures/failure.ts';
+import type { Replay } from '../search/failures/replay.ts';
+import type { TriedVariation } from '../search/failures/variations.ts';
 import { editLines } from './changes-text.ts';
 import { checkedLines } from './checked-lines.ts';
 import { commandLine } from './command.ts';

@@ -1,8 +1,8 @@
 /** Lists the findings of `tutti replay` or `tutti keep` other than the recorded one. */
 import { describeKeyUnder } from '../checker/index.ts';
 import { distinctKeys, includesKey } from '../contract/finding-key.ts';
-import type { Replay } from '../failures/replay.ts';
 import { hasKey, isUnwaived, type Judgement, otherKeysOf } from '../judge/index.ts';
+import type { Replay } from '../search/failures/replay.ts';
 
 /** Returns one line for each finding key, followed by advice. */
 export function otherFindingLines(judgement: Judgement, { failure, result }: Replay): string[] {

@@ -1,8 +1,8 @@
 /** The report of `tutti replay` without a file: one line for each open failure, and the next command. */
 
 import { groupBy, itemAt } from '../base/lists.ts';
-import type { RecheckChoices, ReplayedFailure } from '../failures/recheck.ts';
 import { incomplete, merge, type Verdict } from '../judge/index.ts';
+import type { RecheckChoices, ReplayedFailure } from '../search/failures/recheck.ts';
 import type { RecheckedFile } from '../search/recheck-files.ts';
 import { editLines } from './changes-text.ts';
 import { commandLine } from './command.ts';

@@ -2,11 +2,11 @@
 
 import { describeKeyUnder } from '../checker/index.ts';
 import { isSameKey } from '../contract/finding-key.ts';
-import { isOtherScenario } from '../failures/changes.ts';
-import type { ExplainedFailure } from '../failures/failure.ts';
-import type { Replay } from '../failures/replay.ts';
 import { isInDoubt, type Judgement, unwaivedKeys } from '../judge/index.ts';
 import { firstKeyOf, type RunResult, type TimelineStep } from '../run/index.ts';
+import { isOtherScenario } from '../search/failures/changes.ts';
+import type { ExplainedFailure } from '../search/failures/failure.ts';
+import type { Replay } from '../search/failures/replay.ts';
 import { type ChangesSinceRecording, changesSinceRecordingSection, editLines } from './changes-text.ts';
 import { checkedLines } from './checked-lines.ts';
 import { commandLine } from './command.ts';

@@ -1,8 +1,8 @@
 /** Formats single runs for the API and for tests, and the names of runs for all reports. */
 
-import type { Replay } from '../failures/replay.ts';
 import { type Finding, isUnwaived, type Judgement, mergeAll, withoutCoverageGaps } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
+import type { Replay } from '../search/failures/replay.ts';
 import { checkedLines } from './checked-lines.ts';
 import { commandLine } from './command.ts';
 import { type Colors, colorsAt, pluralize } from './format.ts';

@@ -1,7 +1,7 @@
 /** The `chaos:` section: the fault classes that generated tests and random runs may inject. */
 import type { z } from 'zod';
-import { type FaultClass, faultClasses } from '../faults/index.ts';
-import { keyword, list, oneOf } from '../values/fields.ts';
+import { type FaultClass, faultClasses } from './faults/index.ts';
+import { keyword, list, oneOf } from './values/fields.ts';
 
 type Chaos = 'everything' | readonly FaultClass[];
 

@@ -1,9 +1,9 @@
 /** Validates the scripted edit, delete and kick operations, and the message names that edits and deletes refer to. */
 
-import { didYouMean } from '../values/wording.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import type { Source } from './stated.ts';
 import type { PlannedOperation } from './types.ts';
+import { didYouMean } from './values/wording.ts';
 
 /**
  * A message's name is visible only within its own test. Operations that failed to parse are undefined in `operations`.

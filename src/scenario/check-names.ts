@@ -5,15 +5,15 @@
  */
 
 import { commandName, findingKinds, type Protocol } from '../contract/index.ts';
-import { joinShortened, sortedEntries } from '../values/fields.ts';
-import { clientPattern } from '../values/targets.ts';
-import { didYouMean } from '../values/wording.ts';
 import { errorAt, maxErrors, type ScenarioError } from './errors.ts';
 import { triggerEventsOf } from './rule-targets.ts';
 import type { Path } from './source.ts';
 import type { Source } from './stated.ts';
 import { findUnknownTier } from './topology.ts';
 import type { UncheckedScenario } from './types.ts';
+import { joinShortened, sortedEntries } from './values/fields.ts';
+import { clientPattern } from './values/targets.ts';
+import { didYouMean } from './values/wording.ts';
 
 /** Command-line options that change how a file is parsed. */
 export interface ParseOptions {

@@ -3,17 +3,17 @@
  * checks that every program that it refers to exists.
  */
 
-import { wordOf } from '../faults/print.ts';
-import { joinShortened } from '../values/fields.ts';
-import { restrictedKeys } from '../values/system-kind.ts';
-import type { Issue } from '../values/units.ts';
-import { didYouMean, nearest } from '../values/wording.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
+import { wordOf } from './faults/print.ts';
 import { targetsOf } from './rule-targets.ts';
 import { fileSchema } from './schema.ts';
 import type { Path } from './source.ts';
 import type { Source } from './stated.ts';
 import type { ProgramPlan, Target, UncheckedScenario } from './types.ts';
+import { joinShortened } from './values/fields.ts';
+import { restrictedKeys } from './values/system-kind.ts';
+import type { Issue } from './values/units.ts';
+import { didYouMean, nearest } from './values/wording.ts';
 
 /** A scenario needs programs or a protocol. */
 export function checkProgramsOrProtocol(source: Source): readonly ScenarioError[] {

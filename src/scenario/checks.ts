@@ -1,17 +1,12 @@
 /** Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. */
 
 import { itemAt } from '../base/lists.ts';
-import { kindOf } from '../faults/index.ts';
-import { joinShortened } from '../values/fields.ts';
-import { targetKeywords, targetRemedy } from '../values/targets.ts';
-import { startupTest } from '../values/timing.ts';
-import { formatDuration } from '../values/units.ts';
-import { didYouMean, nearest } from '../values/wording.ts';
 import { allowedClasses, appliesToProtocols } from './chaos.ts';
 import { checkChanges } from './check-changes.ts';
 import { clientNumber, unknownClient } from './clients.ts';
 import { nodeGroupKeywords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
+import { kindOf } from './faults/index.ts';
 import { checkPhases } from './phases.ts';
 import { nodesOfProgram } from './programs.ts';
 import { targetsOf } from './rule-targets.ts';
@@ -19,6 +14,11 @@ import type { Path } from './source.ts';
 import type { Source } from './stated.ts';
 import type { StatedTopology } from './topology.ts';
 import type { FaultRule, PlannedOperation, Target, UncheckedScenario } from './types.ts';
+import { joinShortened } from './values/fields.ts';
+import { targetKeywords, targetRemedy } from './values/targets.ts';
+import { startupTest } from './values/timing.ts';
+import { formatDuration } from './values/units.ts';
+import { didYouMean, nearest } from './values/wording.ts';
 
 export function checkSections(unchecked: UncheckedScenario, source: Source): readonly ScenarioError[] {
   // Without a topology nothing can be checked.

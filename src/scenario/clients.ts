@@ -3,9 +3,9 @@
  * 1, so that a run with 100,000 clients need not store a name for each.
  */
 import { itemAt } from '../base/lists.ts';
-import { joinShortened, scalar } from '../values/fields.ts';
-import { clientPattern } from '../values/targets.ts';
-import { didYouMean, quoteValue } from '../values/wording.ts';
+import { joinShortened, scalar } from './values/fields.ts';
+import { clientPattern } from './values/targets.ts';
+import { didYouMean, quoteValue } from './values/wording.ts';
 
 /** The programs of a scenario; undefined for a protocol. */
 type Programs =

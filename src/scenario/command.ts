@@ -1,7 +1,7 @@
 /** Parses command lines, such as that of `exec:`. As in make(1), a line goes to the shell only if it needs one. */
 
-import { list, oneOf, text } from '../values/fields.ts';
-import { quoteValue } from '../values/wording.ts';
+import { list, oneOf, text } from './values/fields.ts';
+import { quoteValue } from './values/wording.ts';
 
 /** The name or path of a binary, and its arguments. */
 export type Command = readonly [string, ...string[]];

@@ -17,11 +17,11 @@ import {
   quantityRange,
   scalar,
   sortedKeys,
-} from '../values/fields.ts';
-import { onlyFor } from '../values/system-kind.ts';
-import type { Target } from '../values/targets.ts';
-import { duration, fraction, maxDriftPpm, rate, size } from '../values/units.ts';
-import { didYouMean, quoteValue } from '../values/wording.ts';
+} from './values/fields.ts';
+import { onlyFor } from './values/system-kind.ts';
+import type { Target } from './values/targets.ts';
+import { duration, fraction, maxDriftPpm, rate, size } from './values/units.ts';
+import { didYouMean, quoteValue } from './values/wording.ts';
 
 /** The latency of packets or disks: the name of a preset, or quantiles in microseconds. */
 export type LatencyPlan = string | Readonly<z.output<typeof quantiles>>;

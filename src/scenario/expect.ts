@@ -4,9 +4,9 @@
  */
 import type { z } from 'zod';
 import { findingKinds } from '../contract/index.ts';
-import { keyword, list, mapOf, mapping, oneOf, text } from '../values/fields.ts';
-import { atLeastSchema } from '../values/timing.ts';
-import { quoteValue } from '../values/wording.ts';
+import { keyword, list, mapOf, mapping, oneOf, text } from './values/fields.ts';
+import { atLeastSchema } from './values/timing.ts';
+import { quoteValue } from './values/wording.ts';
 
 /** The findings that a scenario expects. They do not fail the run. */
 export type Expectation =

@@ -1,11 +1,9 @@
 /**
  * The catalogue of all faults that can be simulated. `tutti list faults` prints it, and scenarios use its names in
- * `at-least`. Faults that a scenario can schedule are defined in `faults/kinds/`. This file adds the random faults of
+ * `at-least`. Faults that a scenario can schedule are defined in `scenario/faults/kinds/`. This file adds the random faults of
  * the simulator, such as packet loss, and the consequences of other faults.
  */
 
-import { type FaultClass, type FaultDescription, faultCategories } from '../faults/define.ts';
-import { faultKinds } from '../faults/index.ts';
 import {
   describeKeys,
   type KeyDescription,
@@ -14,8 +12,10 @@ import {
   type Scenario,
   scenarioKeys,
 } from '../scenario/index.ts';
-import { appliesTo, type SystemKind } from '../values/system-kind.ts';
-import { cutSchema } from '../values/targets.ts';
+import { type FaultClass, type FaultDescription, faultCategories } from './faults/define.ts';
+import { faultKinds } from './faults/index.ts';
+import { appliesTo, type SystemKind } from './values/system-kind.ts';
+import { cutSchema } from './values/targets.ts';
 
 export interface CatalogueEntry extends FaultDescription {
   /** The name in the report's `faults` and in a scenario's `at-least`. */

@@ -1,5 +1,5 @@
 /** The fault classes of the operations and clocks of a scenario. */
-import { type FaultClass, faultClasses } from '../faults/index.ts';
+import { type FaultClass, faultClasses } from './faults/index.ts';
 import type { Scenario } from './types.ts';
 
 /**

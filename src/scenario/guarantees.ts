@@ -1,11 +1,11 @@
 /** The `guarantees:` section: the claims of the system. The default is atomic broadcast. */
 
 import { findContradiction, type Guarantees, guaranteeValues, type StatedGuarantees } from '../contract/index.ts';
-import { flag, keyword, mapping } from '../values/fields.ts';
-import { historySchema } from '../values/history.ts';
-import { orderSchema } from '../values/order.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import type { Source } from './stated.ts';
+import { flag, keyword, mapping } from './values/fields.ts';
+import { historySchema } from './values/history.ts';
+import { orderSchema } from './values/order.ts';
 
 export const guaranteesSchema = mapping({
   delivery: keyword(guaranteeValues.delivery)

@@ -1,14 +1,11 @@
 /** Reads and checks scenario files. */
 
-export { faultClasses } from '../faults/index.ts';
-export { isRepeated, startupTest } from '../values/timing.ts';
-export { formatDuration, formatFraction } from '../values/units.ts';
-export { nearest } from '../values/wording.ts';
 export { allowedClasses, appliesToProtocols } from './chaos.ts';
 export type { KnownNames, ParseOptions, ProtocolNames } from './check-names.ts';
 export { clientInstancesOf, clientName, clientNumber } from './clients.ts';
 export { rolePairs } from './environment.ts';
 export { formatError, type ScenarioError, type SourceLocation } from './errors.ts';
+export { faultClasses } from './faults/index.ts';
 export {
   type GeneratedScenario,
   type InvalidScenario,
@@ -20,3 +17,6 @@ export { targetsOf, triggerEventsOf } from './rule-targets.ts';
 export { describeKeys, type KeyDescription, scenarioKeys, scenarioSchema, seedError } from './schema.ts';
 export { formatDate, startDateHint } from './start-date.ts';
 export type * from './types.ts';
+export { isRepeated, startupTest } from './values/timing.ts';
+export { formatDuration, formatFraction } from './values/units.ts';
+export { nearest } from './values/wording.ts';

@@ -2,7 +2,7 @@
 
 import type { z } from 'zod';
 import { type FindingKey, viewpoints } from '../contract/finding-key.ts';
-import { type FaultClass, faultClasses } from '../faults/index.ts';
+import { type FaultClass, faultClasses } from './faults/index.ts';
 import {
   count,
   flag,
@@ -14,7 +14,7 @@ import {
   scalar,
   text,
   textMatching,
-} from '../values/fields.ts';
+} from './values/fields.ts';
 
 /** The fault classes that preceded a finding, from mildest to harshest. */
 export type FaultSet = readonly FaultClass[];

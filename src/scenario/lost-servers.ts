@@ -5,13 +5,13 @@
 
 import type { z } from 'zod';
 import type { Model } from '../contract/index.ts';
-import { count, joinShortened, list, mapping, oneOf, text } from '../values/fields.ts';
-import type { Issue } from '../values/units.ts';
-import { didYouMean } from '../values/wording.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import { nodesOfProgram, type ProgramPlan } from './programs.ts';
 import type { Path } from './source.ts';
 import type { Source } from './stated.ts';
+import { count, joinShortened, list, mapping, oneOf, text } from './values/fields.ts';
+import type { Issue } from './values/units.ts';
+import { didYouMean } from './values/wording.ts';
 
 /** Up to `count` of the `nodes` may be lost. Invariant: 0 < count < nodes.length. */
 export interface LossLimit {

@@ -1,20 +1,20 @@
 /**
  * The `model:` section: the faults that the system claims to survive. It overrides the protocol's own fault model, key
  * by key. This file rejects settings that would violate the fault model in every run. The limit `model.faulty` depends
- * on timing, so `faults/faulty-nodes.ts` enforces it during a run.
+ * on timing, so `scenario/faults/faulty-nodes.ts` enforces it during a run.
  */
 
 import type { z } from 'zod';
 import { defaultModel, type Model, modelValues } from '../contract/model.ts';
-import { type FaultRule, kindOf } from '../faults/index.ts';
-import { count, keyword, mapping, oneOf } from '../values/fields.ts';
-import { onlyFor } from '../values/system-kind.ts';
 import { type NetworkPlan, rolePairs } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
+import { type FaultRule, kindOf } from './faults/index.ts';
 import { checkLossLimits, type LossLimit, lossLimitsSchema, resolveLossLimit } from './lost-servers.ts';
 import type { ProgramPlan } from './programs.ts';
 import type { Path } from './source.ts';
 import { type Source, valueAt } from './stated.ts';
+import { count, keyword, mapping, oneOf } from './values/fields.ts';
+import { onlyFor } from './values/system-kind.ts';
 
 /**
  * A fault model with all defaults filled in. For programs, which have no shards, `lost` lists the servers that may be

@@ -1,4 +1,4 @@
-import { isMapping } from '../values/fields.ts';
+import { isMapping } from './values/fields.ts';
 
 type Data = Readonly<Record<string, unknown>>;
 

@@ -5,11 +5,11 @@
 
 import { isAlias, isMap, isNode, isScalar, isSeq, type Node, visit } from 'yaml';
 import { lastOf } from '../base/lists.ts';
-import { type JsonSchema, jsonSchemaOf, sortedEntries } from '../values/fields.ts';
-import { nearest, quoteValue } from '../values/wording.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import { fileSchema } from './schema.ts';
 import { type Path, readSource, SourceDocument } from './source.ts';
+import { type JsonSchema, jsonSchemaOf, sortedEntries } from './values/fields.ts';
+import { nearest, quoteValue } from './values/wording.ts';
 
 /**
  * Applies `PATH=VALUE` overrides in order. PATH consists of keys and zero-based list indices, separated by dots, as in

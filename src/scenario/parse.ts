@@ -3,15 +3,14 @@
 import { isMap, isScalar } from 'yaml';
 import { z } from 'zod';
 import { completeGuarantees } from '../contract/index.ts';
-import { type FaultRule, faultSchema } from '../faults/index.ts';
-import { printFault } from '../faults/print.ts';
-import { isMapping, sortedEntries } from '../values/fields.ts';
 import { checkNames, type KnownNames, type ParseOptions } from './check-names.ts';
 import { checkKeysOfSystem, checkPrograms, checkProgramsOrProtocol } from './check-programs.ts';
 import { checkSections } from './checks.ts';
 import { addServices, type ComposeReader } from './compose/merge.ts';
 import type { Translation } from './compose/translate.ts';
 import { errorAt, type ScenarioError, sortErrors } from './errors.ts';
+import { type FaultRule, faultSchema } from './faults/index.ts';
+import { printFault } from './faults/print.ts';
 import { checkGuarantees, withRetention } from './guarantees.ts';
 import { checkModel, completeModel, withDefaultsOfModel } from './model.ts';
 import { applyOverrides } from './overrides.ts';
@@ -22,6 +21,7 @@ import { type Path, readSource, SourceDocument, sourceOfData, toPlainData } from
 import { sourceOf, valueAt } from './stated.ts';
 import { resolveMembers } from './topology.ts';
 import type { Scenario, UncheckedScenario } from './types.ts';
+import { isMapping, sortedEntries } from './values/fields.ts';
 import { completeWorkload, operationSchema, resolveSenders } from './workload.ts';
 
 /** A valid scenario, with the source location of each value. */

@@ -1,14 +1,14 @@
 /** `phases:` divides a test into parts that end on events, as Jepsen's `phases` and `until-ok` do. */
 
 import type { z } from 'zod';
-import { type FaultRule, kindOf } from '../faults/index.ts';
-import { isMapping, keyword, list, mapping, oneOf, quantity, text } from '../values/fields.ts';
-import { nodeName } from '../values/targets.ts';
-import { type ScriptPlace, tripsKey } from '../values/timing.ts';
-import { duration } from '../values/units.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
+import { type FaultRule, kindOf } from './faults/index.ts';
 import type { Path } from './source.ts';
 import type { Source } from './stated.ts';
+import { isMapping, keyword, list, mapping, oneOf, quantity, text } from './values/fields.ts';
+import { nodeName } from './values/targets.ts';
+import { type ScriptPlace, tripsKey } from './values/timing.ts';
+import { duration } from './values/units.ts';
 
 const endWords = ['first-acknowledged', 'acknowledged', 'delivered', 'healed'] as const;
 

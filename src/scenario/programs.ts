@@ -2,8 +2,13 @@
 
 import type { z } from 'zod';
 import type { CommandSpec } from '../contract/index.ts';
-import type { FaultRule } from '../faults/index.ts';
-import { wordOf } from '../faults/print.ts';
+import { command, commandNamePattern, mainCommand } from './command.ts';
+import type { NetworkPlan } from './environment.ts';
+import type { FaultRule } from './faults/index.ts';
+import { wordOf } from './faults/print.ts';
+import { dependencies, readyCheck } from './readiness.ts';
+import { mapTargets } from './rule-targets.ts';
+import { valueAt, withDefault } from './stated.ts';
 import {
   addIssue,
   count,
@@ -20,15 +25,10 @@ import {
   sortedKeys,
   text,
   textMatching,
-} from '../values/fields.ts';
-import type { Target } from '../values/targets.ts';
-import { duration, type Issue, memory } from '../values/units.ts';
-import { quoteValue } from '../values/wording.ts';
-import { command, commandNamePattern, mainCommand } from './command.ts';
-import type { NetworkPlan } from './environment.ts';
-import { dependencies, readyCheck } from './readiness.ts';
-import { mapTargets } from './rule-targets.ts';
-import { valueAt, withDefault } from './stated.ts';
+} from './values/fields.ts';
+import type { Target } from './values/targets.ts';
+import { duration, type Issue, memory } from './values/units.ts';
+import { quoteValue } from './values/wording.ts';
 
 /** The placeholder that stands for the protocol's name if a scenario runs programs. */
 export const programsProtocol = 'programs';

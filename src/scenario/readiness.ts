@@ -1,8 +1,8 @@
 /** Parses the keys that order the starts of programs: `ready` and `after`. */
 
-import { count, isMapping, keyword, list, mapOf, oneOf, scalar, sortedEntries, text } from '../values/fields.ts';
-import { quoteValue } from '../values/wording.ts';
 import { type Command, command, withHostName } from './command.ts';
+import { count, isMapping, keyword, list, mapOf, oneOf, scalar, sortedEntries, text } from './values/fields.ts';
+import { quoteValue } from './values/wording.ts';
 
 export type ReadyCheck =
   | { readonly kind: 'port'; readonly port: number }

@@ -2,11 +2,11 @@
  * Adapts a test script to another version of the system, whose programs may have different names or instance counts.
  * This is needed to run a script on the base revision, and to replay a failure file after a program was renamed.
  */
-import { faultSchema } from '../faults/index.ts';
-import { sortedKeys } from '../values/fields.ts';
+import { faultSchema } from './faults/index.ts';
 import type { ProgramPlan } from './programs.ts';
 import { targetsOf } from './rule-targets.ts';
 import type { Path } from './source.ts';
+import { sortedKeys } from './values/fields.ts';
 
 type Data = Readonly<Record<string, unknown>>;
 

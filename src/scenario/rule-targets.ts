@@ -2,9 +2,9 @@
  * Traverses the targets and trigger events of a fault rule, including the sides of a partition. Each comes with its key
  * path within the rule, so that an error can point at it.
  */
-import type { FaultRule } from '../faults/index.ts';
-import type { CutShape, EventPattern, Target } from '../values/targets.ts';
+import type { FaultRule } from './faults/index.ts';
 import type { Path } from './source.ts';
+import type { CutShape, EventPattern, Target } from './values/targets.ts';
 
 type Replace<Value> = (value: Value, keyPath: Path) => Value;
 

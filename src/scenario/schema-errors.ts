@@ -1,10 +1,10 @@
 import type { z } from 'zod';
-import { issueDetails } from '../values/fields.ts';
-import { didYouMean, nearest } from '../values/wording.ts';
 import { errorAt, maxErrors, type ScenarioError } from './errors.ts';
 import { suggestSettingPath } from './overrides.ts';
 import type { Path, SourceDocument } from './source.ts';
 import type { Source } from './stated.ts';
+import { issueDetails } from './values/fields.ts';
+import { didYouMean, nearest } from './values/wording.ts';
 
 /** Turns the issues of zod into errors with file, line and column. */
 export function describeIssues(error: z.ZodError, source: Source | SourceDocument): readonly ScenarioError[] {

@@ -2,7 +2,17 @@
 
 import type { z } from 'zod';
 import type { Deadlines } from '../contract/index.ts';
-import { faultClasses, faultSchema } from '../faults/index.ts';
+import { chaosSchema } from './chaos.ts';
+import { clocksSchema, diskSchema, limitsSchema, networkSchema } from './environment.ts';
+import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
+import { faultClasses, faultSchema } from './faults/index.ts';
+import { guaranteesSchema } from './guarantees.ts';
+import { knownSchema } from './known.ts';
+import { modelSchema } from './model.ts';
+import { phaseSchema } from './phases.ts';
+import { healWithinOfPrograms, programsSchema } from './programs.ts';
+import { startDateSchema } from './start-date.ts';
+import { topologySchema } from './topology.ts';
 import {
   count,
   definitions,
@@ -18,20 +28,10 @@ import {
   scalar,
   text,
   textMatching,
-} from '../values/fields.ts';
-import { appliesTo, jsonSchemaWithRestrictions, onlyFor, type SystemKind } from '../values/system-kind.ts';
-import { duration } from '../values/units.ts';
-import { quoteValue } from '../values/wording.ts';
-import { chaosSchema } from './chaos.ts';
-import { clocksSchema, diskSchema, limitsSchema, networkSchema } from './environment.ts';
-import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
-import { guaranteesSchema } from './guarantees.ts';
-import { knownSchema } from './known.ts';
-import { modelSchema } from './model.ts';
-import { phaseSchema } from './phases.ts';
-import { healWithinOfPrograms, programsSchema } from './programs.ts';
-import { startDateSchema } from './start-date.ts';
-import { topologySchema } from './topology.ts';
+} from './values/fields.ts';
+import { appliesTo, jsonSchemaWithRestrictions, onlyFor, type SystemKind } from './values/system-kind.ts';
+import { duration } from './values/units.ts';
+import { quoteValue } from './values/wording.ts';
 import { commandSchema, operationSchema, workloadSchema } from './workload.ts';
 
 /** A seed must fit on one line, because it appears in reports and in shell commands. */

@@ -1,6 +1,6 @@
 /** `start-date:`: the day on which the wall clocks of a run begin, at 00:00 UTC. */
-import { scalar } from '../values/fields.ts';
-import { quoteValue } from '../values/wording.ts';
+import { scalar } from './values/fields.ts';
+import { quoteValue } from './values/wording.ts';
 
 /**
  * The range of start dates. It keeps a wall clock's value in microseconds a positive safe integer, even after a clock

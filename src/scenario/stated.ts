@@ -1,6 +1,7 @@
 /** The values that a scenario states, as plain data. They are not validated yet, so each may have any type. */
-import { isMapping, sortedKeys } from '../values/fields.ts';
+
 import type { Path, SourceDocument } from './source.ts';
+import { isMapping, sortedKeys } from './values/fields.ts';
 
 type Locator = Pick<SourceDocument, 'locationAt' | 'locationOf' | 'locationOfKey'>;
 

@@ -3,6 +3,8 @@
 import { z } from 'zod';
 import { itemAt } from '../base/lists.ts';
 import type { RoomSpec } from '../contract/index.ts';
+import { clientNumber, clientSchema, unknownClient } from './clients.ts';
+import type { ProgramPlan } from './programs.ts';
 import {
   addIssue,
   count,
@@ -14,12 +16,10 @@ import {
   scalar,
   sortedKeys,
   textMatching,
-} from '../values/fields.ts';
-import { onlyFor } from '../values/system-kind.ts';
-import type { Issue } from '../values/units.ts';
-import { didYouMean, quoteValue } from '../values/wording.ts';
-import { clientNumber, clientSchema, unknownClient } from './clients.ts';
-import type { ProgramPlan } from './programs.ts';
+} from './values/fields.ts';
+import { onlyFor } from './values/system-kind.ts';
+import type { Issue } from './values/units.ts';
+import { didYouMean, quoteValue } from './values/wording.ts';
 
 const maxClients = 1_000_000;
 const maxRooms = 10_000;

@@ -9,17 +9,17 @@ import type { fileSchema } from './schema.ts';
 import type { TopologyPlan } from './topology.ts';
 import type { WorkloadPlan } from './workload.ts';
 
-export type { FaultAction, FaultClass, FaultRule } from '../faults/index.ts';
-export type { ClientTarget, CutShape, EventPattern, Target } from '../values/targets.ts';
-export type { ScriptPlace, Timing } from '../values/timing.ts';
-export type { Range } from '../values/units.ts';
 export type { LatencyPlan, LinkPlan, NetworkPlan, RolePair } from './environment.ts';
 export type { Expectation } from './expect.ts';
+export type { FaultAction, FaultClass, FaultRule } from './faults/index.ts';
 export type { AcceptedFaults, KnownFinding } from './known.ts';
 export type { PhaseEnd, PhasePlan } from './phases.ts';
 export type { ProgramPlan } from './programs.ts';
 export type { Dependency, ReadyCheck } from './readiness.ts';
 export type { TopologyPlan } from './topology.ts';
+export type { ClientTarget, CutShape, EventPattern, Target } from './values/targets.ts';
+export type { ScriptPlace, Timing } from './values/timing.ts';
+export type { Range } from './values/units.ts';
 export type { Alphabet, PlannedOperation, WorkloadPlan } from './workload.ts';
 
 type Sections = Readonly<z.output<typeof fileSchema>>;

@@ -2,13 +2,13 @@
 import { formatOrder } from '../contract/guarantees.ts';
 import { completeGuarantees, type Guarantees, guaranteeValues, type Protocol } from '../contract/index.ts';
 import { modelValues } from '../contract/model.ts';
-import { formatHistory } from '../values/history.ts';
 import { allowedClasses, chaosSchema } from './chaos.ts';
 import { guaranteesSchema, withRetention } from './guarantees.ts';
 import { completeModel, type ModelPlan, modelSchema } from './model.ts';
 import type { ProgramPlan } from './programs.ts';
 import type { Renames } from './renames.ts';
 import type { Scenario } from './types.ts';
+import { formatHistory } from './values/history.ts';
 
 export type Claims = Pick<Scenario, 'guarantees' | 'model' | 'chaos'>;
 

@@ -1,6 +1,11 @@
 /** `workload:`, the generated operations, and `operations:`, the scripted ones. */
 
 import type { z } from 'zod';
+import { clientNumber, clientSchema } from './clients.ts';
+import { commandNamePattern } from './command.ts';
+import { nodesOfProgram, type ProgramPlan } from './programs.ts';
+import { valueAt, withDefault } from './stated.ts';
+import { anyRoomName } from './topology.ts';
 import {
   addIssue,
   count,
@@ -16,17 +21,12 @@ import {
   textMatching,
   type VerbSchemas,
   verbSchema,
-} from '../values/fields.ts';
-import { onlyFor } from '../values/system-kind.ts';
-import { nodeName } from '../values/targets.ts';
-import { type PlaceInput, placeKeys, placeOf, type ScriptPlace, tripsKey } from '../values/timing.ts';
-import { duration, fraction, size } from '../values/units.ts';
-import { quoteValue } from '../values/wording.ts';
-import { clientNumber, clientSchema } from './clients.ts';
-import { commandNamePattern } from './command.ts';
-import { nodesOfProgram, type ProgramPlan } from './programs.ts';
-import { valueAt, withDefault } from './stated.ts';
-import { anyRoomName } from './topology.ts';
+} from './values/fields.ts';
+import { onlyFor } from './values/system-kind.ts';
+import { nodeName } from './values/targets.ts';
+import { type PlaceInput, placeKeys, placeOf, type ScriptPlace, tripsKey } from './values/timing.ts';
+import { duration, fraction, size } from './values/units.ts';
+import { quoteValue } from './values/wording.ts';
 
 /**
  * The clients that send messages: a distribution over all clients, or a list of names of clients or client programs.

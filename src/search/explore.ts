@@ -7,16 +7,16 @@
  * workers.
  */
 
-import type { Failure } from '../failures/failure.ts';
-import { type Regression, regressionExpectation } from '../failures/regressions.ts';
-import { variationCount } from '../failures/variations.ts';
-import { type Base, loadBase } from '../harness/base.ts';
-import { type Deadline, nowMs } from '../harness/deadline.ts';
-import { fingerprintOf } from '../harness/fingerprint.ts';
-import type { PreparedScenario, ScenarioInput } from '../harness/prepare.ts';
-import { toolVersion } from '../installation/version.ts';
+import { toolVersion } from '../base/installation/version.ts';
+import type { Failure } from './failures/failure.ts';
+import { type Regression, regressionExpectation } from './failures/regressions.ts';
+import { variationCount } from './failures/variations.ts';
 import { isSameJob, type Job, type JobRunner } from './job.ts';
 import { type JobOptions, Jobs, type PlanListener } from './jobs.ts';
+import { type Base, loadBase } from './load/base.ts';
+import { type Deadline, nowMs } from './load/deadline.ts';
+import { fingerprintOf } from './load/fingerprint.ts';
+import type { PreparedScenario, ScenarioInput } from './load/prepare.ts';
 import { type ExplorationResults, isInShard, type Shard, type Suite, suiteOf, unsharded } from './results.ts';
 import { type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
 import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';

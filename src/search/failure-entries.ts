@@ -5,11 +5,11 @@
 
 import { groupBy, itemAt } from '../base/lists.ts';
 import { differenceOf, inGroups, isAboutSameMessage, isOtherDifference, isSameDifference } from '../explain/groups.ts';
-import type { Failure } from '../failures/failure.ts';
-import { failureFileName } from '../failures/file-names.ts';
 import type { Finding, PathDifference } from '../judge/index.ts';
 import { acceptedFaultsOf } from '../scenario/known.ts';
 import { extentOf, type FoundFailure, isNewWith, type SavedFailure, worstComparisonOf } from './entries.ts';
+import type { Failure } from './failures/failure.ts';
+import { failureFileName } from './failures/file-names.ts';
 import { furtherFailuresOf } from './fault-files.ts';
 import { firstFailures, isFinding } from './first-failures.ts';
 import type { ExplorationResults, RecordedFailure, Suite } from './results.ts';

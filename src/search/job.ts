@@ -1,9 +1,9 @@
 /** A job is the unit of work of a search: one or more runs, made in sequence on one worker. */
 
-import type { Profile } from '../chaos/index.ts';
-import type { Deadline } from '../harness/deadline.ts';
 import type { RunResult } from '../run/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
+import type { Deadline } from './load/deadline.ts';
+import type { Profile } from './plan/index.ts';
 import type { JobId } from './results.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 

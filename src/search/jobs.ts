@@ -4,12 +4,12 @@
  */
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
-import { type Chaos, type Plan, type Profile, type Stage, withTrial } from '../chaos/index.ts';
-import { chaosOf, unknownTestError } from '../harness/generated.ts';
-import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
 import { SetupError } from '../run/index.ts';
 import { decideGroup, type GroupContext } from './group-runs.ts';
 import type { Attempt, Job, JobRunner } from './job.ts';
+import { chaosOf, unknownTestError } from './load/generated.ts';
+import { asScenarioError, type PreparedScenario } from './load/prepare.ts';
+import { type Chaos, type Plan, type Profile, type Stage, withTrial } from './plan/index.ts';
 import type { PlannedRun, PlanResults, TestOutcome } from './results.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 

@@ -1,6 +1,6 @@
 /** Joins explorations of different suites that ran one after another, as those of `tutti run` do. */
 
-import { toolVersion } from '../installation/version.ts';
+import { toolVersion } from '../base/installation/version.ts';
 import { incomplete, merge } from '../judge/index.ts';
 import { numbered } from './failure-entries.ts';
 import type { ExplorationResults } from './results.ts';

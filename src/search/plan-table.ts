@@ -1,16 +1,17 @@
 /**
  * Collects the results of a scenario with `chaos` for the report's table: each test of its plan, and its random runs.
  */
-import { type PlanEntry, rowNames } from '../chaos/index.ts';
+
 import type { Guarantees } from '../contract/index.ts';
 import { type Judgement, merge, notRun, unreadAfterFinalCrash } from '../judge/index.ts';
 import { finalCrashName, type RunResult } from '../run/index.ts';
 import type { FoundFailure, KnownEntry } from './entries.ts';
 import { withoutFigures } from './group-runs.ts';
+import { type PlanEntry, rowNames } from './plan/index.ts';
 import type { JobId, PlanResults, Suite, TestOutcome } from './results.ts';
 import { weakerGuarantees } from './weaker-guarantees.ts';
 
-export { roomsRow, type Stage, stages } from '../chaos/index.ts';
+export { roomsRow, type Stage, stages } from './plan/index.ts';
 
 export interface TriedTest extends PlanEntry, Omit<TestOutcome, keyof JobId> {
   readonly hasRun: boolean;

@@ -1,8 +1,8 @@
 /** Rechecks the files of a failures folder on all workers. */
 
 import { assert } from '../base/assert.ts';
-import type { Recheck, RecheckChoices } from '../failures/recheck.ts';
-import type { Deadline } from '../harness/deadline.ts';
+import type { Recheck, RecheckChoices } from './failures/recheck.ts';
+import type { Deadline } from './load/deadline.ts';
 import { onEachWorker, openPool, type PoolOptions } from './workers/pool.ts';
 import type { TaskResult } from './workers/tasks.ts';
 

@@ -1,16 +1,16 @@
 /** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
-import type { GeneratedScenario, PlanEntry, Stage } from '../chaos/index.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
 import type { Guarantees } from '../contract/index.ts';
-import type { ExplainedFailure } from '../failures/failure.ts';
-import { inputHashOf } from '../failures/file-names.ts';
-import type { PreparedScenario } from '../harness/prepare.ts';
 import type { Judgement, PathDifference } from '../judge/index.ts';
 import type { RunIdentity, RunResult, RunUsage, SelfCheck, Stuck } from '../run/index.ts';
 import type { Expectation, KnownFinding, ScenarioError } from '../scenario/index.ts';
 import type { FaultSet } from '../scenario/known.ts';
 import type { RunCost } from '../simulator/index.ts';
+import type { ExplainedFailure } from './failures/failure.ts';
+import { inputHashOf } from './failures/file-names.ts';
+import type { PreparedScenario } from './load/prepare.ts';
+import type { GeneratedScenario, PlanEntry, Stage } from './plan/index.ts';
 import type { TestedCode } from './tested-code.ts';
 
 /** A scenario or a regression that is explored. */

@@ -5,13 +5,13 @@
  */
 
 import { itemAt } from '../base/lists.ts';
-import type { Deadline } from '../harness/deadline.ts';
 import { formatDuration } from '../scenario/index.ts';
 import { byMessage } from './failure-entries.ts';
 import { type FailureListener, FailureLog, recordOf } from './failure-log.ts';
 import { keyOfFailure } from './first-failures.ts';
 import type { Attempt, Job, JobRunner } from './job.ts';
 import { JobOrder } from './job-order.ts';
+import type { Deadline } from './load/deadline.ts';
 import type { ExplorationResults, RecordedFailure, RunRecord, RunWithoutResult, Suite } from './results.ts';
 import { RunLog } from './run-log.ts';
 import { onEachWorker, type Pool } from './workers/pool.ts';

@@ -6,14 +6,14 @@
 
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
+import { FileError } from '../base/files/file-error.ts';
 import { groupBy, itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
-import type { ExplainedFailure } from '../failures/failure.ts';
-import { failureText, readFailure } from '../failures/file-text.ts';
-import { pathDifferenceSchema, stateTableSchema } from '../failures/finding-schema.ts';
-import { FileError } from '../files/file-error.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
+import type { ExplainedFailure } from './failures/failure.ts';
+import { failureText, readFailure } from './failures/file-text.ts';
+import { pathDifferenceSchema, stateTableSchema } from './failures/finding-schema.ts';
 import { failuresToKeep } from './fault-files.ts';
 import {
   type ExplorationResults,

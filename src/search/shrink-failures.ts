@@ -1,8 +1,8 @@
 /** Shrinks the failures that a search has printed, on the search's workers. */
 
 import { includesKey } from '../contract/finding-key.ts';
-import type { Deadline } from '../harness/deadline.ts';
 import { isSameJob } from './job.ts';
+import type { Deadline } from './load/deadline.ts';
 import type { RecordedFailure } from './results.ts';
 import type { SeedLoop } from './seed-loop.ts';
 import { onEachWorker, type Pool } from './workers/pool.ts';

@@ -4,7 +4,6 @@
  */
 
 import { assert } from '../base/assert.ts';
-import { isMeant } from '../chaos/index.ts';
 import { distinctKeys, idOfKey, includesKey } from '../contract/finding-key.ts';
 import {
   conclusiveRuns,
@@ -32,6 +31,7 @@ import {
 } from './entries.ts';
 import { failureEntriesOf, furtherFileName, type SaveFailure } from './failure-entries.ts';
 import { firstFailures, keyOfFailure } from './first-failures.ts';
+import { isMeant } from './plan/index.ts';
 import { type PlanTable, planTableOf } from './plan-table.ts';
 import type { ExplorationResults, PlanResults, RunRecord, RunWithoutResult, Suite } from './results.ts';
 

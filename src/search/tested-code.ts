@@ -5,9 +5,9 @@
 
 import { realpathSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
-import { idsOf } from '../harness/builds.ts';
-import { fileHashes, folderListings, namesOfListing } from '../harness/fingerprint.ts';
-import type { PreparedScenario } from '../harness/prepare.ts';
+import { idsOf } from './load/builds.ts';
+import { fileHashes, folderListings, namesOfListing } from './load/fingerprint.ts';
+import type { PreparedScenario } from './load/prepare.ts';
 
 /** The code that one suite has tested. Paths are relative to the folder of its scenario. */
 export interface TestedCode {

@@ -7,7 +7,6 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
-import { type PreparedScenario, prepare, runOptionsOf } from '../../src/harness/prepare.ts';
 import { Accounts } from '../../src/programs/accounts.ts';
 import { binariesOf, withInterpreters } from '../../src/programs/binaries.ts';
 import { packageFilesOf } from '../../src/programs/linux/files/debian-packages.ts';
@@ -17,6 +16,7 @@ import { locate } from '../../src/programs/project.ts';
 import { run } from '../../src/run/index.ts';
 import { InputError } from '../../src/scenario/errors.ts';
 import type { ProgramPlan } from '../../src/scenario/index.ts';
+import { type PreparedScenario, prepare, runOptionsOf } from '../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { folderOf, isInstalled, servers } from '../linux/servers/catalogue.ts';
 import { reasonOf } from '../support/results.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { registry } from '../../src/harness/built-in-protocols.ts';
 import { knownNamesOf, protocolSystem, type RunOptions } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
+import { registry } from '../../src/search/load/built-in-protocols.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 
 /**

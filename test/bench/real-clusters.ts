@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect as connectToNats } from '@nats-io/transport-node';
-import { connect } from '../../src/server/client/index.ts';
-import { readConfig, urlOf } from '../../src/server/config.ts';
-import { ensureLocalCluster, localPortCount, spawnServer } from '../../src/server/local.ts';
+import { connect } from '../../src/cluster/client/index.ts';
+import { readConfig, urlOf } from '../../src/cluster/config.ts';
+import { ensureLocalCluster, localPortCount, spawnServer } from '../../src/cluster/local.ts';
 import { freePorts } from '../support/free-ports.ts';
 
 export interface RealCluster {

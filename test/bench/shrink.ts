@@ -4,8 +4,8 @@
  * take up to minutes each.
  */
 
-import type { Counterexample } from '../../src/failures/failure.ts';
-import { shrink } from '../../src/failures/shrink/index.ts';
+import type { Counterexample } from '../../src/search/failures/failure.ts';
+import { shrink } from '../../src/search/failures/shrink/index.ts';
 import { contrasts, failing } from '../support/failures.ts';
 import { aims } from '../support/mutants.ts';
 import { cpuUs } from './cpu.ts';

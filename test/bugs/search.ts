@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type RunResult, type ScenarioData, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { Deadline } from '../../src/harness/deadline.ts';
 import type { Finding } from '../../src/judge/index.ts';
 import { nameOfRun } from '../../src/run/index.ts';
 import { defaultOptions, explore } from '../../src/search/explore.ts';
+import { Deadline } from '../../src/search/load/deadline.ts';
 import { type Bug, folderOf } from './catalogue.ts';
 
 export interface Find {

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { defined } from '../../src/base/assert.ts';
 import { defineProtocol, type Message, type NodeId } from '../../src/contract/index.ts';
-import { failureOf } from '../../src/failures/failure.ts';
-import { tryVariations } from '../../src/failures/variations.ts';
-import { executePrepared, runOptionsOf } from '../../src/harness/prepare.ts';
 import { execute } from '../../src/run/execution.ts';
 import { materializeExecution, recordedAttackOf } from '../../src/run/materialize.ts';
+import { failureOf } from '../../src/search/failures/failure.ts';
+import { tryVariations } from '../../src/search/failures/variations.ts';
+import { executePrepared, runOptionsOf } from '../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 
 function seeds(count: number) {

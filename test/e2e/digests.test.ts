@@ -2,10 +2,10 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { replay, simulate } from '../../src/api/index.ts';
-import { registry } from '../../src/harness/built-in-protocols.ts';
 import { knownNamesOf } from '../../src/run/index.ts';
 import { catalogue } from '../../src/scenario/fault-catalogue.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
+import { registry } from '../../src/search/load/built-in-protocols.ts';
 
 /**
  * A run depends only on code, scenario and schedule. The digests of every shipped scenario with its own seed, and

@@ -3,13 +3,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { registry } from '../../src/harness/built-in-protocols.ts';
+import { readConfig } from '../../src/cluster/config.ts';
 import { knownNamesOf } from '../../src/run/index.ts';
 import type { ComposeRequest } from '../../src/scenario/compose/merge.ts';
 import { parseProject } from '../../src/scenario/compose/project.ts';
 import { translate } from '../../src/scenario/compose/translate.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
-import { readConfig } from '../../src/server/config.ts';
+import { registry } from '../../src/search/load/built-in-protocols.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const manuals = ['src', 'scenarios']

@@ -1,7 +1,7 @@
 /** A run and its exported history get the same findings about messages. The test of the mutants checks their runs. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { prepare, runOptionsOf } from '../../src/harness/prepare.ts';
+import { prepare, runOptionsOf } from '../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { expectSameFindings } from '../support/exported-history.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';

@@ -3,10 +3,10 @@
  * `digests.test.ts` checks those that are counted.
  */
 import { expect, it } from 'vitest';
-import { registry } from '../../src/harness/built-in-protocols.ts';
 import { protocolSystem } from '../../src/run/index.ts';
 import { catalogue, usageOf } from '../../src/scenario/fault-catalogue.ts';
 import { scenarioKeys } from '../../src/scenario/index.ts';
+import { registry } from '../../src/search/load/built-in-protocols.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { recordedDecisions } from '../support/schedules.ts';
 import { shipped } from '../support/shipped.ts';

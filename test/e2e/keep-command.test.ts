@@ -1,8 +1,8 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { Failure } from '../../src/failures/failure.ts';
-import { failureText } from '../../src/failures/file-text.ts';
+import type { Failure } from '../../src/search/failures/failure.ts';
+import { failureText } from '../../src/search/failures/file-text.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { tutti } from '../support/command.ts';
 import { ackBeforeSync, failing, failureOfSeed, powerLoss } from '../support/failures.ts';

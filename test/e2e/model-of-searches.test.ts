@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import type { Model } from '../../src/contract/index.ts';
-import { failureOf } from '../../src/failures/failure.ts';
-import { shrink } from '../../src/failures/shrink/index.ts';
-import { chaosOf, planOf, withGenerated } from '../../src/harness/generated.ts';
-import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../../src/harness/prepare.ts';
 import { execute } from '../../src/run/execution.ts';
 import { traceOf } from '../../src/run/index.ts';
+import { failureOf } from '../../src/search/failures/failure.ts';
+import { shrink } from '../../src/search/failures/shrink/index.ts';
+import { chaosOf, planOf, withGenerated } from '../../src/search/load/generated.ts';
+import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../../src/search/load/prepare.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
 import { type Schedule, scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { cluster, clusterProfile } from '../support/cluster.ts';

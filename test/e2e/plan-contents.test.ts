@@ -1,12 +1,12 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { conditions } from '../../src/chaos/generators/conditions.ts';
-import { events } from '../../src/chaos/generators/events.ts';
-import { type Priority, priorities } from '../../src/chaos/generators/priorities.ts';
-import { generators, isMeant } from '../../src/chaos/index.ts';
-import { chaosOf, planOf, withGenerated } from '../../src/harness/generated.ts';
 import { classOfFault } from '../../src/scenario/fault-catalogue.ts';
 import { type GeneratedScenario, type Scenario, targetsOf } from '../../src/scenario/index.ts';
+import { chaosOf, planOf, withGenerated } from '../../src/search/load/generated.ts';
+import { conditions } from '../../src/search/plan/generators/conditions.ts';
+import { events } from '../../src/search/plan/generators/events.ts';
+import { type Priority, priorities } from '../../src/search/plan/generators/priorities.ts';
+import { generators, isMeant } from '../../src/search/plan/index.ts';
 import { cluster, clusterProfile } from '../support/cluster.ts';
 
 /** `db` replaces keys of that program, and clients also handle `requests`. The scenarios are printed and parsed, so a wrong one throws. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { defineProtocol, type Message } from '../../src/contract/index.ts';
-import { planOf, withGenerated } from '../../src/harness/generated.ts';
-import { runOptionsOf } from '../../src/harness/prepare.ts';
 import { runWithDetails, traceOf } from '../../src/run/index.ts';
+import { planOf, withGenerated } from '../../src/search/load/generated.ts';
+import { runOptionsOf } from '../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 
 function smokeTestsOf(keys: object) {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { baseRunOf } from '../../src/play/base-run.ts';
+import { baseRunOf } from '../../src/report/play/base-run.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { tutti } from '../support/command.ts';
 import { chromiumPath } from '../support/executables.ts';
@@ -23,7 +23,7 @@ const relay = readFileSync('test/fixtures/protocols/relay.ts', 'utf8');
 const folder = temporaryFolder({ 'own.ts': ownProtocol, 'relay.ts': relay }, afterAll as never);
 const replay = async (file: string) => JSON.parse((await tutti(folder, ['replay', file, '--json'])).out);
 
-const workerCode = readFileSync('dist/play/worker.bundle.js', 'utf8');
+const workerCode = readFileSync('dist/report/play/worker.bundle.js', 'utf8');
 const smallScenarios = [...shippedFiles].flatMap(([name, file]) =>
   /protocols\/(?!large|cluster)/.test(file) ? name : [],
 );

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Failure, replay } from '../../src/api/index.ts';
 import type { AnyPacket, Boot, NodeId, Protocol } from '../../src/contract/index.ts';
-import { shrink } from '../../src/failures/shrink/index.ts';
+import { shrink } from '../../src/search/failures/shrink/index.ts';
 import {
   ackBeforeSync,
   failing,

@@ -5,8 +5,8 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import type { Failure } from '../../src/failures/failure.ts';
-import { failureText } from '../../src/failures/file-text.ts';
+import type { Failure } from '../../src/search/failures/failure.ts';
+import { failureText } from '../../src/search/failures/file-text.ts';
 import { failing, forgets, type PrepareOptions, resends, twoPeople } from '../support/failures.ts';
 import { aims } from '../support/mutants.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { shippedScenarios } from '../../src/installation/shipped-scenarios.ts';
+import { shippedScenarios } from '../../src/base/installation/shipped-scenarios.ts';
 import { scenarioTypes } from '../support/scenario-types.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 

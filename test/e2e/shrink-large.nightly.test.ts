@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Failure } from '../../src/api/index.ts';
-import { shrink } from '../../src/failures/shrink/index.ts';
-import { prepareWith } from '../../src/harness/prepare.ts';
+import { shrink } from '../../src/search/failures/shrink/index.ts';
+import { prepareWith } from '../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { failing, forgets, preparedOf } from '../support/failures.ts';
 import { expectMinimal } from '../support/minimality.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import type { Failure } from '../../src/failures/failure.ts';
-import { shrink } from '../../src/failures/shrink/index.ts';
+import type { Failure } from '../../src/search/failures/failure.ts';
+import { shrink } from '../../src/search/failures/shrink/index.ts';
 import { failureOfSeed } from '../support/failures.ts';
 
 function shrunk(scenario: Parameters<typeof prepareScenario>[0], mutant?: string, runs = 100) {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { replay } from '../../src/api/index.ts';
 import type { Protocol } from '../../src/contract/index.ts';
-import { asFound, type Failure } from '../../src/failures/failure.ts';
-import { failureText, readFailure } from '../../src/failures/file-text.ts';
-import { shrink } from '../../src/failures/shrink/index.ts';
-import { Deadline } from '../../src/harness/deadline.ts';
-import { type PreparedScenario, prepare, prepareWith } from '../../src/harness/prepare.ts';
+import { asFound, type Failure } from '../../src/search/failures/failure.ts';
+import { failureText, readFailure } from '../../src/search/failures/file-text.ts';
+import { shrink } from '../../src/search/failures/shrink/index.ts';
+import { Deadline } from '../../src/search/load/deadline.ts';
+import { type PreparedScenario, prepare, prepareWith } from '../../src/search/load/prepare.ts';
 import { relay } from '../fixtures/protocols/relay.ts';
 import { ackBeforeSync, failing, failureOfSeed, forgets, powerLoss, preparedOf, resends } from '../support/failures.ts';
 import { expectMinimal } from '../support/minimality.ts';

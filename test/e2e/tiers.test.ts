@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { explore, shrink, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { defineProtocol, type Message, type NodeSpec, type Protocol } from '../../src/contract/index.ts';
-import { smallClusters } from '../../src/failures/shrink/smaller-scenario.ts';
-import { planOf } from '../../src/harness/generated.ts';
-import { runOptionsOf } from '../../src/harness/prepare.ts';
 import { checkedLines } from '../../src/report/checked-lines.ts';
 import { nodeNamerOf, runWithDetails, traceOf } from '../../src/run/index.ts';
+import { smallClusters } from '../../src/search/failures/shrink/smaller-scenario.ts';
+import { planOf } from '../../src/search/load/generated.ts';
+import { runOptionsOf } from '../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import sequencedPeers from '../fixtures/sequenced-peers.ts';
 

@@ -1,8 +1,8 @@
 /** The heal waits for a fault that an event has triggered. */
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { runOptionsOf } from '../../src/harness/prepare.ts';
 import { type RunOptions, runWithDetails, traceOf } from '../../src/run/index.ts';
+import { runOptionsOf } from '../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { materialize } from '../support/schedules.ts';
 

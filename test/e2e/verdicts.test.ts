@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
-import { checkHistory } from '../../src/logs/check.ts';
-import { Recording } from '../../src/logs/recording.ts';
 import { runText } from '../../src/report/index.ts';
+import { checkHistory } from '../../src/run/logs/check.ts';
+import { Recording } from '../../src/run/logs/recording.ts';
 import { lateCrash, oneSender, outcomeOf, runChat } from '../support/fixture-chat.ts';
 import { checkLogs } from '../support/history-shorthand.ts';
 import { causesOf } from '../support/results.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
 import { expect, it } from 'vitest';
-import { Deadline } from '../../src/harness/deadline.ts';
+import { Deadline } from '../../src/search/load/deadline.ts';
 import { openPool } from '../../src/search/workers/pool.ts';
 import type { Task } from '../../src/search/workers/tasks.ts';
 

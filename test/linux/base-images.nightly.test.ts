@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { loadBase } from '../../src/harness/base.ts';
+import { loadBase } from '../../src/search/load/base.ts';
 import { tutti } from '../support/command.ts';
 import { busyboxContext, imageEnvironment, imageTools, isolateImages } from '../support/images.ts';
 import { describeLinux } from './compare.ts';

@@ -20,7 +20,7 @@ let folder: string;
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'tutti-'));
   cpSync('test/fixtures/clients', folder, { recursive: true });
-  cpSync('src/user/tutti.go', join(folder, 'tutti/tutti.go'));
+  cpSync('src/clients/user/tutti.go', join(folder, 'tutti/tutti.go'));
   writeFileSync(join(folder, 'go.mod'), 'module client\ngo 1.18\n');
   writeFileSync(join(folder, 'package.json'), '{}');
 });

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync, chmodSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { prepare } from '../../src/harness/prepare.ts';
+import { prepare } from '../../src/search/load/prepare.ts';
 import { tutti } from '../support/command.ts';
 import { busyboxContext, imageTools, isolateImages } from '../support/images.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { checkDeterminism } from '../../src/harness/self-check.ts';
 import { processor } from '../../src/programs/linux/processor/index.ts';
 import { describeNonDeterminism } from '../../src/run/non-determinism.ts';
+import { checkDeterminism } from '../../src/search/load/self-check.ts';
 import { runAlone } from '../support/single-program.ts';
 import { compile, describeLinux, expectSameOutput } from './compare.ts';
 

@@ -1,8 +1,8 @@
 /** Laws of the reader that cuts a TCP stream into frames. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { FrameReader } from '../../src/cluster/frames.ts';
 import { writeFrame } from '../../src/contract/bytes/index.ts';
-import { FrameReader } from '../../src/server/frames.ts';
 
 const maxBytes = 40;
 const payloads = fc.array(fc.uint8Array({ maxLength: maxBytes, size: 'max' }), { minLength: 1 });

@@ -4,8 +4,8 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { Schedule } from '../../src/api/index.ts';
-import { registry } from '../../src/harness/built-in-protocols.ts';
 import { protocolSystem, type RunOptions, run } from '../../src/run/index.ts';
+import { registry } from '../../src/search/load/built-in-protocols.ts';
 import { idOf, scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { faultOf, overrideOf } from '../support/decisions.ts';
 import { prepareText } from '../support/failures.ts';

@@ -6,8 +6,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Schedule } from '../../src/api/index.ts';
-import { registry } from '../../src/harness/built-in-protocols.ts';
 import { protocolSystem, type RunOptions, run } from '../../src/run/index.ts';
+import { registry } from '../../src/search/load/built-in-protocols.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { overrideOf } from '../support/decisions.ts';
 import { recordedDecisions } from '../support/schedules.ts';

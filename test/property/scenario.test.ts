@@ -3,8 +3,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseScenario } from '../../src/scenario/index.ts';
-import { duration, fraction, type QuantityKind, readQuantity, readRange, size } from '../../src/values/units.ts';
-import { nearest } from '../../src/values/wording.ts';
+import {
+  duration,
+  fraction,
+  type QuantityKind,
+  readQuantity,
+  readRange,
+  size,
+} from '../../src/scenario/values/units.ts';
+import { nearest } from '../../src/scenario/values/wording.ts';
 import { head, names } from '../unit/scenario/known-names.ts';
 import { runs } from './runs.ts';
 

@@ -1,13 +1,13 @@
 /** Each generator of the plan exposes its seeded bug, and the correct system passes in the same tests. */
 import { describe, expect, it } from 'vitest';
 import { getOrCreate } from '../../src/base/maps.ts';
-import { changes } from '../../src/chaos/generators/changes.ts';
-import { causes, kindAt } from '../../src/chaos/generators/combine.ts';
-import { injectionPoints } from '../../src/chaos/generators/injection-points.ts';
-import { traffic } from '../../src/chaos/generators/traffic.ts';
-import { generators } from '../../src/chaos/index.ts';
 import type { FindingKind } from '../../src/contract/index.ts';
-import { testsMeant } from '../../src/harness/generated.ts';
+import { testsMeant } from '../../src/search/load/generated.ts';
+import { changes } from '../../src/search/plan/generators/changes.ts';
+import { causes, kindAt } from '../../src/search/plan/generators/combine.ts';
+import { injectionPoints } from '../../src/search/plan/generators/injection-points.ts';
+import { traffic } from '../../src/search/plan/generators/traffic.ts';
+import { generators } from '../../src/search/plan/index.ts';
 import { describeLinux } from '../linux/compare.ts';
 import { ReferenceSystem, type Shape, shapes } from './systems.ts';
 

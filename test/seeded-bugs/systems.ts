@@ -1,9 +1,9 @@
 /** The shapes of the reference system, and runs of their tests with or without a mistake. */
 import { fileURLToPath } from 'node:url';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { chaosOf, planOf, profileOf, withGenerated } from '../../src/harness/generated.ts';
-import { executePrepared } from '../../src/harness/prepare.ts';
 import type { RunResult } from '../../src/run/index.ts';
+import { chaosOf, planOf, profileOf, withGenerated } from '../../src/search/load/generated.ts';
+import { executePrepared } from '../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { mirroredLog } from './mirrored-log.ts';
 

@@ -32,14 +32,14 @@ export interface Exemption {
 /** Longer functions do not fit on a screen. */
 const maxFunctionLines = 80;
 
-/** Each top-level folder of `src` with the folders that it imports, from the bottom layer up. */
+/** Each layer with the layers that it imports, from the bottom up. A layer is a folder of `src`, or one of its subfolders. */
 export type Layers = ReadonlyMap<string, readonly string[]>;
 
 /** Reads the table of folders in the text of `src/README.md`. */
 export function layersIn(readme: string): Layers {
   const section = readme.split(/^## /m).find((text) => text.startsWith('Folders\n')) ?? '';
-  const rows = section.matchAll(/^\| `(\w+)` \|.*\|(.*)\|$/gm);
-  return new Map(Array.from(rows, ([, folder = '', imports = '']) => [folder, imports.match(/\w+/g) ?? []]));
+  const rows = section.matchAll(/^\| `([\w/]+)` \|.*\|(.*)\|$/gm);
+  return new Map(Array.from(rows, ([, folder = '', imports = '']) => [folder, imports.match(/[\w/]+/g) ?? []]));
 }
 
 /** The entries of the table that do not point to a lower layer. Without any, no two folders reach each other. */
@@ -52,26 +52,26 @@ export function upwardImports(layers: Layers): string[] {
 }
 
 /** The other folders that each folder really imports, types included. */
-export function importsByFolder(files: readonly SourceFile[]): Map<string, Set<string>> {
+export function importsByFolder(files: readonly SourceFile[], layers: Layers): Map<string, Set<string>> {
   const imports = new Map<string, Set<string>>();
   for (const file of files) {
-    const folder = folderOf(posix.relative('src', file.path));
+    const folder = layerOf(posix.relative('src', file.path), layers);
     const imported = getOrCreate(imports, folder, () => new Set<string>());
-    for (const { to } of localImportsOf(file)) imported.add(folderOf(to));
+    for (const { to } of localImportsOf(file)) imported.add(layerOf(to, layers));
     imported.delete(folder);
   }
   return imports;
 }
 
 /**
- * The imports that lie on a cycle among the parts of a top-level folder, types included. A part is a subfolder with all
+ * The imports that lie on a cycle among the parts of a layer, types included. A part is a subfolder with all
  * below it, or one of the folder's own files. So one file may serve the subfolders while another joins them.
  */
-export function cyclicImports(files: readonly SourceFile[]): string[] {
-  const partOf = (place: string) => place.split('/', 2).join('/');
+export function cyclicImports(files: readonly SourceFile[], layers: Layers): string[] {
+  const partOf = (place: string) => place.split('/', layerOf(place, layers).split('/').length + 1).join('/');
   const crossings = files
     .flatMap(localImportsOf)
-    .filter(({ from, to }) => folderOf(from) === folderOf(to) && partOf(from) !== partOf(to));
+    .filter(({ from, to }) => layerOf(from, layers) === layerOf(to, layers) && partOf(from) !== partOf(to));
   const importedParts = new Map<string, Set<string>>();
   for (const { from, to } of crossings) getOrCreate(importedParts, partOf(from), () => new Set()).add(partOf(to));
   const reachedFrom = (start: string) => {
@@ -95,57 +95,57 @@ function localImportsOf({ path, text }: SourceFile): { from: string; to: string 
 /** Package → where it may be imported: folders, or single files. */
 const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['seedrandom', ['simulator/random/hash.ts']],
-  ['jsonc-parser', ['failures/json-position.ts', 'harness/checkouts.ts']],
+  ['jsonc-parser', ['search/failures/json-position.ts', 'search/load/checkouts.ts']],
   ['yaml', ['scenario', 'cli/add-known.ts', 'cli/init/project.ts']],
   [
     'zod',
     [
       'scenario',
-      'values',
-      'harness',
+      'scenario/values',
+      'search/load',
       'cli/init/project.ts',
-      'faults',
+      'scenario/faults',
       'programs/linux/user-device.ts',
       'programs/images/formats.ts',
-      'logs',
-      'play',
-      'failures',
+      'run/logs',
+      'report/play',
+      'search/failures',
       'search',
       'report',
-      'server',
+      'cluster',
     ],
   ],
-  ['ws', ['server', 'inspector']],
-  ['@jridgewell', ['inspector/positions.ts']],
-  ['prom-client', ['server/monitor.ts']],
-  ['jiti', ['harness']],
+  ['ws', ['cluster', 'cli/inspector']],
+  ['@jridgewell', ['cli/inspector/positions.ts']],
+  ['prom-client', ['cluster/monitor.ts']],
+  ['jiti', ['search/load']],
   ['@swc', ['programs']],
   ['iced-x86', ['programs']],
   ['get-tsconfig', ['programs']],
   ['tar', ['programs/images/unpacker.ts']],
-  ['minizlib', ['platform', 'programs/images/unpacker.ts']],
+  ['minizlib', ['base/platform', 'programs/images/unpacker.ts']],
   ['fzstd', ['programs/images/unpacker.ts']],
-  ['playwright-core', ['browser']],
-  ['preact', ['report/pictures/browser', 'play/browser']],
-  ['buffer', ['play/worker/globals.ts']],
+  ['playwright-core', ['clients/browser']],
+  ['preact', ['report/pictures/browser', 'report/play/browser']],
+  ['buffer', ['report/play/worker/globals.ts']],
   ['chalk', ['report', 'cli']],
   ['commander', ['cli']],
   [
     'node:',
     [
-      'browser',
+      'clients/browser',
       'programs',
-      'files',
-      'installation',
-      'platform',
-      'harness',
-      'failures',
+      'base/files',
+      'base/installation',
+      'base/platform',
+      'search/load',
+      'search/failures',
       'search',
       'api',
       'report/pictures/page.ts',
-      'play/page.ts',
-      'server',
-      'inspector',
+      'report/play/page.ts',
+      'cluster',
+      'cli/inspector',
       'cli',
     ],
   ],
@@ -160,8 +160,8 @@ const pureFolders = new Set([
   'contract',
   'protocols',
   'simulator',
-  'values',
-  'faults',
+  'scenario/values',
+  'scenario/faults',
   'scenario',
   'checker',
   'run',
@@ -248,7 +248,7 @@ function inspectFile({ path, text }: SourceFile, layers: Layers): Breach[] {
     if (italics.test(value.replace(/`[^`]*`/g, ''))) report('comments', start, 'a term in italics');
   }
   const place = posix.relative('src', path);
-  const folder = folderOf(place);
+  const folder = layerOf(place, layers);
   if (!layers.has(folder)) report('imports', 0, `"${folder}" is no folder of the table`);
   checkImports(program, place, layers, report);
   checkFunctions(program, text, report);
@@ -333,17 +333,18 @@ function mayImport(place: string, target: string, layers: Layers): boolean {
   const protocolOf = (path: string) => /^protocols\/([^/]+)\//.exec(path)?.[1];
   if (place.startsWith('protocols/') && target.startsWith('protocols/'))
     return protocolOf(place) === protocolOf(target);
-  const folder = folderOf(target);
+  const folder = layerOf(target, layers);
   // An `Execution` has the live simulator and checker. The index of `run` must not pass it on.
-  if (target === 'run/execution.ts') return folderOf(place) === 'run' && place !== 'run/index.ts';
+  if (target === 'run/execution.ts') return layerOf(place, layers) === 'run' && place !== 'run/index.ts';
   // No guess about bytes may reach a verdict, whatever the table says.
-  if (folder === 'explain' && ['run', 'checker', 'judge'].includes(folderOf(place))) return false;
-  if (folder === folderOf(place)) return true;
-  return layers.get(folderOf(place))?.includes(folder) ?? false;
+  if (folder === 'explain' && ['run', 'checker', 'judge'].includes(layerOf(place, layers))) return false;
+  if (folder === layerOf(place, layers)) return true;
+  return layers.get(layerOf(place, layers))?.includes(folder) ?? false;
 }
 
-function folderOf(place: string): string {
-  return place.replace(/\/.*/, '');
+function layerOf(place: string, layers: Layers): string {
+  const subfolder = place.split('/', 2).join('/');
+  return layers.has(subfolder) ? subfolder : place.replace(/\/.*/, '');
 }
 
 function mayUsePackage(place: string, name: string): boolean {

@@ -1,7 +1,7 @@
 /** Three servers and three clients under `chaos`, with a profile that no run has measured. Their plan needs no run. */
 
-import { guessProfile, type Profile } from '../../src/chaos/profile.ts';
-import { targetOf } from '../../src/values/targets.ts';
+import { targetOf } from '../../src/scenario/values/targets.ts';
+import { guessProfile, type Profile } from '../../src/search/plan/profile.ts';
 import { chatProgram } from './fixture-chat.ts';
 
 export const cluster = {

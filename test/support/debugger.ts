@@ -2,7 +2,7 @@
 import { EventEmitter, on, once } from 'node:events';
 import { expect, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import type { Fields } from '../../src/inspector/workers.ts';
+import type { Fields } from '../../src/cli/inspector/workers.ts';
 import { startTutti } from './command.ts';
 
 /** Returns when the command waits for a debugger. */

@@ -5,10 +5,10 @@
  */
 
 import type { AnyPacket } from '../../src/contract/index.ts';
-import { registry } from '../../src/harness/built-in-protocols.ts';
 import { execute } from '../../src/run/execution.ts';
 import type { RunOptions } from '../../src/run/index.ts';
 import { protocolSystem } from '../../src/run/index.ts';
+import { registry } from '../../src/search/load/built-in-protocols.ts';
 import { Sealer } from '../../src/simulator/digest/seal.ts';
 import type { TraceEntry } from '../../src/simulator/engine/trace.ts';
 import { packetName } from '../../src/simulator/random/decision.ts';

@@ -1,9 +1,9 @@
 /** Explorations for tests: in this thread and with few seeds. */
 import { expect } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { Deadline } from '../../src/harness/deadline.ts';
 import type { Finding } from '../../src/judge/index.ts';
 import { defaultOptions, type ExplorationOptions, type ExplorePlan, explore } from '../../src/search/explore.ts';
+import { Deadline } from '../../src/search/load/deadline.ts';
 import type { ExplorationResults } from '../../src/search/results.ts';
 import { type PrepareOptions, prepareText } from './failures.ts';
 

@@ -5,10 +5,10 @@ import { mergeViolations } from '../../src/checker/index.ts';
 import { messageChecks } from '../../src/checker/messages/checks.ts';
 import { historyLines } from '../../src/cli/history.ts';
 import type { Violation, ViolationDetails } from '../../src/contract/index.ts';
-import { checkHistory } from '../../src/logs/check.ts';
-import { Recording } from '../../src/logs/recording.ts';
 import { execute } from '../../src/run/execution.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
+import { checkHistory } from '../../src/run/logs/check.ts';
+import { Recording } from '../../src/run/logs/recording.ts';
 import { causesOf } from './results.ts';
 
 const essence = ({ kind, messageId, affectedMessageIds }: Omit<ViolationDetails, 'nodes'>) => ({

@@ -2,9 +2,14 @@
 
 import { readFileSync } from 'node:fs';
 import type { Protocol } from '../../src/contract/index.ts';
-import { type Failure, failureOf } from '../../src/failures/failure.ts';
-import { registry } from '../../src/harness/built-in-protocols.ts';
-import { type ChosenProtocol, type PreparedScenario, prepare, type ScenarioInput } from '../../src/harness/prepare.ts';
+import { type Failure, failureOf } from '../../src/search/failures/failure.ts';
+import { registry } from '../../src/search/load/built-in-protocols.ts';
+import {
+  type ChosenProtocol,
+  type PreparedScenario,
+  prepare,
+  type ScenarioInput,
+} from '../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shippedFile } from './shipped.ts';
 

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
-import { localPortCount } from '../../src/server/local.ts';
+import { localPortCount } from '../../src/cluster/local.ts';
 
 /** Consecutive free ports below the ephemeral range, so that no other socket gets the port of a killed server. */
 export async function freePorts(count = localPortCount): Promise<readonly number[]> {

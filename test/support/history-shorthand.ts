@@ -1,6 +1,6 @@
 /** Recorded histories in short: `a broadcast m1`, `b delivered m1`, `m1 acknowledged`, `b joined`; `m1=text` has a body. */
-import { type CheckOptions, type CheckResult, checkHistory } from '../../src/logs/check.ts';
-import { Recording } from '../../src/logs/recording.ts';
+import { type CheckOptions, type CheckResult, checkHistory } from '../../src/run/logs/check.ts';
+import { Recording } from '../../src/run/logs/recording.ts';
 
 /** The line of a log. `in ROOM` may stand at the end. */
 export function logLine(event: string): string {

@@ -1,5 +1,5 @@
 import type { Protocol } from '../../src/contract/index.ts';
-import type { PreparedScenario } from '../../src/harness/prepare.ts';
+import type { PreparedScenario } from '../../src/search/load/prepare.ts';
 import { type PrepareOptions, prepareText, protocolOfScenario } from './failures.ts';
 
 /**

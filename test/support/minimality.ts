@@ -1,12 +1,12 @@
 import { expect } from 'vitest';
 import type { Schedule } from '../../src/api/index.ts';
 import { describeKey } from '../../src/checker/index.ts';
-import type { Failure } from '../../src/failures/failure.ts';
-import { failureText, readFailure } from '../../src/failures/file-text.ts';
-import { shrink } from '../../src/failures/shrink/index.ts';
-import { runOptionsOf } from '../../src/harness/prepare.ts';
 import { hasKey } from '../../src/judge/index.ts';
 import { run } from '../../src/run/index.ts';
+import type { Failure } from '../../src/search/failures/failure.ts';
+import { failureText, readFailure } from '../../src/search/failures/file-text.ts';
+import { shrink } from '../../src/search/failures/shrink/index.ts';
+import { runOptionsOf } from '../../src/search/load/prepare.ts';
 import { faultName, isOfFault } from '../../src/simulator/random/index.ts';
 import { failing, prepareText } from './failures.ts';
 

@@ -1,9 +1,9 @@
 /** All mutants, each with a scenario that is aimed at its bug, and the search for a seed that catches it there. */
 
 import type { Protocol, Violation } from '../../src/contract/index.ts';
-import { registry } from '../../src/harness/built-in-protocols.ts';
 import { protocolSystem, type RunOptions, run } from '../../src/run/index.ts';
 import type { Scenario } from '../../src/scenario/index.ts';
+import { registry } from '../../src/search/load/built-in-protocols.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { violatedPropertiesOf } from './results.ts';
 import { shipped } from './shipped.ts';

@@ -2,7 +2,7 @@
 import { runCommandLine } from '../../src/cli/commands.ts';
 import { faultsFor, usageOf } from '../../src/scenario/fault-catalogue.ts';
 import { scenarioKeys } from '../../src/scenario/index.ts';
-import type { SystemKind } from '../../src/values/system-kind.ts';
+import type { SystemKind } from '../../src/scenario/values/system-kind.ts';
 import { fakeTerminal } from './fake-terminal.ts';
 
 const userCalls = [

@@ -4,8 +4,8 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { scenarioSchema } from '../../src/scenario/index.ts';
-import { jsonSchemaOf, quantity, quantityRange } from '../../src/values/fields.ts';
-import { duration, fraction, memory, rate, size } from '../../src/values/units.ts';
+import { jsonSchemaOf, quantity, quantityRange } from '../../src/scenario/values/fields.ts';
+import { duration, fraction, memory, rate, size } from '../../src/scenario/values/units.ts';
 import type { JsonSchema } from '../unit/scenario/json-schema.ts';
 
 type Schema = JsonSchema & { readonly $ref?: string; readonly $defs?: Readonly<Record<string, Schema>> };

@@ -1,9 +1,9 @@
 import { relative, resolve } from 'node:path';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { withForwardSlashes } from '../../src/files/folders.ts';
-import { scenarioForSchedule } from '../../src/harness/prepare.ts';
-import { linuxExamplesFolder, shippedScenarios } from '../../src/installation/shipped-scenarios.ts';
+import { withForwardSlashes } from '../../src/base/files/folders.ts';
+import { linuxExamplesFolder, shippedScenarios } from '../../src/base/installation/shipped-scenarios.ts';
 import type { Scenario } from '../../src/scenario/index.ts';
+import { scenarioForSchedule } from '../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 
 /** The shipped scenario files, from the top folder of the project, by name. */

@@ -1,8 +1,8 @@
 /** Runs one program alone in the simulator, and collects its output. */
 import { join } from 'node:path';
 import { withExplanations } from '../../src/explain/index.ts';
-import { prepare, runOptionsOf } from '../../src/harness/prepare.ts';
 import { type RunOptions, type RunResult, runWithDetails } from '../../src/run/index.ts';
+import { prepare, runOptionsOf } from '../../src/search/load/prepare.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { outputOf } from './trace.ts';

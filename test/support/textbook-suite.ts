@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { Deadline } from '../../src/harness/deadline.ts';
 import { type Claim, claimsRefutedBy } from '../../src/judge/claims.ts';
 import { defaultOptions, explore } from '../../src/search/explore.ts';
+import { Deadline } from '../../src/search/load/deadline.ts';
 import { summarize } from '../../src/search/summary.ts';
 import { causesOf } from './results.ts';
 import { counterexamples } from './textbook.ts';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { withForwardSlashes } from '../../src/files/folders.ts';
+import { withForwardSlashes } from '../../src/base/files/folders.ts';
 import {
   cyclicImports,
   type Exemption,
@@ -39,9 +39,13 @@ const exemptions: readonly Exemption[] = [
   exempt('src/simulator/network/transport.ts', 'for…in', 'sums the sizes of properties, as above'),
   exempt('src/run/counters/packet-counter.ts', 'Object.values', 'looks for bytes in a packet, in any order'),
   exempt('src/programs/node/thread/process.ts', 'prints or exits: process.exitCode', 'is the process of a program'),
-  exempt('src/user/client.ts', 'prints or exits: console.log', 'runs in a client program, whose output reports quote'),
+  exempt(
+    'src/clients/user/client.ts',
+    'prints or exits: console.log',
+    'runs in a client program, whose output reports quote',
+  ),
   ...['tabs', 'simulation'].map((name) =>
-    exempt(`src/browser/${name}.ts`, 'prints or exits: console.log', 'runs in a client program, as above'),
+    exempt(`src/clients/browser/${name}.ts`, 'prints or exits: console.log', 'runs in a client program, as above'),
   ),
   exempt('src/api/vitest.ts', 'prints or exits: console.log', 'a matcher has no other way to report a pass'),
   exempt('src/contract/bytes/format.ts', 'Object.entries', 'writes fields in the order of their table'),
@@ -59,7 +63,7 @@ const exemptions: readonly Exemption[] = [
   exempt('src/run/setup/simulator-config.ts', 'Object.entries', 'completes settings by name'),
   exempt('src/run/facts/unmet.ts', 'Object.entries', 'reports counts in the order of the scenario file'),
   exempt('src/protocols/rooms/mutants.ts', 'Object.entries', 'makes each mutant of a table'),
-  exempt('src/values/fields.ts', 'Object.keys', 'lists keys in the order of the schema'),
+  exempt('src/scenario/values/fields.ts', 'Object.keys', 'lists keys in the order of the schema'),
   exempt('src/scenario/schema.ts', 'Object.entries', 'lists keys in the order of the schema'),
   exempt('src/scenario/start-date.ts', 'Date', 'converts a stated date in UTC, and reads no clock'),
   exempt('src/scenario/checks.ts', 'Object.values', 'asks whether any argument of a command names a room'),
@@ -95,7 +99,7 @@ describe('the architecture', () => {
 
   it('has exactly the folders and imports of the table in src/README.md', () => {
     const documented = new Map([...layers].map(([folder, imports]) => [folder, new Set(imports)]));
-    expect(importsByFolder(files)).toEqual(documented);
+    expect(importsByFolder(files, layers)).toEqual(documented);
   });
 
   it('imports only lower layers', () => {
@@ -103,8 +107,13 @@ describe('the architecture', () => {
     expect(upwardImports(new Map(layers).set('scenario', ['run']))).toEqual(['scenario imports run']);
   });
 
+  it('keeps the layers of each top-level folder together, so that those folders have an order too', () => {
+    const folders = Array.from(layers.keys(), (layer) => layer.split('/')[0]);
+    expect(folders.filter((folder, index) => folder !== folders[index - 1])).toEqual([...new Set(folders)]);
+  });
+
   it('has no cycle among the subfolders and files of a folder', () => {
-    expect(cyclicImports(files)).toEqual([]);
+    expect(cyclicImports(files, layers)).toEqual([]);
   });
 
   it('exempts nothing that needs no exemption', () => {
@@ -140,8 +149,8 @@ describe('the checker sees', () => {
       { path: 'src/run/a/one.ts', text: `import type { B } from '../b/deep/one.ts'; import '../result.ts';` },
       { path: 'src/run/b/two.ts', text: `import '../own.ts';` },
     ];
-    expect(cyclicImports(files)).toEqual([]);
-    expect(cyclicImports([...files, { path: 'src/run/own.ts', text: `import './a/two.ts';` }])).toEqual([
+    expect(cyclicImports(files, layers)).toEqual([]);
+    expect(cyclicImports([...files, { path: 'src/run/own.ts', text: `import './a/two.ts';` }], layers)).toEqual([
       'run/a/one.ts imports run/b/deep/one.ts',
       'run/b/two.ts imports run/own.ts',
       'run/own.ts imports run/a/two.ts',
@@ -169,7 +178,7 @@ describe('the checker sees', () => {
     ['src/simulator/nodes/node.ts', `import { x } from '../../checker/x.ts';`, '1 imports: imports checker/x.ts'],
     ['src/simulator/nodes/node.ts', `export * from '../../run/x.ts';`, '1 imports: imports run/x.ts'],
     ['src/checker/x.ts', `export { type Y } from '../simulator/x.ts';`, '1 imports: imports simulator/x.ts'],
-    ['src/faults/kinds/x.ts', `import type { Y } from '../../scenario/y.ts';`, '1 imports: imports scenario/y.ts'],
+    ['src/scenario/faults/kinds/x.ts', `import type { Y } from '../../y.ts';`, '1 imports: imports scenario/y.ts'],
     ['src/run/x.ts', `type X = import('../search/y.ts').Y;`, '1 imports: imports search/y.ts'],
     ['src/cli/x.ts', `import type { Execution } from '../run/execution.ts';`, '1 imports: imports run/execution.ts'],
     ['src/run/index.ts', `export * from './execution.ts';`, '1 imports: imports run/execution.ts'],

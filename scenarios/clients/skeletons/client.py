@@ -1,5 +1,5 @@
 """One user of an HTTP service. Adapt the two requests. tutti provides the module `tutti`; its reference is
-node_modules/tutti/src/user/tutti.py."""
+node_modules/tutti/src/clients/user/tutti.py."""
 import json
 import os
 import time

@@ -2,19 +2,19 @@
 
 import { realpathSync } from 'node:fs';
 import { escapeControls } from '../../base/escape.ts';
+import { withLocks } from '../../base/files/lock.ts';
+import { readText } from '../../base/files/read.ts';
+import { requireWritable, writeAtomically } from '../../base/files/write.ts';
 import { itemAt } from '../../base/lists.ts';
-import type { Failure } from '../../failures/failure.ts';
-import { findScenarioFile } from '../../failures/file.ts';
-import { readFailure } from '../../failures/file-text.ts';
-import { withLocks } from '../../files/lock.ts';
-import { readText } from '../../files/read.ts';
-import { requireWritable, writeAtomically } from '../../files/write.ts';
-import { isProtocolModule } from '../../harness/own-protocol.ts';
-import { isUsersFile, trustProjectAround } from '../../harness/trust.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { isAllowedExit } from '../../run/allowed-exits.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { acceptedFaultsOf, type KnownFinding } from '../../scenario/known.ts';
+import type { Failure } from '../../search/failures/failure.ts';
+import { findScenarioFile } from '../../search/failures/file.ts';
+import { readFailure } from '../../search/failures/file-text.ts';
+import { isProtocolModule } from '../../search/load/own-protocol.ts';
+import { isUsersFile, trustProjectAround } from '../../search/load/trust.ts';
 import { type AddedKnown, addKnown, entryLines } from '../add-known.ts';
 import { entryToAccept } from '../entry-to-accept.ts';
 import { defineCommand, jsonOption, type OptionValues } from '../options.ts';

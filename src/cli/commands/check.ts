@@ -1,12 +1,12 @@
 import { InputError } from '../../api/inputs.ts';
+import { readLines } from '../../base/files/read.ts';
 import { findContradiction, guaranteeValues, type StatedGuarantees } from '../../contract/index.ts';
-import { readLines } from '../../files/read.ts';
 import { type ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';
-import { type CheckOptions, type CheckResult, checkHistory, findMissingTime } from '../../logs/check.ts';
-import { Recording } from '../../logs/recording.ts';
 import { checkText } from '../../report/index.ts';
-import { readHistory } from '../../values/history.ts';
-import { readOrder } from '../../values/order.ts';
+import { type CheckOptions, type CheckResult, checkHistory, findMissingTime } from '../../run/logs/check.ts';
+import { Recording } from '../../run/logs/recording.ts';
+import { readHistory } from '../../scenario/values/history.ts';
+import { readOrder } from '../../scenario/values/order.ts';
 import { pickOne } from '../errors.ts';
 import { defineCommand, jsonOption, type OptionValues, parseMs } from '../options.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';

@@ -3,9 +3,6 @@
  */
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { failureText } from '../../failures/file-text.ts';
-import { registry } from '../../harness/built-in-protocols.ts';
-import { chooseProtocol } from '../../harness/prepare.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { comparisonJson, comparisonText } from '../../report/comparison.ts';
 import { pluralize } from '../../report/index.ts';
@@ -13,6 +10,9 @@ import { formatError } from '../../scenario/index.ts';
 import { type ComparisonRow, compare, isInDoubt } from '../../search/compare/index.ts';
 import type { Candidate } from '../../search/compare/scenarios.ts';
 import { defaultOptions } from '../../search/explore.ts';
+import { failureText } from '../../search/failures/file-text.ts';
+import { registry } from '../../search/load/built-in-protocols.ts';
+import { chooseProtocol } from '../../search/load/prepare.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
 import { watchInterruptsOfSearch } from '../interruptible-runs.ts';
 import {

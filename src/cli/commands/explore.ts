@@ -9,13 +9,13 @@ import { ExplorationProgress, runLine } from '../../report/index.ts';
 import type { Markup } from '../../report/pictures/markup.ts';
 import { nameOfRun } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
+import { fraction } from '../../scenario/values/units.ts';
 import { defaultOptions, type ExplorationOptions, explore, withBase } from '../../search/explore.ts';
 import { defaultSeeds } from '../../search/jobs.ts';
 import { isInShard, type Suite, unsharded } from '../../search/results.ts';
 import type { ExplorationSummary } from '../../search/summary.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { RunRequest } from '../../search/workers/seed-tasks.ts';
-import { fraction } from '../../values/units.ts';
 import { orDefaultScenarios, planScenarios, withOwnRegressions } from '../inputs.ts';
 import { type InterruptibleRuns, watchInterruptsDuringRuns, watchInterruptsOfSearch } from '../interruptible-runs.ts';
 import {

@@ -1,6 +1,6 @@
 import { dirname, join, relative } from 'node:path';
-import { exists, readText } from '../../files/read.ts';
-import { createFolder, removeIfPossible, writeAtomically } from '../../files/write.ts';
+import { exists, readText } from '../../base/files/read.ts';
+import { createFolder, removeIfPossible, writeAtomically } from '../../base/files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { optionFlag, shellQuoted } from '../../report/command.ts';
 import { InputError } from '../../scenario/errors.ts';

@@ -1,19 +1,19 @@
 /** `tutti keep`: proves a fix with the current scenario, and saves the failure as a regression test. */
 import { basename, dirname, join } from 'node:path';
+import { createFolder, writeAtomically } from '../../base/files/write.ts';
 import { isSameKey } from '../../contract/finding-key.ts';
-import { changesSinceRecording } from '../../failures/changes.ts';
-import { isInRegressionFolder } from '../../failures/file.ts';
-import { availableFileName } from '../../failures/file-names.ts';
-import { failureText } from '../../failures/file-text.ts';
-import { asRegression, folderToKeepIn, ownScenarioFile } from '../../failures/regressions.ts';
-import { replay } from '../../failures/replay.ts';
-import { type TriedVariation, tryVariations } from '../../failures/variations.ts';
-import { createFolder, writeAtomically } from '../../files/write.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../../judge/exit-codes.ts';
 import { hasKey, isInDoubt, type Judgement, judgeFix } from '../../judge/index.ts';
 import { findingJson } from '../../report/finding-record.ts';
 import { commandLine, keepText } from '../../report/index.ts';
 import { keepFindings, type SavedVariation } from '../../report/keep-text.ts';
+import { changesSinceRecording } from '../../search/failures/changes.ts';
+import { isInRegressionFolder } from '../../search/failures/file.ts';
+import { availableFileName } from '../../search/failures/file-names.ts';
+import { failureText } from '../../search/failures/file-text.ts';
+import { asRegression, folderToKeepIn, ownScenarioFile } from '../../search/failures/regressions.ts';
+import { replay } from '../../search/failures/replay.ts';
+import { type TriedVariation, tryVariations } from '../../search/failures/variations.ts';
 import { describeSeed } from '../../simulator/random/index.ts';
 import { openFailure, type PreparedFailure, withErrorsInFile } from '../inputs.ts';
 import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';

@@ -4,11 +4,9 @@
 
 import { dirname, resolve } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
+import { readText } from '../../base/files/read.ts';
 import { builtInProperties } from '../../checker/index.ts';
 import { commandName, completeGuarantees, type Protocol } from '../../contract/index.ts';
-import { readText } from '../../files/read.ts';
-import { registry } from '../../harness/built-in-protocols.ts';
-import { readCompose } from '../../harness/compose.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { guaranteesText } from '../../report/finding.ts';
 import { type Colors, columnWidths, formatRow } from '../../report/index.ts';
@@ -17,7 +15,9 @@ import { knownNamesOf } from '../../run/index.ts';
 import { catalogue, usageOf } from '../../scenario/fault-catalogue.ts';
 import { parseScenario, scenarioKeys } from '../../scenario/index.ts';
 import { completeModel } from '../../scenario/model.ts';
-import { type SystemKind, systemKinds } from '../../values/system-kind.ts';
+import { type SystemKind, systemKinds } from '../../scenario/values/system-kind.ts';
+import { registry } from '../../search/load/built-in-protocols.ts';
+import { readCompose } from '../../search/load/compose.ts';
 import { pickOne } from '../errors.ts';
 import { findScenarioFiles, orDefaultScenarios } from '../inputs.ts';
 import { defaultScenariosHelp, defineCommand, jsonOption, type OptionValues } from '../options.ts';

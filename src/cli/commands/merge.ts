@@ -1,6 +1,6 @@
 /** `tutti merge`: combines the result files (`--reporter blob`) of a search that was sharded across machines. */
 import { InputError } from '../../api/inputs.ts';
-import { readLines } from '../../files/read.ts';
+import { readLines } from '../../base/files/read.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
 import {
   annotations,

@@ -2,13 +2,13 @@
 
 import { InputError } from '../../api/inputs.ts';
 import { itemAt } from '../../base/lists.ts';
-import { type TestPlan, testsMeant, withGenerated } from '../../harness/generated.ts';
-import type { PreparedScenario } from '../../harness/prepare.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { pluralize, roughTime } from '../../report/format.ts';
 import { section } from '../../report/sections.ts';
 import { firstRunReporter } from '../../run/milestones.ts';
 import { formatScenario } from '../../scenario/format.ts';
+import { type TestPlan, testsMeant, withGenerated } from '../../search/load/generated.ts';
+import type { PreparedScenario } from '../../search/load/prepare.ts';
 import { stages } from '../../search/plan-table.ts';
 import { planScenarios } from '../inputs.ts';
 import { conflictError, defineCommand, jsonOption, scenarioOptions } from '../options.ts';

@@ -1,9 +1,8 @@
 import { dirname } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
+import { markOutputFile } from '../../base/files/output-marker.ts';
+import { kindOf } from '../../base/files/read.ts';
 import type { EventFilter } from '../../explain/trace/event-list.ts';
-import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
-import { markOutputFile } from '../../files/output-marker.ts';
-import { kindOf } from '../../files/read.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../../judge/exit-codes.ts';
 import { judgementOf } from '../../judge/index.ts';
 import { optionFlag } from '../../report/command.ts';
@@ -11,8 +10,9 @@ import { findingJson, findingRecordOf, stepsJson } from '../../report/finding-re
 import { commandLine, replayText } from '../../report/index.ts';
 import { shownFindings } from '../../report/replay-text.ts';
 import type { TimelineStep } from '../../run/index.ts';
+import { duration, readQuantity } from '../../scenario/values/units.ts';
+import { type Replay, replay, replayOptionsOf } from '../../search/failures/replay.ts';
 import { seedOf } from '../../simulator/random/index.ts';
-import { duration, readQuantity } from '../../values/units.ts';
 import {
   findScenarioFiles,
   NoFailureError,

@@ -3,7 +3,7 @@
  * distinct finding as soon as it occurs, and then the same report as `tutti explore`.
  */
 
-import { markOutputFile } from '../../files/output-marker.ts';
+import { markOutputFile } from '../../base/files/output-marker.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
 import { pluralize, shortDuration } from '../../report/index.ts';
 import type { Markup } from '../../report/pictures/markup.ts';

@@ -1,8 +1,8 @@
-import { failureJsonSchema } from '../../failures/file-schema.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
-import { historyJsonSchema } from '../../logs/line.ts';
 import { reportJsonSchema } from '../../report/index.ts';
+import { historyJsonSchema } from '../../run/logs/line.ts';
 import { scenarioSchema } from '../../scenario/index.ts';
+import { failureJsonSchema } from '../../search/failures/file-schema.ts';
 import { pickOne } from '../errors.ts';
 import { defineCommand } from '../options.ts';
 import type { Terminal } from '../terminal.ts';

@@ -1,13 +1,8 @@
 import { resolve } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
+import { markOutputFile } from '../../base/files/output-marker.ts';
+import { removeIfPossible, requireWritable } from '../../base/files/write.ts';
 import { describeKey } from '../../checker/index.ts';
-import { changesSinceRecording } from '../../failures/changes.ts';
-import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
-import { failureText } from '../../failures/file-text.ts';
-import { replay } from '../../failures/replay.ts';
-import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
-import { markOutputFile } from '../../files/output-marker.ts';
-import { removeIfPossible, requireWritable } from '../../files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import {
   changesSinceRecordingSection,
@@ -18,6 +13,11 @@ import {
   shrinkText,
 } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
+import { changesSinceRecording } from '../../search/failures/changes.ts';
+import type { ExplainedFailure, Failure } from '../../search/failures/failure.ts';
+import { failureText } from '../../search/failures/file-text.ts';
+import { replay } from '../../search/failures/replay.ts';
+import { shrinkAndSave } from '../../search/failures/shrink-and-save.ts';
 import { openFailure, type PreparedFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { type InterruptibleRuns, watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import {

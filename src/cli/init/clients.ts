@@ -183,7 +183,7 @@ export const skeletons: Readonly<Record<string, Client>> = {
   go: {
     files: {
       'client.go': 'scenarios/clients/skeletons/client.go',
-      'tutti/tutti.go': 'src/user/tutti.go',
+      'tutti/tutti.go': 'src/clients/user/tutti.go',
       'go.mod': 'scenarios/clients/skeletons/go.mod',
     },
     start: { exec: './client' },

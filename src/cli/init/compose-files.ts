@@ -1,7 +1,7 @@
 /** Finds the compose files of a project, by the rules of Compose. */
 import { delimiter, isAbsolute, join } from 'node:path';
 import { parseEnv } from 'node:util';
-import { kindOf, readText } from '../../files/read.ts';
+import { kindOf, readText } from '../../base/files/read.ts';
 import { InputError } from '../../scenario/errors.ts';
 
 /** Like the scenario key `compose`: a single path also loads its override file, while a list names all files. */

@@ -3,13 +3,13 @@
  * because a dependency in the project's `package.json` would end up in the project's images.
  */
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { exists, readText } from '../../files/read.ts';
-import { readCompose } from '../../harness/compose.ts';
-import { shippedFolder } from '../../installation/shipped-scenarios.ts';
+import { exists, readText } from '../../base/files/read.ts';
+import { shippedFolder } from '../../base/installation/shipped-scenarios.ts';
 import { shellQuoted } from '../../report/command.ts';
 import type { Translation } from '../../scenario/compose/translate.ts';
 import { formatError, InputError } from '../../scenario/errors.ts';
 import { faultClasses } from '../../scenario/index.ts';
+import { readCompose } from '../../search/load/compose.ts';
 import type { Terminal } from '../terminal.ts';
 import { browserHint, type Client, pageSkeleton, serverOf } from './clients.ts';
 import type { ComposeFiles } from './compose-files.ts';

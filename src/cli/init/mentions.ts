@@ -1,7 +1,7 @@
 /** Finds the host names that a service mentions in its variables, its command and its configuration files. */
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { readFolder, readText } from '../../files/read.ts';
+import { readFolder, readText } from '../../base/files/read.ts';
 import type { Build } from '../../scenario/compose/project.ts';
 import type { TranslatedService } from '../../scenario/compose/translate.ts';
 

@@ -5,7 +5,7 @@
 import { join, relative } from 'node:path';
 import { parseDocument } from 'yaml';
 import { z } from 'zod';
-import { withForwardSlashes } from '../../files/folders.ts';
+import { withForwardSlashes } from '../../base/files/folders.ts';
 
 /** Returns the text of a file, or undefined if the file is missing. */
 export type ReadFile = (path: string) => string | undefined;

@@ -1,5 +1,5 @@
-import { readText } from '../../files/read.ts';
-import { shippedPath } from '../../installation/shipped-files.ts';
+import { readText } from '../../base/files/read.ts';
+import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { formatDate } from '../../scenario/index.ts';
 
 /** A file that `init` writes. */

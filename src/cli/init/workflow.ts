@@ -1,7 +1,7 @@
 /** Generates a GitHub Actions workflow: a short comparison of each pull request with its base, and a nightly search. */
 import { join, relative, resolve } from 'node:path';
-import { ancestorsOf, contains, repositoryOf } from '../../files/folders.ts';
-import { kindOf, readText } from '../../files/read.ts';
+import { ancestorsOf, contains, repositoryOf } from '../../base/files/folders.ts';
+import { kindOf, readText } from '../../base/files/read.ts';
 import { installationsOf, nodeVersionFileOf, portablePath, type ReadFile } from './project.ts';
 import type { Template } from './template.ts';
 

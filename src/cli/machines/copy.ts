@@ -6,9 +6,9 @@ import { closeSync, lstatSync, mkdirSync, openSync, statSync, symlinkSync, write
 import { basename, dirname, join, posix } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
 import { assert } from '../../base/assert.ts';
-import { withFileErrors } from '../../files/file-error.ts';
-import { markOutputPath } from '../../files/output-marker.ts';
-import { createFolder } from '../../files/write.ts';
+import { withFileErrors } from '../../base/files/file-error.ts';
+import { markOutputPath } from '../../base/files/output-marker.ts';
+import { createFolder } from '../../base/files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { pluralize } from '../../report/format.ts';
 import { executeUntil, type StopPoint } from '../../run/stop-point.ts';

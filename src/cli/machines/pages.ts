@@ -1,10 +1,10 @@
 /** `replay --screens` and `replay --playwright`: screenshots and Playwright traces of the browser clients. */
 
 import { InputError } from '../../api/inputs.ts';
+import { markOutputFile } from '../../base/files/output-marker.ts';
+import { requireWritable, writeAtomically } from '../../base/files/write.ts';
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
 import { withExplanations, withTimeline } from '../../explain/index.ts';
-import { markOutputFile } from '../../files/output-marker.ts';
-import { requireWritable, writeAtomically } from '../../files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { findingHeadline } from '../../report/finding.ts';
 import { failureReportOf, type RunResult, traceOf } from '../../run/index.ts';

@@ -4,13 +4,13 @@
  */
 import { InputError } from '../../api/inputs.ts';
 import { defined } from '../../base/assert.ts';
-import { compressCheckpoints, eventCount, type Failure, firstDifference } from '../../failures/failure.ts';
 import { formatTimestamp } from '../../report/format.ts';
 import { type FinishedRun, type LiveRun, type RunDetails, type RunOptions, runWithDetails } from '../../run/index.ts';
 import type { ExecutionOptions } from '../../run/options.ts';
 import type { StopPoint } from '../../run/stop-point.ts';
+import { didYouMean } from '../../scenario/values/wording.ts';
+import { compressCheckpoints, eventCount, type Failure, firstDifference } from '../../search/failures/failure.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../../simulator/index.ts';
-import { didYouMean } from '../../values/wording.ts';
 import { differenceText, listNames, type OpenedRun, openRun, type RunChoice } from '../open-run.ts';
 import type { OptionValues } from '../options.ts';
 import type { Terminal } from '../terminal.ts';

@@ -19,7 +19,7 @@ import { hostname } from 'node:os';
 import { basename, join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { defined } from '../../base/assert.ts';
-import { memory, readQuantity } from '../../values/units.ts';
+import { memory, readQuantity } from '../../scenario/values/units.ts';
 import { cacheFolder } from '../cache-folder.ts';
 import { orUndefined } from '../machine/files/source-tree.ts';
 import type { PackedImage } from './formats.ts';

@@ -1,6 +1,6 @@
 /** Finds out whether the real machine can run Linux programs (`exec`), by building an empty sandbox. */
 import { readFileSync } from 'node:fs';
-import { shippedPath } from '../../installation/shipped-files.ts';
+import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { CallFailure, ProgramViolation } from './kernel/errno.ts';
 import { processors } from './processor/index.ts';
 import { libc } from './tracer/libc.ts';

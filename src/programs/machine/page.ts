@@ -1,4 +1,4 @@
-/** The simulator's side of `browser/screens.ts`: requests for screenshots and traces, and their answers. */
+/** The simulator's side of `clients/browser/screens.ts`: requests for screenshots and traces, and their answers. */
 import type { MachineHost, PageControl, Screen, WantedMessage } from '../../simulator/index.ts';
 import type { PageAnswer, UserRequest } from './user-messages.ts';
 

@@ -3,7 +3,7 @@
  * the version behind each element. The checker then gets the text as it was sent.
  */
 import { getOrCreate } from '../../base/maps.ts';
-import { idOf, indexOfId, showsText } from '../../browser/texts.ts';
+import { idOf, indexOfId, showsText } from '../../clients/browser/texts.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { ReportedList } from './user-messages.ts';
 

@@ -5,7 +5,7 @@
  */
 
 import { getOrCreate } from '../../base/maps.ts';
-import { idOf } from '../../browser/texts.ts';
+import { idOf } from '../../clients/browser/texts.ts';
 import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { ChangeOperation, Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';

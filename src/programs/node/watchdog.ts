@@ -3,7 +3,7 @@
  * messages, so its CPU time comes from /proc, and its stack from a Node diagnostic report.
  */
 
-import { type CpuClock, createCpuClock } from '../../platform/cpu-time.ts';
+import { type CpuClock, createCpuClock } from '../../base/platform/cpu-time.ts';
 import { callSite } from '../../simulator/sandbox/stack-trace.ts';
 import { handlerLimitMs } from '../../simulator/sandbox/time-limit.ts';
 import { exceedsMemory } from '../machine/memory-limit.ts';

@@ -1,8 +1,8 @@
 /** Renders a finding in the HTML report: its card in the list, and its detail page. Both work without JavaScript. */
 import { describeKeyUnder } from '../../checker/index.ts';
-import type { Counterexample } from '../../failures/failure.ts';
 import { type FailureReport, nameOfRun, type RunResult } from '../../run/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
+import type { Counterexample } from '../../search/failures/failure.ts';
 import { commandLine } from '../command.ts';
 import { entryLabel, occurrenceText, sidesLines } from '../entries.ts';
 import { explanationLines, findingTitle } from '../finding.ts';

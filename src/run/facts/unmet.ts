@@ -4,9 +4,9 @@
  * happen.
  */
 import type { ChangeKind } from '../../contract/index.ts';
-import { type FailingNode, mayAnyFail, mayFail } from '../../faults/faulty-nodes.ts';
 import { allRunsPpm, anyRunPpm, type UnmetExpectation } from '../../judge/index.ts';
 import { catalogue, classOfFault, randomFaultRates } from '../../scenario/fault-catalogue.ts';
+import { type FailingNode, mayAnyFail, mayFail } from '../../scenario/faults/faulty-nodes.ts';
 import { isRepeated, type Scenario } from '../../scenario/index.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { ChangeCounts } from '../result.ts';

@@ -12,10 +12,10 @@
  */
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId, Operation } from '../../contract/index.ts';
-import { isPermanent } from '../../faults/action.ts';
-import type { FaultTarget, SimulatorControl } from '../../faults/control.ts';
-import { failureGroupOf } from '../../faults/faulty-nodes.ts';
-import type { TriggerEvent } from '../../faults/match-event.ts';
+import { isPermanent } from '../../scenario/faults/action.ts';
+import type { FaultTarget, SimulatorControl } from '../../scenario/faults/control.ts';
+import { failureGroupOf } from '../../scenario/faults/faulty-nodes.ts';
+import type { TriggerEvent } from '../../scenario/faults/match-event.ts';
 import type { FaultRule, Scenario } from '../../scenario/index.ts';
 import type { RandomStream } from '../../simulator/random/index.ts';
 import type { Attacks, Sides } from './attacks.ts';

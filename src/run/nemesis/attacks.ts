@@ -4,8 +4,8 @@
  */
 import { groupBy } from '../../base/lists.ts';
 import { groupOf } from '../../contract/groups.ts';
-import type { FaultTarget, SimulatorControl } from '../../faults/control.ts';
-import type { AdversaryFault } from '../../faults/decisions.ts';
+import type { FaultTarget, SimulatorControl } from '../../scenario/faults/control.ts';
+import type { AdversaryFault } from '../../scenario/faults/decisions.ts';
 import type { FaultDecision, Override } from '../../simulator/random/index.ts';
 import type { LastInMicrosecond } from './last-in-microsecond.ts';
 

@@ -2,7 +2,7 @@
  * Runs actions after every other event of their microsecond. A run is then the same whether its faults are planned one
  * by one (from a seed) or all at the start (from a list of faults).
  */
-import type { SimulatorControl } from '../../faults/control.ts';
+import type { SimulatorControl } from '../../scenario/faults/control.ts';
 
 export class LastInMicrosecond {
   readonly #simulator: SimulatorControl;

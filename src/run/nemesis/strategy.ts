@@ -2,7 +2,7 @@
  * The adversary's strategy for one run. Each run uses only some rules, and has its own probabilities, because one
  * kind of attack can mask another (swarm testing: Groce et al., ISSTA 2012).
  */
-import { kindOf } from '../../faults/index.ts';
+import { kindOf } from '../../scenario/faults/index.ts';
 import type { FaultRule } from '../../scenario/index.ts';
 import type { RandomStream } from '../../simulator/random/index.ts';
 

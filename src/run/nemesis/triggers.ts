@@ -12,7 +12,7 @@ import {
   type MatchesTarget,
   matchesEvent,
   type TriggerEvent,
-} from '../../faults/match-event.ts';
+} from '../../scenario/faults/match-event.ts';
 import { type EventPattern, type FaultRule, triggerEventsOf } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 

@@ -4,7 +4,7 @@
  */
 import type { ClusterStatus } from '../../checker/index.ts';
 import type { Model, NodeId } from '../../contract/index.ts';
-import { mayFail } from '../../faults/faulty-nodes.ts';
+import { mayFail } from '../../scenario/faults/faulty-nodes.ts';
 import type { Simulator } from '../../simulator/index.ts';
 import { uniformBelow } from '../../simulator/random/index.ts';
 import type { DamageTracker } from '../nemesis/damage-tracker.ts';

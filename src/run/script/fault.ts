@@ -4,7 +4,7 @@
  * ended.
  */
 import { itemAt } from '../../base/lists.ts';
-import { kindOf } from '../../faults/index.ts';
+import { kindOf } from '../../scenario/faults/index.ts';
 import type { FaultRule } from '../../scenario/index.ts';
 import { ruleName } from '../../simulator/random/index.ts';
 import type { ScriptContext } from './context.ts';

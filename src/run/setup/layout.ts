@@ -10,15 +10,15 @@ import {
   type NodeId,
   type Topology,
 } from '../../contract/index.ts';
-import { kindOf } from '../../faults/index.ts';
+import { kindOf } from '../../scenario/faults/index.ts';
 import { type Scenario, targetsOf } from '../../scenario/index.ts';
 import type { Target } from '../../scenario/types.ts';
+import { joinShortened } from '../../scenario/values/fields.ts';
+import { namesIn } from '../../scenario/values/targets.ts';
+import { didYouMean } from '../../scenario/values/wording.ts';
 import type { NeededMachines, SystemLayout, SystemUnderTest } from '../../simulator/index.ts';
 import { callSite, describeThrown, noDiagnosis, runUserCode, type UserCodeResult } from '../../simulator/index.ts';
 import { faultName, ruleName, type Schedule, type TimedOperation } from '../../simulator/random/index.ts';
-import { joinShortened } from '../../values/fields.ts';
-import { namesIn } from '../../values/targets.ts';
-import { didYouMean } from '../../values/wording.ts';
 import { ruleIdsOf, ScheduledFaults } from '../nemesis/nemesis.ts';
 
 /**

@@ -9,8 +9,8 @@ import {
   roles,
   type Topology,
 } from '../../contract/index.ts';
+import { didYouMean } from '../../scenario/values/wording.ts';
 import type { InstanceOptions, RunCost, SystemUnderTest } from '../../simulator/index.ts';
-import { didYouMean } from '../../values/wording.ts';
 import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
 
 /** The file that a protocol came from. */

@@ -4,7 +4,7 @@
  */
 
 import type { NodeId, Topology } from '../../contract/index.ts';
-import { longestFaultUs } from '../../faults/action.ts';
+import { longestFaultUs } from '../../scenario/faults/action.ts';
 import { type FaultRule, formatDuration, type Scenario } from '../../scenario/index.ts';
 import type { InstanceOptions, SystemUnderTest } from '../../simulator/index.ts';
 import { Decisions, type IdTranslation, type Schedule, type TimedOperation } from '../../simulator/random/index.ts';

@@ -4,8 +4,8 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { sortedKeys } from '../../values/fields.ts';
-import type { Issue } from '../../values/units.ts';
+import { sortedKeys } from '../values/fields.ts';
+import type { Issue } from '../values/units.ts';
 import type { Project, Service } from './project.ts';
 
 /** Information about a path on the host's file system. */

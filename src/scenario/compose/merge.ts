@@ -1,9 +1,9 @@
 /** Adds the programs of a compose file to a scenario. The keys under `programs:` take precedence. */
 
 import { isMap, type Node, Pair, YAMLMap } from 'yaml';
-import type { Issue } from '../../values/units.ts';
 import { errorAt, type ScenarioError } from '../errors.ts';
 import type { Path, SourceDocument } from '../source.ts';
+import type { Issue } from '../values/units.ts';
 import { resolveReferences } from './settings.ts';
 import type { Translation } from './translate.ts';
 

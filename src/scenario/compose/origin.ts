@@ -4,7 +4,7 @@
  */
 
 import { parse } from 'yaml';
-import { isMapping } from '../../values/fields.ts';
+import { isMapping } from '../values/fields.ts';
 
 /**
  * Identifies a key of a Compose service. If the key's value is a list, `entry` is a substring that identifies one item.

@@ -1,8 +1,8 @@
 /** Defines for each key of a Compose service whether tutti translates it, ignores it, or rejects it. */
 
 import { defined } from '../../base/assert.ts';
-import { sortedEntries } from '../../values/fields.ts';
-import { formatDuration } from '../../values/units.ts';
+import { sortedEntries } from '../values/fields.ts';
+import { formatDuration } from '../values/units.ts';
 import { applyRules, type Draft, ignore, ignored, leaveOut, type Rules, unsupported } from './draft.ts';
 import type { Attachment, Build, Deploy, Service } from './project.ts';
 import { addFile, addMount, addVolumesFrom } from './storage.ts';

@@ -4,9 +4,9 @@
  */
 
 import { isScalar } from 'yaml';
-import { sortedEntries, sortedKeys } from '../../values/fields.ts';
 import { errorAt, type ScenarioError } from '../errors.ts';
 import type { SourceDocument } from '../source.ts';
+import { sortedEntries, sortedKeys } from '../values/fields.ts';
 import type { Draft } from './draft.ts';
 
 export type Settings = ReadonlyMap<string, string>;

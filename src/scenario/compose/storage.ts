@@ -3,7 +3,7 @@
  * program's own disk. A source that several containers mount becomes a shared volume.
  */
 
-import { sortedEntries } from '../../values/fields.ts';
+import { sortedEntries } from '../values/fields.ts';
 import { type Draft, leaveOut, programNameOf } from './draft.ts';
 import { type FileSource, type FileUse, type Mount, type Project, replicasOf } from './project.ts';
 

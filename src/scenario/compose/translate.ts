@@ -4,9 +4,9 @@
  */
 
 import { getOrCreate } from '../../base/maps.ts';
-import { sortedEntries, sortedKeys } from '../../values/fields.ts';
-import type { Issue } from '../../values/units.ts';
 import { errorAt, type ScenarioError } from '../errors.ts';
+import { sortedEntries, sortedKeys } from '../values/fields.ts';
+import type { Issue } from '../values/units.ts';
 import { applyRules, type Context, type Draft, type ProgramKeys, programNameOf } from './draft.ts';
 import type { OriginOf, Part } from './origin.ts';
 import { type Project, replicasOf, type Service } from './project.ts';

@@ -3,12 +3,12 @@
  * does this without data from other runs, so the result does not depend on the number of workers or shards.
  */
 import { groupBy } from '../../base/lists.ts';
-import { unlessAborted } from '../../harness/deadline.ts';
 import { compareWithBase, comparisonOf, isNewOrWorse, notCompared, withBaseWaivers } from '../../judge/base.ts';
 import type { BaseComparison } from '../../judge/comparison.ts';
 import { type Finding, withQuestions } from '../../judge/index.ts';
 import { countIn, symptomIdOf, symptomOf } from '../../judge/symptom.ts';
 import type { RunResult } from '../../run/index.ts';
+import { unlessAborted } from '../load/deadline.ts';
 import { BaseRuns, type BaseRunsOptions } from './base-runs.ts';
 
 interface AskOptions extends BaseRunsOptions {

@@ -4,17 +4,7 @@
  */
 
 import { getOrCreate } from '../../base/maps.ts';
-import type { GeneratedScenario, Plan } from '../../chaos/index.ts';
 import { distinctKeys, type FindingKey, includesKey } from '../../contract/finding-key.ts';
-import type { Base } from '../../harness/base.ts';
-import { planOf, withGenerated } from '../../harness/generated.ts';
-import {
-  type ExecutedRun,
-  type PreparedScenario,
-  prepareWith,
-  runOptionsOf,
-  withShortTimeLimit,
-} from '../../harness/prepare.ts';
 import { type Experiments, trialVariations } from '../../judge/base.ts';
 import type { BaseFacts } from '../../judge/comparison.ts';
 import { type Finding, isCutShort, isHalted, keysOf } from '../../judge/index.ts';
@@ -24,6 +14,16 @@ import { countIn, type Symptom, symptomOf } from '../../judge/symptom.ts';
 import { finalCrashName, type RunOptions, type RunResult, runWithDetails, SetupError } from '../../run/index.ts';
 import { onlyTests } from '../../scenario/only-tests.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
+import type { Base } from '../load/base.ts';
+import { planOf, withGenerated } from '../load/generated.ts';
+import {
+  type ExecutedRun,
+  type PreparedScenario,
+  prepareWith,
+  runOptionsOf,
+  withShortTimeLimit,
+} from '../load/prepare.ts';
+import type { GeneratedScenario, Plan } from '../plan/index.ts';
 
 export interface BaseRunsOptions extends Pick<RunOptions, 'onProgress'> {
   readonly base: Base;

@@ -7,23 +7,23 @@
  */
 
 import { defined } from '../../base/assert.ts';
+import { toolVersion } from '../../base/installation/version.ts';
 import { itemAt } from '../../base/lists.ts';
-import { machinesOf } from '../../chaos/model.ts';
 import { idOfKey } from '../../contract/finding-key.ts';
 import { withExplanations } from '../../explain/index.ts';
-import { type Failure, failureOfRun } from '../../failures/failure.ts';
-import { mayAnyFail } from '../../faults/faulty-nodes.ts';
-import { executePrepared, type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
-import { toolVersion } from '../../installation/version.ts';
 import { type Claim, claims, claimsRefutedBy, findingAgainst, isClaimed, judgeClaim } from '../../judge/claims.ts';
 import { unmet } from '../../judge/expectations.ts';
 import { incomplete, type Judgement, type OpenQuestion, withoutCoverageGaps } from '../../judge/index.ts';
 import type { RunResult } from '../../run/index.ts';
 import { type FailedGroups, withKeyFirst } from '../../run/result.ts';
 import { InputError } from '../../scenario/errors.ts';
+import { mayAnyFail } from '../../scenario/faults/faulty-nodes.ts';
 import { completeModel, type ModelPlan } from '../../scenario/model.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { type ExplorationOptions, type ExploredScenario, explore } from '../explore.ts';
+import { type Failure, failureOfRun } from '../failures/failure.ts';
+import { executePrepared, type PreparedScenario, prepareWith } from '../load/prepare.ts';
+import { machinesOf } from '../plan/model.ts';
 import type { RecordedFailure } from '../results.ts';
 import { questionOfUnfinished } from '../summary.ts';
 import {

@@ -3,10 +3,10 @@
  * Only a failure detector is the protocol's own: it keeps that under crash-stop, the one model that can have it.
  */
 import { guaranteeValues, type Model, type StatedGuarantees } from '../../contract/index.ts';
-import { type ChosenProtocol, prepare } from '../../harness/prepare.ts';
 import type { Claim } from '../../judge/claims.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { ExploredScenario } from '../explore.ts';
+import { type ChosenProtocol, prepare } from '../load/prepare.ts';
 
 /** A protocol to compare. Each candidate is one row of the comparison table. */
 export interface Candidate {

@@ -6,7 +6,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { assert } from '../../base/assert.ts';
-import type { Deadline } from '../../harness/deadline.ts';
+import type { Deadline } from '../load/deadline.ts';
 import { availableHeapMb } from './memory.ts';
 import type { TaskWrapper } from './seed-tasks.ts';
 import { openTaskRunner, type SuiteSource, type Task, type TaskResult, type TaskStatus } from './tasks.ts';

@@ -5,16 +5,23 @@
 
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
-import type { GeneratedScenario, Profile } from '../../chaos/index.ts';
 import { isSameKey } from '../../contract/finding-key.ts';
 import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';
 import { withExplanations } from '../../explain/index.ts';
-import { type ExplainedFailure, failureOfRun, withUnwaivedFirst } from '../../failures/failure.ts';
-import type { Regression } from '../../failures/regressions.ts';
-import { asRecordedRun, keepsGoing, runVariation } from '../../failures/variations.ts';
-import type { Base } from '../../harness/base.ts';
-import { type Deadline, nowMs, unlessAborted } from '../../harness/deadline.ts';
-import { withGenerated } from '../../harness/generated.ts';
+import { type Finding, merge } from '../../judge/index.ts';
+import { resultsOfAllowedExits } from '../../run/allowed-exits.ts';
+import { failureReportOf, type Progress, type RunResult, type SelfCheck, type Stuck } from '../../run/index.ts';
+import { firstRunReporter } from '../../run/milestones.ts';
+import type { ScenarioError } from '../../scenario/index.ts';
+import { scheduleOfSeed } from '../../simulator/random/index.ts';
+import { askBase } from '../base/ask-base.ts';
+import { type ExplainedFailure, failureOfRun, withUnwaivedFirst } from '../failures/failure.ts';
+import type { Regression } from '../failures/regressions.ts';
+import { asRecordedRun, keepsGoing, runVariation } from '../failures/variations.ts';
+import { findingsToRecord } from '../fault-files.ts';
+import type { Base } from '../load/base.ts';
+import { type Deadline, nowMs, unlessAborted } from '../load/deadline.ts';
+import { withGenerated } from '../load/generated.ts';
 import {
   type ExecutedRun,
   type ExtraRunOptions,
@@ -23,17 +30,10 @@ import {
   runOptionsOf,
   scenarioForSchedule,
   withLeadingKey,
-} from '../../harness/prepare.ts';
-import type { CheckedResult } from '../../harness/self-check.ts';
-import { checkDeterminism } from '../../harness/self-check.ts';
-import { type Finding, merge } from '../../judge/index.ts';
-import { resultsOfAllowedExits } from '../../run/allowed-exits.ts';
-import { failureReportOf, type Progress, type RunResult, type SelfCheck, type Stuck } from '../../run/index.ts';
-import { firstRunReporter } from '../../run/milestones.ts';
-import type { ScenarioError } from '../../scenario/index.ts';
-import { scheduleOfSeed } from '../../simulator/random/index.ts';
-import { askBase } from '../base/ask-base.ts';
-import { findingsToRecord } from '../fault-files.ts';
+} from '../load/prepare.ts';
+import type { CheckedResult } from '../load/self-check.ts';
+import { checkDeterminism } from '../load/self-check.ts';
+import type { GeneratedScenario, Profile } from '../plan/index.ts';
 import type { FilePurpose, JobId, PlannedRun, RunWithoutResult } from '../results.ts';
 
 /** A regression ignores the seed. Its first job is the recorded run, and the others are its variations. */

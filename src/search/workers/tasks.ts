@@ -5,13 +5,15 @@
 
 import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
-import { setupErrorIn } from '../../failures/file.ts';
-import { type Recheck, type RecheckChoices, recheck } from '../../failures/recheck.ts';
-import { prepareRegression, type Regression, readRegression } from '../../failures/regressions.ts';
-import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
-import { loadBase } from '../../harness/base.ts';
-import type { Deadline } from '../../harness/deadline.ts';
+import { SetupError } from '../../run/index.ts';
+import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
+import type { ExplainedFailure, Failure } from '../failures/failure.ts';
+import { setupErrorIn } from '../failures/file.ts';
+import { type Recheck, type RecheckChoices, recheck } from '../failures/recheck.ts';
+import { prepareRegression, type Regression, readRegression } from '../failures/regressions.ts';
+import { shrinkAndSave } from '../failures/shrink-and-save.ts';
+import { loadBase } from '../load/base.ts';
+import type { Deadline } from '../load/deadline.ts';
 import {
   asScenarioError,
   type ChosenProtocol,
@@ -19,9 +21,7 @@ import {
   prepare,
   prepareWith,
   type ScenarioInput,
-} from '../../harness/prepare.ts';
-import { SetupError } from '../../run/index.ts';
-import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
+} from '../load/prepare.ts';
 import {
   type LoadedSuite,
   type RanReply,

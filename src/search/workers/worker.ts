@@ -4,8 +4,8 @@
  */
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { Deadline } from '../../harness/deadline.ts';
-import { ignoreSandboxRejections } from '../../harness/rejections.ts';
+import { Deadline } from '../load/deadline.ts';
+import { ignoreSandboxRejections } from '../load/rejections.ts';
 import { openTaskRunner, type SuiteSource, type Task } from './tasks.ts';
 
 const port = parentPort;

@@ -4,7 +4,7 @@
  * functions, and modules such as `node:fs`.
  */
 import { defined } from '../../base/assert.ts';
-import { platform } from '../../platform/index.ts';
+import { platform } from '../../base/platform/index.ts';
 
 interface Builtin {
   readonly name: string;

@@ -5,8 +5,8 @@
  * that was taken before the traps were installed.
  */
 
+import { platform } from '../../base/platform/index.ts';
 import type { ContractViolation } from '../../contract/index.ts';
-import { platform } from '../../platform/index.ts';
 import { callOrigin, callSite, describeThrown, isCalledByUser } from './stack-trace.ts';
 
 type Callable = (...args: readonly unknown[]) => unknown;

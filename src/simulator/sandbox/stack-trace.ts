@@ -4,8 +4,8 @@
  * in `src/protocols` count as user code. The rest of this package, Node and module loaders do not.
  */
 
+import { platform } from '../../base/platform/index.ts';
 import type { ErrorOrigin } from '../../contract/finding-key.ts';
-import { platform } from '../../platform/index.ts';
 
 /** One line of a stack. `file` is an absolute path, or a name like `node:fs`. Lines and columns count from 1. */
 interface Frame {

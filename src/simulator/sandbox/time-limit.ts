@@ -6,7 +6,7 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { platform } from '../../platform/index.ts';
+import { platform } from '../../base/platform/index.ts';
 import { debugHooks } from './debug-hooks.ts';
 import { captureCaller, guard, recordContractViolation, runUnguarded } from './guard.ts';
 import { isCalledByUser } from './stack-trace.ts';

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { runOptionsOf, runPrepared } from '../../../src/harness/prepare.ts';
+import { runOptionsOf, runPrepared } from '../../../src/search/load/prepare.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { reasonOf } from '../../support/results.ts';

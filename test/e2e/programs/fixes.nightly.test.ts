@@ -2,8 +2,8 @@
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { Failure } from '../../../src/failures/failure.ts';
 import type { Judgement } from '../../../src/judge/index.ts';
+import type { Failure } from '../../../src/search/failures/failure.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { runPrepared } from '../../../src/harness/prepare.ts';
+import { runPrepared } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

@@ -1,7 +1,7 @@
 /** Failures that a run reports before it ends. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { Deadline } from '../../../src/harness/deadline.ts';
+import { Deadline } from '../../../src/search/load/deadline.ts';
 import { openPool, type PoolOptions } from '../../../src/search/workers/pool.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

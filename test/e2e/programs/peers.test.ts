@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { planOf, withGenerated } from '../../../src/harness/generated.ts';
-import { executePrepared } from '../../../src/harness/prepare.ts';
+import { planOf, withGenerated } from '../../../src/search/load/generated.ts';
+import { executePrepared } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { chatProgram } from '../../support/fixture-chat.ts';
 

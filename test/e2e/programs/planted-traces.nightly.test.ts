@@ -3,8 +3,8 @@
  * statement of an explanation has its evidence.
  */
 import { expect, it } from 'vitest';
-import { runOptionsOf } from '../../../src/harness/prepare.ts';
 import { runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { runOptionsOf } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { prepareText } from '../../support/failures.ts';
 import { checkedExplanation } from '../../support/title-evidence.ts';

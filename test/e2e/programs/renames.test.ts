@@ -3,9 +3,9 @@ import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure, replay, simulate } from '../../../src/api/index.ts';
-import type { Failure } from '../../../src/failures/failure.ts';
-import { failureText } from '../../../src/failures/file-text.ts';
-import { asRegression } from '../../../src/failures/regressions.ts';
+import type { Failure } from '../../../src/search/failures/failure.ts';
+import { failureText } from '../../../src/search/failures/file-text.ts';
+import { asRegression } from '../../../src/search/failures/regressions.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

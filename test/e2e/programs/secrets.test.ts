@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { constants, inflateRawSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { runText, simulate } from '../../../src/api/index.ts';
-import { isFailureText } from '../../../src/failures/file-text.ts';
+import { isFailureText } from '../../../src/search/failures/file-text.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../../src/api/index.ts';
 import { simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { runOptionsOf } from '../../../src/harness/prepare.ts';
+import { runOptionsOf } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { expectSameFindings } from '../../support/exported-history.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

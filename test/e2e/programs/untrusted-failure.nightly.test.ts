@@ -2,8 +2,8 @@ import { chmodSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFil
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type Failure, replay, shrink } from '../../../src/api/index.ts';
-import { failureFileName } from '../../../src/failures/file-names.ts';
 import { whyLinuxIsUnavailable } from '../../../src/programs/index.ts';
+import { failureFileName } from '../../../src/search/failures/file-names.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { runOptionsOf } from '../../../src/harness/prepare.ts';
 import { run } from '../../../src/run/index.ts';
+import { runOptionsOf } from '../../../src/search/load/prepare.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { runAlone } from '../../support/single-program.ts';

@@ -3,9 +3,9 @@
 import { resolve } from 'node:path';
 import { expect } from 'vitest';
 import { type HistoryEvent, MessageChecker } from '../../../src/checker/index.ts';
-import { runOptionsOf } from '../../../src/harness/prepare.ts';
 import { runWithDetails } from '../../../src/run/index.ts';
 import type { Scenario } from '../../../src/scenario/index.ts';
+import { runOptionsOf } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { prepareText } from '../../support/failures.ts';
 import { chatProgram } from '../../support/fixture-chat.ts';

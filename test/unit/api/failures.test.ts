@@ -10,8 +10,8 @@ import {
   shrink,
   simulate,
 } from '../../../src/api/index.ts';
-import { failureFileName } from '../../../src/failures/file-names.ts';
-import { withForwardSlashes } from '../../../src/files/folders.ts';
+import { withForwardSlashes } from '../../../src/base/files/folders.ts';
+import { failureFileName } from '../../../src/search/failures/file-names.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
 import { ackBeforeSync, forgets, powerLoss, twoPeople } from '../../support/failures.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, type RunnerTestCase, TestRunner, vi } from 'vitest';
 import { explore, loadFailure, replay, simulate } from '../../../src/api/index.ts';
-import { withForwardSlashes } from '../../../src/files/folders.ts';
+import { withForwardSlashes } from '../../../src/base/files/folders.ts';
 import '../../../src/api/vitest.ts';
 import { judgementOf } from '../../../src/judge/index.ts';
 import { summarize } from '../../../src/search/summary.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { shippedScenarios } from '../../../src/base/installation/shipped-scenarios.ts';
 import { findScenarioFiles, orDefaultScenarios, planScenarios, prepareSeed } from '../../../src/cli/inputs.ts';
-import { shippedScenarios } from '../../../src/installation/shipped-scenarios.ts';
 import { nameOfScenario } from '../../../src/scenario/parse.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

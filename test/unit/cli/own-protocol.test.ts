@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { withForwardSlashes } from '../../../src/base/files/folders.ts';
 import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
 import { planScenarios } from '../../../src/cli/inputs.ts';
-import { withForwardSlashes } from '../../../src/files/folders.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 it("loads a scenario's protocol file from the scenario's folder", () => {

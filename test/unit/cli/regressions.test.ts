@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { withForwardSlashes } from '../../../src/base/files/folders.ts';
 import { replayFailure } from '../../../src/cli/commands/replay.ts';
 import { runScenarios } from '../../../src/cli/commands/run.ts';
-import type { Failure } from '../../../src/failures/failure.ts';
-import { failureText } from '../../../src/failures/file-text.ts';
-import { withForwardSlashes } from '../../../src/files/folders.ts';
+import type { Failure } from '../../../src/search/failures/failure.ts';
+import { failureText } from '../../../src/search/failures/file-text.ts';
 import { ackBeforeSync, failing, powerLoss, twoPeople } from '../../support/failures.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { OutputFolder, saveFailure } from '../../../src/cli/output-folder.ts';
-import { failureText } from '../../../src/failures/file-text.ts';
+import { failureText } from '../../../src/search/failures/file-text.ts';
 import { failingAt, recordedAt } from '../../support/exploration-results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { messageOf } from '../../../src/contract/bytes/index.ts';
 import { defineProtocol } from '../../../src/contract/index.ts';
-import { runOptionsOf } from '../../../src/harness/prepare.ts';
 import { execute } from '../../../src/run/execution.ts';
 import { traceOf } from '../../../src/run/index.ts';
+import { runOptionsOf } from '../../../src/search/load/prepare.ts';
 
 /** Each message goes through a timer and a file, whose names are the same in every room. */
 const spooler = defineProtocol<{ kind: 'data'; bytes: Uint8Array }>({

@@ -1,6 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
+import { realDisk } from '../../../src/cluster/disk.ts';
+import { realHost } from '../../../src/cluster/host.ts';
 import { decodePlainValue, encodePlainValue } from '../../../src/contract/bytes/plain-value.ts';
 import {
   type AnyPacket,
@@ -12,8 +14,6 @@ import {
   type StableStorage,
   withStableStorage,
 } from '../../../src/contract/index.ts';
-import { realDisk } from '../../../src/server/disk.ts';
-import { realHost } from '../../../src/server/host.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { FakeDiskContext } from '../simulator/fake-disk-context.ts';
 

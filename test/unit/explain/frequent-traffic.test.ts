@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { frequentTrafficLines } from '../../../src/explain/frequent-traffic.ts';
-import { runPrepared } from '../../../src/harness/prepare.ts';
 import { TrafficSampler } from '../../../src/run/counters/traffic-sampler.ts';
+import { runPrepared } from '../../../src/search/load/prepare.ts';
 import type { Simulator } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';

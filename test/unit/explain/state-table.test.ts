@@ -4,13 +4,13 @@ import { lazySecrets } from '../../../src/base/secrets.ts';
 import { defineProtocol, type Message } from '../../../src/contract/index.ts';
 import { fieldsOf } from '../../../src/explain/conflict/excerpt.ts';
 import { withTimeline } from '../../../src/explain/index.ts';
-import { stateTableSchema } from '../../../src/failures/finding-schema.ts';
-import { runOptionsOf, runPrepared } from '../../../src/harness/prepare.ts';
 import { colorsAt } from '../../../src/report/format.ts';
 import { stateTableOf } from '../../../src/report/pictures/state-table.ts';
 import { stateTableLines } from '../../../src/report/state-table.ts';
 import { findingLines } from '../../../src/report/violation.ts';
 import { type RunResult, runWithDetails, traceOf, withStates } from '../../../src/run/index.ts';
+import { stateTableSchema } from '../../../src/search/failures/finding-schema.ts';
+import { runOptionsOf, runPrepared } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 
 const noColors = colorsAt(0);

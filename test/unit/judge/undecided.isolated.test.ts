@@ -8,7 +8,7 @@ import { mergeReports } from '../../../src/cli/commands/merge.ts';
 import { replayFailure } from '../../../src/cli/commands/replay.ts';
 import { runScenarios } from '../../../src/cli/commands/run.ts';
 import type { Terminal } from '../../../src/cli/terminal.ts';
-import { failureText } from '../../../src/failures/file-text.ts';
+import { failureText } from '../../../src/search/failures/file-text.ts';
 import { ackBeforeSync, failing, powerLoss, twoPeople } from '../../support/failures.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

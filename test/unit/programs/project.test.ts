@@ -1,9 +1,9 @@
 import { chmodSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { missingPartOf } from '../../../src/harness/program-files.ts';
 import { locate } from '../../../src/programs/project.ts';
 import { programsSchema } from '../../../src/scenario/programs.ts';
+import { missingPartOf } from '../../../src/search/load/program-files.ts';
 import { describeLinux } from '../../linux/compare.ts';
 import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../../src/api/index.ts';
-import { type PlanEntry, rowNames } from '../../../src/chaos/index.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
 import { merge } from '../../../src/judge/index.ts';
 import {
@@ -16,6 +15,7 @@ import {
 } from '../../../src/report/index.ts';
 import type { FaultClass } from '../../../src/scenario/index.ts';
 import { failuresToKeep, findingsToRecord } from '../../../src/search/fault-files.ts';
+import { type PlanEntry, rowNames } from '../../../src/search/plan/index.ts';
 import type { ExplorationResults, PlanResults } from '../../../src/search/results.ts';
 import { summarize } from '../../../src/search/summary.ts';
 import { explorationWith, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';

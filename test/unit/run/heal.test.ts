@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { prepare, runOptionsOf } from '../../../src/harness/prepare.ts';
 import { execute } from '../../../src/run/execution.ts';
+import { prepare, runOptionsOf } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 
 it('the heal asks only disconnected clients to connect', () => {

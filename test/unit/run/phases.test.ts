@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { registry } from '../../../src/harness/built-in-protocols.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { knownNamesOf, protocolSystem, run } from '../../../src/run/index.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
+import { registry } from '../../../src/search/load/built-in-protocols.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 
 /** The probes of a run with a new room, given more lines of its scenario. */

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defineProtocol, type Message, type PeerHost } from '../../../src/contract/index.ts';
-import { runOptionsOf } from '../../../src/harness/prepare.ts';
 import { statesOf } from '../../../src/report/pictures/states.ts';
 import { type RunOptions, runWithDetails, traceOf, withStates } from '../../../src/run/index.ts';
 import { protocolSystem } from '../../../src/run/setup/protocol-system.ts';
+import { runOptionsOf } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 
 type Packet = { kind: 'data'; message: Message };

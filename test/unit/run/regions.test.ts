@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { registry } from '../../../src/harness/built-in-protocols.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../src/protocols/rooms/index.ts';
 import { knownNamesOf, protocolSystem, run } from '../../../src/run/index.ts';
 import { buildNodeLayout, nodesByRegionOf } from '../../../src/run/setup/layout.ts';
 import { networkOf, topologyOf } from '../../../src/run/setup/simulator-config.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
+import { registry } from '../../../src/search/load/built-in-protocols.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 
 function scenario(network: string) {

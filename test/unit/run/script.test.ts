@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { ScenarioData } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { executePrepared, runOptionsOf } from '../../../src/harness/prepare.ts';
 import { execute } from '../../../src/run/execution.ts';
 import { materializeExecution } from '../../../src/run/materialize.ts';
 import { runWithDetails } from '../../../src/run/run.ts';
+import { executePrepared, runOptionsOf } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 
 interface Script {

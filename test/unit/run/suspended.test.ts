@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { AnyPacket, Process, Protocol } from '../../../src/contract/index.ts';
-import { failureOf } from '../../../src/failures/failure.ts';
-import { replay } from '../../../src/failures/replay.ts';
-import { shrink } from '../../../src/failures/shrink/index.ts';
-import { checkDeterminism } from '../../../src/harness/self-check.ts';
 import { protocolSystem, run } from '../../../src/run/index.ts';
+import { failureOf } from '../../../src/search/failures/failure.ts';
+import { replay } from '../../../src/search/failures/replay.ts';
+import { shrink } from '../../../src/search/failures/shrink/index.ts';
+import { checkDeterminism } from '../../../src/search/load/self-check.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { runUnguarded } from '../../../src/simulator/sandbox/guard.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { registry } from '../../../src/harness/built-in-protocols.ts';
 import { knownNamesOf } from '../../../src/run/index.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
+import { registry } from '../../../src/search/load/built-in-protocols.ts';
 
 function parse(...keys: string[]) {
   const text = ['protocol: rooms', 'guarantees:', ...keys.map((key) => `  ${key}`)].join('\n');

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { registry } from '../../../src/harness/built-in-protocols.ts';
-import { validateProtocol } from '../../../src/harness/validate-protocol.ts';
 import { knownNamesOf } from '../../../src/run/index.ts';
 import { formatError, parseScenario } from '../../../src/scenario/index.ts';
 import { renamesOf } from '../../../src/scenario/renames.ts';
 import { claimsOf, weakerClaims } from '../../../src/scenario/weaker-claims.ts';
+import { registry } from '../../../src/search/load/built-in-protocols.ts';
+import { validateProtocol } from '../../../src/search/load/validate-protocol.ts';
 
 function parse(protocol: string, text: string) {
   const parsed = parseScenario(`protocol: ${protocol}\n${text}`, 'x.yaml', knownNamesOf(registry.values()));

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { withForwardSlashes } from '../../../src/files/folders.ts';
-import { registry } from '../../../src/harness/built-in-protocols.ts';
+import { withForwardSlashes } from '../../../src/base/files/folders.ts';
 import { knownNamesOf } from '../../../src/run/index.ts';
 import { formatError, parseScenario } from '../../../src/scenario/index.ts';
+import { registry } from '../../../src/search/load/built-in-protocols.ts';
 import { shippedFiles } from '../../support/shipped.ts';
 
 const names = knownNamesOf(registry.values());

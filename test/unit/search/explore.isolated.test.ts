@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { Deadline } from '../../../src/harness/deadline.ts';
 import { exitCodeOf } from '../../../src/judge/exit-codes.ts';
 import { colorsAt, explorationText } from '../../../src/report/index.ts';
 import type { Progress } from '../../../src/run/index.ts';
 import { type ExplorationOptions, explore } from '../../../src/search/explore.ts';
+import { Deadline } from '../../../src/search/load/deadline.ts';
 import type { ExplorationResults } from '../../../src/search/results.ts';
 import { mergeShards } from '../../../src/search/shards.ts';
 import { summarize } from '../../../src/search/summary.ts';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { Deadline } from '../../../src/harness/deadline.ts';
 import { waive } from '../../../src/judge/index.ts';
 import { findingLabel } from '../../../src/report/verdict.ts';
 import type { RunResult } from '../../../src/run/index.ts';
 import { decideGroup, type GroupContext } from '../../../src/search/group-runs.ts';
+import { Deadline } from '../../../src/search/load/deadline.ts';
 import { testsOf } from '../../support/exploration-results.ts';
 import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
 

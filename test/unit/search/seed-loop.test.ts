@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Deadline } from '../../../src/harness/deadline.ts';
 import type { Job, JobRunner } from '../../../src/search/job.ts';
+import { Deadline } from '../../../src/search/load/deadline.ts';
 import type { RunRecord } from '../../../src/search/results.ts';
 import { type SeedListener, SeedLoop } from '../../../src/search/seed-loop.ts';
 import { shrinkFailures } from '../../../src/search/shrink-failures.ts';

@@ -1,23 +1,23 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../../../base/assert.ts';
-import type { Protocol } from '../../../contract/index.ts';
-import { registry } from '../../../harness/built-in-protocols.ts';
-import { ExitCode } from '../../../judge/exit-codes.ts';
-import { shellQuoted } from '../../../report/command.ts';
-import { InputError } from '../../../scenario/errors.ts';
-import { type Config, clusterOf, readConfig, urlOf } from '../../../server/config.ts';
-import { initFolder } from '../../../server/data-folder.ts';
-import { HistoryFile } from '../../../server/history.ts';
+import { type Config, clusterOf, readConfig, urlOf } from '../../../cluster/config.ts';
+import { initFolder } from '../../../cluster/data-folder.ts';
+import { HistoryFile } from '../../../cluster/history.ts';
 import {
   ensureLocalCluster,
   localFolder,
   localPortCount,
   type ServerProcess,
   spawnServer,
-} from '../../../server/local.ts';
-import { serve } from '../../../server/server.ts';
-import { didYouMean } from '../../../values/wording.ts';
+} from '../../../cluster/local.ts';
+import { serve } from '../../../cluster/server.ts';
+import type { Protocol } from '../../../contract/index.ts';
+import { ExitCode } from '../../../judge/exit-codes.ts';
+import { shellQuoted } from '../../../report/command.ts';
+import { InputError } from '../../../scenario/errors.ts';
+import { didYouMean } from '../../../scenario/values/wording.ts';
+import { registry } from '../../../search/load/built-in-protocols.ts';
 import { pickOne } from '../../errors.ts';
 import { defineCommand, type OptionValues, parseCount } from '../../options.ts';
 import { stopSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
@@ -124,7 +124,7 @@ async function serveNode(
 async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: string | undefined): Promise<Protocol> {
   // Imported only when needed, because the loader of protocol files imports the whole simulator.
   const protocol = /[./\\]/.test(name)
-    ? (await import('../../../harness/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
+    ? (await import('../../../search/load/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
     : registry.get(name);
   if (protocol === undefined)
     throw errorAt(

@@ -1,6 +1,6 @@
 /** Decompresses the traffic of one trace, with size limits. Corrupt data and data over a limit yield no output. */
 import { defined } from '../../../base/assert.ts';
-import { platform } from '../../../platform/index.ts';
+import { platform } from '../../../base/platform/index.ts';
 
 /** The maximum decompressed size in bytes of one WebSocket message, or of one write of an HTTP body. */
 const maxOutputLength = 16 << 20;

@@ -7,8 +7,8 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { shippedPath } from '../../../base/installation/shipped-files.ts';
 import { getOrCreate } from '../../../base/maps.ts';
-import { shippedPath } from '../../../installation/shipped-files.ts';
 import { isWithin, type SystemLayer } from '../../machine/files/source-tree.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
 import { nameServerAddress } from '../../machine/network/addresses.ts';
@@ -26,7 +26,7 @@ const pamServices = ['su', 'su-l', 'runuser', 'runuser-l'];
 
 /** Clients have this folder in `PYTHONPATH`. */
 export const pythonFolder = '/node_modules/tutti';
-const pythonLibrary = shippedPath('src/user/tutti.py');
+const pythonLibrary = shippedPath('src/clients/user/tutti.py');
 
 const knownMounts = new Map<string, readonly string[]>();
 

@@ -4,7 +4,7 @@
  * SIGSTOP, which no program can block, and the tracer discards it.
  */
 import { readFileSync } from 'node:fs';
-import { createCpuClock } from '../../../platform/cpu-time.ts';
+import { createCpuClock } from '../../../base/platform/cpu-time.ts';
 import { handlerLimitMs } from '../../../simulator/sandbox/time-limit.ts';
 import { exceedsMemory } from '../../machine/memory-limit.ts';
 import { ProgramViolation } from '../kernel/errno.ts';

@@ -7,7 +7,7 @@
  */
 import { dirname, isAbsolute, join, posix, relative, resolve, sep } from 'node:path';
 import { assert, defined } from '../../../base/assert.ts';
-import { markerName, tempName, wholeFolder } from '../../../files/output-names.ts';
+import { markerName, tempName, wholeFolder } from '../../../base/files/output-names.ts';
 import { sourceOfBytecode, withSourceTime } from './bytecode.ts';
 import type { FileKind, FileStatus, Owner } from './calls.ts';
 import { locate } from './resolve-path.ts';

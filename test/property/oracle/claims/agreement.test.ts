@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { completeGuarantees, type Guarantees } from '../../../../src/contract/index.ts';
-import { checkHistory } from '../../../../src/logs/check.ts';
-import { Recording } from '../../../../src/logs/recording.ts';
+import { checkHistory } from '../../../../src/run/logs/check.ts';
+import { Recording } from '../../../../src/run/logs/recording.ts';
 import { runs } from '../../runs.ts';
 import { Choices } from '../choices.ts';
 import { peers, type Step, violatedChecks } from './oracle.ts';

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { completeGuarantees, type Guarantees } from '../../../../src/contract/index.ts';
-import type { CheckResult } from '../../../../src/logs/check.ts';
+import type { CheckResult } from '../../../../src/run/logs/check.ts';
 import { checkLogs } from '../../../support/history-shorthand.ts';
 import { runs } from '../../runs.ts';
 import { Choices } from '../choices.ts';

@@ -1,7 +1,7 @@
 /** A finding may be waived, so it must hide only its own consequences. */
 import { expect, it } from 'vitest';
-import { checkHistory } from '../../../../src/logs/check.ts';
-import { Recording } from '../../../../src/logs/recording.ts';
+import { checkHistory } from '../../../../src/run/logs/check.ts';
+import { Recording } from '../../../../src/run/logs/recording.ts';
 
 function kindsOf(events: readonly object[]) {
   const joins = ['c1', 'c2'].map((node) => ({ event: 'joined', node }));

@@ -1,8 +1,8 @@
 /** The rules for edits, deletions, removals and `state`, through recorded logs. */
 
 import { describe, expect, it } from 'vitest';
-import { type CheckOptions, checkHistory } from '../../../../src/logs/check.ts';
-import { Recording } from '../../../../src/logs/recording.ts';
+import { type CheckOptions, checkHistory } from '../../../../src/run/logs/check.ts';
+import { Recording } from '../../../../src/run/logs/recording.ts';
 import { causesOf } from '../../../support/results.ts';
 
 type Line = Readonly<Record<string, unknown>>;

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { LedgerBuilder } from '../../../../src/checker/messages/ledger.ts';
-import { type CheckOptions, checkHistory } from '../../../../src/logs/check.ts';
-import { Recording } from '../../../../src/logs/recording.ts';
+import { type CheckOptions, checkHistory } from '../../../../src/run/logs/check.ts';
+import { Recording } from '../../../../src/run/logs/recording.ts';
 import { logLine } from '../../../support/history-shorthand.ts';
 import { causesOf } from '../../../support/results.ts';
 

@@ -1,8 +1,8 @@
 /** `b: m1 m2? m3` is the whole list of b. `?` marks a pending entry, and `^` the start of the room. */
 
 import { describe, expect, it } from 'vitest';
-import { type CheckOptions, checkHistory } from '../../../../src/logs/check.ts';
-import { Recording } from '../../../../src/logs/recording.ts';
+import { type CheckOptions, checkHistory } from '../../../../src/run/logs/check.ts';
+import { Recording } from '../../../../src/run/logs/recording.ts';
 import { logLine } from '../../../support/history-shorthand.ts';
 import { withNotes } from '../../../support/results.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { checkHistory } from '../../../../src/logs/check.ts';
-import { Recording } from '../../../../src/logs/recording.ts';
+import { checkHistory } from '../../../../src/run/logs/check.ts';
+import { Recording } from '../../../../src/run/logs/recording.ts';
 
 /** The messages a to e are sent a second apart. The final read follows a second later. */
 function checkRead(history: string | number, returned: string, extra: object = {}, faults: readonly object[] = []) {

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { withForwardSlashes } from '../../../../src/base/files/folders.ts';
 import { type ExploreRequest, exploreScenarios } from '../../../../src/cli/commands/explore.ts';
 import { mergeReports } from '../../../../src/cli/commands/merge.ts';
-import { withForwardSlashes } from '../../../../src/files/folders.ts';
 import { type Report, reportSchema } from '../../../../src/report/index.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';

@@ -3,17 +3,17 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { type ShrinkRequest, shrinkFailure } from '../../../../src/cli/commands/shrink.ts';
 import { toolVersion } from '../../../../src/cli/terminal.ts';
-import type { Failure } from '../../../../src/failures/failure.ts';
-import { failureText } from '../../../../src/failures/file-text.ts';
-import { shrinkAndExplain } from '../../../../src/failures/shrink/index.ts';
-import { shrinkAndSave } from '../../../../src/failures/shrink-and-save.ts';
+import type { Failure } from '../../../../src/search/failures/failure.ts';
+import { failureText } from '../../../../src/search/failures/file-text.ts';
+import { shrinkAndExplain } from '../../../../src/search/failures/shrink/index.ts';
+import { shrinkAndSave } from '../../../../src/search/failures/shrink-and-save.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { isWindows } from '../../../support/platform.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 // These tests cover what the command does with the result.
-vi.mock('../../../../src/failures/shrink-and-save.ts', () => ({ shrinkAndSave: vi.fn() }));
+vi.mock('../../../../src/search/failures/shrink-and-save.ts', () => ({ shrinkAndSave: vi.fn() }));
 
 const found = failing(powerLoss, '1', ackBeforeSync);
 const failure: Failure = { ...found.failure, toolVersion };

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { reportPages } from '../../../../src/cli/pictures.ts';
 import type { Terminal } from '../../../../src/cli/terminal.ts';
-import { Deadline } from '../../../../src/harness/deadline.ts';
-import { runOptionsOf } from '../../../../src/harness/prepare.ts';
 import { firstKeyOf, run } from '../../../../src/run/index.ts';
+import { Deadline } from '../../../../src/search/load/deadline.ts';
+import { runOptionsOf } from '../../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
 

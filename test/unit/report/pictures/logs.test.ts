@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { protocolTemplate } from '../../../../src/cli/commands/init.ts';
-import { chooseProtocol, prepare, runOptionsOf } from '../../../../src/harness/prepare.ts';
 import { recordDiagram } from '../../../../src/report/pictures/record.ts';
+import { chooseProtocol, prepare, runOptionsOf } from '../../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
-import { runOptionsOf } from '../../../../src/harness/prepare.ts';
 import { payloadOf } from '../../../../src/report/pictures/payloads.ts';
 import { recordDiagram } from '../../../../src/report/pictures/record.ts';
+import { runOptionsOf } from '../../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
 

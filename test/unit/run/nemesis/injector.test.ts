@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Nemesis } from '../../../../src/run/nemesis/nemesis.ts';
 import type { FaultAction, FaultRule, Target } from '../../../../src/scenario/types.ts';
 import { overrideOf } from '../../../support/decisions.ts';
-import { byHand, FakeSimulator } from '../../faults/fake-simulator.ts';
+import { byHand, FakeSimulator } from '../../scenario/faults/fake-simulator.ts';
 
 const named = (...names: readonly string[]): Target => ({ kind: 'named', names });
 const clients: Target = { kind: 'all', role: 'client' };

@@ -5,7 +5,7 @@ import { Nemesis } from '../../../../src/run/nemesis/nemesis.ts';
 import type { ClientTarget, CutShape, FaultAction, FaultRule, Target, Timing } from '../../../../src/scenario/types.ts';
 import { type Override, type Schedule, scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { overrideOf } from '../../../support/decisions.ts';
-import { byHand, FakeSimulator } from '../../faults/fake-simulator.ts';
+import { byHand, FakeSimulator } from '../../scenario/faults/fake-simulator.ts';
 
 const leader: Target = { kind: 'leader', shard: undefined };
 const one = (role: 'replica' | 'client' | 'server' | 'node'): Target => ({ kind: 'one', role });

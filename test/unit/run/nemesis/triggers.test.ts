@@ -4,7 +4,7 @@ import { needsEvents } from '../../../../src/run/nemesis/triggers.ts';
 import type { EventPattern, FaultRule, Target, Timing } from '../../../../src/scenario/index.ts';
 import type { TraceEntry } from '../../../../src/simulator/index.ts';
 import { entryWith, type PartialEntry } from '../../../support/trace.ts';
-import { FakeSimulator } from '../../faults/fake-simulator.ts';
+import { FakeSimulator } from '../../scenario/faults/fake-simulator.ts';
 
 const leader: Target = { kind: 'leader', shard: undefined };
 const replica: Target = { kind: 'one', role: 'replica' };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../../src/contract/index.ts';
 import { excludedFromQuorum, type HealQuorumOptions } from '../../../../src/run/recovery/heal-quorum.ts';
 import { Decisions, type Schedule, scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
-import { byHand } from '../../faults/fake-simulator.ts';
+import { byHand } from '../../scenario/faults/fake-simulator.ts';
 
 interface Case {
   /** The number of replicas by shard. */

@@ -3,10 +3,10 @@ import type { ScenarioFault } from '../../../../src/api/index.ts';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import type { AnyPacket, Host, Protocol } from '../../../../src/contract/index.ts';
 import { describeEvent } from '../../../../src/explain/trace/describe.ts';
-import { runOptionsOf } from '../../../../src/harness/prepare.ts';
 import { traceOf } from '../../../../src/run/details.ts';
 import { execute } from '../../../../src/run/execution.ts';
 import { materializeExecution } from '../../../../src/run/materialize.ts';
+import { runOptionsOf } from '../../../../src/search/load/prepare.ts';
 import { type Schedule, scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 
 type Handler = (host: Host<AnyPacket>) => void;

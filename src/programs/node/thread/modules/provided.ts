@@ -1,5 +1,5 @@
 /** Modules that tutti provides, even if the project has not installed them. The loaders see them as CommonJS files. */
-import * as user from '../../../../user/index.ts';
+import * as user from '../../../../clients/user/index.ts';
 import { ThreadStream } from './thread-stream.ts';
 
 interface ProvidedModule {

@@ -1,0 +1,84 @@
+/**
+ * The list of the user's actions, the checkboxes that turn faults on and off, and the panes shared with the HTML
+ * report.
+ */
+import { useMemo, useState } from 'preact/hooks';
+import { EventDetails } from '../../pictures/browser/event-details.tsx';
+import { NodeStates } from '../../pictures/browser/node-states.tsx';
+import { RowList } from '../../pictures/browser/row-list.tsx';
+import { indicesOf, previous } from '../../pictures/browser/selection.ts';
+import { Sequence } from '../../pictures/browser/sequence.tsx';
+import type { Action } from '../actions.ts';
+import type { FaultSwitch } from '../scene.ts';
+import type { Frame } from './frame.ts';
+import type { Playback } from './playback.ts';
+import type { RunState } from './runs.ts';
+import { isNotable, rowSelectionOf } from './transport.tsx';
+
+interface ListProps {
+  readonly runs: readonly RunState[];
+  readonly actions: readonly Action[];
+  onAction(action: Action): void;
+}
+
+export function ActionList({ runs, actions, onAction }: ListProps) {
+  // If two runs are shown side by side and have the same fault, show only one checkbox for it.
+  const switches = new Map(runs.flatMap((run) => run.switches ?? []).map((each) => [each.label, each]));
+  const toggle = ({ label, isOn }: FaultSwitch) => {
+    const chosen = runs.map((run) => run.switches?.filter((each) => each.label === label) ?? []);
+    const edits = chosen.map((some) => some.map(({ id }) => ({ kind: 'switch' as const, id, isOn: !isOn })));
+    onAction({ label: `switch ${isOn ? 'off' : 'on'}: ${label}`, edits });
+  };
+  return (
+    <section class="pane history">
+      <h3>Faults, and your actions</h3>
+      <div>
+        {switches.size + actions.length === 0 && (
+          <p class="faint">None yet. Each action happens at the current time.</p>
+        )}
+        {Array.from(switches.values(), (each) => (
+          <label key={each.label}>
+            <input type="checkbox" checked={each.isOn} onChange={() => toggle(each)} /> {each.label}
+          </label>
+        ))}
+        <ol aria-label="Your actions">
+          {actions.map(({ label }, index) => (
+            <li key={index}>{label}</li>
+          ))}
+        </ol>
+      </div>
+    </section>
+  );
+}
+
+export function Details({ frame, seek }: Pick<Playback, 'seek'> & { readonly frame: Frame }) {
+  const { diagram } = frame.scene;
+  const [showsAll, setShowsAll] = useState(false);
+  const steps = useMemo(() => diagram.timeline.map(({ row }) => row), [diagram]);
+  const shown = useMemo(() => indicesOf(diagram, (row) => showsAll || isNotable(row)), [diagram, showsAll]);
+  const rowSelection = { ...rowSelectionOf(frame, seek), selected: previous(shown, frame.row + 1) ?? 0 };
+  // Memoized, because the diagram has thousands of elements and does not change in most animation frames.
+  const sequence = useMemo(() => <Sequence shown={shown} {...rowSelection} />, [shown, rowSelection.selected]);
+  if (diagram.rows.length === 0) return null;
+  return (
+    <>
+      <section class="pane timeline">
+        <h3>Timeline</h3>
+        <RowList name="Timeline" indices={steps} {...rowSelection}>
+          {(_, index) => <span class="label">{diagram.timeline[steps.indexOf(index)]?.text}</span>}
+        </RowList>
+      </section>
+      <NodeStates nodes={diagram.nodes} states={diagram.states} event={frame.event} />
+      <section class="pane sequence">
+        <div class="controls">
+          <h3>Diagram</h3>
+          <button type="button" aria-pressed={showsAll} onClick={() => setShowsAll(!showsAll)}>
+            all events
+          </button>
+        </div>
+        {sequence}
+      </section>
+      <EventDetails query="" {...rowSelection} />
+    </>
+  );
+}

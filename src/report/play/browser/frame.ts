@@ -1,0 +1,62 @@
+/** Computes the state of a run at the playback cursor: the packets in flight, the active faults and the leaders. */
+import { itemAt } from '../../../base/lists.ts';
+import { type Flight, hasHappened, type Instant, type Outage, type Scene } from '../scene.ts';
+
+/**
+ * The playback position. `atUs` is the virtual time, which is the same for all runs on the page. If several events of a
+ * run happen at that time, `step` selects the diagram row of one of them; the default is the last.
+ */
+export interface Cursor {
+  readonly atUs: number;
+  readonly step?: { readonly diagram: Scene['diagram']; readonly row: number };
+}
+
+export interface Frame extends Instant {
+  readonly scene: Scene;
+  readonly row: number;
+  readonly flights: readonly Flight[];
+  readonly outages: readonly Outage[];
+}
+
+/** The user's selection. Nodes are selected by name in all runs, while a selected packet belongs to one run. */
+export interface Selection {
+  readonly nodes: readonly string[];
+  readonly flight?: Flight;
+}
+
+export function frameOf(scene: Scene, { atUs, step }: Cursor): Frame {
+  const { rows } = scene.diagram;
+  const isStep = step?.diagram === scene.diagram;
+  const row = isStep ? step.row : rows.findLastIndex((each) => each.atUs <= atUs);
+  const event = isStep ? itemAt(rows, row).event : scene.eventTimesUs.findLastIndex((us) => us <= atUs);
+  const now = { atUs, event };
+  return {
+    ...now,
+    scene,
+    row,
+    flights: scene.flights.filter((flight) => hasHappened(flight, now) && atUs < flight.endUs),
+    outages: scene.outages.filter((outage) => hasHappened(outage, now) && !hasHappened(outage.end, now)),
+  };
+}
+
+export function hasOutage({ outages }: Frame, node: string, kind: Outage['kind']): boolean {
+  return outages.some((outage) => outage.kind === kind && outage.nodes.includes(node));
+}
+
+/**
+ * Protocols do not report when a leader steps down. So a node counts as leader until it crashes, or until its shard
+ * elects a leader in a later epoch.
+ */
+export function isLeader(frame: Frame, node: string): boolean {
+  const elections = frame.scene.elections.filter((election) => hasHappened(election, frame));
+  const own = elections.findLast((election) => election.node === node);
+  if (own === undefined || elections.some(({ shard, epoch }) => shard === own.shard && epoch > own.epoch)) return false;
+  const crashes = frame.scene.outages.filter(({ kind, nodes }) => kind === 'down' && nodes.includes(node));
+  return !crashes.some((crash) => crash.event > own.event && hasHappened(crash, frame));
+}
+
+/** Derives a colour from the message id, so a message looks the same everywhere. Red is reserved for violations. */
+export function colorOf(messageId: string) {
+  const hash = [...messageId].reduce((sum, letter, index) => sum + letter.charCodeAt(0) * (29 + 50 * index), 0);
+  return { '--hue': String(55 + (hash % 290)) };
+}

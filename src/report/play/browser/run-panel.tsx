@@ -1,0 +1,155 @@
+/** One run at the cursor: its guarantees, its network, the screens of its members, and its findings. */
+import { useState } from 'preact/hooks';
+import type { SavedRun } from '../../../search/failures/saved-run.ts';
+import { formatTime } from '../../pictures/diagram-data.ts';
+import { type GuaranteeStatus, hasHappened, type SceneNode } from '../scene.ts';
+import { colorOf, type Frame, hasOutage } from './frame.ts';
+import { Network, type NetworkProps } from './network.tsx';
+import type { RunState } from './runs.ts';
+
+interface PanelProps extends Omit<NetworkProps, 'frame'> {
+  readonly run: RunState;
+  readonly frame: Frame | undefined;
+  onSeek(atUs: number): void;
+}
+
+export function RunPanel({ run: { scene, saved, error, stage }, frame, onSeek, ...network }: PanelProps) {
+  const [downloaded, setDownloaded] = useState<SavedRun>();
+  const isBusy = stage === 'running';
+  const name = scene?.protocol ?? 'run';
+  const file = `${name}-${saved?.digest?.slice(0, 8) ?? 'unfinished'}.json`;
+  const save = () => {
+    download(file, `${JSON.stringify(saved, undefined, 2)}\n`);
+    setDownloaded(saved);
+  };
+  return (
+    <section class={`panel ${stage}`} aria-label={name}>
+      <header>
+        <h2>{scene?.protocol ?? (isBusy ? 'Running…' : 'No result')}</h2>
+        <p title={scene?.summary}>{scene?.summary}</p>
+        {saved?.digest && <code title="Digest of the run">{saved.digest}</code>}
+        <button type="button" disabled={isBusy || saved === undefined} onClick={save}>
+          Save
+        </button>
+      </header>
+      {saved && downloaded === saved && (
+        <p role="status" class="banner">
+          Repeat this run with <code class="command">tutti replay {file}</code>
+        </p>
+      )}
+      {error && (
+        <p role="alert" class="banner bad">
+          {error}. Your actions are kept, and Undo takes back the last one.
+        </p>
+      )}
+      {frame && (
+        <>
+          <ul class="guarantees" aria-live="polite">
+            {frame.scene.guarantees.map((each) => (
+              <Guarantee key={each.name} guarantee={each} frame={frame} onSeek={onSeek} />
+            ))}
+          </ul>
+          <Network frame={frame} {...network} />
+          <div class="members">
+            {frame.scene.nodes.map(
+              (node) => node.role === 'client' && <Screen key={node.name} node={node} frame={frame} />,
+            )}
+          </div>
+          <Findings frame={frame} onSeek={onSeek} />
+        </>
+      )}
+    </section>
+  );
+}
+
+function download(file: string, text: string): void {
+  const href = URL.createObjectURL(new Blob([text], { type: 'application/json' }));
+  Object.assign(document.createElement('a'), { href, download: file }).click();
+  URL.revokeObjectURL(href);
+}
+
+type PartProps = Pick<PanelProps, 'onSeek'> & { readonly frame: Frame };
+
+const meanings: Readonly<Record<string, string>> = {
+  ordered: 'Members get the messages in the claimed order.',
+  'exactly-once': 'No member gets a message twice, altered or invented.',
+  'all-or-nothing': 'A message that is acknowledged or delivered reaches all members.',
+  persisted: 'An acknowledged message survives crashes.',
+};
+
+function Guarantee({ guarantee, frame, onSeek }: PartProps & { readonly guarantee: GuaranteeStatus }) {
+  const { name, status } = guarantee;
+  const isAhead = status === 'violated' && !hasHappened(guarantee.since, frame);
+  return (
+    <li class={isAhead ? 'ahead' : status} aria-label={name} title={meanings[name]}>
+      <b>{name}</b>
+      {status === 'violated' ? (
+        <button type="button" class="jump" onClick={() => onSeek(guarantee.since.atUs)}>
+          {isAhead ? 'will fail' : 'failed'} at {formatTime(guarantee.since.atUs)}
+        </button>
+      ) : (
+        guarantee.text
+      )}
+    </li>
+  );
+}
+
+function Findings({ frame, onSeek }: PartProps) {
+  const { findings, warnings } = frame.scene;
+  return (
+    <div class="findings">
+      {findings.map((finding, index) => {
+        const { atUs, description, explanation, where, property } = finding;
+        const isError = property === 'contract';
+        return (
+          <p
+            key={index}
+            role={isError ? 'alert' : undefined}
+            class={`banner ${isError || hasHappened(finding, frame) ? 'bad' : 'faint'}`}
+          >
+            <button type="button" class="jump" onClick={() => onSeek(atUs)}>
+              {formatTime(atUs)}
+            </button>{' '}
+            <b>{description}</b>
+            {where && ` (${where})`}. {explanation && `${explanation.text}.`}
+          </p>
+        );
+      })}
+      {warnings.map((warning) => (
+        <p key={warning} class="banner warn">
+          {warning}
+        </p>
+      ))}
+    </div>
+  );
+}
+
+const maxScreenLines = 50;
+
+/** A client's chat window: the delivered messages in order, then its own sent messages that are not delivered yet. */
+function Screen({ node: { name, screen, rooms }, frame }: { readonly node: SceneNode; readonly frame: Frame }) {
+  const past = screen.filter((line) => hasHappened(line, frame));
+  const received = past.filter(({ kind }) => kind !== 'sent');
+  const ids = new Set(received.map(({ messageId }) => messageId));
+  const pending = past.filter(({ messageId }) => !ids.has(messageId));
+  const missed = frame.scene.findings.find((finding) => finding.missedBy === name && hasHappened(finding, frame));
+  return (
+    <section class={`member ${hasOutage(frame, name, 'down') ? 'down' : ''}`} aria-label={`Screen of ${name}`}>
+      <h3>
+        {name} {missed ? <span class="bad">✗ lacks {missed.messageId}</span> : 'sees'}
+      </h3>
+      <div>
+        <ol>
+          {[...received, ...pending].slice(-maxScreenLines).map(({ kind, messageId, text, room }, index) => (
+            <li key={index} class={`is-${kind} ${text === '' ? 'blank' : ''}`} style={colorOf(messageId)} title={text}>
+              <span>{text}</span>
+              <small>
+                {kind !== 'delivered' && kind} {rooms.length > 1 && room} {messageId}
+              </small>
+            </li>
+          ))}
+        </ol>
+      </div>
+    </section>
+  );
+}

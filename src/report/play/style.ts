@@ -1,0 +1,108 @@
+/** The style sheet of the page. It extends the HTML report's style sheet, which defines the light and dark colours. */
+import { font, tint } from '../pictures/style.ts';
+
+const messageColor = 'oklch(65% 0.16 var(--hue))';
+const messageTint = `color-mix(in srgb, ${messageColor} 26%, var(--paper))`;
+
+export const playStyle = `
+html { scroll-padding-top: 130px; }
+body, .toolbar { background: ${tint('rule', 16)}; }
+main { max-width: 1900px; margin: auto; padding: 8px 16px 16px; }
+header, form, nav, .transport, .actions { display: flex; align-items: center; gap: 6px; }
+main > header, .transport, .actions { flex-wrap: wrap; }
+header { gap: 4px 12px; }
+h1, h2 { margin: 0; white-space: nowrap; }
+button, select, input[type=text] { padding: 4px 10px; border: 1px solid var(--rule); border-radius: 6px; background: var(--paper); color: inherit; font: inherit; white-space: nowrap; }
+button:hover { border-color: var(--ink); }
+button:disabled, button[aria-disabled=true] { opacity: 0.45; border-color: var(--rule); cursor: not-allowed; }
+button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--ink); }
+:focus-visible { outline: 2px solid var(--ink); outline-offset: 2px; }
+.primary { width: 72px; border-color: var(--packet); background: var(--packet); color: var(--paper); font-weight: bold; }
+.jump { padding: 0; border: 0; background: none; text-decoration: underline; white-space: normal; text-align: left; }
+.banner { margin-top: 6px; padding: 3px 8px; border-left: 3px solid; background: color-mix(in srgb, currentColor 7%, var(--paper)); font-size: 13px; }
+
+.player { display: grid; gap: 0 12px; grid-template-columns: minmax(0, 1fr); }
+.player i { position: absolute; }
+.panel.running, [aria-busy=true] .details { opacity: 0.6; transition: opacity 0s 0.3s; }
+.toolbar { grid-column: 1 / -1; padding-bottom: 8px; }
+.now { width: 80px; color: var(--ink); font-size: 17px; font-weight: bold; font-variant-numeric: tabular-nums; text-align: center; white-space: nowrap; }
+.time-bar { flex: 1 1 320px; display: flex; flex-direction: column; justify-content: end; min-height: 72px; margin: -6px 0 2px; }
+.transport > :not(.time-bar) { margin-top: 12px; }
+.track { outline-offset: 0; border-radius: 4px; background: linear-gradient(to right, ${tint('packet', 22)} var(--heal), ${tint('rule', 50)} 0); }
+.track::before { content: "recovery"; position: absolute; left: var(--heal); right: 0; color: var(--faint); text-align: center; }
+.actions p b { margin-right: 6px; }
+.actions p { line-height: 15px; flex: 1 1 150px; padding-left: 4px; font-size: 13px; }
+.actions input { width: 120px; }
+.actions > .offer[aria-disabled=false] { border-color: var(--fault); color: var(--fault); }
+
+.panel { margin-bottom: 10px; padding: 8px 12px; border: 1px solid var(--rule); border-radius: 10px; background: var(--paper); }
+.panel header p { flex: 1; color: var(--faint); font-size: 12px; line-height: 16px; max-height: 32px; overflow: hidden; }
+.panel header { height: 32px; }
+.panel header code { color: var(--faint); font-size: 11px; white-space: nowrap; }
+.guarantees { display: grid; grid-template-columns: repeat(auto-fit, minmax(108px, 1fr)); gap: 5px; margin: 8px 0 4px; padding: 0; list-style: none; }
+.guarantees li { padding: 4px 6px; border: 1px dashed var(--rule); border-radius: 6px; color: var(--faint); font-size: 11px; }
+.guarantees b { display: block; font-size: clamp(11px, 1vw, 15px); white-space: nowrap; }
+.guarantees .holds { border-color: transparent; background: ${tint('observation', 14)}; color: var(--observation); }
+.guarantees .weaker { border-style: solid; color: var(--ink); }
+.guarantees .ahead { border: 1px solid; color: var(--fault); }
+.guarantees .violated { border-color: transparent; background: var(--violation); color: var(--paper); }
+.holds b::before { content: "✓ "; }
+.weaker b { color: var(--faint); }
+.violated b::before { content: "✗ "; }
+
+.network { position: relative; isolation: isolate; height: clamp(230px, 100vh - 660px, 480px); }
+.network svg { width: 100%; height: 100%; }
+.network line { stroke: var(--rule); vector-effect: non-scaling-stroke; }
+.network .cut { stroke: var(--fault); stroke-width: 2; stroke-dasharray: 2 7; }
+.node, .packet { position: absolute; translate: -50% -50%; }
+.node { z-index: 1; min-width: 68px; padding: 3px 8px; border: 2px solid var(--faint); border-radius: 8px; line-height: 1.15; }
+.node small { display: block; color: inherit; font-size: 11px; }
+.node.client { border-radius: 22px; }
+.node.leader { border-color: var(--packet); background: var(--packet); color: var(--paper); }
+.node.down, .node.impaired { border: 2px dashed; background: ${tint('fault', 14)}; color: var(--fault); }
+.node.down b, .packet.is-dropped { text-decoration: line-through; }
+.network [aria-pressed=true] { box-shadow: 0 0 0 2px var(--paper), 0 0 0 5px var(--packet); }
+.dense .node { min-width: 0; padding: 3px; font-size: 11px; }
+.dense .node small { display: none; }
+.packet { padding: 1px 6px; border-radius: 10px; color: var(--faint); font: ${font}; font-size: 11px; line-height: 1; white-space: pre; }
+.packet:empty { width: 10px; height: 10px; padding: 0; background: var(--rule); }
+.packet.message { z-index: 2; border: 2px solid ${messageColor}; background: ${messageTint}; color: var(--ink); }
+.packet.is-dropped { border: 1px dashed; background: var(--paper); color: var(--violation); }
+.packet:focus { z-index: 3; }
+
+.members { display: grid; grid-template-columns: repeat(auto-fit, minmax(110px, 1fr)); gap: 8px; max-height: 320px; overflow: auto; }
+.member { padding: 4px 6px; border: 1px solid var(--rule); border-radius: 10px; }
+.member.down { border-style: dashed; opacity: 0.6; }
+.member h3 { display: flex; justify-content: space-between; font-size: 12px; }
+.member > div { display: flex; flex-direction: column-reverse; height: 104px; overflow: hidden auto; }
+.member ol { margin: 0 0 auto; padding: 0; }
+.member li { display: flex; align-items: baseline; gap: 4px; margin-top: 3px; padding: 0 6px; border: 1px solid transparent; border-radius: 7px; background: ${messageTint}; font-size: 13px; white-space: nowrap; overflow: hidden; }
+.member li span { flex: 1; overflow: hidden; text-overflow: ellipsis; }
+.member li small { color: inherit; font-size: 10px; }
+.member .is-sent { border: 1px dashed ${messageColor}; background: none; color: var(--faint); }
+.member .blank { margin: 0; background: none; color: var(--faint); }
+.findings { max-height: 130px; overflow: auto; }
+
+.details { display: grid; gap: 8px 12px; align-content: start; grid-template-columns: minmax(0, 1fr); margin-bottom: 10px; }
+.details nav { grid-column: 1 / -1; }
+.details button { padding: 0 8px; }
+.details .pane { content-visibility: auto; height: 220px; background: var(--paper); }
+.details .sequence { height: 360px; }
+.sequence .rows { contain: strict; }
+.history > div { padding: 6px 8px; overflow: auto; font-size: 13px; }
+.history label { display: block; color: var(--fault); }
+.history ol { margin: 4px; padding: 0; list-style: none; }
+@media (max-width: 1200px) { .panel header p { visibility: hidden; } }
+@media (min-width: 900px) {
+  .toolbar { position: sticky; top: 0; z-index: 2; }
+  .player, .details { grid-template-columns: repeat(2, minmax(0, 1fr)); }
+  .pair .details { grid-column: 1 / -1; grid-template-columns: minmax(0, 1fr) repeat(2, minmax(0, 2fr)); }
+  .pair .event { height: 360px; }
+  .sequence, .single :is(.states, .event) { grid-column: 1 / 3; }
+  .pair .states { grid-column: auto; }
+  .single .details { grid-template-columns: minmax(0, 1fr) minmax(0, 2fr); }
+  .single :is(.history, .timeline, .states, .event) { height: 180px; }
+  .single .panel { align-self: start; }
+  .single .network { height: clamp(230px, 100vh - 520px, 560px); }
+}
+`;

@@ -1,0 +1,60 @@
+/**
+ * Finds the id of each packet in a trace. The simulator's loss and latency decisions are keyed by that id, so the page
+ * needs it to drop or delay exactly the packet that the user selects.
+ */
+import { itemAt } from '../../../base/lists.ts';
+import { HopGraph } from '../../../explain/graph/hop-graph.ts';
+import type { Trace } from '../../../run/index.ts';
+import { EventNames } from '../../../run/nemesis/triggers.ts';
+import type { Simulator, TraceEntry } from '../../../simulator/index.ts';
+import type { PacketId } from '../../../simulator/random/index.ts';
+import type { Flight } from '../scene.ts';
+
+export class FlightRecorder {
+  readonly #maxEvents: number;
+  /**
+   * Invariant: one element per trace entry that satisfies `isDeparture`, in order. `delayUs` is -1 for a lost packet.
+   */
+  #sends: { readonly packet: PacketId; readonly delayUs: number }[] = [];
+
+  constructor(maxEvents: number) {
+    this.#maxEvents = maxEvents;
+  }
+
+  watch(simulator: Simulator): void {
+    this.#sends = [];
+    simulator.watchPackets((from, to, _packet, { delayUs }) => {
+      if (from === to || simulator.events > this.#maxEvents) return;
+      this.#sends.push({ packet: simulator.decisions.packets.packetId(), delayUs });
+    });
+  }
+
+  flightsOf(trace: Trace, heartbeats: readonly string[]): readonly Flight[] {
+    const graph = HopGraph.of(trace);
+    const names = new EventNames(graph.nameOf);
+    const delaysUs = this.#sends.flatMap(({ delayUs }) => (delayUs < 0 ? [] : delayUs)).sort((a, b) => a - b);
+    const medianUs = delaysUs[delaysUs.length >> 1] ?? 1_000;
+    let sendCount = 0;
+    return graph.entries.flatMap((entry, index): readonly Flight[] => {
+      if (!isDeparture(entry)) return [];
+      names.onEvent(entry);
+      const { event, atUs } = entry;
+      const { packet, delayUs } = itemAt(this.#sends, sendCount++);
+      const { ids = [], reads = [] } = graph.writtenAt(index) ?? {};
+      const isHeartbeat = ids.length === 0 && heartbeats.includes(packet.kind);
+      const flight = { event, atUs, packet, sendName: names.latest, messageIds: [...new Set(ids)], isHeartbeat };
+      if (entry.what === 'lost') return [{ ...flight, endUs: atUs + medianUs, fate: 'dropped' }];
+      const endsUs = reads.length === 0 ? [atUs + delayUs] : reads.map((read) => itemAt(graph.entries, read).atUs);
+      return endsUs.map((endUs, copy) => ({ ...flight, endUs, fate: copy === 0 ? 'sent' : 'duplicated' }));
+    });
+  }
+}
+
+/**
+ * Whether the entry is the send of a packet, even one that is lost at once. A packet that a node sends to itself does
+ * not count, because it has no loss or latency decision.
+ */
+function isDeparture({ what, name, node, other }: TraceEntry): boolean {
+  const isLostAtOnce = what === 'lost' && name !== 'down' && name !== 'sender-down';
+  return node !== other && (what === 'send' || isLostAtOnce);
+}

@@ -1,0 +1,80 @@
+/** Extracts the clients' chat windows, the periods of faults and the leader elections from a run's trace. */
+import { itemAt } from '../../../base/lists.ts';
+import type { Message } from '../../../contract/index.ts';
+import { type FinishedRun, nodeNamerOf, nodesOf, type RunDetails, traceOf } from '../../../run/index.ts';
+import { perNode } from '../../../scenario/faults/decisions.ts';
+import { clientNumber } from '../../../scenario/index.ts';
+import { broadcastOf, isObservation, sidesOf, type TraceEntry } from '../../../simulator/index.ts';
+import { ruleName } from '../../../simulator/random/index.ts';
+import { spansOf } from '../../pictures/spans.ts';
+import type { Election, Outage, SceneNode, ScreenLine } from '../scene.ts';
+
+const maxShownBytes = 600;
+const decoder = new TextDecoder();
+
+/**
+ * Returns the nodes with their chat windows. The probe messages that test the recovery are hidden, unless a finding is
+ * about one of them.
+ */
+export function sceneNodesOf({ details, result }: FinishedRun): readonly SceneNode[] {
+  const { entries } = traceOf(details);
+  const { rooms } = details.scenario.topology;
+  const probes = new Set(entries.map(broadcastOf).flatMap((sent) => (sent?.isProbe ? sent.message.id : [])));
+  const showsProbes = result.findings.some(({ messageId = '' }) => probes.has(messageId));
+  return nodesOf(details).map(({ id, name, role, tier, isReliable }) => {
+    if (role !== 'client') return { name, role, tier, isReliable, screen: [], rooms: [] };
+    const own = rooms.filter(({ members }) => members.includes(clientNumber(name, undefined)));
+    const lines = entries.filter(({ node }) => node === id).flatMap(screenLineOf);
+    const screen = lines.filter(({ messageId }) => showsProbes || !probes.has(messageId));
+    return { name, role, screen, rooms: Array.from(new Set([...own, ...rooms]), (room) => room.name) };
+  });
+}
+
+function screenLineOf(entry: TraceEntry): ScreenLine | [] {
+  const { event, atUs } = entry;
+  const lineOf = (kind: ScreenLine['kind'], room: string, { id, bytes }: Message) => {
+    const text = decoder.decode(bytes.subarray(id.length + 1, maxShownBytes));
+    return { event, atUs, kind, room, messageId: id, text };
+  };
+  const sent = broadcastOf(entry);
+  if (sent !== undefined) return lineOf('sent', sent.room, sent.message);
+  if (isObservation(entry, 'delivered')) return lineOf('delivered', entry.detail[0], entry.detail[2]);
+  return entry.what === 'boot' && atUs > 0 ? { event, atUs, kind: 'restarted', room: '', messageId: '', text: '' } : [];
+}
+
+export function electionsOf(details: RunDetails): readonly Election[] {
+  const nameOf = nodeNamerOf(details);
+  return traceOf(details)
+    .entries.filter((entry) => isObservation(entry, 'becameLeader'))
+    .map(({ event, atUs, node, detail: [shard, epoch] }) => ({ event, atUs, node: nameOf(node), shard, epoch }));
+}
+
+export function outagesOf(details: RunDetails): readonly Outage[] {
+  const { entries } = traceOf(details);
+  const nameOf = nodeNamerOf(details);
+  return spansOf(entries, () => true).map(({ kind, from, to }) => {
+    const start = itemAt(entries, from);
+    const end = entries[to ?? -1];
+    const [nodes = [], receivers = []] = sidesOf(start).map((side) => side.map(nameOf));
+    return {
+      event: start.event,
+      atUs: start.atUs,
+      kind,
+      nodes,
+      receivers,
+      end: end && { event: end.event, atUs: end.atUs },
+      duration: durationOf(start, details),
+    };
+  });
+}
+
+function durationOf({ event, node }: TraceEntry, details: RunDetails): Outage['duration'] {
+  const { fault } = details.injectedFaults.find(({ after, until }) => after < event && event <= until) ?? {};
+  if (fault === undefined) return undefined;
+  const index = details.faultRules.findIndex(({ label }) => label === ruleName(fault));
+  const rule = itemAt(details.scenario.faults, index);
+  if (['partition', 'clog', 'grey'].includes(rule.verb)) return { about: 'fault', fault, what: 'lasts' };
+  if (rule.verb !== 'crash' && rule.verb !== 'power-loss') return undefined;
+  const what = perNode('lasts', rule.target, { name: nodeNamerOf(details)(node) });
+  return rule.restart === 'never' ? undefined : { about: 'fault', fault, what };
+}

@@ -1,0 +1,178 @@
+/** Checks a recorded log of any system. Returns the findings, the log lines that show them, and the skipped checks. */
+
+import { MessageChecker, type MessageCounts, mergeViolations } from '../../checker/index.ts';
+import {
+  completeGuarantees,
+  findContradiction,
+  type Guarantees,
+  type StatedGuarantees,
+  type Violation,
+} from '../../contract/index.ts';
+import { type Finding, type Judgement, judgeLog } from '../../judge/index.ts';
+import { errorAt } from '../../scenario/errors.ts';
+import type { ScenarioError } from '../../scenario/index.ts';
+import { findLossBehindEcho, findRoomWithoutOthers, hasReachedOthers } from './echoes.ts';
+import { beforeLog, eventsOf } from './events.ts';
+import { type EvidenceLine, evidenceLine, findEvidence } from './evidence.ts';
+import { timeForms } from './line.ts';
+import { findNotChecked } from './not-checked.ts';
+import type { Recording } from './recording.ts';
+import { findRemedy } from './remedies.ts';
+
+/** The settings for checking a log. An `options` line in the log provides their defaults. */
+export interface CheckOptions {
+  readonly guarantees?: StatedGuarantees | undefined;
+  readonly latencyMs?: number | undefined;
+  /** The time that the system has to recover from each fault. */
+  readonly healWithinMs?: number | undefined;
+  /** The recording has every broadcast, join and fault. */
+  readonly isComplete?: boolean | undefined;
+  /** The recording ends while messages are under way. A message that is missing at its end is then no violation. */
+  readonly isUnfinished?: boolean | undefined;
+}
+
+/** The lines of the log that show a finding. */
+export interface LogEvidence {
+  /** The names of the finding's `nodes`. */
+  readonly nodeNames: readonly string[];
+  /** How to fix the logging, if an incomplete log may have caused the finding. Null if that is unlikely. */
+  readonly remedy: string | null;
+  /** The line that shows the violation; null for the end of the history. */
+  readonly at: EvidenceLine | null;
+  /** All relevant lines, including `at`, in file order. */
+  readonly lines: readonly EvidenceLine[];
+}
+
+export interface CheckResult extends Judgement {
+  readonly guarantees: Guarantees;
+  readonly nodes: number;
+  readonly messages: number;
+  readonly deliveries: number;
+  readonly counts: MessageCounts;
+  /**
+   * One finding per deduplication key and cause. `event` is the index of a log event, from 0. For a finding at the end
+   * of the log, it is the number of events.
+   */
+  readonly findings: readonly (Finding & LogEvidence)[];
+  /** The guarantees that this log cannot verify, each with the reason. */
+  readonly skippedChecks: readonly string[];
+}
+
+/** The latency limit if none is stated; scenarios have the same default. */
+const defaultLatencyMs = 5_000;
+
+/** The same default that `heal.within` has in scenarios that run programs. */
+const defaultHealWithinMs = 180_000;
+
+/**
+ * Returns an error if a latency limit is set and a line has no time, because that could hide a late message. A log of
+ * several files needs no times, because its latency is not checked.
+ */
+export function findMissingTime(recording: Recording, options: CheckOptions): ScenarioError | undefined {
+  const { files, firstUntimedSeq } = recording;
+  const latencyMs = options.latencyMs ?? recording.options?.latencyMs;
+  if (latencyMs === undefined || files.length > 1 || firstUntimedSeq === undefined) return undefined;
+  const location = { ...recording.locationOf(firstUntimedSeq), column: 1 };
+  return errorAt(location, '"time" is missing, and a latency limit needs it on every line', timeForms);
+}
+
+export function checkHistory(recording: Recording, options: CheckOptions): CheckResult {
+  const settings = settingsOf(recording, options);
+  const { guarantees, isComplete, coversStart, whyUnfinished } = settings;
+  const isFinished = whyUnfinished.length === 0;
+  const checker = checkerOf(recording, settings, { trustsOwnDeliveries: false });
+  const { violations, counts, hasDelivered, persistence } = checker.findings(isFinished);
+  const findings = mergeViolations(violations()).map((violation) => withEvidence(recording, violation, isComplete));
+  const checkWithoutEchoes = () =>
+    checkerOf(recording, settings, { trustsOwnDeliveries: true }).findings(isFinished).violations();
+  const lossBehindEcho = findings.length > 0 ? undefined : findLossBehindEcho(checker, checkWithoutEchoes);
+  // A client that gets nothing may have no line at all, so only a complete log shows that a sender was alone.
+  const needsOthers = !isComplete && guarantees.to !== 'one';
+  const roomWithoutOthers = needsOthers ? findRoomWithoutOthers(checker) : undefined;
+  const hasEvidence = hasDelivered && (!needsOthers || hasReachedOthers(checker));
+  const withoutEvidence = hasDelivered || recording.countOf('delivered') > 0 ? 'echoes' : 'none';
+  const deliveries = hasEvidence ? 'some' : withoutEvidence;
+  return {
+    ...judgeLog({ findings, counts, deliveries, lossBehindEcho, roomWithoutOthers, isComplete, isFinished }),
+    guarantees,
+    nodes: recording.nodes.texts.length,
+    messages: recording.messages.texts.filter((_, message) => !recording.isChange(message)).length,
+    deliveries: recording.countOf('delivered'),
+    counts,
+    findings,
+    skippedChecks: [
+      ...findNotChecked(recording, settings, { rooms: [...checker.rooms.values()], counts, findings }),
+      ...(persistence === 'untestable' ? ['whether messages survive a crash: no `read` or delivery shows it'] : []),
+      ...whyUnfinished.map(
+        (why) => `whether the ${coversStart ? 'last' : 'first and last'} messages reach everyone: ${why}`,
+      ),
+    ],
+  };
+}
+
+function settingsOf({ files, options: logged }: Recording, options: CheckOptions) {
+  const {
+    latencyMs = logged?.latencyMs,
+    healWithinMs = logged?.healWithinMs ?? defaultHealWithinMs,
+    isComplete = logged?.complete ?? false,
+    isUnfinished = logged?.unfinished,
+  } = options;
+  return {
+    guarantees: completeGuarantees(mergeGuarantees(logged, options.guarantees)),
+    isCrashStop: logged?.crashStop ?? false,
+    checksLatency: latencyMs !== undefined,
+    latencyLimitUs: Math.round((latencyMs ?? defaultLatencyMs) * 1_000),
+    recoveryLimitUs: Math.round(healWithinMs * 1_000),
+    isComplete,
+    // Whether the log reaches back to the first message. Files of an unfinished recording may begin at different times.
+    coversStart: files.length === 1 || !isUnfinished,
+    whyUnfinished: [
+      ...(isUnfinished ? ['the recording is unfinished'] : []),
+      ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
+    ],
+  };
+}
+
+/** Returns a checker that has recorded the whole log. */
+function checkerOf(
+  recording: Recording,
+  settings: ReturnType<typeof settingsOf>,
+  { trustsOwnDeliveries }: { readonly trustsOwnDeliveries: boolean },
+): MessageChecker {
+  const isOneFile = recording.files.length === 1;
+  const checker = new MessageChecker({
+    ...settings,
+    trustsOwnDeliveries,
+    timeOf: (seq) => (isOneFile ? recording.timeUsOf(seq) : undefined),
+    listsAllFaults: settings.isComplete && isOneFile,
+    happensBefore: isOneFile ? undefined : (seq, other) => seq === beforeLog || recording.isBefore(seq, other),
+    nameOfNode: (node) => recording.nodes.textOf(node),
+  });
+  for (const event of eventsOf(recording, settings)) checker.record(event);
+  return checker;
+}
+
+/** Command-line options override the log's guarantees key by key. A logged value that contradicts them is dropped. */
+function mergeGuarantees(logged: StatedGuarantees = {}, options: StatedGuarantees = {}): StatedGuarantees {
+  let merged = options;
+  for (const key of ['delivery', 'to', 'order', 'uniform', 'persisted', 'history'] as const) {
+    const candidate = { ...merged, [key]: options[key] ?? logged[key] };
+    if (findContradiction(candidate) === undefined) merged = candidate;
+  }
+  return merged;
+}
+
+function withEvidence(recording: Recording, finding: Violation, isComplete: boolean): Finding & LogEvidence {
+  const event = Math.min(finding.event, recording.length);
+  return {
+    ...finding,
+    event,
+    test: null,
+    faults: [],
+    waiver: null,
+    nodeNames: finding.nodes.map((node) => recording.nodes.textOf(node)),
+    remedy: isComplete ? null : (findRemedy(recording, finding) ?? null),
+    at: event === recording.length ? null : evidenceLine(recording, event),
+    lines: findEvidence(recording, finding).map((each) => evidenceLine(recording, each)),
+  };
+}

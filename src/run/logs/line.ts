@@ -1,0 +1,273 @@
+/**
+ * The format of recorded histories: JSON lines, one event each. A log needs only the events `broadcast` and
+ * `delivered`. Unknown fields are ignored, so that a line may also have a host or a log level.
+ */
+
+import { z } from 'zod';
+import { itemAt } from '../../base/lists.ts';
+import { guaranteeValues } from '../../contract/index.ts';
+import { historySchema } from '../../scenario/values/history.ts';
+import { orderSchema } from '../../scenario/values/order.ts';
+import { didYouMean, quoteValue } from '../../scenario/values/wording.ts';
+
+/** The room for lines that do not name one. */
+export const defaultRoom = 'general';
+
+/** Numbers are read as text: 7 and "7" are the same message. */
+const name = z.union([z.string().min(1), z.number()]);
+
+const node = name.describe('a client: a user, a connection or a process');
+const message = name.describe('the id of the message, unique in the history');
+const change = name.describe('the id of this edit, deletion or removal; no other request or message may have it');
+const subject = name.describe('the id of a message, or of an edit, deletion or removal');
+const room = name.optional().describe(`default: the room in which the message was broadcast, or ${defaultRoom}`);
+const body = z.string().optional().describe('the text of the message, or a hash of it: shows whether it was altered');
+
+const time = z.unknown().optional().describe('milliseconds, or an ISO 8601 date and time');
+// Logs often have an unrelated `position` field that is not a number. Such a value is ignored.
+const position = z.unknown().optional().describe("the system's own number for the message; the numbers may have gaps");
+const fault = {
+  scope: z
+    .enum(['crash', 'server', 'client', 'network'])
+    .describe(
+      'crash: a server loses its memory; server: any other server fault; client: a fault of the client `node`; network: lost packets',
+    ),
+  node: name.optional(),
+  peers: z.array(name).optional().describe('the fault hits only the links from `node` to these nodes'),
+  name: z
+    .string()
+    .optional()
+    .describe(
+      'the name of the fault in reports; use `exit` for a program that ended by itself, and `command` for an operator command',
+    ),
+  stepMs: z.number().optional().describe("the node's wall clock steps forward, or back if this is negative"),
+  onlyDelays: z.boolean().optional().describe('the fault cannot lose a message'),
+};
+
+function line<Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, summary: string, shape: Shape) {
+  return z.object({ event: z.literal(kind).describe(summary), ...shape, time });
+}
+
+const lineSchema = z.discriminatedUnion('event', [
+  line('broadcast', 'the node sends a new message', {
+    node,
+    message,
+    room,
+    body,
+    probe: z
+      .boolean()
+      .optional()
+      .describe('the message only tests that the system works, and is not counted as workload'),
+  }),
+  line('applied', "a server puts the message into the room's log; the current members, and only they, must get it", {
+    node: name,
+    message,
+    room,
+    body,
+  }),
+  line('delivered', 'the node gets a message', { node, message, room, body, position }),
+  line(
+    'listed',
+    'the message list that the node displays changes; duplicates, order and gaps are then checked in that list',
+    {
+      node,
+      room,
+      messages: z
+        .array(z.union([message, z.object({ message, body, pending: z.boolean().optional() })]))
+        .describe('oldest first; a pending entry, such as a local echo, does not count as delivered'),
+      keptAbove: z
+        .int()
+        .min(0)
+        .default(0)
+        .describe('how many entries from the top of the old list stay above `messages`'),
+      keptBelow: z
+        .int()
+        .min(0)
+        .default(0)
+        .describe('how many entries from the bottom of the old list stay below `messages`'),
+      fromStart: z.boolean().default(false).describe('no older page is left to load'),
+      state: z.unknown().optional().describe('any JSON that the node shows beside the list; see `compared`'),
+    },
+  ),
+  line('edit', 'the sender edits its message; its earlier edits of that message must already have an outcome', {
+    node,
+    message,
+    change,
+    body: z.string().describe('the new text, or a hash of it; it differs from all other versions'),
+  }),
+  line('delete', 'the sender deletes its message; clients may display a placeholder with any text instead', {
+    node,
+    message,
+    change,
+  }),
+  line('removing', 'another member asks to remove the node; it gets nothing that is sent after the acknowledgement', {
+    node,
+    room,
+    change,
+  }),
+  line('compared', 'two devices of one user have caught up, and must have equal states', { node, room, peer: node }),
+  line('acknowledged', 'the sender gets the acknowledgement', { message: subject }),
+  line('rejected', 'the sender learns that nobody will get the message', { message: subject }),
+  line('unknown', 'the sender gives up; the message may still be delivered', { message: subject }),
+  line('joined', 'the node is a member from here on; its earlier deliveries no longer count', { node, room }),
+  line('left', 'the node has left, and must get no later message of the room', { node, room }),
+  line('joining', 'the node asks to join; it is a member once it is subscribed or gets a message', { node, room }),
+  line('leaving', 'the node asks to leave; it may still get messages', { node, room }),
+  line('stuck', 'the node no longer works, so its missing messages are undecided', { node, room }),
+  line('resumed', 'the restarted node has loaded its earlier deliveries', { node, room }),
+  line('disconnected', 'the connection of the node ends', { node }),
+  line('subscribed', 'the server has acknowledged the subscription of the node', { node, room }),
+  line('unsubscribed', 'the subscription has ended; under `to: connected`, log this also when the connection is lost', {
+    node,
+    room,
+  }),
+  line('restarted', 'the node starts again; unless it is durable, it may get old messages again', {
+    node,
+    durable: z.boolean().optional(),
+  }),
+  line('stopped', 'the node has crashed, and never returns; `uniform: false` exempts its deliveries', { node }),
+  line('peer', 'the node is itself a part of the system: deliveries of its own messages count as real deliveries', {
+    node,
+  }),
+  line('fault', 'a fault begins', fault),
+  line('recovered', 'the fault with this scope, node and peers ends', fault),
+  line(
+    'contact',
+    'two nodes exchange packets; if the log has `contact` lines, a fault explains a loss only if the traffic of the sender or receiver reached the faulty node',
+    {
+      scope: z.enum(['client', 'server']).describe('client: `node` is a client; server: both nodes are servers'),
+      node: name,
+      peer: name,
+    },
+  ),
+  line('exempt', 'the message is not expected at the node, for example because it has expired', { node, message }),
+  line('declared-lost', 'the test stops waiting for these messages, so no later fault can explain their loss', {
+    messages: z.array(message),
+  }),
+  line('stored', 'the message is on the disk of a server when the log ends', { node: name, message }),
+  line('read', "the node has read the room's history", {
+    node,
+    room,
+    messages: z.array(z.union([message, z.object({ message, body })])).describe('oldest first'),
+    extent: z
+      .enum(['final', 'newest', 'page'])
+      .default('final')
+      .describe('final: the whole history, read after the test; newest: its newest part; page: any part'),
+    startLine: z.int().optional().describe('the first line that was written after the read began; default: this line'),
+    beyondHead: z
+      .array(message)
+      .optional()
+      .describe('messages that exist, but are newer than the message that the response claims is the newest'),
+  }),
+  line('read-failed', 'the final read of the node got no answer, so the history is undecided', { node, room }),
+  line('options', 'defaults for the options of tutti check', {
+    delivery: z.enum(guaranteeValues.delivery).optional(),
+    order: orderSchema.optional(),
+    uniform: z.boolean().optional(),
+    to: z.enum(guaranteeValues.to).optional(),
+    persisted: z.boolean().optional(),
+    history: historySchema.optional(),
+    latencyMs: z.number().positive().optional(),
+    healWithinMs: z.number().positive().optional(),
+    // No server returns from a crash.
+    crashStop: z.boolean().optional(),
+    // The log has every broadcast, join and fault.
+    complete: z.boolean().optional(),
+    // Messages are in flight when the recording begins or ends.
+    unfinished: z.boolean().optional(),
+  }),
+]);
+
+export type HistoryLine = z.infer<typeof lineSchema>;
+
+/** A line as it is written to a log, before parsing fills in the defaults. */
+export type WrittenLine = z.input<typeof lineSchema>;
+
+export type EventKind = HistoryLine['event'];
+
+export type LineOf<Kind extends EventKind> = Extract<HistoryLine, { event: Kind }>;
+
+/** Undefined if the line has no time in a known format. */
+export function timeUsOf({ time }: HistoryLine): number | undefined {
+  const ms = typeof time === 'string' && /^\d{4}-\d\d-\d\dT/.test(time) ? Date.parse(time) : time;
+  if (typeof ms !== 'number' || ms < 0) return undefined;
+  // This rejects timestamps in microseconds or nanoseconds since 1970, which overflow a safe integer here.
+  const us = Math.round(ms * 1_000);
+  return Number.isSafeInteger(us) ? us : undefined;
+}
+
+/**
+ * Whether the time looks like Unix seconds in the years 2020 to 2096. Read as milliseconds, such times would make each
+ * wait a thousand times too short.
+ */
+export function looksLikeEpochSeconds({ time }: HistoryLine): boolean {
+  return typeof time === 'number' && time >= 1.6e9 && time < 4e9;
+}
+
+export const timeForms =
+  'a time is a number of milliseconds, such as 1767261600000, or ISO 8601, such as "2026-01-01T10:00:00.000Z"';
+
+/** Database drivers and `quoteLargeIntegers` give 64-bit integers as text. */
+export function positionOf({ position }: LineOf<'delivered'>): number | bigint | undefined {
+  if (typeof position === 'number') return position;
+  if (typeof position !== 'string' || !/^-?\d+$/.test(position)) return undefined;
+  return Number.isSafeInteger(Number(position)) ? Number(position) : BigInt(position);
+}
+
+/** All kinds of log event. To save memory, a parsed log stores each event's kind as its index in this list. */
+export const eventKinds = lineSchema.options.map(({ shape }) => shape.event.value);
+
+export function historyJsonSchema(): object {
+  return { title: 'One line of a history that tutti check reads', ...z.toJSONSchema(lineSchema, { io: 'input' }) };
+}
+
+export interface LineMistake {
+  readonly message: string;
+  readonly remedy: string;
+}
+
+const example = 'a line looks like {"event":"delivered","node":"alice","message":"m1"}; see tutti schema history';
+
+/** The event on this line, or what is wrong with it. */
+export function parseLine(text: string): HistoryLine | LineMistake {
+  let data: unknown;
+  try {
+    data = JSON.parse(quoteLargeIntegers(text));
+  } catch {
+    return { message: `expected one JSON object, found ${quoteValue(text)}`, remedy: example };
+  }
+  const parsed = lineSchema.safeParse(data);
+  if (parsed.success) return parsed.data;
+  return { message: describeMistake(data, itemAt(parsed.error.issues, 0)), remedy: example };
+}
+
+/** A quick test for JSON numbers with 16 or more digits, which may exceed 2^53 and lose precision. */
+const largeValue = /[:,[]\s*-?\d{16}/;
+const largeInteger = /^-?[1-9]\d{15,}$/;
+const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d[\d.eE+-]*/g;
+
+/** `JSON.parse` rounds integers beyond 2^53, and Node 20 does not give their source text to a reviver. */
+function quoteLargeIntegers(json: string): string {
+  if (!largeValue.test(json)) return json;
+  return json.replace(stringOrNumber, (token) => (largeInteger.test(token) ? `"${token}"` : token));
+}
+
+function describeMistake(data: unknown, issue: z.core.$ZodIssue): string {
+  const [field] = issue.path;
+  if (field === undefined) return `expected one JSON object, found ${quoteValue(data)}`;
+  const found = (data as Readonly<Record<PropertyKey, unknown>>)[field];
+  if (found === undefined) return `"${String(field)}" is missing`;
+  if (field === 'history') return `"history": ${issue.message}`;
+  if (field !== 'event') return `expected ${expectedBy(issue)} as "${String(field)}", found ${quoteValue(found)}`;
+  return `unknown event ${quoteValue(found)}${didYouMean(String(found), eventKinds)}`;
+}
+
+const typeNames: Readonly<Record<string, string>> = { string: 'text', boolean: 'true or false', array: 'a list' };
+
+function expectedBy(issue: z.core.$ZodIssue): string {
+  if (issue.code === 'invalid_value') return `one of ${issue.values.join(', ')}`;
+  if (issue.code === 'invalid_type') return typeNames[issue.expected] ?? 'a number';
+  if (issue.code === 'too_small' && issue.origin === 'number')
+    return issue.inclusive ? 'a number that is not negative' : 'a positive number';
+  return issue.path.length > 1 ? 'a list of names' : 'a name';
+}

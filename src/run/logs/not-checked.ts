@@ -1,0 +1,222 @@
+/** Lists the guarantees that a log cannot verify, each with the reason. */
+
+import { getOrCreate } from '../../base/maps.ts';
+import { type MessageCounts, nameOfMessage, type Room } from '../../checker/index.ts';
+import type { Guarantees, Violation } from '../../contract/index.ts';
+import type { EventKind } from './line.ts';
+import type { Recording } from './recording.ts';
+
+interface Settings {
+  readonly guarantees: Guarantees;
+  readonly checksLatency: boolean;
+  /** The log has every send (`broadcast`), join and fault. */
+  readonly isComplete: boolean;
+}
+
+interface Checked {
+  readonly rooms: readonly Readonly<Room>[];
+  readonly counts: MessageCounts;
+  readonly findings: readonly Violation[];
+}
+
+type Gap = readonly [isMissing: boolean, what: string, why: string];
+
+const noOrder = 'several files have no common order';
+
+export function findNotChecked(
+  recording: Recording,
+  { guarantees, checksLatency, isComplete }: Settings,
+  checked: Checked,
+): readonly string[] {
+  const { delivery, order, to: recipients, persisted } = guarantees;
+  const hasSeveralFiles = recording.files.length > 1;
+  const lacksFaults = !isComplete || hasSeveralFiles;
+  // The guarantees allow losses during faults, and the log may omit faults, so any loss could be legitimate.
+  const exemptsEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
+  const isPubSub = (recipients === 'connected' || recipients === 'subscribed') && !exemptsEveryLoss;
+  const lacksSubscriptions = lacksFaults && recording.countOf('subscribed') === 0;
+  const unsent = recording.messages.texts.filter(
+    (_, message) => recording.broadcastOf(message) === undefined && !recording.isChange(message),
+  );
+  const unsentNames = recording.countOf('broadcast') > 0 ? listNames(unsent.map(nameOfMessage)) : 'delivered messages';
+  const { hasTwoReceivers, idleNodes, withoutPredecessor } = analyzeSessions(recording);
+  const hasUnexplainedLoss = checked.counts.exempted.some(
+    ({ reason }) => reason === 'faults-unknown' || reason === 'echo',
+  );
+  const gaps: readonly Gap[] = [
+    [unsent.length > 0 && !isComplete, `anyone sent ${unsentNames}`, 'no line has their event `broadcast`'],
+    // In a queue, no particular node must get a message.
+    ...(recipients === 'one' ? [] : gapsOfReceivers(recording, checked, isComplete)),
+    [recording.countOf('acknowledged') === 0, 'acknowledged messages are kept', 'no line has the event `acknowledged`'],
+    [!recording.hasBodies, 'messages are altered', 'no line has a `body`'],
+    [order.includes('total') && !hasTwoReceivers, 'all get the same order', 'no room has two nodes with deliveries'],
+    [
+      order.includes('total') && persisted && !isComplete && withoutPredecessor.length > 0,
+      `anything is missing before ${listNames(withoutPredecessor)}`,
+      'no node has deliveries on both sides',
+    ],
+    [
+      exemptsEveryLoss || (lacksFaults && hasUnexplainedLoss),
+      'messages are lost without a fault',
+      hasSeveralFiles ? noOrder : 'log all joins and faults, and use --complete',
+    ],
+    [
+      isPubSub && (hasSeveralFiles || (recipients === 'connected' && lacksSubscriptions)),
+      'subscribers get every message',
+      hasSeveralFiles ? noOrder : 'no line has the event `subscribed`',
+    ],
+    ...gapsOfChanges(recording),
+    [
+      hasSeveralFiles && order.length > 0 && recording.countOf('peer') > 0,
+      'a peer delivers a message without an earlier one that a crash lost',
+      noOrder,
+    ],
+    [checksLatency && hasSeveralFiles, 'messages are late', noOrder],
+    [
+      recording.hasTimes && recording.firstUntimedSeq !== undefined && recording.countOf('fault') > 0,
+      'the system recovers in time after a fault',
+      'only some lines have a `time`',
+    ],
+    [hasSeveralFiles && order.includes('real-time'), 'messages keep real-time order', noOrder],
+    [
+      !hasSeveralFiles && order.includes('real-time') && checked.rooms.some(hasUnacknowledgedEcho),
+      "messages keep real-time order after a sender's own delivery",
+      'it may be a local echo, so log `acknowledged`',
+    ],
+    [
+      hasSeveralFiles && recipients === 'members' && !order.includes('total') && recording.countOf('joined') > 0,
+      'clients get every message after `joined`',
+      noOrder,
+    ],
+    [
+      hasSeveralFiles && recipients === 'members' && idleNodes.length > 0,
+      `${listNames(idleNodes)} missed anything after joining`,
+      noOrder,
+    ],
+  ];
+  return gaps.flatMap(([isMissing, what, why]) => (isMissing ? [`whether ${what}: ${why}`] : []));
+}
+
+function gapsOfChanges(recording: Recording): readonly Gap[] {
+  const hasSeveralFiles = recording.files.length > 1;
+  const hasChanges = recording.countOf('edit') + recording.countOf('delete') > 0;
+  return [
+    [hasChanges && hasSeveralFiles, 'a client goes back to an older version of a message', noOrder],
+    [recording.countOf('removing') > 0 && hasSeveralFiles, 'a removed member still gets messages', noOrder],
+    [
+      hasChanges && recording.countOf('listed') === 0,
+      'edits and deletions reach anyone',
+      'no line has the event `listed`',
+    ],
+    [
+      recording.countOf('edit') > 0 && lacksBodies(recording),
+      'each list has the last edit',
+      'some entries have no `body`',
+    ],
+  ];
+}
+
+function gapsOfReceivers(recording: Recording, checked: Checked, isComplete: boolean): readonly Gap[] {
+  const silentNodes = findSilentNodes(recording, checked, isComplete);
+  const partlyDelivered = checked.rooms.flatMap(partlyDeliveredWithoutSend);
+  return [
+    [
+      partlyDelivered.length > 0,
+      `all members had to get ${listNames(partlyDelivered)}`,
+      'no `broadcast` line precedes the first delivery',
+    ],
+    [silentNodes.length > 0, `messages reach ${listNames(silentNodes)}`, 'no line shows a delivery there'],
+  ];
+}
+
+/**
+ * Names the clients without deliveries, unless a finding is about them. A client that has deliveries only in some of
+ * its rooms is named with each other room.
+ */
+function findSilentNodes(recording: Recording, { rooms, findings }: Checked, isComplete: boolean): readonly string[] {
+  const nodesWith = (...kinds: EventKind[]) => recording.seqsOf(kinds).map((seq) => recording.nodeOf(seq));
+  const receiversIn = ({ receivers }: Readonly<Room>) =>
+    receivers.filter(({ deliveries }) => deliveries.size > 0).map(({ node }) => node);
+  const receivers = new Set(rooms.flatMap(receiversIn));
+  const silent = nodesWith('peer', 'restarted', 'stopped', 'disconnected').filter((node) => !receivers.has(node));
+  // These lines name no room, so their nodes may belong to any room.
+  const ofAnyRoom = new Set(isComplete ? silent : [...silent, ...nodesWith('peer')]);
+  const reported = new Set(findings.map(({ nodes }) => nodes[0]));
+  const names = new Set<string>();
+  for (const room of rooms.filter(({ messages }) => messages.length > 0)) {
+    const reached = new Set(receiversIn(room));
+    for (const node of [...room.clients, ...room.senders, ...ofAnyRoom]) {
+      if (reached.has(node) || reported.has(node)) continue;
+      const name = recording.nodes.textOf(node);
+      names.add(receivers.has(node) ? `${name} in ${room.name}` : name);
+    }
+  }
+  return [...names];
+}
+
+function hasUnacknowledgedEcho({ messages }: Readonly<Room>): boolean {
+  return messages.some(({ hasLateEcho, outcome }) => hasLateEcho && outcome === undefined);
+}
+
+/** Names the messages that a member lacks, and that may be older than its join, because their send time is unknown. */
+function partlyDeliveredWithoutSend({ messages, receivers }: Readonly<Room>): readonly string[] {
+  return messages
+    .filter((message) => message.sentSeq < 0 && receivers.some(({ deliveries }) => !deliveries.has(message)))
+    .map(({ id }) => nameOfMessage(id));
+}
+
+/**
+ * A session is one node's time in a room since its join. `hasTwoReceivers`: some room has deliveries at two nodes.
+ * `idleNodes`: nodes without a delivery since their last join. `withoutPredecessor`: messages that are first in some
+ * session, and that no session has after another message.
+ */
+function analyzeSessions(recording: Recording) {
+  const { nodes, messages } = recording;
+  const firstDeliveries = new Map<number, number>();
+  const hasDelivered = new Map<number, boolean>();
+  const starts = new Set<number>();
+  const hasPredecessor = new Uint8Array(messages.texts.length);
+  let hasTwoReceivers = false;
+  for (let seq = 0; seq < recording.length; seq++) {
+    const kind = recording.kindOf(seq);
+    if (kind !== 'joined' && kind !== 'delivered') continue;
+    const node = recording.nodeOf(seq);
+    const room = recording.roomOf(seq);
+    const session = room * nodes.texts.length + node;
+    if (kind === 'delivered') {
+      const first = getOrCreate(firstDeliveries, room, () => seq);
+      hasTwoReceivers ||= recording.nodeOf(first) !== node;
+      if (hasDelivered.get(session)) hasPredecessor[recording.messageOf(seq)] = 1;
+      else starts.add(recording.messageOf(seq));
+    }
+    hasDelivered.set(session, kind === 'delivered');
+  }
+  // Nothing can be missing before a room's first message, so leave out one message per room. `Map.delete` returns true
+  // only the first time for each room.
+  const withoutPredecessor = [...starts].filter(
+    (message) => !hasPredecessor[message] && !firstDeliveries.delete(recording.roomOfMessage(message)),
+  );
+  const idleNodes = [...hasDelivered].flatMap(([session, has]) =>
+    has ? [] : nodes.textOf(session % nodes.texts.length),
+  );
+  return {
+    hasTwoReceivers,
+    idleNodes: [...new Set(idleNodes)],
+    withoutPredecessor: withoutPredecessor.map((message) => nameOfMessage(messages.textOf(message))),
+  };
+}
+
+function lacksBodies(recording: Recording): boolean {
+  for (let seq = 0; seq < recording.length; seq++) {
+    const hasEntries = recording.kindOf(seq) === 'listed' || recording.kindOf(seq) === 'read';
+    if (hasEntries && recording.messagesReadAt(seq).some(({ body }) => body === undefined)) return true;
+  }
+  return false;
+}
+
+const maxNamed = 3;
+
+function listNames(names: readonly string[]): string {
+  const rest = names.length - maxNamed;
+  return [...names.slice(0, maxNamed), ...(rest > 0 ? [`${rest} more`] : [])].join(', ');
+}

@@ -1,0 +1,388 @@
+/**
+ * A recorded history in memory. Logs may have millions of lines, so each field of the events is stored as a column of
+ * numbers. Nodes, rooms and messages are numbered from 0, in the order in which the files name them.
+ */
+
+import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
+import { doubles, integers, none } from '../../checker/column.ts';
+import { findContradiction } from '../../contract/index.ts';
+import { errorAt } from '../../scenario/errors.ts';
+import type { ScenarioError } from '../../scenario/index.ts';
+import { quoteValue } from '../../scenario/values/wording.ts';
+import {
+  defaultRoom,
+  type EventKind,
+  eventKinds,
+  type HistoryLine,
+  type LineMistake,
+  type LineOf,
+  looksLikeEpochSeconds,
+  parseLine,
+  positionOf,
+  timeForms,
+  timeUsOf,
+} from './line.ts';
+
+/** Parsing stops after this many errors. */
+const maxErrors = 5;
+
+/** Common file formats other than JSON Lines, which are recognized by their first line. */
+const otherFormats: readonly { has(line: string): boolean; message: string; remedy: string }[] = [
+  {
+    // The gzip magic number. Its second byte is not valid UTF-8, so it is read as U+FFFD.
+    has: (line) => line.startsWith('\u001f\ufffd'),
+    message: 'the file is compressed',
+    remedy: 'unpack it first, for example with gunzip',
+  },
+  { has: (line) => line.includes('\0'), message: 'the file is not UTF-8 text', remedy: 'save it as UTF-8' },
+  {
+    has: (line) => line.startsWith('['),
+    message: 'the file is one JSON list',
+    remedy: "write one object on each line, for example with jq -c '.[]'",
+  },
+];
+
+/** Interns strings: numbers them from 0. */
+class Names {
+  /** The strings, by number. */
+  readonly texts: string[] = [];
+  readonly #numbers = new Map<string, number>();
+
+  textOf(number: number): string {
+    return itemAt(this.texts, number);
+  }
+
+  numberOf(name: string | number): number {
+    const text = String(name);
+    const known = this.#numbers.get(text);
+    if (known !== undefined) return known;
+    this.#numbers.set(text, this.texts.length);
+    return this.texts.push(text) - 1;
+  }
+}
+
+/** Lines of these kinds are stored in full, because they have fields for which there is no column. */
+const detailedKinds = [
+  'read',
+  'listed',
+  'fault',
+  'recovered',
+  'contact',
+  'restarted',
+  'edit',
+  'delete',
+  'removing',
+  'compared',
+  'declared-lost',
+] as const;
+
+export interface RecordedFile {
+  readonly name: string;
+  /** The index of the file's first event. */
+  readonly start: number;
+  /** The number of the last line, if that line is truncated. It is left out of the history. */
+  cutOffLine?: number;
+}
+
+export class Recording {
+  readonly nodes = new Names();
+  readonly rooms = new Names();
+  readonly messages = new Names();
+  readonly files: RecordedFile[] = [];
+  readonly errors: ScenarioError[] = [];
+  /** How many events there are. They are numbered from 0, in the order of the files. */
+  length = 0;
+  hasBodies = false;
+  hasTimes = false;
+  /** The first event whose line has no `time`. */
+  firstUntimedSeq: number | undefined;
+  /** The last `options` line of the log. It states the guarantees and other settings of the check. */
+  options: LineOf<'options'> | undefined;
+  readonly #counts = new Map<EventKind, number>();
+  readonly #kinds = integers();
+  readonly #nodes = integers();
+  readonly #rooms = integers();
+  readonly #messages = integers();
+  readonly #lines = integers();
+  readonly #bodyTexts: string[] = [];
+  readonly #bodies = integers();
+  readonly #probes = new Set<number>();
+  readonly #timesUs = doubles();
+  readonly #positions = doubles();
+  /** The positions that are too large for a double to hold exactly, keyed by event index. */
+  readonly #largePositions = new Map<number, bigint>();
+  readonly #details = new Map<number, HistoryLine>();
+  /** For each message, the index of its `broadcast` event. */
+  readonly #broadcasts = integers();
+  /**
+   * The numbers in `messages` that are ids of edits, deletions or removals. They share the table with message ids,
+   * because an outcome line can refer to either.
+   */
+  readonly #changes = new Set<number>();
+  /** A "message body" string for each edit, to detect an edit that repeats an earlier body. */
+  readonly #edits = new Set<string>();
+  /** For each message, the index of its first `delivered` or `acknowledged` event. */
+  readonly #arrivals = integers();
+  /** For each message, the room in which it was broadcast or, without a broadcast line, first delivered. */
+  readonly #messageRooms = integers();
+  /** For each message, the index in `#bodyTexts` of the body that was broadcast or, failing that, first delivered. */
+  readonly #originalBodies = integers();
+
+  /** Parses one file and appends its events. The same node name in several files refers to the same node. */
+  read(file: string, lines: Iterable<string>): void {
+    const recorded: RecordedFile = { name: file, start: this.length };
+    this.files.push(recorded);
+    let line = 0;
+    let cutOff: ScenarioError | undefined;
+    for (const untrimmed of lines) {
+      line++;
+      const text = untrimmed.trim();
+      if (text === '') continue;
+      const other = line === 1 ? otherFormats.find(({ has }) => has(text)) : undefined;
+      if (other !== undefined) {
+        this.errors.push(errorAt({ file, line, column: 1 }, other.message, other.remedy));
+        return;
+      }
+      if (cutOff !== undefined) this.errors.push(cutOff);
+      cutOff = undefined;
+      const parsed = parseLine(text);
+      const mistake = 'event' in parsed ? this.#add(parsed, line) : parsed;
+      if (mistake === undefined) continue;
+      const error = errorAt({ file, line, column: 1 }, mistake.message, mistake.remedy);
+      // A program that is killed may leave half a line at the end.
+      if (isUnclosedObject(text)) cutOff = error;
+      else this.errors.push(error);
+      if (this.errors.length >= maxErrors) return;
+    }
+    if (cutOff !== undefined) recorded.cutOffLine = cutOff.line;
+    // Forgets an empty file: checks that need one order of all events run only if there is exactly one file.
+    else if (recorded.start === this.length) this.files.pop();
+  }
+
+  kindOf(seq: number) {
+    return eventKinds[this.#kinds.get(seq)] as Exclude<EventKind, 'options'>;
+  }
+
+  /** Returns the number of the event's node, or a negative number if its line names no node. */
+  nodeOf(seq: number): number {
+    return this.#nodes.get(seq);
+  }
+
+  /** Returns the number of the event's message, or a negative number if its line names no message. */
+  messageOf(seq: number): number {
+    return this.#messages.get(seq);
+  }
+
+  /**
+   * Returns the event's time. Returns undefined if any event of the log lacks a time, because durations can then not be
+   * measured reliably.
+   */
+  timeUsOf(seq: number): number | undefined {
+    return this.firstUntimedSeq === undefined ? this.#timesUs.find(seq) : undefined;
+  }
+
+  /** The position that the logged system gave to the message. */
+  positionOf(seq: number): number | bigint | undefined {
+    return this.#positions.find(seq) ?? this.#largePositions.get(seq);
+  }
+
+  detailsOf<Kind extends (typeof detailedKinds)[number]>(seq: number): LineOf<Kind> {
+    return this.#details.get(seq) as LineOf<Kind>;
+  }
+
+  /** The messages that a read returned, or that a list has gained. */
+  messagesReadAt(seq: number): readonly { readonly message: number; readonly body: string | undefined }[] {
+    return this.detailsOf<'read' | 'listed'>(seq).messages.map((item) => {
+      const { message, body } = typeof item === 'object' ? item : { message: item, body: undefined };
+      return { message: this.messages.numberOf(message), body };
+    });
+  }
+
+  bodyOf(seq: number): string | undefined {
+    return this.#bodyTexts[this.#bodies.get(seq)];
+  }
+
+  originalBodyOf(message: number): string | undefined {
+    return this.#bodyTexts[this.#originalBodies.get(message)];
+  }
+
+  /** Whether this entry of `messages` is really the id of an edit, a deletion or a removal. */
+  isChange(message: number): boolean {
+    return this.#changes.has(message);
+  }
+
+  isProbe(seq: number): boolean {
+    return this.#probes.has(seq);
+  }
+
+  roomOf(seq: number): number {
+    const room = this.#rooms.get(seq);
+    return room === none ? this.roomOfMessage(this.messageOf(seq)) : room;
+  }
+
+  /** The room in which the message was broadcast, or else first delivered. */
+  roomOfMessage(message: number): number {
+    const room = this.#messageRooms.get(message);
+    return room === none ? this.rooms.numberOf(defaultRoom) : room;
+  }
+
+  /** Whether this event's body differs from the body that was broadcast or, failing that, first delivered. */
+  isAltered(seq: number): boolean {
+    const body = this.bodyOf(seq);
+    return body !== undefined && body !== this.originalBodyOf(this.messageOf(seq));
+  }
+
+  /** The event that broadcasts the message. */
+  broadcastOf(message: number): number | undefined {
+    return this.#broadcasts.find(message);
+  }
+
+  /**
+   * Returns the message's `broadcast` event, if it shows when the message was sent. Returns undefined if there is no
+   * such line, or if the log is one file and that line comes after the message's delivery or acknowledgement.
+   */
+  sentSeq(message: number): number | undefined {
+    const seq = this.broadcastOf(message);
+    const isLate = seq !== undefined && this.files.length === 1 && (this.#arrivals.find(message) ?? seq) < seq;
+    return isLate ? undefined : seq;
+  }
+
+  /** Whether one node logged both events in one file, in this order. */
+  isBefore(seq: number, other: number): boolean {
+    return seq < other && this.nodeOf(seq) === this.nodeOf(other) && this.#fileOf(seq) === this.#fileOf(other);
+  }
+
+  locationOf(seq: number): { readonly file: string; readonly line: number } {
+    return { file: this.#fileOf(seq).name, line: this.#lines.get(seq) };
+  }
+
+  #fileOf(seq: number): RecordedFile {
+    const file = this.files.findLast(({ start }) => start <= seq);
+    return defined(file, 'the file of an event');
+  }
+
+  #add(parsed: HistoryLine, line: number): LineMistake | undefined {
+    if (parsed.event === 'options') {
+      this.options = parsed;
+      const wrong = findContradiction(parsed);
+      return wrong && { message: wrong.reason, remedy: `remove "${wrong.key}"` };
+    }
+    const timeUs = timeUsOf(parsed);
+    if (timeUs === undefined && parsed.time !== undefined && parsed.time !== null)
+      return { message: `expected a time as "time", found ${quoteValue(parsed.time)}`, remedy: timeForms };
+    if (!this.hasTimes && looksLikeEpochSeconds(parsed))
+      return {
+        message: `expected milliseconds as "time", but ${parsed.time} looks like seconds since 1970`,
+        remedy: timeForms,
+      };
+    const seq = this.length;
+    const message = 'message' in parsed ? this.messages.numberOf(parsed.message) : none;
+    if (parsed.event === 'broadcast') {
+      const earlier = this.broadcastOf(message);
+      if (earlier !== undefined) return this.#describeReuse(parsed, earlier);
+      this.#broadcasts.set(message, seq);
+      if (parsed.probe) this.#probes.add(seq);
+    }
+    const mistake = 'change' in parsed ? this.#addChange(parsed, message) : undefined;
+    if (mistake !== undefined) return mistake;
+    const hasBody = parsed.event !== 'edit' && 'body' in parsed;
+    const body = hasBody && parsed.body !== undefined ? this.#addBody(message, parsed.body) : none;
+    if (body !== none) {
+      this.hasBodies = true;
+      if (parsed.event === 'broadcast' || this.#originalBodies.get(message) === none)
+        this.#originalBodies.set(message, body);
+    }
+    const room = this.#roomOfLine(parsed);
+    if (parsed.event === 'broadcast' || (parsed.event === 'delivered' && this.#messageRooms.get(message) === none)) {
+      this.#messageRooms.set(message, room);
+    }
+    const hasArrived = parsed.event === 'delivered' || parsed.event === 'acknowledged';
+    if (hasArrived && this.#arrivals.get(message) === none) this.#arrivals.set(message, seq);
+    this.#kinds.set(seq, eventKinds.indexOf(parsed.event));
+    this.#nodes.set(seq, 'node' in parsed && parsed.node !== undefined ? this.nodes.numberOf(parsed.node) : none);
+    this.#rooms.set(seq, room);
+    this.#messages.set(seq, message);
+    this.#lines.set(seq, line);
+    this.#bodies.set(seq, body);
+    this.#counts.set(parsed.event, this.countOf(parsed.event) + 1);
+    this.#addOptionalFields(parsed, seq, timeUs);
+    this.length++;
+    return undefined;
+  }
+
+  #addChange(parsed: LineOf<'edit' | 'delete' | 'removing'>, message: number): LineMistake | undefined {
+    const change = this.messages.numberOf(parsed.change);
+    const isReused = parsed.event !== 'removing' && this.#changes.has(change);
+    if (isReused || change === message || this.broadcastOf(change) !== undefined)
+      return {
+        message: `the id ${quoteValue(parsed.change)} is used again`,
+        remedy: 'give each edit, deletion and removal a unique id',
+      };
+    this.#changes.add(change);
+    if (parsed.event !== 'edit') return undefined;
+    const edit = `${message} ${parsed.body}`;
+    if (this.#edits.has(edit) || parsed.body === this.originalBodyOf(message))
+      return {
+        message: `message ${quoteValue(parsed.message)} has had this body before`,
+        remedy: 'versions are identified by their bodies, so add a version number to each body',
+      };
+    this.#edits.add(edit);
+    return undefined;
+  }
+
+  /** Returns the body's index in `#bodyTexts`. A body that equals the message's original is not stored again. */
+  #addBody(message: number, text: string): number {
+    return text === this.originalBodyOf(message) ? this.#originalBodies.get(message) : this.#bodyTexts.push(text) - 1;
+  }
+
+  #addOptionalFields(parsed: HistoryLine, seq: number, timeUs: number | undefined): void {
+    if (timeUs === undefined) this.firstUntimedSeq ??= seq;
+    else this.hasTimes = true;
+    this.#timesUs.set(seq, timeUs);
+    const position = parsed.event === 'delivered' ? positionOf(parsed) : undefined;
+    if (typeof position === 'bigint') this.#largePositions.set(seq, position);
+    else this.#positions.set(seq, position);
+    if (detailedKinds.some((kind) => kind === parsed.event)) this.#details.set(seq, parsed);
+    if (parsed.event !== 'read' && parsed.event !== 'listed') return;
+    for (const { message } of this.messagesReadAt(seq))
+      this.#messageRooms.set(message, this.#messageRooms.find(message) ?? this.roomOf(seq));
+  }
+
+  #describeReuse(parsed: LineOf<'broadcast'>, earlier: number): LineMistake {
+    const { file, line } = this.locationOf(earlier);
+    const room = this.#roomOfLine(parsed);
+    return {
+      message: `message ${quoteValue(parsed.message)} is broadcast again, after line ${line} of ${file}`,
+      remedy:
+        this.#rooms.get(earlier) === room
+          ? 'each message needs an id of its own; if its sender tries again, log only the first time'
+          : `ids must be unique in all rooms: log room and id, such as "${this.rooms.texts[room]}/${parsed.message}"`,
+    };
+  }
+
+  /**
+   * Returns `none` if the line's room must be looked up later, because the message's broadcast may be in a later file.
+   */
+  #roomOfLine(parsed: HistoryLine): number {
+    if ('room' in parsed && parsed.room !== undefined) return this.rooms.numberOf(parsed.room);
+    return 'message' in parsed && parsed.event !== 'broadcast' ? none : this.rooms.numberOf(defaultRoom);
+  }
+
+  /** The events of these kinds, in order. */
+  seqsOf(kinds: readonly EventKind[]): readonly number[] {
+    const seqs: number[] = [];
+    for (let seq = 0; seq < this.length; seq++) if (kinds.includes(this.kindOf(seq))) seqs.push(seq);
+    return seqs;
+  }
+
+  countOf(kind: EventKind): number {
+    return this.#counts.get(kind) ?? 0;
+  }
+}
+
+function isUnclosedObject(text: string): boolean {
+  const withoutStrings = text.replace(/\\./g, '').replace(/"[^"]*"?/g, '');
+  const count = (brace: string) => withoutStrings.split(brace).length - 1;
+  return text.startsWith('{') && count('{') > count('}');
+}

@@ -1,0 +1,59 @@
+/** Decides whether a trace entry is the event that triggers a fault. */
+import type { NodeId } from '../../contract/index.ts';
+import { type CrashPoint, type EntryOf, packetOf, type TraceEntry } from '../../simulator/index.ts';
+import type { DiskEventKind, EventPattern, Target } from '../values/targets.ts';
+
+/** Whether a target includes a node right now. */
+export type MatchesTarget = (target: Target, node: NodeId) => boolean;
+
+export type TriggerEvent = TraceEntry | CrashPoint;
+
+/** Maps each disk event that can trigger a fault to its operation name in the trace. */
+export const diskOperationOf: Readonly<Record<DiskEventKind, EntryOf<'disk'>['name']>> = {
+  created: 'create',
+  wrote: 'write',
+  truncated: 'truncate',
+  synced: 'sync',
+  renamed: 'rename',
+  removed: 'remove',
+  'synced-directory': 'syncDirectory',
+};
+
+/**
+ * Whether the pattern is `sent: data`, which matches a program's write to a connection instead of a TCP segment. A
+ * crash triggered by a segment could not interrupt a fan-out, because the kernel may buffer the segments until the
+ * program has written to all receivers.
+ */
+export function awaitsWrite(pattern: EventPattern): boolean {
+  return pattern.kind === 'sent' && pattern.packet === 'data';
+}
+
+export function matchesEvent(pattern: EventPattern, entry: TriggerEvent, matchesTarget: MatchesTarget): boolean {
+  if (entry.what === 'crash-point') return pattern.kind === 'crash-point' && matchesTarget(pattern.of, entry.node);
+  const { what, node, other, name, detail } = entry;
+  const isAt = (target: Target | undefined, id: NodeId) => target === undefined || matchesTarget(target, id);
+  switch (pattern.kind) {
+    case 'observed':
+      return what === 'observe' && name === pattern.name && isAt(pattern.of, node);
+    case 'sometimes': {
+      if (what !== 'observe' || name !== 'sometimes') return false;
+      return detail[0] === pattern.name && isAt(pattern.of, node);
+    }
+    case 'crash-point':
+      return false;
+    case 'sent':
+    case 'received': {
+      if (what === 'socket')
+        return name === 'write' && awaitsWrite(pattern) && isAt(pattern.from, node) && isAt(pattern.to, other);
+      if (what !== (pattern.kind === 'sent' ? 'send' : 'receive')) return false;
+      if (packetOf(entry)?.kind !== pattern.packet) return false;
+      const [from, to] = pattern.kind === 'sent' ? [node, other] : [other, node];
+      return isAt(pattern.from, from) && isAt(pattern.to, to);
+    }
+    default: {
+      // `detail` is the error of a failed operation.
+      const hasSucceeded = what === 'disk' && detail === undefined;
+      return hasSucceeded && name === diskOperationOf[pattern.kind] && isAt(pattern.of, node);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+/** A finding as JSON: in failure files, and in reports. */
+
+import { z } from 'zod';
+import { viewpoints } from '../../contract/finding-key.ts';
+import { findingKinds } from '../../contract/index.ts';
+import { comparisonResults } from '../../judge/comparison.ts';
+import { faultClasses } from '../../scenario/index.ts';
+
+const countSchema = z.int().nonnegative();
+
+export const findingKeySchema = z
+  .strictObject({
+    check: z.string(),
+    at: z.enum(viewpoints).optional(),
+    acknowledged: z.boolean().optional(),
+    program: z.string().optional(),
+    status: z.union([z.int(), z.string()]).optional(),
+    function: z.string().optional(),
+    file: z.string().optional(),
+  })
+  .describe("the key that identifies a finding, as used in a scenario's `known` list");
+
+const waiverSchema = z.union([
+  z.strictObject({ by: z.enum(['expect', 'base']) }),
+  z.strictObject({ by: z.literal('known'), entry: countSchema.describe('index in `known`') }),
+]);
+
+const sideSchema = z.strictObject({
+  runs: countSchema,
+  hits: countSchema.describe('the runs with the finding'),
+  messages: countSchema.describe('the highest number of affected messages in one run'),
+});
+
+export const comparisonSchema = z
+  .strictObject({ result: z.enum(comparisonResults), change: sideSchema, base: sideSchema })
+  .describe('with --base: how often the changed and the base version had the finding in one test');
+
+const differenceSchema = z
+  .strictObject({
+    offset: countSchema,
+    sentLength: countSchema,
+    gotLength: countSchema,
+    sent: z.string(),
+    got: z.string(),
+  })
+  .describe('where an altered message first differs, in characters, with an excerpt of each text');
+
+export const pathDifferenceSchema = z
+  .strictObject({ step: z.string(), program: z.string(), output: z.string().optional() })
+  .describe('the first step at which the message was handled differently from a correctly delivered message');
+
+const explanationSchema = z.strictObject({
+  text: z.string().describe('where the message stopped'),
+  messageId: z.string().optional().describe('the id of the message that the explanation and the timeline are about'),
+  difference: pathDifferenceSchema.optional(),
+});
+
+export const sentenceFields = {
+  description: z.string().describe('what the user saw'),
+  explanation: explanationSchema
+    .exactOptional()
+    .describe('an explanation derived from the trace; it does not affect the verdict'),
+  notes: z.array(z.string()).readonly().exactOptional().describe('diagnoses and remedies'),
+};
+
+/** Allows unknown keys, because a protocol's custom property check may add its own fields to a finding. */
+export const findingSchema = z.object({
+  key: findingKeySchema,
+  kind: z.enum(findingKinds).exactOptional().describe('what happened to the message'),
+  property: z.string(),
+  check: z.string(),
+  ...sentenceFields,
+  test: z.string().nullable(),
+  faults: z.array(z.enum(faultClasses)).readonly().describe('the fault classes that were injected before the finding'),
+  waiver: waiverSchema.nullable(),
+  comparison: comparisonSchema.exactOptional(),
+  causedBy: z
+    .strictObject({ key: findingKeySchema, isCertain: z.boolean() })
+    .exactOptional()
+    .describe('set if this finding is a consequence of another: the key of that cause'),
+  event: countSchema.describe('number of the violating event, from 1'),
+  atUs: countSchema.describe('virtual time'),
+  nodes: z.array(countSchema).readonly().describe('ids of the nodes concerned'),
+  missedBy: z.string().optional().describe('the client that lacks the message'),
+  room: z.string().exactOptional(),
+  position: countSchema.exactOptional().describe('the sequence number of the message in its room'),
+  messageId: z.string().exactOptional().describe('the message that the finding is about'),
+  related: z.string().exactOptional().describe("the message that overtook or replaced the finding's message"),
+  exitCount: countSchema.exactOptional().describe('how often the program exited in this way, if more than once'),
+  affectedMessageIds: z.array(z.string()).readonly().exactOptional().describe('all messages with the same violation'),
+  isAboutProbes: z
+    .boolean()
+    .exactOptional()
+    .describe('the affected messages are all probes, sent after the faults ended'),
+  difference: differenceSchema.exactOptional(),
+  where: z.string().exactOptional().describe('file:line:column in user code'),
+  error: z.string().exactOptional().describe('the exception or failed assertion of user code'),
+});
+
+const textsSchema = z.array(z.string()).readonly();
+
+const stateRowSchema = z.strictObject({
+  atUs: z.int().nonnegative(),
+  event: z.int().nonnegative(),
+  text: z.string(),
+  cells: z
+    .array(z.strictObject({ isDown: z.boolean(), values: textsSchema }))
+    .readonly()
+    .describe('one cell for each node, with one shortened value for each field'),
+});
+
+export const stateTableSchema = z.strictObject({
+  nodes: textsSchema,
+  messages: textsSchema.describe('the ids of two messages that compete, or of one that is lost'),
+  fields: textsSchema.describe('the paths of the fields of `state()`'),
+  rows: z.array(stateRowSchema).readonly(),
+});

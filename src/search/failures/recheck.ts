@@ -1,0 +1,92 @@
+/**
+ * Rechecks one file of a failures folder. A failure is open until `tutti keep` has saved its run as a regression test,
+ * or its scenario lists it as known. Both are read from the project, so there is no state that could be out of date.
+ */
+
+import { FileError } from '../../base/files/file-error.ts';
+import { readText } from '../../base/files/read.ts';
+import { isSameKey } from '../../contract/finding-key.ts';
+import { type Judgement, judgementOf } from '../../judge/index.ts';
+import { knownWaiver } from '../../judge/known.ts';
+import { isAllowedExit } from '../../run/allowed-exits.ts';
+import { SetupError } from '../../run/index.ts';
+import { errorAt, InputError } from '../../scenario/errors.ts';
+import type { ScenarioError } from '../../scenario/index.ts';
+import { sections } from '../../scenario/schema.ts';
+import { asScenarioError } from '../load/prepare.ts';
+import { withCurrentScenario } from './current-scenario.ts';
+import { type Failure, isSameOriginalRun } from './failure.ts';
+import { type FailureFile, findScenarioFile, prepareFailure, setupErrorIn } from './file.ts';
+import { isOtherJson, readFailure, tryReadFailure } from './file-text.ts';
+import { folderToKeepIn, jsonFilesIn } from './regressions.ts';
+import { type Replay, replay } from './replay.ts';
+
+export interface RecheckChoices {
+  readonly protocol?: string | undefined;
+  readonly set?: readonly string[] | undefined;
+}
+
+export interface ReplayedFailure extends Judgement, Pick<Replay, 'hasRecordedFinding' | 'violation' | 'edits'> {
+  readonly state: 'replayed';
+  readonly recorded: Failure['violation'];
+}
+
+export type Recheck =
+  | ReplayedFailure
+  | { readonly state: 'invalid'; readonly errors: readonly ScenarioError[] }
+  /** `no-failure`: a report, a shard, a saved run, or a program exit that the scenario allows. */
+  | { readonly state: 'kept' | 'accepted' | 'no-failure' };
+
+/** Replays the file if it is an open failure. A mistake in the file is a result, so that it stops no other file. */
+export function recheck(file: string, choices: RecheckChoices, onProgress: () => void): Recheck {
+  try {
+    return recheckFile(file, choices, onProgress);
+  } catch (error) {
+    if (error instanceof InputError) return { state: 'invalid', errors: error.errors };
+    if (!(error instanceof FileError)) throw error;
+    return { state: 'invalid', errors: [errorAt({ file: error.path, line: 0, column: 0 }, error.description)] };
+  }
+}
+
+function recheckFile(file: string, choices: RecheckChoices, onProgress: () => void): Recheck {
+  const text = readText(file);
+  if (isOtherJson(text)) return { state: 'no-failure' };
+  const stored = readFailure(text, file);
+  if (!('schedule' in stored)) return { state: 'invalid', errors: [stored] };
+  if (isAllowedExit(stored.violation)) return { state: 'no-failure' };
+  const current = withCurrentScenario({ file, text, failure: stored }, { protocol: choices.protocol });
+  // A regression test is replayed, because the user has named its folder.
+  if (stored.expect === undefined) {
+    if (isKept(stored, current)) return { state: 'kept' };
+    if (isAccepted(current.failure)) return { state: 'accepted' };
+  }
+  return replayFile(current, choices, onProgress);
+}
+
+/** The key of `current` differs from the stored one if a program was renamed, before or after `tutti keep`. */
+function isKept(stored: Failure, current: FailureFile): boolean {
+  const keys = [stored.violation.key, current.failure.violation.key];
+  return jsonFilesIn(folderToKeepIn(findScenarioFile(stored, current.file)))
+    .flatMap((file) => tryReadFailure(file) ?? [])
+    .filter((kept) => kept.expect === 'passed' && isSameOriginalRun(kept, stored))
+    .some(({ violation }) => keys.some((key) => isSameKey(key, violation.key)));
+}
+
+function isAccepted({ scenario, violation }: Failure): boolean {
+  return knownWaiver(sections.known.safeParse(scenario.known).data ?? [], violation) !== null;
+}
+
+function replayFile(failureFile: FailureFile, { protocol, set }: RecheckChoices, onProgress: () => void): Recheck {
+  const { failure } = failureFile;
+  const prepared = prepareFailure(failureFile, protocol, set);
+  if ('errors' in prepared) return { state: 'invalid', errors: prepared.errors };
+  try {
+    const replayed = replay(failure, prepared, undefined, onProgress);
+    const { hasRecordedFinding, violation, edits } = replayed;
+    const recorded = failure.violation;
+    return { state: 'replayed', ...judgementOf(replayed), hasRecordedFinding, violation, edits, recorded };
+  } catch (error) {
+    if (!(error instanceof SetupError)) throw error;
+    return { state: 'invalid', errors: [setupErrorIn(failureFile, error) ?? asScenarioError(error, prepared)] };
+  }
+}

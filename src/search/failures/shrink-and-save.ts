@@ -1,0 +1,54 @@
+/** Shrinks a failure and saves intermediate results, so that an interrupt at any time loses little work. */
+
+import { type Deadline, nowMs } from '../load/deadline.ts';
+import type { PreparedScenario } from '../load/prepare.ts';
+import type { ExplainedFailure, Failure } from './failure.ts';
+import { type ShrinkProgress, shrinkAndExplain } from './shrink/index.ts';
+import type { TrialLimits } from './shrink/trials.ts';
+
+/** Throttles saves: shrinking a protocol can improve every few milliseconds, so file writes would double its time. */
+const saveEveryMs = 200;
+
+interface Limits extends TrialLimits {
+  readonly deadline: Deadline;
+  /** Shrinking ends after this wall time, but not during its first run, which gains the most. */
+  readonly shareMs?: number | undefined;
+  /** Shrinking ends once the failure has no more elements than this. */
+  readonly enoughElements?: number | undefined;
+}
+
+/** Returns the final result, without saving it. Undefined if no run has failed in the same way. */
+export function shrinkAndSave(
+  prepared: PreparedScenario,
+  failure: Failure,
+  { enoughElements = -1, shareMs, ...limits }: Limits,
+  save: (smaller: Failure) => void,
+): ExplainedFailure | undefined {
+  const deadline = limits.deadline.within();
+  const share = deadline.within(shareMs);
+  let unsaved: ShrinkProgress | undefined;
+  let savedMs = Number.NEGATIVE_INFINITY;
+  const saveIfDue = () => {
+    if (unsaved === undefined || nowMs() - savedMs < saveEveryMs) return;
+    save(unsaved.failure());
+    unsaved = undefined;
+    savedMs = nowMs();
+  };
+  return shrinkAndExplain(prepared, failure, {
+    ...limits,
+    deadline,
+    progress(smaller) {
+      // A failure without a digest has exceeded a limit, e.g. in a handler that never returns. Shrinking gives handlers
+      // a shorter time limit than a replay does, so an intermediate result may not replay identically. Do not save it.
+      if (failure.digest === undefined) return;
+      unsaved = smaller;
+      saveIfDue();
+      if (smaller.elements <= enoughElements) deadline.endNow();
+    },
+    onRunProgress(runs) {
+      if (runs > 0 && share.hasPassed) deadline.endNow();
+      saveIfDue();
+      limits.onRunProgress?.(runs);
+    },
+  });
+}

@@ -1,0 +1,62 @@
+/**
+ * Loads a user's own protocol in place of a built-in one. The scenario names its file, relative to the scenario's
+ * folder: `protocol: ./my-protocol.ts`.
+ */
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { withForwardSlashes } from '../../base/files/folders.ts';
+import { errorAt, InputError } from '../../scenario/errors.ts';
+import { readSource, SourceDocument } from '../../scenario/source.ts';
+import { type ChosenProtocol, chooseProtocol, isProtocolFile, type ScenarioInput } from './prepare.ts';
+
+export interface OwnProtocol {
+  /** The scenario with the protocol's name in place of its file. */
+  readonly input: ScenarioInput;
+  /** The loaded protocol. Undefined if the scenario names no file. */
+  readonly chosen: ChosenProtocol | undefined;
+}
+
+/** The protocol file that the scenario names, and its position in the text. Undefined if it names none. */
+function findOwnProtocol({ file, text }: ScenarioInput) {
+  const source = readSource(text, file);
+  if (!(source instanceof SourceDocument)) return undefined;
+  const node = source.nodeAt(['protocol']);
+  const name: unknown = node?.toJSON();
+  if (typeof name !== 'string' || !isProtocolFile(name)) return undefined;
+  const path = withForwardSlashes(join(dirname(file), name));
+  const [from = 0, to = 0] = node?.range ?? [];
+  return { path: path.includes('/') ? path : `./${path}`, from, to, location: source.locationOf(['protocol']) };
+}
+
+/**
+ * Returns the scenario text for a file. If the file is a protocol module instead of a scenario, returns a scenario that
+ * tests this protocol with `chaos: everything`.
+ */
+export function scenarioTextOf(file: string, content: string): string {
+  if (!isProtocolModule(file)) return content;
+  return `name: everything\nprotocol: ${JSON.stringify(`./${basename(file)}`)}\nchaos: everything\n`;
+}
+
+/** Whether a file that is given in place of a scenario is a protocol. */
+export function isProtocolModule(file: string): boolean {
+  return /\.m?[jt]s$/.test(file);
+}
+
+export function hasPrograms({ file, text }: ScenarioInput): boolean {
+  const source = readSource(text, file);
+  return source instanceof SourceDocument && (source.has(['programs']) || source.has(['compose']));
+}
+
+/** Loads the protocol file that the scenario names, if any. @throws InputError if it cannot be loaded. */
+export function loadOwnProtocol(input: ScenarioInput): OwnProtocol {
+  const own = findOwnProtocol(input);
+  if (own === undefined) return { input, chosen: undefined };
+  const { path, from, to, location } = own;
+  if (!existsSync(path)) {
+    const message = `there is no protocol file ${path}`;
+    throw new InputError([errorAt(location, message, "give its path from the scenario's folder")]);
+  }
+  const chosen = chooseProtocol(path);
+  const { text } = input;
+  return { input: { ...input, text: text.slice(0, from) + chosen.protocol.name + text.slice(to) }, chosen };
+}

@@ -1,0 +1,68 @@
+/** Checks that the files and binaries of a program exist. */
+
+import { basename, dirname, resolve } from 'node:path';
+import { kindOf, readFolder } from '../../base/files/read.ts';
+import { itemAt } from '../../base/lists.ts';
+import {
+  cwdOnRealMachine,
+  findBinary,
+  installationRemedy,
+  locate,
+  whyLinuxIsUnavailable,
+} from '../../programs/index.ts';
+import type { ProgramPlan } from '../../scenario/index.ts';
+import { didYouMean } from '../../scenario/values/wording.ts';
+
+interface MissingPart {
+  readonly key: keyof ProgramPlan;
+  readonly message: string;
+  readonly remedy: string;
+}
+
+/** The real folder that the program sees as its project. */
+export function projectFolderOf(program: ProgramPlan, folder: string): string {
+  return locate(program, folder).sourceRoot;
+}
+
+/**
+ * Returns the program's first missing folder, file or binary. If the program has a `setup` command, binaries that start
+ * with `./` are not checked, because `setup` may build them.
+ */
+export function missingPartOf(program: ProgramPlan, folder: string): MissingPart | undefined {
+  const { run, exec, image, setup, ready, commands, cwd, mounts } = program;
+  const remedy = `paths are relative to the folder of the scenario, ${folder}`;
+  const directory = cwdOnRealMachine(program, folder);
+  if (kindOf(directory) !== 'folder') return { key: 'cwd', message: `there is no folder ${cwd ?? folder}`, remedy };
+  if (run !== undefined)
+    return kindOf(resolve(folder, run)) === 'file'
+      ? undefined
+      : { key: 'run', message: noSuchFile(run, folder), remedy };
+  const source = Object.values(mounts).find((path) => !['file', 'folder'].includes(`${kindOf(resolve(folder, path))}`));
+  if (source !== undefined) return { key: 'mounts', message: noSuchFile(source, folder), remedy };
+  // The reason why this machine cannot run Linux binaries in the simulator, if any.
+  const obstacle = whyLinuxIsUnavailable();
+  if (obstacle !== undefined) return { key: image === undefined ? 'exec' : 'image', ...obstacle };
+  if (image !== undefined || exec === undefined) return undefined;
+  const missingAfterSetup = (key: MissingPart['key'], name: string) =>
+    setup !== undefined && name.startsWith('./') ? undefined : missingBinary(key, name, directory);
+  return (
+    missingAfterSetup('exec', exec[0]) ??
+    (setup && missingBinary('setup', setup[0], directory)) ??
+    (ready?.kind === 'command' ? missingAfterSetup('ready', ready.command[0]) : undefined) ??
+    commands.map(({ words }) => words && missingAfterSetup('commands', itemAt(words, 0))).find(Boolean)
+  );
+}
+
+function missingBinary(key: MissingPart['key'], name: string, cwd: string): MissingPart | undefined {
+  if (findBinary(name, cwd) !== undefined) return undefined;
+  if (!name.includes('/')) return { key, message: `${name} is not on the PATH`, remedy: installationRemedy(name) };
+  if (kindOf(resolve(cwd, name)) === 'file')
+    return { key, message: `${name} is not executable`, remedy: `chmod +x ${name}` };
+  return { key, message: noSuchFile(name, cwd), remedy: `paths are relative to the working directory, ${cwd}` };
+}
+
+function noSuchFile(file: string, folder: string): string {
+  const parent = dirname(resolve(folder, file));
+  const siblings = kindOf(parent) === 'folder' ? readFolder(parent).map((entry) => entry.name) : [];
+  return `there is no file ${file}${didYouMean(basename(file), siblings)}`;
+}

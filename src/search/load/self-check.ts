@@ -1,0 +1,37 @@
+/**
+ * Checks that a run is a pure function of code, scenario and seed. The run is executed again, with a fresh instance of
+ * the protocol's module in each simulated process, and must have the same digest. If not, bisection finds the first
+ * event that differs. A run that exceeds a limit of wall time or memory is not checked, because its end varies.
+ */
+import type { Violation } from '../../contract/index.ts';
+import { findFirstDifference } from '../../explain/divergence.ts';
+import { observe } from '../../run/index.ts';
+import type { SelfCheck } from '../../run/non-determinism.ts';
+import type { RunOptions } from '../../run/options.ts';
+import type { RunResult } from '../../run/result.ts';
+
+export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'findings' | 'limit' | 'endedEarly'>;
+
+/** Repeats the run and compares its hash (`digest`). Returns undefined if a resource limit prevents the comparison. */
+export function checkDeterminism(
+  options: RunOptions,
+  { seed, digest, findings, limit, endedEarly }: CheckedResult,
+): SelfCheck | undefined {
+  if (findings.some(exceedsLimit) || (limit !== null && endedEarly)) return undefined;
+  const { outcome } = observe(options, digest, { isolateProcesses: true });
+  if (outcome === 'cut-off') return undefined;
+  if (outcome === 'same') return { seed, divergence: undefined };
+  const isShared = observe(options, digest, { isolateProcesses: false }).outcome === 'same';
+  return {
+    seed,
+    divergence: {
+      cause: isShared ? 'shared' : 'unrepeatable',
+      firstDifference: findFirstDifference(options, isShared),
+      likelyCause: options.system.explainDivergence?.(),
+    },
+  };
+}
+
+function exceedsLimit({ property, check }: Violation): boolean {
+  return property === 'contract' && check === 'limit-exceeded';
+}

@@ -1,0 +1,132 @@
+/**
+ * Generates the test plan and the random runs for a scenario with the key `chaos`. Planning has two stages: a first run
+ * measures the system (its links, timers and costs), and the full plan is built from that system profile.
+ */
+
+import { defined } from '../../base/assert.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import { groupOf } from '../../contract/groups.ts';
+import { buildNodeLayout, SetupError, topologyOf } from '../../run/index.ts';
+import { randomFaultRates } from '../../scenario/fault-catalogue.ts';
+import type { GeneratedScenario, Scenario } from '../../scenario/index.ts';
+import { RandomStream } from '../../simulator/random/index.ts';
+import { clients } from './generators/subjects.ts';
+import type { System } from './generators/system.ts';
+import { type ChaosInput, isEmptied, withDrawn } from './input.ts';
+import { isDeclaredPeer, profiledNodesOf } from './measure-profile.ts';
+import { plannedClientsOf, withCommandsOfModel } from './model.ts';
+import { Plan } from './plan.ts';
+import { guessProfile, type Profile } from './profile.ts';
+import { drawWorld } from './protocols/drawn-world.ts';
+import { worldOfSeed } from './protocols/seeds.ts';
+import { smallWorld, smallWorldCount } from './protocols/small-worlds.ts';
+import { drawProgramRun } from './random-run.ts';
+import { classesOf, ScenarioBuilder, withSmallTopology } from './scenario-builder.ts';
+import type { Sender } from './script.ts';
+
+/** The small worlds of each scenario, by its data. */
+const smallWorlds = new WeakMap<ChaosInput['data'], Map<number, GeneratedScenario>>();
+
+export class Chaos {
+  readonly #input: ChaosInput;
+  #smallScenario: Scenario | undefined;
+  readonly #builders = new WeakMap<Profile, ScenarioBuilder>();
+
+  constructor(input: ChaosInput) {
+    this.#input = withCommandsOfModel(input);
+  }
+
+  /** The user's scenario with the small topology that the test plan's first run uses. */
+  get #scenario(): Scenario {
+    const { data, scenario, parse } = this.#input;
+    this.#smallScenario ??= parse(withSmallTopology(data, scenario, plannedClientsOf(this.#input))) ?? scenario;
+    return this.#smallScenario;
+  }
+
+  /**
+   * Returns a test plan that contains only profiling runs. Its first run measures the system profile. The plan assumes
+   * that every client can send messages, unless the profile of an `earlier` run shows which clients can.
+   *
+   * @throws SetupError if the scenario does not fit its protocol, or its limits allow no test.
+   */
+  firstPlan(earlier?: Profile): Plan {
+    const plan = this.plan(this.#guess(earlier), []);
+    if (plan.entries.length === 0)
+      throw new SetupError('these limits are too small for any test that `chaos` generates', ['limits']);
+    return plan;
+  }
+
+  /**
+   * The test plan's first run has to guess which clients send messages and which clients faults should hit. Returns
+   * true if the `measured` system profile contradicts that guess, in which case the first run must be repeated.
+   */
+  hasGuessedWrong(measured: Profile): boolean {
+    const guessed = this.#builderOf(this.#guess()).system;
+    const real = this.#builderOf(measured).system;
+    const subjectsOf = (system: System) =>
+      clients(system)
+        .flatMap(({ nodes }) => nodes)
+        .join();
+    const hasSent = ({ client, room }: Sender) =>
+      guessed.senders.some((each) => each.client === client && each.room === room);
+    return subjectsOf(guessed) !== subjectsOf(real) || !real.oneSender.every(hasSent);
+  }
+
+  #guess(earlier?: Profile): Profile {
+    const { system } = this.#input;
+    const layout = buildNodeLayout(system, topologyOf(this.#scenario, system));
+    const isProfiled = profiledNodesOf(this.#scenario);
+    const nodes = layout.nodes
+      .filter((spec, index) => isProfiled(spec) && !layout.finalReaders.includes(index + 1))
+      .map((spec) => ({
+        name: spec.name,
+        program: groupOf(spec),
+        role: spec.role,
+        isClient: spec.role === 'client',
+        isPeer: isDeclaredPeer(spec),
+        isReliable: spec.isReliable ?? false,
+      }));
+    const guess = guessProfile(nodes);
+    // Clear `takesAnyRoom`, so that the test plan's first run keeps the scenario's rooms. A separate run tests whether
+    // the service supports several rooms.
+    const known = earlier?.nodes.map((node) => ({ ...node, takesAnyRoom: false }));
+    return { ...guess, nodes: known ?? guess.nodes };
+  }
+
+  #builderOf(profile: Profile): ScenarioBuilder {
+    return getOrCreate(this.#builders, profile, () => new ScenarioBuilder(this.#input, this.#scenario, profile));
+  }
+
+  /** Builds the test plan. If `selection` is given, the profiling runs are followed only by the tests that it names. */
+  plan(profile: Profile, selection?: readonly string[]): Plan {
+    return new Plan(this.#builderOf(profile), selection);
+  }
+
+  /**
+   * Generates the random scenario for a seed. Only scenarios with `programs` need `profile`, because a protocol's
+   * world is profiled separately. The seeds of one small world get the same object.
+   *
+   * @throws SetupError if the scenario does not fit its protocol.
+   */
+  randomRun(seed: string, profile: Profile | undefined): GeneratedScenario {
+    const input = this.#input;
+    const { scenario } = input;
+    if (scenario.programs !== undefined)
+      return this.#runnable(drawProgramRun(this.#builderOf(defined(profile, 'the profile of programs')), seed));
+    const complete = (world: GeneratedScenario) =>
+      this.#runnable(isEmptied(input.data, 'faults') ? { data: world.data } : world);
+    const world = worldOfSeed(seed, input.system, classesOf(scenario));
+    if ('classes' in world) return complete(drawWorld(RandomStream.ofSeed(seed), input, world));
+    const index = world.smallRun % smallWorldCount;
+    const known = getOrCreate(smallWorlds, input.data, () => new Map<number, GeneratedScenario>());
+    return getOrCreate(known, index, () => complete(smallWorld(index, input)));
+  }
+
+  #runnable(generated: GeneratedScenario): GeneratedScenario {
+    const { scenario } = this.#input;
+    const { chaos: _, ...drawn } = generated.data;
+    // `at-least: 0`: the run is valid even if a generated fault never happens.
+    const optional = randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));
+    return { ...generated, data: withDrawn(drawn, { 'at-least': Object.fromEntries(optional) }) };
+  }
+}

@@ -1,0 +1,332 @@
+/** The targets of faults: a server, several servers, clients, or a link. Peer-to-peer clients count as servers. */
+
+import { defined } from '../../../base/assert.ts';
+import { itemAt } from '../../../base/lists.ts';
+import { isLeader, type Nodes, namesIn, targetOf } from '../../../scenario/values/targets.ts';
+import { isPage } from '../pages.ts';
+import type { ProfiledNode, Step } from '../profile.ts';
+import type { Trigger } from '../script.ts';
+import type { System } from './system.ts';
+
+export interface Subject {
+  /** The target's part of the test name: `db2` in `crashes/db2`. */
+  readonly label: string;
+  /** The target's program, which is its column in the result table. Undefined if the target spans several programs. */
+  readonly program: string | undefined;
+  /** The names of the nodes that the fault hits, or may hit. For the leader, the node that led the profiling run. */
+  readonly nodes: readonly string[];
+  /** The nodes that the fault rule names. For a link, these are its first end. */
+  readonly target: Nodes;
+  /** The second end of a link. */
+  readonly peer?: Nodes;
+  /** Whether the target includes a client. False for peers that are targeted as servers. */
+  readonly hasClient: boolean;
+  /**
+   * Whether the target resembles an earlier one: another instance of a program, or another link between two programs.
+   */
+  readonly isRepeat: boolean;
+  /**
+   * Aims the fault at whichever node or connection is busy during the run, such as the current leader. After traffic
+   * has started, the test waits for the event `trigger`, which reveals that node, and then injects the fault into
+   * `subject`.
+   */
+  readonly atWork?: { readonly trigger: Trigger; readonly subject: Subject };
+  /** Whether the target is one node, whose traffic differs from that of the earlier instances. */
+  readonly hasOwnTraffic?: boolean | undefined;
+  /** Replaces the leader in tests that hit the node of a send or a disk call, because that node may be a follower. */
+  readonly anyInstance?: Subject;
+}
+
+const maxInstances = 3;
+
+const namesOf = (nodes: readonly ProfiledNode[]) => nodes.map(({ name }) => name);
+
+/** Returns the node names in one end of a target. */
+export function namesOfEnd(end: Nodes, { nodes }: Subject): readonly string[] {
+  return isLeader(end) ? nodes : [end].flat();
+}
+
+function programsOf(nodes: readonly ProfiledNode[]): readonly (readonly ProfiledNode[])[] {
+  const programs = new Set(nodes.map(({ program }) => program));
+  return Array.from(programs, (name) => nodes.filter(({ program }) => program === name));
+}
+
+function nodeSubject({ name, program, isClient, isPeer }: ProfiledNode, isRepeat: boolean): Subject {
+  return { label: name, program, nodes: [name], target: name, hasClient: isClient && !isPeer, isRepeat };
+}
+
+/**
+ * Returns a fault target for the program instance on which the event `trigger` happens. Tests that do not wait for this
+ * event hit the first instance.
+ */
+function instanceAtWork(instances: readonly ProfiledNode[], trigger: Trigger): Subject {
+  const first = itemAt(instances, 0);
+  const subject = { ...nodeSubject(first, false), label: first.program };
+  return { ...subject, atWork: { trigger, subject: { ...subject, target: 'it' } } };
+}
+
+/**
+ * Returns a trigger that identifies the leader if the system does not report it. The leader is the first instance that
+ * writes to disk after traffic begins; later writes may come from any instance. The fault then waits one round trip, so
+ * that messages are in flight at every stage.
+ */
+function leaderOf(instances: readonly string[]): Trigger {
+  return { event: { kind: 'wrote', of: targetOf(instances) }, nth: 1, waitTrips: 1 };
+}
+
+/** Returns the instances that get tests of their own: the first few, and each whose traffic differs. */
+export function namedInstancesOf(instances: readonly ProfiledNode[]): readonly ProfiledNode[] {
+  return instances.filter(({ hasOwnTraffic }, instance) => instance < maxInstances || hasOwnTraffic);
+}
+
+/**
+ * Returns a target for the current leader of these instances. A reported leader is labelled `leader`. Otherwise, a
+ * replicated program is assumed to have one if it syncs files while it handles messages, and the label is its name.
+ */
+function leaderAmong(instances: readonly ProfiledNode[], system: System): Subject | undefined {
+  const { program, syncs } = itemAt(instances, 0);
+  const writer =
+    syncs && system.isReplicated(program) ? instanceAtWork(instances, leaderOf(namesOf(instances))) : undefined;
+  const leader = system.reportedLeaderOf(program);
+  if (leader === undefined || !instances.includes(leader.node)) return writer;
+  const subject = nodeSubject(leader.node, false);
+  return { ...subject, label: 'leader', target: leader.target, anyInstance: writer ?? { ...subject, label: program } };
+}
+
+/** Returns the targets in each server program: its leader if it has one, and its named instances. */
+export function servers(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
+  const nodes = [...system.servers, ...system.peers, ...system.reliableServers];
+  return programsOf(nodes.filter(applies)).flatMap((instances) => {
+    const leader = leaderAmong(instances, system);
+    const named = namedInstancesOf(instances).map((node, instance) => ({
+      ...nodeSubject(node, leader !== undefined || instance > 0),
+      hasOwnTraffic: node.hasOwnTraffic,
+    }));
+    return leader === undefined ? named : [leader, ...named];
+  });
+}
+
+export function disks(system: System): readonly Subject[] {
+  return servers(system, ({ usesDisk }) => usesDisk);
+}
+
+function group(label: string, nodes: readonly ProfiledNode[], hasClient = false): readonly Subject[] {
+  const names = namesOf(nodes);
+  return names.length > 1
+    ? [{ label, program: undefined, nodes: names, target: names, hasClient, isRepeat: false }]
+    : [];
+}
+
+/** Returns one target for all servers, and one for all peers. A group with fewer than two nodes is left out. */
+export function allServers(system: System): readonly Subject[] {
+  return [...group('all-servers', system.servers), ...group('all-peers', system.peers)];
+}
+
+/**
+ * Targets as many servers, or peers, as the fault model lets fail at once. Returns no target if that is all of them or
+ * only one, because other targets cover those cases.
+ */
+export function mostServers({ servers, peers, failures }: System): readonly Subject[] {
+  return [servers, peers].flatMap((all) => {
+    const names = failures.mostOf(namesOf(all));
+    const nodes = all.filter(({ name }) => names.includes(name));
+    return nodes.length < all.length ? group(names.join(), nodes) : [];
+  });
+}
+
+/** Returns one target for the servers whose program no client talks to, if there are at least two such servers. */
+export function backEnds(system: System): readonly Subject[] {
+  const clients = system.profile.nodes.filter(({ isClient }) => isClient);
+  const isFront = ({ program }: ProfiledNode) =>
+    system.instancesOf(program).some((instance) => clients.some(({ name }) => system.areLinked(name, instance)));
+  return group(
+    'back-ends',
+    system.servers.filter((node) => !isFront(node)),
+  );
+}
+
+export function allClients(system: System): readonly Subject[] {
+  return group('all-clients', system.clients, true);
+}
+
+/**
+ * Returns, for each client program, the instances that faults should hit. The program's first sender is left out unless
+ * it is the only instance.
+ */
+function victimsOf(system: System, applies: (node: ProfiledNode) => boolean): readonly (readonly ProfiledNode[])[] {
+  const isFirstSender = ({ name, program }: ProfiledNode) =>
+    system.oneSender.find(({ client }) => system.node(client)?.program === program)?.client === name;
+  return programsOf(system.clients.filter(applies)).map((instances) => {
+    const others = instances.filter((node) => !isFirstSender(node));
+    return (others.length > 0 ? others : instances).slice(0, maxInstances);
+  });
+}
+
+export function clientSubject(nodes: readonly ProfiledNode[]): Subject {
+  const { program } = itemAt(nodes, 0);
+  return { label: program, program, nodes: namesOf(nodes), target: namesOf(nodes), hasClient: true, isRepeat: false };
+}
+
+/** Returns one target per client program. Each has several clients, because one client's fault may harm another. */
+export function clients(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
+  return victimsOf(system, applies).map(clientSubject);
+}
+
+/** Targets the last of each program's `victimsOf`. If the program has three clients, that client only receives. */
+export function oneClient(system: System, applies: (node: ProfiledNode) => boolean = () => true): readonly Subject[] {
+  return victimsOf(system, applies).map((nodes) => clientSubject(nodes.slice(-1)));
+}
+
+/**
+ * Targets one browser client of each program, preferably one that sends. Client and link faults hit that client too.
+ */
+export function pages(system: System): readonly Subject[] {
+  const sends = ({ name }: ProfiledNode) => system.senders.some(({ client }) => client === name);
+  return victimsOf(system, isPage).map((nodes) => clientSubject([nodes.find(sends) ?? itemAt(nodes, 0)]));
+}
+
+/**
+ * Targets the consumers of a work queue, which count as part of the service. Under traffic, the fault hits a consumer
+ * that has just received a job.
+ */
+export function workers(system: System): readonly Subject[] {
+  const consumers = system.clients.filter(({ hasDelivered }) => system.isQueue && hasDelivered);
+  const from = namesOf(system.profile.nodes.filter(({ isClient }) => !isClient));
+  return programsOf(consumers).map((instances) => {
+    const event = { kind: 'received', packet: 'data', from: targetOf(from), to: targetOf(namesOf(instances)) } as const;
+    return instanceAtWork(instances, { event, nth: 1, waitTrips: 1 });
+  });
+}
+
+/** Returns all nodes that faults may hit, grouped by program. */
+function linkEndsOf(system: System): readonly ProfiledNode[] {
+  return programsOf([
+    ...new Set([...system.servers, ...system.peers, ...system.reliableServers, ...system.clients]),
+  ]).flat();
+}
+
+/**
+ * Returns a target for each direction of each link. A client may connect to a different server instance in each run, so
+ * its link covers all instances. Each client program gets one link, with the clients that `clients()` selects.
+ */
+export function directedLinks(system: System): readonly Subject[] {
+  const victims = clients(system);
+  const nodes = linkEndsOf(system);
+  const pairs = nodes.flatMap((from) =>
+    nodes
+      .filter((to) => system.areLinked(from.name, to.name))
+      .map((to) => ({ from, to, programs: `${from.program} ${to.program}` })),
+  );
+  return pairs.flatMap((pair) => {
+    const { from, to } = pair;
+    const isAmongPeers = from.isPeer && to.isPeer;
+    const hasClient = (from.isClient || to.isClient) && !isAmongPeers;
+    const place = pairs.filter(({ programs }) => programs === pair.programs).indexOf(pair);
+    if (place >= (hasClient ? 1 : maxInstances)) return [];
+    const endOf = (node: ProfiledNode) => {
+      const own = victims.find(({ program }) => program === node.program);
+      if (!hasClient) return { label: node.name, nodes: [node.name] };
+      return { label: node.program, nodes: own?.nodes ?? system.instancesOf(node.program) };
+    };
+    const first = endOf(from);
+    const second = endOf(to);
+    // In the result table, list the link under whichever of its two programs comes later in `nodes`. Testing one link
+    // per program is then enough to cover the system.
+    const { program } = nodes.indexOf(from) < nodes.indexOf(to) ? to : from;
+    const ends = { nodes: [...first.nodes, ...second.nodes], target: first.nodes, peer: second.nodes };
+    const link = { label: `${first.label}/${second.label}`, program, ...ends, hasClient, isRepeat: place > 0 };
+    const ofLeader = place === 0 && !hasClient ? linkOfLeader(link, from.program, to.program, system) : undefined;
+    if (ofLeader !== undefined) return [ofLeader, { ...link, isRepeat: true }];
+    return from.program === to.program && from.syncs && place === 0 ? withLeader(link, system) : link;
+  });
+}
+
+/**
+ * Moves one end of a link to the reported leader, if either program has one. The other end covers all instances,
+ * because the link to a single one may be idle. Only a leader that talks to all its followers loses just one of them.
+ */
+function linkOfLeader(link: Subject, from: string, to: string, system: System): Subject | undefined {
+  const leader = system.reportedLeaderOf(from) ?? system.reportedLeaderOf(to);
+  if (leader === undefined) return undefined;
+  const { target, node } = leader;
+  const aimed = { ...link, nodes: [node.name], anyInstance: { ...link, label: `${from}/${to}` } };
+  if (node.program !== from)
+    return { ...aimed, label: `${from}s/leader`, target: system.instancesOf(from), peer: target };
+  const others = system.instancesOf(to);
+  const losesOne = from === to && others.every((name) => name === node.name || system.areLinked(name, node.name));
+  // The name of a role or a tier targets one random node.
+  return losesOne
+    ? { ...aimed, label: `leader/${to}`, target, peer: to }
+    : { ...aimed, label: `leader/${to}s`, target, peer: others };
+}
+
+/**
+ * Changes a link target so that tests with traffic hit the links between the current leader and the other instances. A
+ * link between two followers may be idle.
+ */
+function withLeader(link: Subject, system: System): Subject {
+  const program = defined(link.program, 'the program of a link');
+  const subject = { ...link, target: 'it', peer: program };
+  return { ...link, atWork: { trigger: leaderOf(system.instancesOf(program)), subject } };
+}
+
+/** Leaves out a direction in which one tier never sends to the other. Between programs, TCP uses both directions. */
+export function usedDirections(system: System): readonly Subject[] {
+  const groupsOf = (ends: readonly Nodes[]) => ends.map((end) => system.node(String([end].flat()[0]))?.program).join();
+  const used = new Set(system.profile.links.map(groupsOf));
+  return directedLinks(system).filter(
+    (link) => system.hasPrograms || used.has(groupsOf(endsOf(link.anyInstance ?? link))),
+  );
+}
+
+export function undirectedLinks(system: System): readonly Subject[] {
+  const ends = linkEndsOf(system);
+  const placeOf = (nodes: Nodes = []) => ends.findIndex(({ name }) => name === [nodes].flat()[0]);
+  return directedLinks(system).filter((link) => {
+    const { target, peer } = link.anyInstance ?? link;
+    return placeOf(target) < placeOf(peer);
+  });
+}
+
+/**
+ * Changes a link target so that tests with traffic hit the connection on which data has just been sent. A link that
+ * carries no messages may have no connection at all, so it is instead marked `isRepeat`, which keeps it out of the
+ * smoke tests.
+ */
+export function withBytesUnderWay(link: Subject, system: System): Subject {
+  const aimed = system.profile.messageSteps.flatMap((step) => {
+    const isOnConnection = step.event.kind === 'sent' && step.event.packet === 'data';
+    const subject = isOnConnection ? atStep(link, step, system) : undefined;
+    return subject === undefined ? [] : { trigger: step, subject };
+  });
+  // Use the last send on this link: it carries the message towards its receivers, and the original sender will not
+  // retry it.
+  const atWork = aimed.at(-1);
+  return atWork === undefined ? { ...link, isRepeat: true } : { ...link, atWork };
+}
+
+/**
+ * Returns the target for a fault that is triggered by `step` (a send, receive or disk call). Returns undefined if the
+ * step does not happen on `subject`. Also returns undefined for a further instance of a program (`isRepeat`), because
+ * the first instance's test already covers the step on all instances.
+ */
+export function atStep(subject: Subject, step: Step, system: System): Subject | undefined {
+  const { target, peer, program, isRepeat } = subject;
+  const hasProgram = (end: Nodes) =>
+    namesOfEnd(end, subject).some((name) => system.node(name)?.program === step.program);
+  if (isRepeat) return undefined;
+  if (peer === undefined) {
+    if (!hasProgram(target)) return undefined;
+    return program === undefined ? subject : { ...subject, target: 'it' };
+  }
+  if (step.event.kind !== 'sent') return undefined;
+  const to = namesIn(step.event.to);
+  const leadsTo = (end: Nodes) => namesOfEnd(end, subject).some((name) => to.includes(name));
+  if (hasProgram(target) && leadsTo(peer)) return { ...subject, target: 'it', peer: to };
+  return hasProgram(peer) && leadsTo(target) ? { ...subject, target: to, peer: 'it' } : undefined;
+}
+
+/** The ends of a link. */
+export function endsOf({ target, peer = [] }: Subject): readonly [Nodes, Nodes] {
+  return [target, peer];
+}

@@ -1,0 +1,112 @@
+/**
+ * Batches the tests of programs into groups that share a run, because booting and the final reads are expensive. The
+ * tests of a group have equal fault classes. So the classes of a finding are known without another run, and a bug under
+ * one class cannot spoil the tests of another. A protocol boots at no cost, so each of its tests has its own run.
+ */
+import { lastOf } from '../../base/lists.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { Test } from './generators/combine.ts';
+import { browserStartsOf } from './pages.ts';
+import type { Profile } from './profile.ts';
+import type { ScenarioBuilder } from './scenario-builder.ts';
+import type { Script } from './script.ts';
+import { injectedClassesOf } from './script-data.ts';
+
+export type Group = readonly Test[];
+
+/**
+ * Longer runs spread the fixed cost of a run over more tests. But they report later, replay more slowly, and keep fewer
+ * workers busy.
+ */
+interface Grouping {
+  readonly maxSize: number;
+  /**
+   * The CPU cost limit for the tests of the first run, the second run, and so on. The unit is the fixed cost of a run.
+   * The last number applies to all later runs.
+   */
+  readonly costsInRuns: readonly number[];
+}
+
+const groupings = {
+  long: { maxSize: 20, costsInRuns: [3, 6, 6, 6, 6, 6, 27] },
+  short: { maxSize: 8, costsInRuns: [3, 4, 5, 6, 7] },
+  pages: { maxSize: 12, costsInRuns: [3, 4, 5, 6, 7] },
+} satisfies Record<string, Grouping>;
+
+/**
+ * Smoke tests are batched into long runs, because all of them run in any case. Later tests get short runs, because they
+ * alternate with random runs until the budget is spent.
+ */
+export function groupingOf(part: 'smoke' | 'rest', { system }: ScenarioBuilder): Grouping {
+  if (system.pages.length > 0) return groupings.pages;
+  const { history } = system.scenario.guarantees;
+  // If the service keeps only a limited history, reading it at the end of a long run would not cover the early tests.
+  const hasLimitedHistory = history !== 'all' && history !== 'none';
+  return part === 'smoke' && !hasLimitedHistory ? groupings.long : groupings.short;
+}
+
+/** The fixed cost of a run, measured in restarts of all servers. */
+const restartsPerRun = 4;
+
+/** The fixed cost of a run (booting, and reading the history at the end), in simulator events. */
+export function runCostOf(profile: Profile): number {
+  return restartsPerRun * profile.events.restart + browserStartsOf(profile);
+}
+
+interface OpenGroup {
+  readonly tests: Test[];
+  readonly maxCost: number;
+  cost: number;
+  virtualUs: number;
+  hasEnd: boolean;
+}
+
+/**
+ * Puts each test into the earliest group that has room for it, so cheap tests may overtake an expensive one. The groups
+ * are in the order of their earliest tests.
+ */
+export function groupsOf(tests: Group, builder: ScenarioBuilder, { maxSize, costsInRuns }: Grouping): readonly Group[] {
+  const { limits, system } = builder;
+  if (!system.hasPrograms) return tests.map((test) => [test]);
+  const maxCostAt = (place: number) =>
+    Math.min(limits.events, (costsInRuns[place] ?? lastOf(costsInRuns)) * runCostOf(system.profile));
+  const groups: OpenGroup[] = [];
+  const groupsByKey = new Map<string, OpenGroup[]>();
+  for (const test of tests) {
+    const script = builder.scriptOf(test);
+    const { placeInRun, endUs } = script;
+    const cost = builder.costOf(script);
+    const hasPlace = (group: OpenGroup) => group.tests.length < maxSize && !(placeInRun === 'last' && group.hasEnd);
+    const canAfford = (group: OpenGroup) =>
+      group.cost + cost <= group.maxCost && group.virtualUs + endUs <= limits.virtualUs;
+    const candidates = placeInRun === 'alone' ? [] : getOrCreate(groupsByKey, sharingKeyOf(script), () => []);
+    let group = candidates.find((each) => hasPlace(each) && canAfford(each));
+    if (group === undefined) {
+      group = { tests: [], maxCost: maxCostAt(groups.length), cost: 0, virtualUs: 0, hasEnd: false };
+      groups.push(group);
+      candidates.push(group);
+    }
+    group.tests.push(test);
+    group.cost += cost;
+    group.virtualUs += endUs;
+    group.hasEnd ||= placeInRun === 'last';
+  }
+  return groups.map((group) => inRunOrder(group.tests, builder));
+}
+
+/** Tests may share a run if their keys are equal. */
+function sharingKeyOf(script: Script): string {
+  return JSON.stringify([script.world, injectedClassesOf(script)]);
+}
+
+/**
+ * A test that only gives commands shares its run with deploys, and comes first. A program that exits soon after a fault
+ * does not fail the run, so an earlier deploy could hide an exit that a command causes.
+ */
+function inRunOrder(tests: Group, builder: ScenarioBuilder): Group {
+  const placeOf = (test: Test) => {
+    const { placeInRun, faults } = builder.scriptOf(test);
+    return placeInRun === 'last' ? 2 : Number(faults.length > 0);
+  };
+  return tests.toSorted((one, other) => placeOf(one) - placeOf(other));
+}

@@ -1,0 +1,17 @@
+/** Generates scenarios for the key `chaos`: first a plan of tests, then random runs. */
+
+export type { GeneratedScenario } from '../../scenario/index.ts';
+export { Chaos } from './chaos.ts';
+export { measureProfile, withTrial } from './measure-profile.ts';
+export {
+  generators,
+  isMeant,
+  type Plan,
+  type PlanEntry,
+  randomStage,
+  roomsRow,
+  rowNames,
+  type Stage,
+  stages,
+} from './plan.ts';
+export type { Profile } from './profile.ts';

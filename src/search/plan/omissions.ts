@@ -1,0 +1,70 @@
+/**
+ * Lists the tests that were shortened or dropped because of the system's measured costs or the scenario's limits, so
+ * that a passing search does not appear to cover them. Faults that `chaos` or `model` exclude are the user's choice,
+ * and are not listed.
+ */
+
+import { groupBy, itemAt } from '../../base/lists.ts';
+import { namedInstancesOf } from './generators/subjects.ts';
+import type { System } from './generators/system.ts';
+import { largestTriedBytes } from './generators/traffic.ts';
+import { shorteningsOf } from './parameters.ts';
+import type { ScenarioBuilder } from './scenario-builder.ts';
+
+/** Returns one report line for each part of the test plan that was shortened or left out. */
+export function omissionsOf(builder: ScenarioBuilder): readonly string[] {
+  const { system } = builder;
+  return [
+    ...shorteningsOf(system),
+    ...omittedSizes(system),
+    ...omittedRooms(system),
+    ...omittedSteps(system),
+    ...omittedInstances(system),
+    ...(system.pages.length > 0 ? ['browser clients get fewer smoke tests, and no test waits for their timers'] : []),
+    ...beyondLimits(builder),
+  ];
+}
+
+function omittedSizes(system: System): readonly string[] {
+  const { maxBytes } = system.profile;
+  const wantedBytes = largestTriedBytes(system);
+  return maxBytes < wantedBytes ? [`tests with large messages use ${maxBytes} bytes instead of ${wantedBytes}`] : [];
+}
+
+function omittedRooms({ rooms, stated, isQueue, takesAnyRoom, profile }: System): readonly string[] {
+  if (rooms.length > 1 || stated.rooms || isQueue) return [];
+  if (!takesAnyRoom) return ['no second room: the clients do not subscribe to rooms that tutti chooses'];
+  return profile.keepsRoomsApart ? [] : ['no second room: no run has shown that the service keeps rooms apart'];
+}
+
+function omittedSteps({ profile }: System): readonly string[] {
+  const { messageSteps, reconnectSteps, bootSteps, stepTotals } = profile;
+  const paths = [
+    { name: 'a message', count: messageSteps.length, total: stepTotals.message },
+    { name: 'a reconnect', count: reconnectSteps.length, total: stepTotals.reconnect },
+    { name: 'the boot', count: bootSteps.length, total: stepTotals.boot },
+  ];
+  const samples = paths
+    .filter(({ count, total }) => count < total)
+    .map(({ name, count, total }) => `${count} of ${total} in ${name}`);
+  return [
+    ...(messageSteps.length === 0 ? ["no faults at a message's sends and disk calls: the profiling run saw none"] : []),
+    ...(samples.length > 0 ? [`faults hit only a sample of the sends and disk calls: ${samples.join(', ')}`] : []),
+  ];
+}
+
+function omittedInstances(system: System): readonly string[] {
+  return groupBy([...system.servers, ...system.peers], ({ program }) => program).flatMap((instances) => {
+    const { program } = itemAt(instances, 0);
+    const count = namedInstancesOf(instances).length;
+    return count < instances.length ? `only ${count} instances of ${program} are tested individually` : [];
+  });
+}
+
+function beyondLimits(builder: ScenarioBuilder): readonly string[] {
+  const all = builder.allKinds.flatMap(({ tests }) => tests);
+  const [first, ...others] = all.filter((test) => !builder.isWithinLimits(test));
+  if (first === undefined) return [];
+  const names = others.length === 0 ? first.name : `${first.name} and ${others.length} more`;
+  return [`\`limits\` are too low to run ${names}`];
+}

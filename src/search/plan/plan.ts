@@ -1,0 +1,307 @@
+/**
+ * The test plan: first the smoke tests, then the remaining single-fault tests (stage `steps`) and the two-fault tests
+ * (stage `pairs`). Tests of programs are batched into groups that share a run, and each test of a protocol runs alone.
+ * Random runs alternate with them. The plan depends only on the scenario and the system profile.
+ */
+
+import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
+import type { GeneratedScenario } from '../../scenario/index.ts';
+import { changes } from './generators/changes.ts';
+import { causes, injectionsOf, pairsRow, type Test, testsAt, trafficTests } from './generators/combine.ts';
+import { conditions } from './generators/conditions.ts';
+import type { PlanGenerator } from './generators/define.ts';
+import { crashes, events, reconnects } from './generators/events.ts';
+import { injectionPoints, whenIdle } from './generators/injection-points.ts';
+import { restOf, smokeTestsOf } from './generators/order.ts';
+import { largeMessages, similarRooms, singleMessages, traffic } from './generators/traffic.ts';
+import { type Group, groupingOf, groupsOf, runCostOf } from './groups.ts';
+import { omissionsOf } from './omissions.ts';
+import { maxRandomRunCost } from './random-run.ts';
+import type { ScenarioBuilder } from './scenario-builder.ts';
+
+export const stages = ['smoke', 'steps', 'pairs'] as const;
+
+export type Stage = (typeof stages)[number];
+
+/** The name that selects the random runs, as in `--test random`. */
+export const randomStage = 'random';
+
+/** The description of one test for reports. */
+export interface PlanEntry {
+  /** Such as `crashes-when-idle/db2`. */
+  readonly name: string;
+  /** The test's row in the report's result table. */
+  readonly row: string;
+  /** The program that the test targets, and its column in the result table. Null if it targets none or several. */
+  readonly program: string | null;
+  readonly stage: Stage;
+  readonly hasFaults: boolean;
+  /** Whether virtual users take part in the test. */
+  readonly hasVirtualUsers: boolean;
+  /** The zero-based index of the worker job that runs the test. */
+  readonly job: number;
+  /** An estimate of the test's CPU time. */
+  readonly costUs: number;
+}
+
+/**
+ * One unit of work: either the named tests that share a run, or one random run. `seedOffset` and `randomRun` count from
+ * 0, and are added to the search's first seed.
+ */
+export type PlanJob =
+  | { readonly names: readonly string[]; readonly seedOffset: number }
+  | { readonly randomRun: number };
+
+/** The row names of the report's result table, in order. */
+export const rowNames: readonly string[] = [...traffic, ...causes, changes].map(({ name }) => name).concat(pairsRow);
+
+/** The result table's row for the test that tries several rooms. */
+export const roomsRow = similarRooms.name;
+
+/** All test generators, grouped by category. */
+export const generators: Readonly<Record<string, readonly PlanGenerator[]>> = {
+  traffic,
+  conditions,
+  events: [...events, changes],
+  'injection points': injectionPoints,
+};
+
+/** The CPU time of a search if the user sets no budget. */
+const defaultBudgetUs = 300_000_000;
+
+/** The cost of a protocol's average random run in simulator events. */
+const protocolRandomRunCost = 4_000;
+
+/**
+ * The number of random runs among the smoke tests, and for each later group of tests. For a protocol, random runs are
+ * cheap, and find more bugs than the named tests.
+ */
+const randomRunCounts = {
+  programs: { inSmoke: 0, perGroup: 1 / 3 },
+  protocol: { inSmoke: 200, perGroup: 8 },
+};
+
+export class Plan {
+  /** All tests, in the order in which they run. */
+  readonly entries: readonly PlanEntry[];
+  /**
+   * The test names for each run of the first job: the profiling run, and the runs that try large messages and several
+   * rooms.
+   */
+  readonly profilingGroups: readonly (readonly string[])[];
+  /**
+   * The number of jobs in a default search: all smoke tests, and as many more jobs as fit into the default budget. A
+   * small plan ends earlier, after its last test.
+   */
+  readonly defaultJobCount: number;
+  /** The names of the smoke tests that were dropped because they exceed `limits.virtual` or `limits.events`. */
+  readonly smokeBeyondLimits: readonly string[];
+  readonly #builder: ScenarioBuilder;
+  readonly #tests: ReadonlyMap<string, Test>;
+  /** The planned jobs. Unlimited random runs follow them, unless the user's selection excludes random runs. */
+  readonly #jobs: readonly PlanJob[];
+  readonly #plannedRandomRuns: number;
+  readonly #hasRandomRuns: boolean;
+
+  /** `selection` lists the names of the tests or stages to run. The profiling job always runs, whatever is selected. */
+  constructor(builder: ScenarioBuilder, selection?: readonly string[]) {
+    const profiling = profilingGroupsOf(builder);
+    const { smoke, rest, stageOf } = laterGroupsOf(builder, profiling.flat(), selection);
+    this.#builder = builder;
+    const hasSmokeTests = selection?.includes('smoke') ?? true;
+    const allSmokeTests = hasSmokeTests ? smokeTestsOf(builder.allKinds, builder.system) : [];
+    this.smokeBeyondLimits = namesOf(allSmokeTests.filter((test) => !builder.isWithinLimits(test)));
+    this.#hasRandomRuns = selection?.includes(randomStage) ?? true;
+    const { inSmoke, perGroup } = randomRunCounts[builder.system.hasPrograms ? 'programs' : 'protocol'];
+    const smokeRandomRuns = hasSmokeTests ? inSmoke : 0;
+    const smokeJobs = withGaps(smoke, (done) => (done * smokeRandomRuns) / smoke.length);
+    const laterJobs = withGaps(rest, (done) => (this.#hasRandomRuns ? done * perGroup : 0));
+    const groups = [profiling.flat(), ...smokeJobs, ...laterJobs];
+    let randomRuns = 0;
+    this.#jobs = groups.map((group, job) =>
+      // Job 0 profiles the system, and job 1 also gets seed offset 0. So if the selected tests fit into one run, a
+      // search runs them with the same seed as `tutti run`.
+      group === undefined ? { randomRun: randomRuns++ } : { names: namesOf(group), seedOffset: Math.max(0, job - 1) },
+    );
+    this.#plannedRandomRuns = randomRuns;
+    this.profilingGroups = profiling.map(namesOf);
+    this.#tests = new Map(groups.flatMap((group = []) => group.map((test) => [test.name, test])));
+    this.entries = groups.flatMap((group = [], job) =>
+      group.map((test) => {
+        const { name, row, program = null } = test;
+        const script = builder.scriptOf(test);
+        const costUs = this.#usOf(builder.costOf(script) + this.#runCost / group.length);
+        const traits = { hasFaults: script.faults.length > 0, hasVirtualUsers: script.world.clients !== undefined };
+        return { name, row, program, stage: stageOf(test), ...traits, job, costUs };
+      }),
+    );
+    this.defaultJobCount = this.#countDefaultJobs(1 + smokeJobs.length);
+  }
+
+  /** The names of the tests in each run. */
+  get groups(): readonly (readonly string[])[] {
+    return [...this.profilingGroups, ...this.#jobs.slice(1).flatMap((job) => ('names' in job ? [job.names] : []))];
+  }
+
+  /** The generators that the plan uses, each with the number of its tests. */
+  get parts() {
+    const tests = [...this.#tests.values()];
+    const counted = (generator: PlanGenerator) => ({
+      ...generator,
+      count: tests.filter((test) => test.generators.includes(generator)).length,
+    });
+    return Object.entries(generators)
+      .map(([title, all]) => ({ title, generators: all.map(counted).filter(({ count }) => count > 0) }))
+      .filter((part) => part.generators.length > 0);
+  }
+
+  /** One report line for each part of the test plan that was shortened or left out. */
+  get omissions(): readonly string[] {
+    return omissionsOf(this.#builder);
+  }
+
+  get jobCount(): number {
+    return this.#hasRandomRuns ? Number.POSITIVE_INFINITY : this.#jobs.length;
+  }
+
+  #countDefaultJobs(smokeCount: number): number {
+    if (!this.#hasRandomRuns) return this.#jobs.length;
+    const costsUs = this.#jobs.map((job) => ('names' in job ? 0 : this.#randomRunUs));
+    for (const { job, costUs } of this.entries) costsUs[job] = itemAt(costsUs, job) + costUs;
+    const hasOnlyRandomRuns = this.#jobs.length === 1;
+    const maxCount = hasOnlyRandomRuns ? 1 + defaultRandomRuns : this.#jobs.length;
+    let count = 0;
+    let spentUs = 0;
+    while (count < maxCount && (count < Math.max(2, smokeCount) || spentUs < defaultBudgetUs))
+      spentUs += costsUs[count++] ?? this.#randomRunUs;
+    return count;
+  }
+
+  jobAt(index: number): PlanJob {
+    return this.#jobs[index] ?? { randomRun: this.#plannedRandomRuns + index - this.#jobs.length };
+  }
+
+  /** The scenario in which these tests run, in this order. */
+  scenarioOf(names: readonly string[]): GeneratedScenario {
+    const builder = this.#builder;
+    const scripts = names.map((name, index) => {
+      const test = this.#test(name);
+      return { name, script: index === 0 ? builder.firstScriptOf(test) : builder.scriptOf(test) };
+    });
+    return builder.scenarioOf(scripts);
+  }
+
+  /**
+   * Returns the tests that inject the same fault into the same nodes as the test `name`, each triggered by a different
+   * send, receive or disk call. `name` need not be in this plan: it may come from another version of the code.
+   */
+  stepsLike(name: string): readonly string[] {
+    const isAtStep = (test: Test) => this.#builder.scriptOf(test).faults.some(({ trigger }) => trigger);
+    const alike = [...this.#tests.values()].filter(
+      (each) => !each.name.includes('#') && withoutVariant(each.name) === withoutVariant(name),
+    );
+    return namesOf(alike.filter(isAtStep));
+  }
+
+  isInStartup(name: string): boolean {
+    return this.#builder.scriptOf(this.#test(name)).faults.some(({ trigger }) => trigger?.isInStartup);
+  }
+
+  get #runCost(): number {
+    return runCostOf(this.#builder.system.profile);
+  }
+
+  get #randomRunUs(): number {
+    const { hasPrograms } = this.#builder.system;
+    return this.#usOf(hasPrograms ? this.#runCost + maxRandomRunCost(this.#builder) : protocolRandomRunCost);
+  }
+
+  #usOf(events: number): number {
+    return Math.ceil(events * this.#builder.system.profile.eventCostUs);
+  }
+
+  #test(name: string): Test {
+    return defined(this.#tests.get(name), 'the test of a name');
+  }
+}
+
+/** The maximum number of random runs if the user selects only random runs and sets no budget. */
+const defaultRandomRuns = 100;
+
+/**
+ * Whether a name that the user has given selects this test. It must be the test's stage (such as `smoke`), its full
+ * name, or its name up to a slash: `crashes` selects `crashes/db2`. For a test with two faults, each side of the `+` is
+ * matched separately.
+ */
+export function isMeant({ name, stage }: Pick<PlanEntry, 'name' | 'stage'>, given: string): boolean {
+  const parts = name.split('+');
+  const givenParts = given.split('+');
+  const begins = (part: string, index: number) => `${part}/`.startsWith(`${givenParts[index]}/`);
+  return given === stage || (parts.length === givenParts.length && parts.every(begins));
+}
+
+/** Removes the variant and the seed number (`#2`) from a test name of the form `kind/subject/variant`. */
+function withoutVariant(name: string): string {
+  return name.replace(/#\d+/, '').replace(/^([^/+]+\/[^+]+)\/[^/+]+/, '$1/');
+}
+
+function namesOf(group: Group): readonly string[] {
+  return group.map(({ name }) => name);
+}
+
+/**
+ * Returns the tests of each profiling run. A service may hang on a large message. So large messages come last in the
+ * first run if the scenario sets their size, and get a separate run if it does not.
+ */
+function profilingGroupsOf(builder: ScenarioBuilder): readonly Group[] {
+  const { system } = builder;
+  const ofEachProgram = injectionsOf(reconnects, system).filter(({ subject }) => subject.program !== undefined);
+  const servers = system.servers.map(({ name }) => name).join();
+  const ofAllServers = injectionsOf(crashes, system).filter(({ subject }) => subject.nodes.join() === servers);
+  const sizes = trafficTests(largeMessages, system);
+  const first = [
+    ...trafficTests(singleMessages, system),
+    ...testsAt(ofEachProgram, whenIdle, system),
+    ...testsAt(ofAllServers, whenIdle, system),
+  ];
+  const rooms = trafficTests(similarRooms, system);
+  // Send ordinary messages again after the crash. A probe message needs no acknowledgement, so probes alone do not show
+  // that the restarted servers work fully.
+  const again = trafficTests(singleMessages, system).map((each) => ({ ...each, name: `${each.name}#2` }));
+  const groups = system.stated.size ? [[...first, ...again, ...sizes], rooms] : [[...first, ...again], sizes, rooms];
+  // Skip a test with a permanent crash: it would end the run, and there would be no restart to measure.
+  const isUsable = (test: Test) =>
+    builder.isWithinModel(test) && builder.isWithinLimits(test) && builder.scriptOf(test).placeInRun !== 'last';
+  return groups.map((group) => group.filter(isUsable)).filter(({ length }) => length > 0);
+}
+
+function laterGroupsOf(builder: ScenarioBuilder, profiling: Group, selection: readonly string[] | undefined) {
+  const needsNoKinds = selection?.every((name) => name === randomStage) ?? false;
+  const kinds = needsNoKinds ? [] : builder.kinds;
+  const taken = new Set(namesOf(profiling));
+  const smoke = smokeTestsOf(kinds, builder.system).filter(({ name }) => !taken.has(name));
+  for (const { name } of smoke) taken.add(name);
+  const restartsOf = (test: Test) => builder.costOf(builder.scriptOf(test)) / builder.system.profile.events.restart;
+  const rest = restOf(kinds, builder.system, ({ name }) => taken.has(name), restartsOf);
+  const stageOf = ({ name, row }: Test): Stage => (taken.has(name) ? 'smoke' : row === pairsRow ? 'pairs' : 'steps');
+  const isWanted = (test: Test) =>
+    selection?.some((given) => isMeant({ name: test.name, stage: stageOf(test) }, given)) ?? true;
+  // If the user selects tests by name, allow the largest cost per run. Tests that share a run in the full plan then
+  // share a run again when the user names exactly those tests.
+  const hasOnlyNames = selection?.every((given) => stages.every((stage) => stage !== given)) ?? false;
+  const wantedGroupsOf = (all: Group, part: 'smoke' | 'rest') => {
+    const grouping = groupingOf(part, builder);
+    const costsInRuns = hasOnlyNames ? grouping.costsInRuns.slice(-1) : grouping.costsInRuns;
+    return groupsOf(all.filter(isWanted), builder, { ...grouping, costsInRuns });
+  };
+  return { smoke: wantedGroupsOf(smoke, 'smoke'), rest: wantedGroupsOf(rest, 'rest'), stageOf };
+}
+
+/** Inserts `undefined` placeholders for random runs. `gapsAfter` gives their total number after so many groups. */
+function withGaps(groups: readonly Group[], gapsAfter: (done: number) => number): readonly (Group | undefined)[] {
+  return groups.flatMap((group, index) => {
+    const gaps = Math.floor(gapsAfter(index + 1)) - Math.floor(gapsAfter(index));
+    return [group, ...Array<undefined>(gaps).fill(undefined)];
+  });
+}

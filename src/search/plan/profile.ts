@@ -1,0 +1,132 @@
+/**
+ * The system profile: everything that `chaos` knows about a system beyond its scenario. The test plan's first run
+ * measures it. It is plain data, so it can be sent to all worker threads.
+ */
+
+import type { Role } from '../../contract/index.ts';
+import type { EventPattern } from '../../scenario/values/targets.ts';
+
+export interface ProfiledNode {
+  readonly name: string;
+  /** The name of the node's program. For a protocol, the node's tier, or else its role. */
+  readonly program: string;
+  readonly role?: Role;
+  readonly isClient: boolean;
+  /** Whether the node is a client that talks directly to other clients. Such a client gets the faults of a server. */
+  readonly isPeer: boolean;
+  readonly isReliable: boolean;
+  /** The request types that the node handles, such as `broadcast` and `join`. */
+  readonly requests: readonly string[];
+  /** Whether the node is a client that has delivered a message to its user. */
+  readonly hasDelivered: boolean;
+  /**
+   * Whether the node subscribes to any room that it is given, as a `defineClient` with `receive` or a protocol's client
+   * does.
+   */
+  readonly takesAnyRoom: boolean;
+  readonly usesDisk: boolean;
+  /** Whether the node has synced a file while it handled messages. */
+  readonly syncs: boolean;
+  /** The shards that the node led, by its own reports, at the end of the first test. */
+  readonly ledShards?: readonly number[];
+  /**
+   * Whether no earlier instance of the program has sent and received the same numbers of packets of each kind. Always
+   * false for a server program, whose tests are too expensive to repeat for each instance.
+   */
+  readonly hasOwnTraffic?: boolean;
+}
+
+/**
+ * A send, receive or disk call that can trigger a fault during a message's delivery, a reconnect or a boot. It is
+ * identified as the `nth` event that matches `event`.
+ */
+export interface Step {
+  /** A name that is unique within the step's program, such as `truncated-1` or `sent-data-to-db-2`. */
+  readonly label: string;
+  /** The program at which the event happens. */
+  readonly program: string;
+  readonly event: EventPattern;
+  readonly nth: number;
+  /** Whether the step is a send that is followed by another send or disk call in the same handler. */
+  readonly isInsideHandler: boolean;
+  /** Set if the step is a send after which the node has reached some of its receivers, but not all. */
+  readonly isInFanOut?: true;
+  /**
+   * Set if the smoke tests inject a fault at this step. They do so at a program's first disk call of each type. They
+   * also do so where the program sends a message to the most receivers, just before the last receiver gets its copy.
+   */
+  readonly isBasic?: true;
+}
+
+export interface Profile {
+  /**
+   * Servers come first, ordered by their work per message, and then clients. Excludes finished one-off jobs, most
+   * virtual users, and the fresh clients that only read the history at the end of a run.
+   */
+  readonly nodes: readonly ProfiledNode[];
+  /** The sender and the receiver of each link that has carried data. */
+  readonly links: readonly (readonly [string, string])[];
+  readonly messageSteps: readonly Step[];
+  /** The steps of a reconnect, at one client of each program. */
+  readonly reconnectSteps: readonly Step[];
+  /** A sample of the disk calls that each program makes during its first boot. */
+  readonly bootSteps: readonly Step[];
+  /**
+   * How many sends, receives and disk calls the profiling run saw. `messageSteps`, `reconnectSteps` and `bootSteps`
+   * hold only a sample of them.
+   */
+  readonly stepTotals: { readonly message: number; readonly reconnect: number; readonly boot: number };
+  /**
+   * The time from a restart of all servers until a new message is acknowledged or delivered. Used only for deadlines.
+   */
+  readonly restartUs: number;
+  /**
+   * The durations of the timers that the programs set, except in browser clients, or of a protocol's longest timer.
+   * Only multiples of 50 ms are kept. Durations with fewer significant digits come first, so 30 s precedes 2.5 s.
+   */
+  readonly timersUs: readonly number[];
+  /** The largest message body that was delivered, capped if the system has browser clients. */
+  readonly maxBytes: number;
+  /** True once a run has shown that the service accepts room names chosen by tutti, and keeps the rooms apart. */
+  readonly keepsRoomsApart: boolean;
+  /**
+   * The estimated CPU time of one simulator event, including its system calls. It is computed from counts rather than
+   * measured with a clock, so it is deterministic.
+   */
+  readonly eventCostUs: number;
+  /** Costs in simulator events: of one short message, of a restart, and of one idle second. */
+  readonly events: { readonly message: number; readonly restart: number; readonly idleSecond: number };
+}
+
+/** Every service must accept a body of this size. */
+export const smallBytes = 200;
+
+/**
+ * Returns the profile to assume before the first run. Its values are also the defaults for what that run cannot
+ * measure.
+ */
+export function guessProfile(
+  nodes: readonly Pick<ProfiledNode, 'name' | 'program' | 'role' | 'isClient' | 'isPeer' | 'isReliable'>[],
+): Profile {
+  return {
+    nodes: nodes.map((node) => ({
+      ...node,
+      requests: node.isClient ? ['broadcast'] : [],
+      hasDelivered: node.isClient,
+      takesAnyRoom: false,
+      usesDisk: false,
+      syncs: false,
+    })),
+    links: [],
+    messageSteps: [],
+    reconnectSteps: [],
+    bootSteps: [],
+    stepTotals: { message: 0, reconnect: 0, boot: 0 },
+    restartUs: 1_000_000,
+    timersUs: [],
+    maxBytes: smallBytes,
+    keepsRoomsApart: false,
+    eventCostUs: 400,
+    events: { message: 30, restart: 500, idleSecond: 10 },
+  };
+}

@@ -1,0 +1,97 @@
+/**
+ * Draws the size of a cluster and the settings of its protocol, as sections of a scenario file. Clusters are small:
+ * many small runs find more than a few large ones.
+ */
+import type { CommandArgument, Setting, Tier } from '../../../contract/index.ts';
+import { sortedEntries } from '../../../scenario/values/fields.ts';
+import type { SystemUnderTest } from '../../../simulator/index.ts';
+import type { RandomStream } from '../../../simulator/random/index.ts';
+import type { ScenarioFragment } from '../fragments.ts';
+import type { ChaosInput } from '../input.ts';
+import { minPeersOf } from '../model.ts';
+import type { Feature, SwarmConfig } from './swarm.ts';
+
+/**
+ * The swarm testing features that need several replicas, because they involve elections or a second copy of the data.
+ */
+const replicatedFeatures: readonly Feature[] = ['adversary', 'rot', 'lost-nodes'];
+
+/** Draws a topology that suits the features enabled for this seed. It sets only the keys that the protocol uses. */
+export function drawTopology(
+  random: RandomStream,
+  { system: { topologyOptions, tiers, observes = [] }, scenario: { model } }: ChaosInput,
+  swarm: SwarmConfig,
+): ScenarioFragment {
+  const { role, features, commands } = swarm;
+  const uses = (part: NonNullable<typeof topologyOptions>[number]) => topologyOptions?.includes(part) ?? true;
+  const isArgument = (kind: CommandArgument) =>
+    commands.some((spec) => Object.values(spec.arguments ?? {}).includes(kind));
+  const needsReplicas = isArgument('replicas') || replicatedFeatures.some((feature) => features.has(feature));
+  // A single replica makes runs cheap, and no other copy hides an error of its disk.
+  const singlePercent = features.has('disk-errors') ? 60 : needsReplicas ? 0 : role === 'replica' ? 10 : 70;
+  const canTruncate = uses('retention') && observes.includes('truncated');
+  // If the fault model tolerates a fixed number of `faulty` nodes, keep the scenario's server counts. That number may
+  // be too high for a smaller cluster.
+  const drawsServers = typeof model.faulty !== 'number';
+  return {
+    ...(uses('shards') && { shards: isArgument('shard') || random.chance(5) ? 2 : 1 }),
+    ...(uses('replicas') &&
+      drawsServers && {
+        replicas: random.chance(singlePercent) ? 1 : random.chance(isArgument('replicas') ? 60 : 90) ? 3 : 5,
+      }),
+    ...(uses('gateways') &&
+      drawsServers && { gateways: random.oneOf(role === 'replica' ? [1, 1, 1, 2] : [1, 1, 2, 2, 3]) }),
+    // A protocol of peers has no `layout` in which it could refuse a count.
+    ...(tiers && drawsServers && !swarm.isPeerToPeer && { tiers: drawTiers(random.fork('tiers'), tiers) }),
+    clients: swarm.isPeerToPeer
+      ? minPeersOf(model) + random.integer(0, 2)
+      : random.logUniform(2, role === 'replica' ? 4 : 6),
+    rooms: random.oneOf([1, 1, 1, 1, 2, 3]),
+    ...(canTruncate &&
+      random.chance(features.has('small-limits') ? 50 : 15) && { retention: random.logUniform(1, 30) }),
+  };
+}
+
+/** A tier of one server keeps its size, because it is usually unique by design, like a master. */
+function drawTiers(random: RandomStream, tiers: Readonly<Record<string, Tier>>): ScenarioFragment {
+  const drawCount = ({ count }: Tier) => (count > 1 && random.chance(40) ? random.integer(1, count + 1) : count);
+  return Object.fromEntries(sortedEntries(tiers).map(([name, tier]) => [name, drawCount(tier)]));
+}
+
+/**
+ * Draws random values for the protocol's settings. Each setting is changed with a probability of 20% to 60%, depending
+ * on the seed, or 70% to 95% if the seed has the feature `small-limits`.
+ */
+export function drawSettings(
+  random: RandomStream,
+  { settings = {} }: SystemUnderTest,
+  { features }: SwarmConfig,
+): ScenarioFragment {
+  const changedPercent = random.oneOf(features.has('small-limits') ? [70, 95] : [20, 40, 60]);
+  const entries = Object.keys(settings)
+    .sort()
+    .flatMap((name) => {
+      const setting = settings[name] as Setting;
+      const own = random.fork(name);
+      const value = own.chance(changedPercent) ? drawValue(own, setting) : setting.default;
+      return value === setting.default ? [] : [[name, value]];
+    });
+  return Object.fromEntries(entries);
+}
+
+/**
+ * Draws a value for a protocol setting. It is usually below the default, because a short run can fill a window, cache
+ * or file only if it is small.
+ */
+function drawValue(random: RandomStream, setting: Setting): number {
+  // A setting may state a narrower range for generated scenarios (`chaos`).
+  const { min, max } = setting.chaos ?? setting;
+  const offset = Math.min(0, min - 1);
+  const upTo = (top: number) => Math.max(min, Math.min(max, offset + random.logUniform(min - offset, top - offset)));
+  if (setting.default <= min) return upTo(max);
+  return random.weighted([
+    [3, min],
+    [5, upTo(setting.default)],
+    [1, upTo(max)],
+  ]);
+}

@@ -1,0 +1,335 @@
+/** Turns tests into scripts of timed operations and faults, estimates their cost, and writes them as scenario data. */
+
+import { getOrCreate } from '../../base/maps.ts';
+import type { FaultAction } from '../../scenario/faults/index.ts';
+import {
+  allowedClasses,
+  appliesToProtocols,
+  clientInstancesOf,
+  clientNumber,
+  type FaultClass,
+  type GeneratedScenario,
+  type Scenario,
+} from '../../scenario/index.ts';
+import { namesIn } from '../../scenario/values/targets.ts';
+import { declaredOf } from './declared.ts';
+import { duration, type ScenarioFragment } from './fragments.ts';
+import type { Test } from './generators/combine.ts';
+import { type Kind, keepTests, kindsOf } from './generators/order.ts';
+import { System } from './generators/system.ts';
+import { singleMessages } from './generators/traffic.ts';
+import { type ChaosInput, isStated, withDrawn } from './input.ts';
+import { AllowedFailures, machinesOf } from './model.ts';
+import { pageCostsUs } from './pages.ts';
+import { type Parameters, usualParameters } from './parameters.ts';
+import { type Profile, smallBytes } from './profile.ts';
+import { crashVerbs, isAboutMessage, Script, type TimedOperation } from './script.ts';
+import { operationData, phaseData, ruleOf } from './script-data.ts';
+
+/** One entry of a scenario's `tests`. */
+export interface NamedScript {
+  readonly name: string;
+  readonly script: Script;
+}
+
+/** This many bytes of a message cost as much CPU time as one simulator event. */
+const bytesPerEvent = 1_000;
+
+/** The cost of each virtual user's login and of each delivery to it, in simulator events. */
+const virtualUserEvents = { login: 10, delivery: 3 };
+
+/**
+ * A protocol's deadlines are this many restart times long, to allow for many failed elections in a row and for retries
+ * that have backed off.
+ */
+const deadlineRestarts = 40;
+const maxRestartUs = 20_000_000;
+const minDeadlineUs = 20_000_000;
+
+/** The virtual time that a run allows for each request, because a rate limit may slow down any script. */
+const slowRequestUs = 30_000_000;
+
+const restartVerbs: readonly FaultAction['verb'][] = [...crashVerbs, 'deploy', 'upgrade'];
+
+export function classesOf({ chaos = 'everything', programs }: Scenario): readonly FaultClass[] {
+  return allowedClasses(chaos).filter((name) => programs !== undefined || appliesToProtocols(name));
+}
+
+/** The value of `topology.rooms`. */
+type Rooms = readonly string[] | Readonly<Record<string, { readonly members: 'all' | readonly string[] }>>;
+
+/**
+ * Returns the scenario data with the small topology that the test plan uses. Unless the scenario says otherwise, a
+ * protocol gets `clients`, and there is one room (or `rooms`, if given). Most virtual users are left out.
+ */
+export function withSmallTopology(
+  data: ScenarioFragment,
+  scenario: Scenario,
+  clients: number,
+  rooms?: Rooms,
+): ScenarioFragment {
+  const isNamed = scenario.operations.length + scenario.faults.length > 0 || isStated(data, 'workload', 'senders');
+  const namesRooms = scenario.operations.some(({ operation }) => 'room' in operation);
+  const namesClients = isNamed || isStated(data, 'topology', 'rooms') || isStated(data, 'topology', 'members');
+  const topology = {
+    ...(!namesRooms && { rooms: 1 }),
+    ...(rooms && { rooms }),
+    ...(scenario.programs === undefined && !namesClients && { clients }),
+  };
+  const small = withDrawn(data, { topology });
+  if (scenario.programs === undefined) return small;
+  return withClients(small, Math.min(scenario.topology.clients, fewClientsOf(scenario, data)));
+}
+
+function withClients(data: ScenarioFragment, clients: number): ScenarioFragment {
+  return { ...data, topology: { ...(data.topology as ScenarioFragment), clients } };
+}
+
+/** Returns the number of clients needed: one per program instance, or more if the scenario names a later client. */
+function fewClientsOf({ programs = [], operations, faults, network }: Scenario, data: ScenarioFragment): number {
+  const lastClientIn = (value: unknown, key: string): number => {
+    if (typeof value === 'number') return key === 'members' ? value : 0;
+    if (typeof value === 'string') return [clientNumber(value, programs)].find(Number.isFinite) ?? 0;
+    return Object.entries(value ?? {}).reduce((last, [name, part]) => Math.max(last, lastClientIn(part, name)), 0);
+  };
+  // Use the raw data, because the parsed lists of senders and members would contain every virtual user.
+  const { workload, topology } = data;
+  return Math.max(clientInstancesOf(programs), lastClientIn([operations, faults, workload, topology, network], ''));
+}
+
+function requestCountOf({ operations }: Script): number {
+  return operations.reduce((sum, operation) => sum + (operation.kind === 'broadcast' ? operation.count : 1), 0);
+}
+
+function hasOutsiders({ topology: { rooms, clients } }: Scenario): boolean {
+  return rooms.some(({ members }) => members.length < clients);
+}
+
+/**
+ * Returns the rooms that list their own members by name. A service may rightly refuse anybody else, as in a direct
+ * conversation. A protocol has no such rooms, because it declares whether it supports joins.
+ */
+function privateRoomsOf({ data, scenario }: ChaosInput): readonly string[] {
+  if (scenario.programs === undefined) return [];
+  const { rooms = {} } = (data.topology ?? {}) as { rooms?: Record<string, ScenarioFragment | null> };
+  return scenario.topology.rooms.map(({ name }) => name).filter((name) => Array.isArray(rooms[name]?.members));
+}
+
+/**
+ * Returns the two rooms that most tests use. With three or more clients, one receive-only client is not a member of the
+ * second room. Peers are in both rooms.
+ */
+function twoRooms(system: System): Rooms {
+  const [first = 'general'] = system.rooms;
+  const members = system.membersOf(first);
+  const onlyReads = (name: string) => system.senders.every(({ client }) => client !== name);
+  const outsider = members.length < 3 || system.peers.length > 0 ? undefined : members.findLast(onlyReads);
+  return { [first]: { members: 'all' }, random: { members: members.filter((name) => name !== outsider) } };
+}
+
+export class ScenarioBuilder {
+  readonly system: System;
+  readonly usual: Parameters;
+  /** The scenario that the user has written. */
+  readonly #data: ScenarioFragment;
+  /** The user's scenario, parsed and with a small topology. */
+  readonly #scenario: Scenario;
+  /** The two rooms that tutti has chosen. Undefined if the scenario sets the rooms, or if tests use only one. */
+  readonly #rooms: Rooms | undefined;
+  readonly #scripts = new WeakMap<Test, Script>();
+  #allKinds: readonly Kind[] | undefined;
+  #kinds: readonly Kind[] | undefined;
+
+  constructor(input: ChaosInput, scenario: Scenario, profile: Profile) {
+    // Drop an empty `operations` list, because it would suppress the messages that the tests need.
+    const { chaos: _, operations, ...others } = input.data;
+    const data: ScenarioFragment = scenario.operations.length > 0 ? { ...others, operations } : others;
+    const namesRooms = isStated(data, 'topology', 'rooms') || scenario.topology.rooms.length > 1;
+    const stated = {
+      rooms: namesRooms || scenario.operations.length > 0,
+      members: isStated(data, 'topology', 'members') || hasOutsiders(input.scenario),
+      privateRooms: privateRoomsOf(input),
+      size: isStated(data, 'workload', 'size'),
+      alphabet: isStated(data, 'workload', 'alphabet'),
+      clients: input.scenario.topology.clients,
+    };
+    const hasNoFaults = Array.isArray(data.faults) && data.faults.length === 0;
+    const isProfiled = ({ name }: { readonly name: string }) => profile.nodes.some((node) => node.name === name);
+    const options = {
+      profile,
+      stated,
+      failures: new AllowedFailures(scenario.model, machinesOf({ ...input, scenario }).filter(isProfiled)),
+      declared: declaredOf(input),
+      classes: hasNoFaults ? [] : classesOf(input.scenario),
+    };
+    const inOneRoom = new System({ ...options, scenario });
+    const hasTwoRooms = profile.keepsRoomsApart && inOneRoom.takesAnyRoom && !stated.members;
+    const rooms = hasTwoRooms ? twoRooms(inOneRoom) : undefined;
+    const inTwoRooms =
+      rooms && input.parse(withSmallTopology(input.data, input.scenario, scenario.topology.clients, rooms));
+    this.system = inTwoRooms === undefined ? inOneRoom : new System({ ...options, scenario: inTwoRooms });
+    this.usual = usualParameters(profile, scenario);
+    this.#data = data;
+    this.#scenario = scenario;
+    this.#rooms = inTwoRooms && rooms;
+  }
+
+  /**
+   * The budgets of virtual time and simulator events for the tests of one run. The rest of the scenario's limits is
+   * reserved for booting, and for reading the history at the end.
+   */
+  get limits(): { readonly virtualUs: number; readonly events: number } {
+    const { virtualUs, events } = this.system.scenario.limits;
+    return {
+      virtualUs: isStated(this.#data, 'limits', 'virtual') ? virtualUs / 3 : Number.POSITIVE_INFINITY,
+      events: events / 4,
+    };
+  }
+
+  /** All test kinds that the fault model allows, including tests that exceed `limits`. */
+  get allKinds(): readonly Kind[] {
+    this.#allKinds ??= keepTests(kindsOf(this.system), (test) => this.isWithinModel(test));
+    return this.#allKinds;
+  }
+
+  /** The test kinds that both the fault model and `limits` allow. */
+  get kinds(): readonly Kind[] {
+    this.#kinds ??= keepTests(this.allKinds, (test) => this.isWithinLimits(test));
+    return this.#kinds;
+  }
+
+  get #hasFinalCrash(): boolean {
+    const { scenario, servers, failures } = this.system;
+    const mayRestartAll =
+      scenario.model.failures === 'crash-recovery' && failures.allows(servers.map(({ name }) => name));
+    const claimsPersistence = scenario.programs !== undefined && scenario.guarantees.persisted;
+    return claimsPersistence && mayRestartAll && this.system.allows('crashes');
+  }
+
+  isWithinModel(test: Test): boolean {
+    return this.system.failures.allowsScript(this.scriptOf(test));
+  }
+
+  isWithinLimits(test: Test): boolean {
+    const { virtualUs, events } = this.limits;
+    const script = this.scriptOf(test);
+    // Never drop a test with virtual users because of its cost, since the user has asked for virtual users. If the test
+    // exceeds the event limit, its run reports that.
+    return script.endUs <= virtualUs && (script.world.clients !== undefined || this.costOf(script) <= events);
+  }
+
+  newScript(parameters = this.usual): Script {
+    const { scenario, stated, pages } = this.system;
+    const sizeBytes = stated.size ? scenario.workload.sizeBytes : { min: 0, max: Number.POSITIVE_INFINITY };
+    return new Script({ ...parameters, pages, model: scenario.model, limits: { ...scenario.limits, sizeBytes } });
+  }
+
+  /** Returns the test's script with the default durations and counts. The result is cached. */
+  scriptOf(test: Test): Script {
+    return getOrCreate(this.#scripts, test, () => this.#write(test, this.newScript()));
+  }
+
+  /**
+   * Returns the script for a test that is first in its run. It starts with warm-up messages, so that the clients are
+   * connected when the test begins. `single-messages`, tests with their own rooms, and tests with a fault in the first
+   * boot get no warm-up.
+   */
+  firstScriptOf(test: Test): Script {
+    const { senders } = this.system;
+    const { world, faults } = this.scriptOf(test);
+    const isInStartup = faults.some(({ trigger }) => trigger?.isInStartup);
+    const needsWarmUp = test.row !== singleMessages.name && world.rooms === undefined && !isInStartup;
+    const script = this.newScript();
+    if (needsWarmUp) {
+      script.talk(senders);
+      // Send one more message to measure a round trip, because the first ones have also waited for logins and
+      // elections.
+      script.talk(senders.slice(0, 1));
+    }
+    return this.#write(test, script);
+  }
+
+  #write(test: Test, script: Script): Script {
+    test.write({ script, parameters: this.usual, system: this.system });
+    return script;
+  }
+
+  /** Estimates the script's CPU cost, in simulator events. */
+  costOf(script: Script): number {
+    const { events } = this.system.profile;
+    const users = script.world.clients ?? 0;
+    const costOfMessage = (size: number) =>
+      events.message + users * virtualUserEvents.delivery + ((1 + users) * size) / bytesPerEvent;
+    const costOfMessages = (operation: TimedOperation) => {
+      if (operation.kind === 'broadcast') return operation.count * costOfMessage(operation.sizeBytes);
+      return isAboutMessage(operation) ? costOfMessage(0) : 0;
+    };
+    const messages = script.operations.reduce((sum, operation) => sum + costOfMessages(operation), 0);
+    const restarts = script.faults.filter(({ fault }) => restartVerbs.includes(fault.verb)).length;
+    const idle = (script.endUs / 1_000_000) * events.idleSecond;
+    return Math.ceil(
+      users * virtualUserEvents.login + messages + restarts * events.restart + idle + this.#costOfPages(script),
+    );
+  }
+
+  /**
+   * The additional cost of browser clients: starts, page loads and large messages. The system profile already includes
+   * the cost of short messages.
+   */
+  #costOfPages({ faults, operations }: Script): number {
+    const { pages, profile } = this.system;
+    const usOfFault = (fault: FaultAction) => {
+      const { verb } = fault;
+      if (verb === 'reload' || verb === 'second-tab') return pageCostsUs.load;
+      if (verb !== 'restart-browser' && verb !== 'crash') return 0;
+      return namesIn(fault.target).filter((name) => pages.includes(name)).length * pageCostsUs.start;
+    };
+    const faultsUs = faults.reduce((sum, { fault }) => sum + usOfFault(fault), 0);
+    const bytes = operations.reduce(
+      (sum, each) => sum + (each.kind === 'broadcast' ? each.count * each.sizeBytes : 0),
+      0,
+    );
+    return (faultsUs + (pages.length * pageCostsUs.kilobyte * bytes) / 1_000) / profile.eventCostUs;
+  }
+
+  /**
+   * Builds one scenario that runs these scripts in order. All scripts must need the same rooms, clients and settings
+   * (`world`). Keys that the user has written take precedence over `environment`.
+   */
+  scenarioOf(scripts: readonly NamedScript[], environment: ScenarioFragment = {}): GeneratedScenario {
+    const data = this.#data;
+    const { scenario, stated, profile } = this.system;
+    const entriesOf = (dataOf: (script: Script) => readonly ScenarioFragment[]) =>
+      scripts.flatMap(({ name, script }) => dataOf(script).map((entry) => ({ in: name, ...entry })));
+    const hasOwnMessages = ['broadcasts', 'every'].some((key) => isStated(data, 'workload', key));
+    const { rooms = this.#rooms, clients, settings = {} } = scripts[0]?.script.world ?? {};
+    const within = duration(Math.max(minDeadlineUs, deadlineRestarts * Math.min(profile.restartUs, maxRestartUs)));
+    const virtualUs = scripts.reduce(
+      (sum, { script }) =>
+        sum + 2 * (script.endUs + 2 * scenario.heal.withinUs + requestCountOf(script) * slowRequestUs),
+      scenario.limits.virtualUs,
+    );
+    const triesSizes = !stated.size && scripts.some(({ script }) => script.triesSizes);
+    const generated = {
+      summary: scripts.map(({ name }) => name).join(', '),
+      ...environment,
+      'event-order': 'random',
+      settings,
+      // A service may reject messages during any outage.
+      workload: {
+        ...(!hasOwnMessages && { broadcasts: 0 }),
+        rejected: '100%',
+        ...(triesSizes && { 'guaranteed-size': `${smallBytes}B` }),
+      },
+      ...(scenario.programs === undefined && { deadlines: { response: within, delivery: within }, heal: { within } }),
+      ...(this.#hasFinalCrash && { 'final-reads': { crash: true } }),
+      limits: { virtual: duration(virtualUs) },
+      tests: scripts.map(({ name }) => name),
+      phases: entriesOf(({ phases }) => phases.map(phaseData)),
+      operations: entriesOf(({ operations }) => operations.map(operationData)),
+    };
+    const small = withSmallTopology(data, this.#scenario, scenario.topology.clients, rooms);
+    const faults = scripts.flatMap(({ name, script }) => script.faults.map((timed) => ruleOf(timed, name)));
+    return { data: withDrawn(clients === undefined ? small : withClients(small, clients), generated), faults };
+  }
+}

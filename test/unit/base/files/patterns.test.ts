@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import { withForwardSlashes } from '../../../../src/base/files/folders.ts';
+import { expandPattern } from '../../../../src/base/files/patterns.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
+
+const files = ['b.json', 'a.json', '.hidden.json', 'a-json', 'one/c (1).json', 'one/two/d.json'];
+
+it.for([
+  ['*.json', ['a.json', 'b.json']],
+  ['a?json', ['a-json', 'a.json']],
+  ['.*', ['.hidden.json']],
+  ['*/c (?).json', ['one/c (1).json']],
+  ['*/two', ['one/two']],
+  ['**/?.json', ['a.json', 'b.json', 'one/two/d.json']],
+  ['missing/*.json', ['missing/*.json']],
+] as const)('expands %s', ([pattern, paths]) => {
+  const folder = withForwardSlashes(temporaryFolder(Object.fromEntries(files.map((file) => [file, '']))));
+  expect(expandPattern(`${folder}/${pattern}`)).toEqual(paths.map((path) => `${folder}/${path}`));
+});

@@ -1,0 +1,179 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { prepareScenario } from '../../../../src/api/inputs.ts';
+import { openFailure } from '../../../../src/cli/inputs.ts';
+import { type Edit, fragmentOf, readFragment } from '../../../../src/report/play/actions.ts';
+import { baseRunOf, requireProtocol } from '../../../../src/report/play/base-run.ts';
+import type { WorkerReply } from '../../../../src/report/play/scene.ts';
+import { prepareStarter, starterSetupOf } from '../../../../src/report/play/starters.ts';
+import { playRun } from '../../../../src/report/play/worker/play-run.ts';
+import { runUnjudged, traceOf } from '../../../../src/run/index.ts';
+import { openSavedRun, type SavedRun } from '../../../../src/search/failures/saved-run.ts';
+import { runOptionsOf } from '../../../../src/search/load/prepare.ts';
+import { compileProtocol } from '../../../../src/search/load/protocol-modules.ts';
+import { findDivergence } from '../../../../src/simulator/index.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { shippedFile } from '../../../support/shipped.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
+
+const schedule = scheduleOfSeed('1');
+const starter = (name: string, ...set: string[]) => starterSetupOf(prepareStarter(name, set)).runs[0]!;
+
+function play(base: SavedRun, ...edits: Edit[]) {
+  const replies: WorkerReply[] = [];
+  playRun(base, edits, (reply) => replies.push(reply));
+  const { saved } = replies.find((reply) => reply.kind === 'edited')!;
+  const { digest } = replies.find((reply) => reply.kind === 'finished')!;
+  return { ...replies.find((reply) => reply.kind === 'picture')!.picture, saved: { ...saved, digest } };
+}
+
+/** Reads the file as the command does. */
+function repeat(saved: SavedRun) {
+  const opened = openSavedRun(JSON.stringify(saved), 'saved.json', {})!;
+  const options = { ...runOptionsOf(opened.prepared, opened.schedule), keepGoing: saved.keepGoing };
+  const details = runUnjudged(options, { checkpoints: { every: 1 }, keepsTrace: true });
+  return { ...details, healUs: traceOf(details).entries.find(({ what }) => what === 'heal')?.atUs };
+}
+
+it('repeats an attack of the adversary, and names its nodes', () => {
+  const set = ['faults=[{ when: adversary, clog: { from: chosen, to: chosen } }]'];
+  const base = baseRunOf(prepareStarter('chat-server', set), { schedule });
+  const replies: WorkerReply[] = [];
+  playRun(base, [], (reply) => replies.push(reply));
+  expect(replies).toContainEqual({ kind: 'finished', digest: base.digest });
+  const { switches } = replies.find((reply) => reply.kind === 'edited')!;
+  expect(switches[0]?.label).toMatch(/^clog \S+\d-to-\S+\d at /);
+});
+
+it('reports a crash by the user through the failure detector', () => {
+  const played = play(starter('chain-replication'), { kind: 'crash', atUs: 1_000, nodes: ['c1'] });
+  expect(played.flights.map(({ packet }) => packet.kind)).toContain('chain');
+  expect(repeat(played.saved).digest).toBe(played.saved.digest);
+});
+
+it('no action changes an earlier event, the workload or the heal, and each saved run has its digest', () => {
+  const set = [
+    'operations=[]',
+    'workload={ broadcasts: 8, every: 50ms..90ms, reads: 2 }',
+    'network.loss=5%',
+    'faults=[{ every: 150ms..200ms, crash: c3, restart: 5ms..20ms }]',
+  ];
+  const base = baseRunOf(prepareStarter('chat-server', set), { schedule });
+  let before = play(base);
+  expect(before.saved.digest).toBe(base.digest);
+  const flightAt = (us: number) => before.flights.find(({ atUs, fate }) => atUs >= us && fate === 'sent')!;
+  const decide = (what: 'loss' | 'latency', us: number, value: number): Edit => ({
+    kind: 'decide',
+    decision: { about: 'packet', ...flightAt(us).packet, what },
+    value,
+  });
+  const end = (us: number): Edit => {
+    const { duration, atUs } = before.outages.find(({ atUs, end }) => atUs < us && end!.atUs >= before.healUs)!;
+    return { kind: 'decide', decision: duration!, value: us - atUs };
+  };
+  const steps: readonly ((atUs: number) => Edit)[] = [
+    (atUs) => ({ kind: 'send', atUs, node: 'c1', room: 'general', text: 'Grüße' }),
+    (atUs) => decide('loss', atUs, 1),
+    (atUs) => decide('latency', atUs, 100_000),
+    (atUs) => ({ kind: 'partition', atUs, nodes: ['c2'] }),
+    end,
+    (atUs) => ({ kind: 'crash', atUs, nodes: ['c3'] }),
+    end,
+    (us) => ({
+      kind: 'crash',
+      atUs: flightAt(us).atUs,
+      nodes: [flightAt(us).packet.from],
+      after: flightAt(us).sendName,
+    }),
+    (atUs) => ({ kind: 'power-loss', atUs, nodes: ['c1', 'c2'] }),
+  ];
+  const edits: Edit[] = [];
+  let previous = repeat(before.saved);
+  for (const [index, step] of steps.entries()) {
+    const atUs = 45_000 * (index + 1);
+    edits.push(step(atUs));
+    const after = play(base, ...edits);
+    const repeated = repeat(after.saved);
+    const lastSeenEvent = before.eventTimesUs.findLastIndex((us) => us < atUs);
+    expect(findDivergence(previous.checkpoints, repeated.checkpoints)?.after, `step ${index}`).toBeGreaterThanOrEqual(
+      lastSeenEvent,
+    );
+    expect(repeated).toMatchObject({ digest: after.saved.digest, healUs: previous.healUs });
+    expect(repeated.operations).toEqual(expect.arrayContaining([...previous.operations]));
+    before = after;
+    previous = repeated;
+  }
+});
+
+describe('a guarantee does not show as holding', () => {
+  const statusesOf = (base: SavedRun, ...edits: Edit[]) => play(base, ...edits).guarantees.map(({ status }) => status);
+
+  it('without a claim', () => {
+    const base = starter('best-effort', 'guarantees.delivery=at-least-once');
+    expect(statusesOf(base)).toEqual(['unclaimed', 'unclaimed', 'holds', 'unclaimed']);
+  });
+
+  it('if the claim is weaker', () => {
+    const [ordered] = play(starter('newsfeed')).guarantees;
+    expect(ordered).toEqual({ name: 'ordered', status: 'weaker', text: 'only per-sender order' });
+  });
+
+  it('without a test of persistence', () => {
+    expect(statusesOf(starter('newsfeed'))).toEqual(['weaker', 'holds', 'holds', 'unchecked']);
+  });
+
+  it('without a second receiver', () => {
+    expect(statusesOf(starter('eager-reliable'), { kind: 'crash', atUs: 1_900_000, nodes: ['c2', 'c3'] })[2]).toBe(
+      'unchecked',
+    );
+  });
+
+  it('beside a loss that the checker charges to another one', () => {
+    const statuses = statusesOf(starter('newsfeed'), { kind: 'crash', atUs: 1_010_000, nodes: ['gw1'] });
+    expect(statuses.slice(2)).toEqual(['unchecked', 'violated']);
+  });
+
+  it('in a run that a limit has ended', () => {
+    expect(statusesOf(starter('newsfeed', 'limits.events=20'))).not.toContain('holds');
+  });
+});
+
+it('says that the model has prevented a crash', () => {
+  const { warnings } = play(starter('uniform-reliable'), { kind: 'crash', atUs: 5, nodes: ['c1', 'c2'] });
+  expect(warnings).toEqual([expect.stringMatching(/did not happen.*faulty: minority/)]);
+});
+
+describe('rejects', () => {
+  it('a link with an unknown edit', () => {
+    const link = { setup: 'a', actions: [{ label: '', edits: [[{ kind: 'eval' } as never]] }] };
+    expect(readFragment(fragmentOf(link))).toBeUndefined();
+  });
+
+  it('an action after the heal, or on an unknown node', () => {
+    const base = starter('newsfeed');
+    expect(() => play(base, { kind: 'crash', atUs: 9_000_000, nodes: ['c1'] })).toThrow('when all faults end');
+    expect(() => play(base, { kind: 'crash', atUs: 1, nodes: ['nobody'] })).toThrow('nobody');
+  });
+
+  it('a run that is too large', () => {
+    expect(() => starter('newsfeed', 'topology.clients=40')).toThrow('more than 32 nodes');
+    expect(() => baseRunOf(prepareStarter('newsfeed'), { schedule }, { nodes: 9, events: 9 })).toThrow(
+      'more than 9 events',
+    );
+  });
+
+  it('programs', () => {
+    expect(() => requireProtocol(prepareScenario(shippedFile('deploy-drains'), {}))).toThrow('runs programs');
+  });
+
+  it('a protocol that needs Node', () => {
+    expect(() => compileProtocol('test/fixtures/protocols/reads-file.ts')).toThrow('node:fs, which a browser lacks');
+  });
+
+  it('a saved run with another digest', () => {
+    const file = join(temporaryFolder(), 'saved.json');
+    writeFileSync(file, JSON.stringify({ ...starter('newsfeed'), digest: '0' }));
+    expect(() => openFailure(file, {})).toThrow('has the digest 0');
+  });
+});
