@@ -4,6 +4,8 @@ import { availableParallelism } from 'node:os';
 import { withForwardSlashes } from '../base/files/folders.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../judge/exit-codes.ts';
 import { incomplete, merge } from '../judge/index.ts';
+import { commandLine } from '../report/command.ts';
+import { findingJson, findingRecordOf } from '../report/finding-record.ts';
 import { recheckText } from '../report/recheck-text.ts';
 import { defaultOptions } from '../search/explore.ts';
 import type { RecheckChoices } from '../search/failures/recheck.ts';
@@ -36,7 +38,7 @@ export async function replayFolder(folder: string, request: FolderRequest, termi
   }).finally(stop);
   for (const each of rechecked) if (each.state === 'bug') terminal.log(bugReport(each));
   const exitCode = deadline.isInterrupted ? ExitCode.interrupted : mostSevere(rechecked.map(exitCodeOfFile));
-  if (request.json) terminal.print(JSON.stringify(folderJson(rechecked, exitCode), undefined, 2));
+  if (request.json) terminal.print(JSON.stringify(folderJson(rechecked, choices, exitCode), undefined, 2));
   else terminal.print(recheckText(folder, rechecked, choices, terminal.colors));
   return exitCode;
 }
@@ -54,17 +56,20 @@ function exitCodeOfFile(rechecked: RecheckedFile): ExitCode {
   return rechecked.state === 'replayed' ? exitCodeOfReplay(rechecked) : exitCodesByState[rechecked.state];
 }
 
-function folderJson(rechecked: readonly RecheckedFile[], exitCode: ExitCode): object {
+function folderJson(rechecked: readonly RecheckedFile[], choices: RecheckChoices, exitCode: ExitCode): object {
   const replayed = rechecked.filter((each) => each.state === 'replayed');
   const { verdict } = merge(...replayed, { questions: exitCode === ExitCode.ok ? [] : [incomplete] });
   const files = rechecked
     .filter(({ state }) => state !== 'no-failure')
-    .map((each) => ({
-      ...each,
-      // `violation` is the finding that matters. A run may have hundreds more.
-      findings: undefined,
-      ...(each.state === 'invalid' && { errors: each.errors.map(errorJson) }),
-      exitCode: exitCodeOfFile(each),
-    }));
+    .map((each) => ({ ...fileJson(each, choices), exitCode: exitCodeOfFile(each) }));
   return { toolVersion, verdict, exitCode, files };
+}
+
+function fileJson(rechecked: RecheckedFile, { protocol, set }: RecheckChoices): object {
+  if (rechecked.state === 'invalid') return { ...rechecked, errors: rechecked.errors.map(errorJson) };
+  if (rechecked.state !== 'replayed') return rechecked;
+  const { file, state, verdict, questions, hasRecordedFinding, edits, report } = rechecked;
+  const command = commandLine({ command: 'replay', file, options: { protocol, set } });
+  const failures = report === undefined ? [] : [findingJson(findingRecordOf(report, command))];
+  return { file, state, verdict, questions, hasRecordedFinding, edits, failures };
 }

@@ -2,6 +2,7 @@
  * Chooses the pattern of a correct chat that usually fixes a finding. Different bugs can have the same key and step, so
  * the choice is only a hint. A finding that no pattern fits gets none.
  */
+import { manualPath } from '../base/installation/shipped-files.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
 import type { Step } from '../explain/title/title.ts';
 import type { Finding } from '../judge/index.ts';
@@ -13,8 +14,6 @@ export interface UsualFix {
   /** The path of the manual's page, with the anchor of the pattern. */
   readonly link: string;
 }
-
-const page = 'node_modules/tutti/scenarios/manual/correct-chat.md';
 
 /** The advice for each section of the page, by its anchor. */
 const patterns = {
@@ -62,5 +61,6 @@ export function usualFixOf(
     .filter(({ at }) => at === undefined || at === key.at)
     .filter(({ acknowledged }) => acknowledged === undefined || acknowledged === key.acknowledged)
     .find(({ step }) => step === undefined || step === explanation?.difference?.step);
+  const page = manualPath('correct-chat.md');
   return row && { text: `hint: the usual fix is to ${patterns[row.pattern]}`, link: `${page}#${row.pattern}` };
 }

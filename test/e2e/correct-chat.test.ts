@@ -1,5 +1,6 @@
 /** Applies each step of the guide to the starter. The nightly test of the manual also runs the guide's smoke tests. */
 import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -19,7 +20,7 @@ it('each step fixes a failure whose hint links to that step', { timeout: 600_000
     const before = await tutti(folder, command.split(' '));
     expect(before.code, `${heading}\n${before.out}${before.err}`).toBe(1);
     const firstLink = /\S+\.md#[\w-]+/.exec(before.out)?.[0];
-    expect.soft(firstLink).toBe(`node_modules/tutti/${path}#${heading.toLowerCase().replaceAll(' ', '-')}`);
+    expect.soft(firstLink).toBe(`${resolve(path)}#${heading.toLowerCase().replaceAll(' ', '-')}`);
 
     applyEdits(fix, folder);
     const after = await tutti(folder, ['replay', /failures\S+\.json/.exec(before.out)![0]]);

@@ -78,7 +78,7 @@ it('a broken or untrusted file stops no other, and an accepted failure is closed
     { state: 'invalid' },
     { state: 'invalid' },
     { file, state: 'accepted' },
-    { exitCode: 1 },
+    { exitCode: 1, failures: [{ title: expect.any(String), timeline: expect.any(Array) }] },
   ]);
 });
 

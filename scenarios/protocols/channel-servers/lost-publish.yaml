@@ -11,4 +11,4 @@ operations:
   - { at: 4s, client: c1, broadcast: general, text: Anyone there }
 
 faults:
-  - { at: 500ms, partition: { from: web2, to: cs1 }, for: 100ms }
+  - { at: 500ms, partition: { from: [web1, web2], to: cs1 }, for: 100ms }

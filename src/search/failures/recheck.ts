@@ -9,7 +9,7 @@ import { isSameKey } from '../../contract/finding-key.ts';
 import { type Judgement, judgementOf } from '../../judge/index.ts';
 import { knownWaiver } from '../../judge/known.ts';
 import { isAllowedExit } from '../../run/allowed-exits.ts';
-import { SetupError } from '../../run/index.ts';
+import { type FailureReport, failureReportOf, SetupError } from '../../run/index.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { sections } from '../../scenario/schema.ts';
@@ -29,6 +29,8 @@ export interface RecheckChoices {
 export interface ReplayedFailure extends Judgement, Pick<Replay, 'hasRecordedFinding' | 'violation' | 'edits'> {
   readonly state: 'replayed';
   readonly recorded: Failure['violation'];
+  /** Undefined unless the replay fails. */
+  readonly report: FailureReport | undefined;
 }
 
 export type Recheck =
@@ -84,7 +86,8 @@ function replayFile(failureFile: FailureFile, { protocol, set }: RecheckChoices,
     const replayed = replay(failure, prepared, undefined, onProgress);
     const { hasRecordedFinding, violation, edits } = replayed;
     const recorded = failure.violation;
-    return { state: 'replayed', ...judgementOf(replayed), hasRecordedFinding, violation, edits, recorded };
+    const report = replayed.verdict === 'failed' && violation ? failureReportOf(replayed.result) : undefined;
+    return { state: 'replayed', ...judgementOf(replayed), hasRecordedFinding, violation, edits, recorded, report };
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
     return { state: 'invalid', errors: [setupErrorIn(failureFile, error) ?? asScenarioError(error, prepared)] };

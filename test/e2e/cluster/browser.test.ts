@@ -8,7 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { chromiumPath } from '../../support/executables.ts';
 import { newCluster, tokenOf, until } from './cluster.ts';
 
-const script = (url: string) => `import { connect } from '/server/client/index.js';
+const script = (url: string) => `import { connect } from '/cluster/client/index.js';
 try { eval('1'); } catch (error) { console.log(error.name); }
 const onMessage = ({ sender, text }) => console.log(sender, text);
 const chat = await connect({ url: '${url}', token: '${tokenOf('bob')}', onMessage, timeoutMs: 120000 });

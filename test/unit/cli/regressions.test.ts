@@ -27,7 +27,7 @@ describe('a regression', () => {
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([folderWith(mended())], { seeds: '2' }, terminal)).toBe(0);
     expect(printed[0]).toMatch(/^✓ {2}passed {8}old {2}chat-server {2}9 runs /);
-    expect(printed[1]).toMatch(/^✓ {2}passed {8}a {4}chat-server {2}2 seeds/);
+    expect(printed[0]).toMatch(/^✓ {2}passed {8}a {4}chat-server {2}2 seeds/m);
   });
 
   it('whose bug is back fails, and the report says how to replay it', async () => {
