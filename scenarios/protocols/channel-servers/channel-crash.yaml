@@ -10,5 +10,5 @@ operations:
 
 faults:
   # The ring gives the room to cs1.
-  - { at: 500ms, partition: { from: cs1, to: gateways }, for: 300ms }
+  - { at: 500ms, partition: { from: cs1, to: gateways }, for: 100ms }
   - { at: 580ms, crash: cs1, restart: 2s }

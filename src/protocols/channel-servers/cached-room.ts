@@ -33,7 +33,11 @@ export class CachedRoom {
   /** Starts or renews a subscription, and returns the first messages that the subscriber has missed. */
   subscribe(node: NodeId, cursor: number): Range {
     this.#renewedUs.set(node, this.#host.monotonicUs());
-    return rangeAfter(this.name, this.#log, cursor);
+    return this.read(cursor);
+  }
+
+  read(cursor: number, limit?: number): Range {
+    return rangeAfter(this.name, this.#log, cursor, limit);
   }
 
   expireSubscriptions(maxAgeUs: number): void {
@@ -50,7 +54,7 @@ export class CachedRoom {
     if (!this.hasBatch) return;
     const cursor = this.#log.length;
     for (const message of this.#batch.splice(0)) this.#log.push(message);
-    const packet: Packet = { kind: 'messages', ...rangeAfter(this.name, this.#log, cursor) };
+    const packet: Packet = { kind: 'messages', ...this.read(cursor) };
     for (const node of this.#renewedUs.keys()) this.#host.send(node, packet);
   }
 

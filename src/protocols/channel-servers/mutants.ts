@@ -46,20 +46,21 @@ class ChannelServerWithoutPolling extends ChannelServer {
   protected override reconcile(): void {}
 }
 
-/** Sends posts to the room's channel server instead of the database. */
+/** Sends posts and reads to the room's channel server instead of the database. */
 class WriteBehindWebServer extends WebServer {
   override receive(sender: NodeId, packet: Packet): void {
     if (packet.kind === 'post') {
       const { room, items } = packet;
       this.host.send(this.ring.ownerOf(room), { kind: 'insert', client: sender, room, items });
-    } else super.receive(sender, packet);
+    } else if (packet.kind === 'fetch') this.host.send(this.ring.ownerOf(packet.room), packet);
+    else super.receive(sender, packet);
   }
 }
 
 /** Numbers, broadcasts and acknowledges posts from memory. Each heartbeat sends the unstored ones to the database. */
 class WriteBehindChannelServer extends ChannelServer {
   readonly #unstored = new Map<RoomId, Message[]>();
-  /** A room takes posts once it has loaded this many messages from the database. */
+  /** A room takes requests once it has loaded this many messages from the database. */
   readonly #storedHeads = new Map<CachedRoom, number>();
 
   override receive(sender: NodeId, packet: Packet): void {
@@ -67,6 +68,7 @@ class WriteBehindChannelServer extends ChannelServer {
     const room = 'room' in packet ? this.rooms.get(packet.room) : undefined;
     if (room === undefined) return;
     const storedHead = this.#storedHeads.get(room);
+    const isLoaded = storedHead !== undefined && room.cursor.position >= storedHead;
     switch (packet.kind) {
       case 'subscribe':
         if (storedHead === undefined) this.#fetchHead(room);
@@ -75,8 +77,13 @@ class WriteBehindChannelServer extends ChannelServer {
         this.#storedHeads.set(room, packet.head);
         break;
       case 'insert':
-        if (storedHead !== undefined && room.cursor.position >= storedHead) this.#broadcast(sender, packet, room);
+        if (isLoaded) this.#broadcast(sender, packet, room);
         break;
+      case 'fetch': {
+        const { client, read, from, limit } = packet;
+        if (isLoaded) this.host.send(sender, { kind: 'page', client, read, ...room.read(from - 1, limit) });
+        break;
+      }
       case 'inserted': {
         const unstored = this.#unstored.get(room.name) ?? [];
         unstored.splice(0, unstored.findIndex(({ id }) => id === packet.lastId) + 1);
