@@ -60,9 +60,14 @@ const statements: readonly Statement[] = [
   { words: /did not send it to (?<to>\w+) until \S+/, lines: [sends, comparison] },
   { words: /did not send it to (?<to>\w+)/, lines: [`sends${comparison}`], absent: `{node} writes to {to} [^]*${id}` },
   { words: /sent (?<to>\w+) its id without its text/, lines: [sends, comparison] },
-  { words: /\w+ (never reconnected|had not reconnected by \S+)/, lines: ['connection|crashes|loses power|exits'] },
+  {
+    words: /\w+ (never reconnected|tried to reconnect without success|had not reconnected by \S+)/,
+    lines: ['connection|crashes|loses power|exits'],
+  },
   { words: /did not write it to its disk/, lines: [`{node} writes${comparison}`], absent: `{node} stores [^]*${id}` },
-  { words: /restarted/, lines: ['{node} .*, and restarts at'] },
+  { words: /did not read it again/, absent: `{node} delivers ${id}` },
+  { words: /tutti cannot find it in what \w+ then sent to (?<to>\w+)/, lines: ['{node} sends to {to}'] },
+  { words: /restarted| after its restart/, lines: ['{node} .*, and restarts at'] },
   { words: /did not deliver it/, absent: `{node} delivers ${id}` },
   { words: /(?:had )?printed `(?<text>[^`]+)`/, lines: ['{node} prints: .*{text}'] },
   {

@@ -68,15 +68,17 @@ export function actsIn(graph: HopGraph, transfer: Transfer): readonly Act[] {
     .map(({ text }) => ({ index, text, pattern: content instanceof Uint8Array ? shapeOf(text) : content.kind }));
 }
 
-/** Returns the range in which a node reacts to a read: for `promptUs`, or until a fault hits the node. */
-function reactionOf(graph: HopGraph, { to, readIndex }: Transfer): readonly [fromIndex: number, endIndex: number] {
+export type Input = Pick<Transfer, 'to' | 'readIndex'>;
+
+/** Returns the range in which a node reacts to a read or a request: for `promptUs`, or until a fault hits the node. */
+function reactionOf(graph: HopGraph, { to, readIndex }: Input): readonly [fromIndex: number, endIndex: number] {
   if (readIndex === undefined) return [0, 0];
   const promptIndex = graph.endOfTime(graph.timeOf(readIndex) + promptUs);
   const isInjected = (index: number) => isFault(graph.at(index)) && !['disk', 'lost'].includes(graph.at(index).what);
   return [readIndex, graph.indicesOf(to, readIndex, promptIndex).find(isInjected) ?? promptIndex];
 }
 
-export function outputAfter(graph: HopGraph, input: Transfer): readonly Act[] {
+export function outputAfter(graph: HopGraph, input: Input): readonly Act[] {
   return outputOf(graph, input.to, ...reactionOf(graph, input));
 }
 
@@ -87,6 +89,16 @@ export function answerTo(graph: HopGraph, input: Transfer): Transfer | undefined
     const isAboutOthers = each.ids.length > 0 && ids.length > 0 && !each.ids.some((id) => ids.includes(id));
     return each.to === from && each.connection === connection && !isAboutOthers && actsIn(graph, each).length > 0;
   });
+}
+
+/** Finds a reaction that may be an encoded message: a socket write to `next`, of a new kind and without any id. */
+export function newWriteAfter(graph: HopGraph, input: Input, next: NodeId, usual?: Transfer): Act | undefined {
+  const acts = writesOf(graph, input.to, ...reactionOf(graph, input))
+    .filter(({ to, ids, connection }) => graph.isAt(to, next) && ids.length === 0 && connection !== undefined)
+    .flatMap((each) => actsIn(graph, each));
+  const known = writesOf(graph, input.to, 0, input.readIndex ?? 0).concat(usual ?? []);
+  const isLike = (act: Act, each: Transfer) => actsIn(graph, each).some(({ pattern }) => pattern === act.pattern);
+  return acts.find((act) => !known.some((each) => each.ids.length === 0 && isLike(act, each)));
 }
 
 export function writesOf(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): readonly Transfer[] {

@@ -4,8 +4,8 @@
  */
 import { itemAt, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { deliveredId, eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
-import { outputAfter, outputOf, quoteOf, triggerOf, writesOf } from '../graph/acts.ts';
+import { deliveredId, eventKinds, isObservation, isPacketEntry, type TraceEntry } from '../../simulator/index.ts';
+import { answerTo, type Input, newWriteAfter, outputAfter, quoteOf, triggerOf, writesOf } from '../graph/acts.ts';
 import { copiesOf, proofOfNoWrite } from '../graph/copies.ts';
 import { type HopGraph, isRead, type ReadHop } from '../graph/hop-graph.ts';
 import { healthyRoute, inputsOf, isObservable, type Route, textCountIn } from '../graph/routes.ts';
@@ -53,7 +53,7 @@ export function missingTitle(subject: MessageSubject): Title | undefined {
 function reconnectClauses({ graph, path, target, endIndex }: MessageSubject, { hops }: Title): readonly Clause[] {
   const open = new Map<string, NodeId>();
   let closeIndex: number | undefined;
-  let verb = 'never reconnected';
+  let verb: string | undefined;
   for (const [index, { what, name, node, other, detail }] of graph.entries.entries()) {
     const isOwn = graph.isAt(node, target);
     const { size } = open;
@@ -68,6 +68,9 @@ function reconnectClauses({ graph, path, target, endIndex }: MessageSubject, { h
   if (closeIndex === undefined || open.size > 0 || graph.trace.firstEvent > 0 || !graph.isClient(target)) return [];
   const isLater =
     closeIndex >= endIndex || graph.timeOf(closeIndex) > graph.timeOf(hops[0]?.index ?? path.sentIndex) + promptUs;
+  const isAttempt = (entry: TraceEntry) => isPacketEntry(entry) && entry.detail.kind === 'syn';
+  const hasTried = graph.indicesOf(target, closeIndex).some((index) => isAttempt(graph.at(index)));
+  verb ??= hasTried ? 'tried to reconnect without success' : 'never reconnected';
   return isLater ? [] : [clause(`${graph.nameOf(target)} ${verb}`, closeIndex)];
 }
 
@@ -92,7 +95,7 @@ function titleAtTarget(subject: MessageSubject): Title | undefined {
   const { graph, path, target, endIndex } = subject;
   // A room member that only finds the message by reading the history has still missed its live delivery.
   const counts = (index: number) => graph.isFreshClient(target) || graph.at(index).name !== 'readReturned';
-  const deliveries = path.deliveries.filter(({ node, index }) => node === target && counts(index));
+  const delivery = path.deliveries.find(({ node, index }) => node === target && counts(index));
   // Also search the trace after the violation, because a client may first skip a message and read it from the network
   // only later.
   const horizon =
@@ -102,18 +105,23 @@ function titleAtTarget(subject: MessageSubject): Title | undefined {
   const hops = path.hops.filter(
     (hop) => graph.isAt(hop.to, target) && hop.index < horizon && textCountIn(graph, path, hop),
   );
-  const read = hops.find(({ readIndex = horizon }) => readIndex < horizon);
+  // If the message was sent again after a restart, the reads of former processes do not matter.
+  const bootIndex = graph.bootIndexOf(target, delivery?.index ?? endIndex);
+  const current = hops.filter(({ index, readIndex = index }) => readIndex > bootIndex);
+  const read = (current.length > 0 ? current : hops).find(({ readIndex = horizon }) => readIndex < horizon);
   if (read === undefined) return hops.length === 0 ? undefined : unreadTitle(subject, lastOf(hops));
   // An edit also contains the id of its message, but the client may be unable to use the edit without the original.
   const edits = path.changes.filter(({ id }) => read.ids.includes(id));
   const isOnlyEdit = read.ids.filter((id) => id === path.id).length <= edits.length;
   const first = readClause(graph, isOnlyEdit ? `an edit of ${path.id}` : path.id, read);
   const place = { node: target, peer: read.from, hops: [read] };
-  const [delivery] = deliveries;
   if (delivery !== undefined) {
     const text = `delivered it ${delivery.index < endIndex ? 'at' : 'only at'} ${formatTime(graph.timeOf(delivery.index))}`;
     return { ...place, clauses: [first, clause(text, delivery.index)] };
   }
+  const restart = current.length === 0 ? restartClauses(subject, read.to) : [];
+  const unread = isObservable(graph, path, read.from, target) ? [clause('did not read it again')] : [];
+  if (restart.length > 0) return { ...place, step: 'last-seen', clauses: [first, ...restart, ...unread] };
   const last = clause(`${read.to === target ? '' : `${graph.nameOf(target)} `}did not deliver it`, read.readIndex);
   return { ...place, step: 'not-delivered', clauses: [first, last] };
 }
@@ -170,7 +178,7 @@ function titleOnRoute(subject: MessageSubject, { hops: healthy }: Route): Title 
 /** Explains that a node did not forward the message. Returns undefined unless the trace proves that. */
 function gapTitle(subject: MessageSubject, gap: Gap): Title | undefined {
   const { graph, path, endIndex } = subject;
-  const { node, input, next, healthyOutput } = gap;
+  const { node, input, next, healthyInput, healthyOutput } = gap;
   const onward = path.hops.filter(({ from, to }) => graph.isAt(from, node) && graph.isAt(to, next));
   const late = onward.find((hop) => textCountIn(graph, path, hop) > 0);
   if (node === next || (late && late.index < endIndex) || !isObservable(graph, path, node, next)) return undefined;
@@ -182,7 +190,13 @@ function gapTitle(subject: MessageSubject, gap: Gap): Title | undefined {
   const never = onward.length === 0 ? `did not send it to ${name}` : `sent ${name} its id without its text`;
   const text = late === undefined ? never : `did not send it to ${name} until ${formatTime(graph.timeOf(late.index))}`;
   const absence = { ...clause(text, (late ?? onward[0])?.index), healthyIndex: healthyOutput.index };
-  const { clauses: reaction, output } = unusualOutput(subject, gap);
+  const cause = input ?? { to: node, readIndex: path.sentIndex };
+  const { clauses: reaction, output } = unusualOutput(graph, cause, healthyInput);
+  const unknown = newWriteAfter(graph, cause, next, healthyInput && answerTo(graph, healthyInput));
+  if (unknown !== undefined && late === undefined) {
+    const limit = clause(`tutti cannot find it in what ${graph.nameOf(node)} then sent to ${name}`, unknown.index);
+    return { ...place, step: 'last-seen', output, clauses: [first, ...reaction, limit] };
+  }
   const clauses = [...reaction, ...(input ? restartClauses(subject, node) : [])];
   const healthyIndex = input && !late ? proofOfNoWrite(graph, path, node, graph.entries.length) : undefined;
   if (healthyIndex === undefined) return { ...place, step: 'not-sent', output, clauses: [first, ...clauses, absence] };
@@ -192,7 +206,8 @@ function gapTitle(subject: MessageSubject, gap: Gap): Title | undefined {
 
 /** Says that the node restarted after its last read of the message, unless tutti sees a copy on its disk. */
 function restartClauses({ graph, path, endIndex }: MessageSubject, node: NodeId): readonly Clause[] {
-  const later = graph.indicesOf(node, inputsOf(graph, path, node, endIndex).at(-1)?.readIndex, endIndex);
+  const readIndex = inputsOf(graph, path, node, endIndex).at(-1)?.readIndex;
+  const later = graph.indicesOf(graph.processOf(node), readIndex, endIndex);
   const isEnd = ({ what }: TraceEntry) => what === 'exit-reason' || eventKinds[what].endsProcess;
   const exitIndex = later.find((index) => isEnd(graph.at(index))) ?? endIndex;
   const boots = graph.bootIndexOf(node, endIndex) > exitIndex;
@@ -200,15 +215,12 @@ function restartClauses({ graph, path, endIndex }: MessageSubject, node: NodeId)
 }
 
 /** Quotes a line that the node printed after this message, but not after a healthy one. Prefers an error's name. */
-function unusualOutput(
-  { graph, path }: MessageSubject,
-  { node, input, healthyInput }: Pick<Gap, 'node' | 'input' | 'healthyInput'>,
-): Pick<Title, 'clauses' | 'output'> {
+function unusualOutput(graph: HopGraph, input: Input, healthyInput?: Input): Pick<Title, 'clauses' | 'output'> {
   const usual = healthyInput ? outputAfter(graph, healthyInput) : [];
-  const afterRequest = graph.endOfTime(graph.timeOf(path.sentIndex) + promptUs);
-  const own = input ? outputAfter(graph, input) : outputOf(graph, node, path.sentIndex, afterRequest);
-  const lines = own.filter((line) => usual.every(({ pattern }) => pattern !== line.pattern));
-  const line = lines.find(({ namesError }) => namesError) ?? lines[0];
+  const lines = outputAfter(graph, input).filter((line) => usual.every(({ pattern }) => pattern !== line.pattern));
+  // In a chain of exceptions, Python prints the handled ones first.
+  const link = lines.findLastIndex(({ text }) => /^(During handling of the|The) above exception/.test(text));
+  const line = lines.slice(link + 1).find(({ namesError }) => namesError) ?? lines[0];
   return { output: line?.pattern, clauses: line ? [clause(`printed \`${quoteOf(line)}\``, line.index)] : [] };
 }
 
@@ -243,7 +255,7 @@ function lastSeenTitle(subject: MessageSubject): Title | undefined {
   const input = ofServers.sort((one, other) => one.readIndex - other.readIndex).at(-1) ?? reads[0];
   if (input === undefined) return hops.length === 0 ? undefined : unreadTitle(subject, lastOf(hops));
   const { to: node, readIndex } = input;
-  const { clauses: printed, output } = unusualOutput(subject, { node, input, healthyInput: undefined });
+  const { clauses: printed, output } = unusualOutput(graph, input);
   const text = `${path.id} was last seen at ${nameOf(node)}, which read it ${sourceOf(graph, input)}`;
   const hidden = writesOf(graph, node, readIndex, endIndex).find(({ isUnreadable }) => isUnreadable);
   const limit = hidden ? [clause(`tutti cannot read what it then sent to ${nameOf(hidden.to)}`, hidden.index)] : [];

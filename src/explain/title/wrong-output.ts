@@ -24,10 +24,13 @@ export function duplicateTitle(subject: MessageSubject): Title | undefined {
   const receivers = [...new Set([...deliveries.slice(-2).map(({ node }) => node), target])];
   const all = receivers.flatMap((node) => inputsOf(graph, path, node, deliveries.at(-1)?.index ?? endIndex));
   const countIn = (hop: Transfer) => textCountIn(graph, path, hop);
-  const inputs = all.filter((hop) => countIn(hop) > 0).sort((one, other) => one.index - other.index);
+  // A process that ended before both deliveries has caused neither of them.
+  const isCurrent = ({ to, reads }: Transfer) => lastOf(reads) > graph.bootIndexOf(to, deliveries.at(-2)?.index ?? 0);
+  const inputs = all.filter((hop) => isCurrent(hop) && countIn(hop) > 0).sort((one, other) => one.index - other.index);
   const second = inputs.at(-1);
   if (second === undefined) return undefined;
-  const isPartlyRead = (hop: Transfer) => hop.to === second.to && !isRead(hop) && hop.reads.length > 0;
+  const isPartlyRead = (hop: Transfer) =>
+    hop.to === second.to && !isRead(hop) && hop.reads.length > 0 && isCurrent(hop);
   const first = inputs.at(-2) ?? path.hops.findLast((hop) => hop.index < second.index && isPartlyRead(hop)) ?? second;
   if (first === second && second.connection === undefined && second.reads.length > 1) {
     const text = `${nameOf(second.to)} received one packet with ${path.id} from ${nameOf(second.from)} more than once`;
@@ -43,7 +46,8 @@ export function duplicateTitle(subject: MessageSubject): Title | undefined {
   if (isReadOnce) {
     if (!isObservable(graph, path, second.from, target)) return undefined;
     const twice = clause('gave it to its user twice', ...deliveries.slice(-2).map(({ index }) => index));
-    const clauses = [readClause(graph, `${path.id} once`, second), twice];
+    const once = readClause(graph, `${path.id} once`, second);
+    const clauses = [all.every(isCurrent) ? once : { ...once, text: `${once.text} after its restart` }, twice];
     return { step: 'delivered-again', node: target, peer: second.from, hops, clauses };
   }
   const place = { step: 'sent-again', node: second.from, peer: second.to, hops } as const;

@@ -6,6 +6,7 @@ import { assert } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { AnyPacket, MessageId } from '../../contract/index.ts';
 import { isTcpPacket, type TcpPacket } from '../../simulator/network/tcp-packet.ts';
+import { maskedPayloads } from './plain/websocket.ts';
 
 /**
  * If this pattern matches right after a message id, the id is only a prefix of a longer one, as `c1-1` is of `c1-1.2`.
@@ -174,25 +175,4 @@ export function hasText(bytes: Uint8Array, text: Uint8Array): boolean {
 
 function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, length);
-}
-
-/** The payloads of the masked frames at the start of the bytes (RFC 6455, section 5.2). */
-export function maskedPayloads(bytes: Uint8Array): readonly Uint8Array[] {
-  const payloads: Uint8Array[] = [];
-  for (
-    let offset = 0;
-    offset + 6 <= bytes.length && (itemAt(bytes, offset) & 0x70) === 0 && itemAt(bytes, offset + 1) >= 0x80;
-  ) {
-    const shortLength = itemAt(bytes, offset + 1) & 0x7f;
-    const maskOffset = offset + (shortLength < 126 ? 2 : shortLength === 126 ? 4 : 10);
-    const length =
-      shortLength < 126
-        ? shortLength
-        : bytes.subarray(offset + 2, maskOffset).reduce((sum, byte) => sum * 256 + byte, 0);
-    offset = maskOffset + 4 + length;
-    payloads.push(
-      bytes.subarray(maskOffset + 4, offset).map((byte, nth) => byte ^ itemAt(bytes, maskOffset + (nth & 3))),
-    );
-  }
-  return payloads;
 }

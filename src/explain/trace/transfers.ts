@@ -98,13 +98,14 @@ export function transfersOf(
 
   /**
    * Whether a write call continues the previous transfer. Programs often write a header and its body in two consecutive
-   * calls, and write long content in parts, which may split a message id.
+   * calls, and write long content in parts, which may split a message's id or the first words of its text.
    */
   const continues = ({ transfer, parts, plainLength }: Write, bytes: Uint8Array, event: number, isInRow: boolean) => {
     const { index, ids } = transfer;
     if (ids.length === 0 && isInRow && itemAt(entries, index).event === event) return true;
-    const messageBytes = messages.get(ids.at(-1) ?? '')?.bytes.length ?? 0;
-    if (plainLength > largeWriteBytes && plainLength < messageBytes) return true;
+    const message = messages.get(ids.at(-1) ?? '');
+    if (message && plainLength > largeWriteBytes && plainLength < message.bytes.length) return true;
+    if (message && splitsStartOf(message, lastOf(parts), bytes)) return true;
     const edges = [lastOf(parts).subarray(-maxIdBytes), bytes.subarray(0, maxIdBytes)];
     return idsIn(Buffer.concat(edges)).some((id) => !idsIn(edges).includes(id) && !ids.includes(id));
   };
@@ -144,6 +145,12 @@ export function transfersOf(
  */
 const largeWriteBytes = 4_000;
 const maxIdBytes = 40;
+
+function splitsStartOf({ id, bytes }: Message, before: Uint8Array, after: Uint8Array): boolean {
+  const edge = Buffer.concat([before.subarray(-maxIdBytes), after.subarray(0, 1)]);
+  const idOffset = edge.lastIndexOf(id);
+  return idOffset >= 0 && edge.subarray(idOffset).every((byte, offset) => byte === bytes[offset]);
+}
 
 type IdsIn = ReturnType<typeof idFinder>;
 

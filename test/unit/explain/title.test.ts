@@ -98,6 +98,49 @@ describe('a message that a client misses', () => {
     expect(explain([passed('c1-2'), ...echo], { ...skipped, nodes: [c1] })).toMatch(/^c1 read c1-2.*not deliver it$/);
   });
 
+  it('does not blame a restarted client for the read of its former process', () => {
+    const crashed = [uploaded('c1-2'), first.answers(text('c1-2')), restart(c2), second.connect];
+    expect(missed(...crashed)).toBe('c2 read c1-2 from server, restarted, and did not read it again');
+    expect(missed(...crashed, second.answers(text('c1-2')))).toBe('c2 read c1-2 from server, and did not deliver it');
+    expect(missed(...crashed, second.write(server, text('c1-2')))).toMatch(/which never read that write$/);
+  });
+
+  it('may be encoded in a new kind of write', () => {
+    const encoded = first.answers('ZSzbUNVIozs9NVSjPL0opBgA=');
+    const typing = first.answers('typing');
+    expect(missed(uploaded('c1-2'), encoded)).toBe(
+      'server read c1-2 from c1, and tutti cannot find it in what server then sent to c2',
+    );
+    expect(missed(asked('c1-2'), sender.asks('3f9a1c'))).toMatch(/cannot find it in what c1 then sent to server$/);
+    expect(missed(typing, uploaded('c1-2'), typing, passed('c1-3'))).toMatch(/did not send it to c2$/);
+    expect(missed(uploaded('c1-2'), pause, typing)).toMatch(/did not send it to c2$/);
+  });
+
+  it.each(['c1-2| some words', 'c1-2 |some words', 'c1-2 s|o|me words'])('has its text in the writes %s', (writes) => {
+    expect(missed(uploaded('c1-2'), ...writes.split('|').map(first.answers))).toMatch(/^c2 read c1-2/);
+  });
+
+  it('says if the receiver tried to reconnect', () => {
+    const close = first.call(c2, 'close');
+    const syn: Entry = {
+      what: 'send',
+      node: c2,
+      other: server,
+      detail: { kind: 'syn', connection: '3.2', epoch: 0, sequence: 0, acknowledged: 0, windowEnd: 0 },
+    };
+    expect(missed(close, uploaded('c1-2'), syn)).toMatch(/c2 tried to reconnect without success$/);
+    expect(missed(syn, close, uploaded('c1-2'))).toMatch(/c2 never reconnected$/);
+  });
+
+  it.each([
+    'During handling of the above exception, another exception occurred:',
+    'The above exception was the direct cause of the following exception:',
+  ])('quotes the error after "%s"', (link) => {
+    const traceback = 'Traceback (most recent call last):\n  File "a.py", line 7\n';
+    const output = `${traceback}KeyError: cache\n\n${link}\n\n${traceback}db.Full: no room\n`;
+    expect(missed(uploaded('c1-2'), prints(output))).toContain('printed `db.Full: no room`');
+  });
+
   it('says if the receiver never reconnected', () => {
     const close = first.call(c2, 'close');
     expect(missed(close, uploaded('c1-2'))).toMatch(/c2 never reconnected$/);
@@ -210,6 +253,11 @@ describe('a duplicate', () => {
 
   it.each<[string, Steps]>([
     ['c2 read c1-1 once from server, and gave it to its user twice', [delivers(c2, 'c1-1')]],
+    [
+      'c2 read c1-1 once from server after its restart, and gave it to its user twice',
+      [restart(c2), again(second), delivers(c2, 'c1-1')],
+    ],
+    [`${sent} another connection`, [restart(c2), again(second)]],
     [`${sent} the same connection`, [again()]],
     [`${sent} the same connection`, [again(), retry, inHistory]],
     [`${sent} the same connection`, [edited, again(), inHistory]],

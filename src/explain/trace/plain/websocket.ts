@@ -44,6 +44,12 @@ export function readFrames(stream: WrittenStream, start: number): Section | unde
   };
 }
 
+/** The payloads of the uncompressed frames at the start of the bytes, if a client has masked them. */
+export function maskedPayloads(bytes: Uint8Array): readonly Uint8Array[] {
+  const frames = (bytes[1] ?? 0) >= bits.masked ? framesFrom(bytes, 0) : [];
+  return frames.filter((frame) => frame.isMasked && !isCompressed(frame)).map((frame) => payloadOf(frame, bytes));
+}
+
 function unmask(frame: Frame, bytes: Buffer): readonly Replacement[] {
   const start = frame.payloadStart;
   const end = Math.min(frame.end, bytes.length);
@@ -55,7 +61,7 @@ function isCompressed({ firstByte }: Frame): boolean {
 }
 
 /** RFC 6455, section 5.2. */
-function framesFrom(bytes: Buffer, firstOffset: number): readonly Frame[] {
+function framesFrom(bytes: Uint8Array, firstOffset: number): readonly Frame[] {
   const frames: Frame[] = [];
   for (let start = firstOffset; start + 2 <= bytes.length; ) {
     const firstByte = itemAt(bytes, start);
@@ -98,7 +104,7 @@ function inflateMessages({ bytes, inflater }: WrittenStream, frames: readonly Fr
   return [...replacements, ...pending.map(unreadable)];
 }
 
-function payloadOf({ isMasked, payloadStart, end }: Frame, bytes: Buffer): Uint8Array {
+function payloadOf({ isMasked, payloadStart, end }: Frame, bytes: Uint8Array): Uint8Array {
   const payload = bytes.subarray(payloadStart, end);
   if (!isMasked) return payload;
   return payload.map((byte, nth) => byte ^ itemAt(bytes, payloadStart - maskBytes + (nth % maskBytes)));
