@@ -90,7 +90,7 @@ function summaryLines(exploration: ExplorationSummary, options: EntryOptions): s
   ];
   const remedies = new Set(runsWithoutResult.map((run) => questionOfUnfinished(run).remedy));
   return [
-    ...(runsWithoutTable.length === 0 ? [] : faultsSection(runsWithoutTable, colors)),
+    ...(runsWithoutTable.length === 0 || tables.length > 0 ? [] : faultsSection(runsWithoutTable, colors)),
     ...section('sometimes', isVerbose ? wrapItems(formatCounts(reached)) : [], colors.strong),
     ...section('unreached', never, colors.warn),
     ...section('shard', shard === undefined ? [] : [`${shard.index} of ${shard.of}`], colors.strong),

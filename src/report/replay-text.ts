@@ -160,6 +160,7 @@ function nextStepLines(replay: Replay, keep: string): string[] {
   if (replay.hasRecordedFinding) return [];
   if (replay.isOnlyEnvironment) return [`to look for the finding with other timing: ${keep}`];
   if (isInDoubt(replay)) return [];
+  if (replay.verdict === 'failed') return [`fix or accept the other finding, and then prove the fix: ${keep}`];
   return [
     'one run proves little, because any edit can change the timing and hide a race',
     ...(replay.sets.length > 0 ? ['copy the --set values into your scenario'] : []),

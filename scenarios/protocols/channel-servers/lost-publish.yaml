@@ -8,7 +8,7 @@ deadlines: { delivery: 1s }
 
 operations:
   - { at: 500ms, client: c1, broadcast: general, text: Who wants lunch }
-  - { at: 4s, client: c1, broadcast: general, text: Anyone there }
+  - { at: 15s, client: c1, broadcast: general, text: Anyone there }
 
 faults:
   - { at: 500ms, partition: { from: [web1, web2], to: cs1 }, for: 100ms }

@@ -12,7 +12,7 @@ import type { HopGraph } from './hop-graph.ts';
 export interface Act {
   readonly index: number;
   readonly text: string;
-  /** A key for comparing similar acts: the text with numbers and ids masked, or for a packet, the packet's kind. */
+  /** A key for comparing similar acts: the text without numbers, ids and a logged payload, or a packet's kind. */
   readonly pattern: string;
   readonly namesError?: boolean;
 }
@@ -36,7 +36,8 @@ export function outputOf(graph: HopGraph, node: NodeId, fromIndex: number, endIn
     if (index < fromIndex || index >= endIndex || isRoutine(line)) return [];
     const namesError = endsTraceback || errorLine.test(line);
     const text = printable(line).trim();
-    return namesError || !stackLine.test(line) ? { index, text, pattern: templateOf(shapeOf(text)), namesError } : [];
+    const pattern = templateOf(shapeOf(namesError ? text : text.replace(/: \{".*/, '')));
+    return namesError || !stackLine.test(line) ? { index, text, pattern, namesError } : [];
   });
 }
 

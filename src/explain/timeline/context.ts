@@ -259,7 +259,7 @@ export function unusualLines(context: Context): readonly Line[] {
 
 /**
  * Finds a request that is missing after a fault, such as a subscription that was not renewed. Looks at the connection
- * on which an earlier message did arrive, and returns its last request that was not repeated after the fault.
+ * on which an earlier message did arrive, and returns its last request that no write after the fault contains.
  */
 function unrepeatedLines({ graph, title, path, endIndex }: Context): readonly Line[] {
   const { node, peer, step, route } = title;
@@ -268,11 +268,11 @@ function unrepeatedLines({ graph, title, path, endIndex }: Context): readonly Li
   const faultIndex = graph.entries.findLastIndex(
     (entry, index) => index < (path?.sentIndex ?? 0) && isFault(entry) && !isPacketEntry(entry),
   );
-  const requests = writesOf(graph, hop.to, 0, endIndex).filter(({ to, ids }) => to === node && ids.length === 0);
+  const requests = writesOf(graph, hop.to, 0, endIndex).filter(({ to }) => to === node);
   const actsOf = (test: (each: Transfer) => boolean) => requests.filter(test).flatMap((each) => actsIn(graph, each));
-  const later = new Set(actsOf(({ index }) => index > faultIndex).map(({ pattern }) => pattern));
-  const earlier = actsOf(({ connection, index }) => connection === hop.connection && index < faultIndex);
-  const last = earlier.findLast(({ pattern }) => !later.has(pattern));
+  const later = actsOf(({ index }) => index > faultIndex);
+  const earlier = actsOf((each) => each.connection === hop.connection && each.index < faultIndex && !each.ids.length);
+  const last = earlier.findLast(({ pattern }) => !later.some((write) => write.pattern.includes(pattern)));
   return last === undefined || faultIndex < hop.index ? [] : [{ index: last.index, remark: 'never repeated' }];
 }
 

@@ -67,9 +67,7 @@ function plainTitle(subject: MessageSubject): Title | undefined {
   return { node: target, hops: path.hops.slice(0, 1), clauses };
 }
 
-/**
- * Describes the target's last exit, with the stack frame of the error or else the last line that the process printed.
- */
+/** Describes the target's last exit, with the stack frame of the error or else the process's last line of output. */
 function exitTitle({ graph, target, endIndex }: Subject): Title | undefined {
   const node = graph.processOf(target);
   const own = graph.indicesOf(node, 0, endIndex);

@@ -466,6 +466,18 @@ describe('rule 4: the differences from healthy traffic', () => {
     expectInOrder(lines, /never repeated/, /server closes its connection to db/, /db receives c1-2/);
   });
 
+  it('lack a request that is repeated in one write with a message', () => {
+    const batch = second.asks(`subscribe general after 1 ${text('c1-1')}`);
+    const trace = [start, passed('c1-1'), outage(c2), second.connect, batch, uploaded('c1-2')];
+    expect(unusual(trace).join()).not.toMatch(/subscribe general.*never repeated/);
+  });
+
+  it('lack a log line that differs only in its payload', () => {
+    const healthy = [...uploaded('c1-1'), prints('received: {"a":"b"}'), ...first.answers(text('c1-1'))];
+    const trace = [start, healthy, delivers(c2, 'c1-1'), uploaded('c1-2'), prints('received: {"other":"words"}')];
+    expect(unusual(trace)).toEqual([]);
+  });
+
   it('have the request of a handshake that a stuck client never repeats', () => {
     const trace = [start, passed('c1-1'), outage(c2), second.connect, second.asks('hello'), uploaded('c1-2')];
     expectInOrder(unusual(trace), /subscribe general.*never repeated/, /hello.*new/);
