@@ -2,6 +2,7 @@
 
 import { availableParallelism } from 'node:os';
 import { withForwardSlashes } from '../base/files/folders.ts';
+import { kindOf } from '../base/files/read.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../judge/exit-codes.ts';
 import { incomplete, merge } from '../judge/index.ts';
 import { commandLine } from '../report/command.ts';
@@ -25,6 +26,10 @@ export async function replayFolder(folder: string, request: FolderRequest, termi
   const choices = { protocol: request.protocol, set: request.set };
   const workers =
     request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers);
+  if (kindOf(folder) !== 'folder') {
+    terminal.log(`there is no folder ${folder} here, so nothing was replayed; tutti explore writes failure files`);
+    if (!request.json) return ExitCode.ok;
+  }
   const files = jsonFilesIn(folder).map(withForwardSlashes);
   const { deadline, withInterrupts, stop } = await watchInterruptsOfSearch(workers);
   const rechecked = await recheckFiles(files, {

@@ -123,6 +123,13 @@ export function withOnlyEnvironmentChanged(judged: Judgement): Judgement {
   return withQuestions(judged, [{ kind: 'undecided', reason, remedy }]);
 }
 
+/** Marks a result without the recorded finding, if the run could not use the current scenario file. */
+export function withEditsNotApplied(judged: Judgement): Judgement {
+  const reason = 'the finding does not occur with the recorded scenario, but the current scenario was not tested';
+  const remedy = 'correct the scenario, or explore it again';
+  return withQuestions(judged, [{ kind: 'undecided', reason, remedy }]);
+}
+
 /** Marks a result without the recorded finding, if the same system still has it under the recorded claims. */
 export function withOnlyClaimsChanged(judged: Judgement): Judgement {
   const reason = 'the bug is not fixed: only an edit of the guarantees, time limits or start date hides the finding';

@@ -9,6 +9,7 @@ export {
   judgeInvalidVariation,
   judgeRecordedRun,
   judgeTrial,
+  withEditsNotApplied,
   withOnlyClaimsChanged,
   withOnlyEnvironmentChanged,
   withUnexplainedDifference,

@@ -28,7 +28,7 @@ export function editLines(edits: ScenarioEdits | undefined, colors: Colors): str
   const lines = [
     applied.length > 0 && `applied the edits of ${file}: ${listSome(applied)}`,
     conflicts.length > 0 &&
-      `not applied, because the recorded value comes from --set or was drawn at random: ${listSome(conflicts)}`,
+      `not applied, because the recorded value comes from --set or --protocol, or was drawn at random: ${listSome(conflicts)}`,
     problem !== undefined && `used the recorded scenario, because the edits of ${file} cannot be applied: ${problem}`,
   ];
   return lines.filter((line) => line !== false).map((line) => colors.warn(escapeLineBreaks(line)));

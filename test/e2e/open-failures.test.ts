@@ -1,6 +1,6 @@
 /** From a finding to its fix, with `tutti replay` and no file name. */
-import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { appendFileSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -85,6 +85,7 @@ it('a broken or untrusted file stops no other, and an accepted failure is closed
 it('a weaker guarantee is no fix, and an unrelated claim hides nothing', async () => {
   const { path, command, failures } = project({ 'tutti.yaml': feed });
   await command(...search, '--no-shrink');
+  expect((await command('replay', '-w', '0', '--set', 'guarantees.delivery=at-most-once')).code).toBe(3);
   appendFileSync(path('tutti.yaml'), 'start-date: 2026-02-02');
   expect((await command('replay')).code).toBe(1);
   writeFileSync(path('tutti.yaml'), feed.replace('none', 'none, delivery: at-most-once'));
@@ -102,4 +103,75 @@ it('a repeated search keeps its shrunk file, and another run gets a new file', a
   await command('run', '--test', 'reconnects/client', '--seed', '9');
   expect(texts()).toEqual(expect.arrayContaining(first));
   expect(texts().length).toBeGreaterThan(first.length);
+});
+
+/** Two clients that deliver each message `count` times. */
+const echo = (count: number) => `
+const boot = (host) => ({
+  perform({ kind, message }) {
+    if (kind !== 'broadcast') return;
+    host.observe.broadcast('general', message.id);
+    for (const to of [1, 2]) host.send(to, { kind, message });
+    host.observe.outcome('general', message.id, 'acknowledged');
+  },
+  receive(_, { message }) {
+    for (let nth = 0; nth < ${count}; nth++) host.observe.delivered('general', 0, message);
+  },
+});
+const layout = () => ['c1', 'c2'].map((name) => ({ name, role: 'client', boot }));
+export default { name: 'echo${count}', positions: 'sparse', layout };`;
+
+const scenarioOf = (protocol: string) =>
+  `protocol: ${protocol}
+guarantees: { order: none }
+topology: { clients: 2, rooms: 1 }
+workload: { broadcasts: 1 }`;
+
+function echoProject(protocol: string) {
+  const made = project({ 'sub/a.yaml': scenarioOf(protocol), 'sub/good.mjs': echo(1), 'sub/bad.mjs': echo(2) });
+  return {
+    ...made,
+    write: (file: string, text: string) => writeFileSync(made.path(file), text),
+    replay: () => made.command('replay', '--workers', '0'),
+  };
+}
+
+it('keep tests the protocol that --protocol has chosen', async () => {
+  const { command, failures } = echoProject('./good.mjs');
+  await command('run', 'sub/a.yaml', '--protocol', 'sub/bad.mjs');
+  expect((await command('keep', ...failures())).code).toBe(1);
+});
+
+it('a failure and its regression follow the protocol of the scenario, but only inside the project', async () => {
+  const { path, command, failures, write, replay } = echoProject('./bad.mjs');
+  await command('run', 'sub/a.yaml');
+  const outside = join(temporaryFolder({ 'evil.mjs': echo(1) }), 'evil.mjs');
+  write('sub/a.yaml', scenarioOf(relative(path('sub'), outside)));
+  expect(await replay()).toMatchObject({ code: 1, out: expect.stringContaining('may not use') });
+  write('sub/a.yaml', scenarioOf('./good.mjs'));
+  expect((await command('keep', ...failures())).code).toBe(0);
+  renameSync(path('sub/bad.mjs'), path('sub/renamed.mjs'));
+  write('sub/a.yaml', scenarioOf('./renamed.mjs'));
+  expect(await replay()).toMatchObject({ code: 1, out: expect.stringContaining('a.yaml: protocol') });
+  renameSync(path('sub'), path('moved'));
+  expect((await command('replay', 'moved/regressions', '--workers', '0')).code).toBe(1);
+});
+
+it('a kept failure is closed only for its scenario, and only while that scenario passes', async () => {
+  const { command, failures, write, replay } = echoProject('./bad.mjs');
+  write('sub/b.yaml', scenarioOf('./bad.mjs'));
+  await command('run', 'sub');
+  write('sub/bad.mjs', echo(1));
+  await command('keep', ...failures().slice(0, 1));
+  expect.soft((await replay()).out).toContain('1 open failure: 1 passed (1 kept)');
+  write('sub/b.yaml', 'protocol: [');
+  expect.soft(await replay()).toMatchObject({ code: 3, out: expect.stringContaining('was not tested') });
+  write('sub/bad.mjs', echo(2));
+  expect((await replay()).out).toContain('2 open failures: 2 failed');
+});
+
+it('reports a missing folder, and a failure file without its schedule', async () => {
+  expect.soft((await project({}).command('replay')).err).toContain('there is no folder failures');
+  const { command } = project({ 'failures/f.json': '{ "format": 7, "violation": {} }' });
+  expect((await command('replay', '--workers', '0')).code).toBe(2);
 });

@@ -97,6 +97,7 @@ export const replayCommand = defineCommand({
   details: `A replay is one run, with your current code and the edits of the scenario's programs and settings.
 If it passes after a change, prove the fix with tutti keep.
 For a folder, replay prints one line for each open failure: each one that is neither kept nor accepted.
+A kept failure is open again if it no longer passes.
 If you give a scenario and its run passes, replay shows each fault and the messages sent around that time.
 
 Exit codes (if several apply, the first of 130, 70, 2, 4, 1, 3, 0 is used):

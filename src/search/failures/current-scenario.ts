@@ -11,7 +11,7 @@ import { itemAt } from '../../base/lists.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import { readSections } from '../../scenario/parse.ts';
 import { isMapping } from '../../scenario/values/fields.ts';
-import { scenarioTextOf } from '../load/own-protocol.ts';
+import { protocolPathOf, scenarioTextOf } from '../load/own-protocol.ts';
 import { isProtocolFile, type PreparedScenario, prepareWith } from '../load/prepare.ts';
 import { claimSections, findEdits, mergedSectionsOf, withValuesOf } from '../load/scenario-edits.ts';
 import { trustProjectAround } from '../load/trust.ts';
@@ -60,11 +60,11 @@ export function withCurrentScenario(stored: FailureFile, { set = [], protocol }:
   const errorPaths = filesOfError(failure).map(([path]) => resolve(dirname(scenarioFile), path));
   const complete = (each: Failure) => fileWith(stored, withUnmergedKeys(each, read.data, errorPaths));
   const edited = complete(withEdits(failure, read.data, scenarioFile));
-  if (isRegression || edited.failure.edits === undefined) return edited;
+  if (isRegression || edited === stored) return edited;
   const prepared = prepareFailure(edited, protocol);
   if (!('errors' in prepared)) return edited;
-  const unedited = complete(failure);
-  if ('errors' in prepareFailure(unedited, protocol)) return edited;
+  const unedited = [complete(failure), stored].find((each) => !('errors' in prepareFailure(each, protocol)));
+  if (unedited === undefined) return edited;
   return { ...unedited, failure: withProblem(unedited.failure, scenarioFile, itemAt(prepared.errors, 0).message) };
 }
 
@@ -95,17 +95,21 @@ function withEdits(failure: Failure, current: Data, file: string): Failure {
     return isDeepStrictEqual(sections, mergeBase.sections)
       ? failure
       : withProblem(failure, file, 'it runs another system');
-  const programs = programChangesOf(mergeBase.sections, failure.services, current, dirname(file));
+  const programs = programChangesOf(mergeBase.sections, failure.services, sections, dirname(file));
   const base = { ...mergeBase, sections: withProgramNames(mergeBase.sections, programs) };
   // Compare with the unshrunk run, because a setting that shrinking has removed is no conflict.
-  const { edits, conflicts } = findEdits(base, withProgramNames(asFound(failure).scenario, programs), current);
+  const own = withProgramNames(asFound(failure).scenario, programs);
+  const protocol = protocolAsWritten(failure, [current.protocol, base.sections.protocol]);
+  const { edits, conflicts } = findEdits(base, { ...own, protocol }, current);
   const merge = (scenario: Data) => withValuesOf(withProgramNames(scenario, programs), current, edits);
   const names = [...programs.renamed.values(), ...programs.removed];
   const applied = [...names.map((name) => `programs.${name}`), ...edits.map((path) => path.join('.'))];
   // Once the user has copied a `--set` value into the scenario, a regression test must notice if it is taken out again.
   const setKeys = failure.expect === 'passed' ? [] : mergeBase.setKeys;
+  const merged =
+    failure.folder === undefined ? withScenarios(failure, merge) : withCurrentNames(failure, programs, merge);
   return {
-    ...(failure.folder === undefined ? withScenarios(failure, merge) : withCurrentNames(failure, programs, merge)),
+    ...(applied.includes('protocol') ? withProtocolOfScenario(merged) : merged),
     mergeBase: { sections, setKeys },
     ...(applied.length + conflicts.length > 0 && {
       edits: { file, applied, conflicts: conflicts.map((path) => path.join('.')) },
@@ -114,36 +118,46 @@ function withEdits(failure: Failure, current: Data, file: string): Failure {
   };
 }
 
-/** Whether the scenario file still runs programs, or the same protocol. A protocol file may have been moved. */
-function hasSameSystem({ folder, scenario }: Failure, current: Data): boolean {
+/** Whether the scenario file still runs programs, or still a protocol. */
+function hasSameSystem({ folder }: Failure, current: Data): boolean {
   const hasPrograms = 'programs' in current || 'compose' in current;
-  if (folder !== undefined) return hasPrograms;
-  const { protocol = scenario.protocol } = current;
-  return !hasPrograms && (protocol === scenario.protocol || isProtocolFile(String(protocol)));
+  return hasPrograms === (folder !== undefined);
 }
 
-/** Takes the keys that need no merge: `known`, the limits, and the path of a regression test's protocol. */
+/**
+ * Returns the protocol that has run. A file is returned as the one of the scenario's `spellings` that names it. Another
+ * file comes from `--protocol`. Its absolute path equals no spelling, so the merge keeps it, like a value of `--set`.
+ */
+function protocolAsWritten({ protocol, scenario, scenarioFile = '' }: Failure, spellings: readonly unknown[]): unknown {
+  if (protocol === undefined || !isProtocolFile(protocol)) return protocol ?? scenario.protocol;
+  const path = resolve(protocol);
+  return spellings.find((each) => typeof each === 'string' && resolve(dirname(scenarioFile), each) === path) ?? path;
+}
+
+/** A protocol file is loaded only through `failure.protocol`, whose path is checked for trust. */
+function withProtocolOfScenario({ protocol: _, ...failure }: Failure): Failure {
+  const { scenario, scenarioFile = '' } = failure;
+  if (typeof scenario.protocol !== 'string' || !isProtocolFile(scenario.protocol)) return failure;
+  return { ...failure, protocol: protocolPathOf(scenarioFile, scenario.protocol) };
+}
+
+/** Takes the keys that need no merge: `known` and the limits. */
 function withUnmergedKeys(failure: Failure, data: Data, errorPaths: readonly string[]): Failure {
   const current = withoutKnownSuccessors(data, failure.violation.key, errorPaths);
-  const { protocol } = current;
-  const followsProtocol = failure.expect === 'passed' && failure.protocol !== undefined;
-  const update = (scenario: Data) => ({
+  return withScenarios(failure, (scenario) => ({
     ...withValuesOf(scenario, current, [['known']]),
     ...currentLimitsOf(scenario, current),
-  });
-  return {
-    ...withScenarios(failure, update),
-    ...(followsProtocol && typeof protocol === 'string' && isProtocolFile(protocol) && { protocol }),
-  };
+  }));
 }
 
 /**
  * Returns the failure with the edited system, but with the claims that it has violated. A fix must hold under these
- * too. Returns undefined if no claim was edited.
+ * too. Returns undefined if neither an edit nor `--set` has changed a claim.
  */
 export function withRecordedClaims(edited: Failure, prepared: PreparedScenario) {
-  const { uneditedScenario } = edited;
-  if (uneditedScenario === undefined || !hasEditIn(edited, claimSections)) return undefined;
+  const { uneditedScenario = edited.scenario } = edited;
+  const isClaimSet = prepared.sets.some((each) => claimSections.includes(itemAt(each.split(/[.=]/), 0)));
+  if (!isClaimSet && !hasEditIn(edited, claimSections)) return undefined;
   const paths = claimSections.map((name) => [name]);
   const restore = (scenario: Data) => withValuesOf(scenario, uneditedScenario, paths);
   const { found, ...restored } = withScenarios(edited, restore);

@@ -46,7 +46,7 @@ export interface Failure {
   readonly edits?: ScenarioEdits | undefined;
   /** `scenario` before these edits. Not stored in the file. */
   readonly uneditedScenario?: Failure['scenario'];
-  /** The value of `--protocol`. A path is relative to the folder where tutti ran. */
+  /** `--protocol`, or the scenario's protocol file. A path is relative to the folder where tutti ran. */
   readonly protocol?: string;
   /** For programs: the scenario's folder, which is the base of their paths. Relative to the folder where tutti ran. */
   readonly folder?: string;

@@ -3,7 +3,7 @@
  * has that name. So a search never replaces a different run, and a repeated search adds no file.
  */
 
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { unlessFileError } from '../../base/files/file-error.ts';
 import { readFolder, readText } from '../../base/files/read.ts';
 import { idOfKey, isSameKey } from '../../contract/finding-key.ts';
@@ -62,7 +62,7 @@ function shortHash(text: string): string {
 
 /**
  * Chooses one of `NAME.json`, `NAME-2.json` and so on: the file that already has this finding of this run, or else the
- * first that is free. `provisional` names the caller's own files, which count as free.
+ * first that is free. `provisional` names the caller's own files, which are free for the same scenario file.
  */
 export function availableFileName(
   folder: string,
@@ -77,14 +77,21 @@ export function availableFileName(
   if (same !== undefined) return same;
   for (let nth = 1; ; nth++) {
     const numbered = nth === 1 ? name : name.replace(/(\.json)?$/, `-${nth}$1`);
-    if (provisional.has(numbered) || !isFailureFile(join(folder, numbered))) return numbered;
+    const file = join(folder, numbered);
+    if (!isFailureFile(file)) return numbered;
+    if (provisional.has(numbered) && hasSameScenarioFile(tryReadFailure(file), failure)) return numbered;
   }
 }
 
 function hasSameFinding(file: string, failure: Failure): boolean {
   const existing = tryReadFailure(file);
   if (existing === undefined || existing.expect !== failure.expect) return false;
+  if (!hasSameScenarioFile(existing, failure)) return false;
   return isSameKey(existing.violation.key, failure.violation.key) && isSameOriginalRun(existing, failure);
+}
+
+function hasSameScenarioFile(existing: Failure | undefined, failure: Failure): boolean {
+  return resolve(existing?.scenarioFile ?? '') === resolve(failure.scenarioFile ?? '');
 }
 
 function namesIn(folder: string): readonly string[] {

@@ -51,7 +51,7 @@ export function readFailure(text: string, file: string): Failure | ScenarioError
   } catch (error) {
     return jsonSyntaxError(error, text, file);
   }
-  if (typeof data !== 'object' || data === null || !('format' in data) || !('schedule' in data)) {
+  if (!isFailureData(data)) {
     return fileError('this is not a failure file', 'tutti explore writes failure files');
   }
   if ('savedBy' in data)
@@ -115,11 +115,16 @@ function jsonSyntaxError(error: unknown, text: string, file: string): ScenarioEr
   return errorAt(location, problem, 'use the file as tutti wrote it');
 }
 
+/** Two of the three keys are enough, so that a damaged failure file gets an error instead of being skipped. */
+function isFailureData(data: unknown): data is { readonly format?: unknown } {
+  if (typeof data !== 'object' || data === null) return false;
+  return ['format', 'schedule', 'violation'].filter((key) => key in data).length >= 2;
+}
+
 /** Distinguishes failure files from scenarios in JSON. */
 export function isFailureText(text: string): boolean {
   try {
-    const data: unknown = JSON.parse(text);
-    return typeof data === 'object' && data !== null && 'format' in data && 'schedule' in data;
+    return isFailureData(JSON.parse(text));
   } catch {
     return false;
   }

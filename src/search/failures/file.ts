@@ -9,6 +9,7 @@ import { kindOf } from '../../base/files/read.ts';
 import { ScheduleError, type SetupError } from '../../run/index.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
+import { protocolPathOf } from '../load/own-protocol.ts';
 import {
   type ChosenProtocol,
   chooseProtocol,
@@ -89,23 +90,27 @@ function protocolOfFailure(failureFile: RunFile): ChosenProtocol | undefined {
 }
 
 /**
- * Finds the folder to which the protocol's `path` is relative. For a regression test, it first tries the scenario's
- * folder, because the path comes from the scenario.
+ * Finds the protocol file with the recorded `path`, relative to the working directory. It first looks from the
+ * scenario's folder, because a regression test, its scenario and its protocol may have been moved together.
  */
-export function findProtocolFolder({ file, failure }: RunFile, path: string): string | undefined {
-  const scenarioFile = failure.expect === 'passed' ? findScenarioFile(failure, file) : undefined;
-  if (scenarioFile !== undefined && existsSync(join(dirname(scenarioFile), path))) return dirname(scenarioFile);
-  return findBaseFolder(file, path);
+export function findProtocolPath({ file, failure }: RunFile, path: string): string | undefined {
+  // The recorded path is absolute if it was on another Windows drive.
+  if (isAbsolute(path) && existsSync(path)) return path;
+  const scenarioFile = findScenarioFile(failure, file);
+  if (failure.expect === 'passed' && scenarioFile !== undefined) {
+    const moved = protocolPathOf(scenarioFile, relative(dirname(failure.scenarioFile ?? ''), path));
+    if (existsSync(moved)) return moved;
+  }
+  const base = findBaseFolder(file, path);
+  return base === '.' ? path : base && join(base, path);
 }
 
 function findProtocolFile(failureFile: RunFile, protocolSpecifier: string): ChosenProtocol {
   const { file, text } = failureFile;
   if (!isProtocolFile(protocolSpecifier)) return chooseProtocol(protocolSpecifier);
-  const isOnOtherDrive = isAbsolute(protocolSpecifier) && existsSync(protocolSpecifier);
-  const base = isOnOtherDrive ? '.' : findProtocolFolder(failureFile, protocolSpecifier);
+  const path = findProtocolPath(failureFile, protocolSpecifier);
   const location = locationOfValue(text, file, ['protocol']);
-  if (base !== undefined) {
-    const path = base === '.' ? protocolSpecifier : join(base, protocolSpecifier);
+  if (path !== undefined) {
     const refusal = refusalOfProtocol(path);
     if (refusal === undefined) return chooseProtocol(path);
     throw new InputError([errorAt(location, refusal.message, refusal.remedy)]);

@@ -1,12 +1,13 @@
 /**
- * Rechecks one file of a failures folder. A failure is open until `tutti keep` has saved its run as a regression test,
- * or its scenario lists it as known. Both are read from the project, so there is no state that could be out of date.
+ * Rechecks one file of a failures folder. A failure is closed if its scenario lists it as known, or if `tutti keep` has
+ * saved its run and it still passes. All this is read from the project, so there is no state that could be out of date.
  */
 
+import { basename } from 'node:path';
 import { FileError } from '../../base/files/file-error.ts';
 import { readText } from '../../base/files/read.ts';
 import { isSameKey } from '../../contract/finding-key.ts';
-import { type Judgement, judgementOf } from '../../judge/index.ts';
+import { isInDoubt, type Judgement, judgementOf } from '../../judge/index.ts';
 import { knownWaiver } from '../../judge/known.ts';
 import { isAllowedExit } from '../../run/allowed-exits.ts';
 import { type FailureReport, failureReportOf, SetupError } from '../../run/index.ts';
@@ -58,11 +59,16 @@ function recheckFile(file: string, choices: RecheckChoices, onProgress: () => vo
   if (isAllowedExit(stored.violation)) return { state: 'no-failure' };
   const current = withCurrentScenario({ file, text, failure: stored }, { protocol: choices.protocol });
   // A regression test is replayed, because the user has named its folder.
-  if (stored.expect === undefined) {
-    if (isKept(stored, current)) return { state: 'kept' };
-    if (isAccepted(current.failure)) return { state: 'accepted' };
-  }
-  return replayFile(current, choices, onProgress);
+  if (stored.expect === 'passed') return replayFile(current, choices, onProgress);
+  const wasKept = isKept(stored, current);
+  if (!wasKept && isAccepted(current.failure)) return { state: 'accepted' };
+  const replayed = replayFile(current, choices, onProgress);
+  return wasKept && isStillFixed(replayed) ? { state: 'kept' } : replayed;
+}
+
+/** A coverage gap does not count, because the fix may have removed the event that a fault needs. */
+function isStillFixed(replayed: Recheck): boolean {
+  return replayed.state === 'replayed' && replayed.verdict !== 'failed' && !isInDoubt(replayed);
 }
 
 /** The key of `current` differs from the stored one if a program was renamed, before or after `tutti keep`. */
@@ -70,8 +76,14 @@ function isKept(stored: Failure, current: FailureFile): boolean {
   const keys = [stored.violation.key, current.failure.violation.key];
   return jsonFilesIn(folderToKeepIn(findScenarioFile(stored, current.file)))
     .flatMap((file) => tryReadFailure(file) ?? [])
-    .filter((kept) => kept.expect === 'passed' && isSameOriginalRun(kept, stored))
+    .filter((kept) => kept.expect === 'passed' && isOfScenario(kept, stored) && isSameOriginalRun(kept, stored))
     .some(({ violation }) => keys.some((key) => isSameKey(key, violation.key)));
+}
+
+/** The scenarios of a folder share their `regressions`. A regression of a shipped scenario names no file. */
+function isOfScenario(kept: Failure, { scenario, scenarioFile = '' }: Failure): boolean {
+  if (kept.scenarioFile === undefined) return kept.scenario.name === scenario.name;
+  return basename(kept.scenarioFile) === basename(scenarioFile);
 }
 
 function isAccepted({ scenario, violation }: Failure): boolean {

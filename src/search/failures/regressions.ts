@@ -12,7 +12,7 @@ import { withCurrentScenario } from './current-scenario.ts';
 import { asFound, type Failure, isFoundByAdversary } from './failure.ts';
 import {
   type FailureFile,
-  findProtocolFolder,
+  findProtocolPath,
   findScenarioFile,
   prepareFailure,
   regressionFolderName,
@@ -96,7 +96,7 @@ function hasProtocol(failureFile: FailureFile, chosen: ChosenProtocol): boolean 
   const { failure } = failureFile;
   const protocol = String(failure.protocol ?? failure.scenario.protocol);
   if (protocol === chosen.protocol.name) return true;
-  return resolve(findProtocolFolder(failureFile, protocol) ?? '.', protocol) === resolve(chosen.protocolSpecifier);
+  return resolve(findProtocolPath(failureFile, protocol) ?? protocol) === resolve(chosen.protocolSpecifier);
 }
 
 /** Returns an error for a failure file without `expect: passed`, because such a file is not a regression test. */

@@ -15,6 +15,7 @@ import {
   isInDoubt,
   type Judgement,
   judgementOf,
+  withEditsNotApplied,
   withOnlyClaimsChanged,
   withOnlyEnvironmentChanged,
   withUnexplainedDifference,
@@ -154,8 +155,7 @@ export function replay(
   // A run that ends at a limit, for example, does not show that the finding is absent.
   const isUndecided = judged.verdict === 'inconclusive' && isInDoubt(judged);
   const differs = !isRegression && !isExplained && !isUndecided;
-  const isHidden = !hasFinding && violatesRecordedClaims(failure, prepared, onProgress);
-  const claimed = isHidden ? withOnlyClaimsChanged(judged) : judged;
+  const claimed = hasFinding ? judged : withScenarioDoubts(judged, failure, prepared, onProgress);
   const compared = judgementOf(differs ? withUnexplainedDifference(claimed) : claimed);
   return {
     ...(changes.isOnlyEnvironment && !hasFinding ? withOnlyEnvironmentChanged(compared) : compared),
@@ -179,6 +179,17 @@ export function replay(
     ...changes,
     unusedDecisions: unusedDecisionsIn(options, details),
   };
+}
+
+/** Marks a run without the recorded finding, if its scenario is outdated or only claims less. */
+function withScenarioDoubts(
+  judged: Judgement,
+  failure: Failure,
+  prepared: PreparedScenario,
+  onProgress: RunOptions['onProgress'],
+): Judgement {
+  if (failure.edits?.problem !== undefined) return withEditsNotApplied(judged);
+  return violatesRecordedClaims(failure, prepared, onProgress) ? withOnlyClaimsChanged(judged) : judged;
 }
 
 /** Whether the recorded finding returns if the edits of the scenario's claims are undone. That takes another run. */

@@ -23,9 +23,14 @@ function findOwnProtocol({ file, text }: ScenarioInput) {
   const node = source.nodeAt(['protocol']);
   const name: unknown = node?.toJSON();
   if (typeof name !== 'string' || !isProtocolFile(name)) return undefined;
-  const path = withForwardSlashes(join(dirname(file), name));
   const [from = 0, to = 0] = node?.range ?? [];
-  return { path: path.includes('/') ? path : `./${path}`, from, to, location: source.locationOf(['protocol']) };
+  return { name, from, to, location: source.locationOf(['protocol']) };
+}
+
+/** Converts the protocol file that a scenario names to a path with the same base folder as `scenarioFile`. */
+export function protocolPathOf(scenarioFile: string, name: string): string {
+  const path = withForwardSlashes(join(dirname(scenarioFile), name));
+  return path.includes('/') ? path : `./${path}`;
 }
 
 /**
@@ -51,12 +56,13 @@ export function hasPrograms({ file, text }: ScenarioInput): boolean {
 export function loadOwnProtocol(input: ScenarioInput): OwnProtocol {
   const own = findOwnProtocol(input);
   if (own === undefined) return { input, chosen: undefined };
-  const { path, from, to, location } = own;
+  const { name, from, to, location } = own;
+  const path = protocolPathOf(input.file, name);
   if (!existsSync(path)) {
     const message = `there is no protocol file ${path}`;
     throw new InputError([errorAt(location, message, "give its path from the scenario's folder")]);
   }
   const chosen = chooseProtocol(path);
-  const { text } = input;
-  return { input: { ...input, text: text.slice(0, from) + chosen.protocol.name + text.slice(to) }, chosen };
+  const text = input.text.slice(0, from) + chosen.protocol.name + input.text.slice(to);
+  return { input: { ...input, text, originalText: input.text }, chosen };
 }

@@ -70,6 +70,8 @@ export interface ScenarioInput {
   /** The file name to show in error messages. */
   readonly file: string;
   readonly text: string;
+  /** The text as the user wrote it, if `text` has the protocol's name in place of its file. */
+  readonly originalText?: string;
   /** Values of `--set`: `key=value`. */
   readonly set?: readonly string[] | undefined;
   readonly mutant?: string | undefined;
@@ -144,7 +146,7 @@ export function prepare(
   chosen?: ChosenProtocol,
   reader = composeReaderOf(input),
 ): PreparedScenario | InvalidScenario {
-  const { file, text, folder = dirname(file), isUntrusted } = input;
+  const { file, text, originalText = text, folder = dirname(file), isUntrusted } = input;
   const protocols = new Map(registry);
   if (chosen !== undefined) protocols.set(chosen.protocol.name, chosen.protocol);
   const options = { protocol: chosen?.protocol.name, set: input.set, absolutePath: resolve(file), readCompose: reader };
@@ -169,7 +171,8 @@ export function prepare(
     ...loaded,
     file,
     scenarioFile: isUsersFile ? file : input.scenarioFile,
-    mergeBase: isUsersFile && typeof text === 'string' ? mergeBaseOf(text, file, input.set) : input.mergeBase,
+    mergeBase:
+      isUsersFile && typeof originalText === 'string' ? mergeBaseOf(originalText, file, input.set) : input.mergeBase,
     chosen,
     mutant,
     sets: input.set ?? [],

@@ -57,3 +57,13 @@ it('a run keeps its numbered file, and a command replaces only its own provision
   const runs = [fresh, { ...fresh, digest: 'a' }, { ...fresh, digest: 'b' }];
   expect(runs.map((run) => saveFailure(output, 'f.json', run))).toEqual(['f-3.json', 'f.json', 'f.json']);
 });
+
+it('equal runs of two scenario files get two files, in one command and in the next', () => {
+  const folder = temporaryFolder({});
+  const save = (...files: string[]) => {
+    const output = new OutputFolder(folder, () => undefined);
+    return files.map((scenarioFile) => saveFailure(output, 'f.json', { ...fresh, scenarioFile }));
+  };
+  expect(save('a/tutti.yaml', 'b/tutti.yaml')).toEqual(['f.json', 'f-2.json']);
+  expect(save('c/tutti.yaml', './b/tutti.yaml')).toEqual(['f-3.json', 'f-2.json']);
+});

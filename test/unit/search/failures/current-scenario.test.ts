@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadFailure } from '../../../../src/api/index.ts';
@@ -79,10 +79,23 @@ it('ignores comments, and edits of the faults', () => {
   expect([loaded.scenario, loaded.edits]).toEqual([scenario, undefined]);
 });
 
-it.each(['programs: [', 'protocol: rooms', web('evn: {}')])('uses the recorded scenario in place of %j', (edited) => {
-  const { loadWith, scenario } = project(web());
-  const loaded = loadWith(edited);
-  expect([loaded.scenario, loaded.edits?.problem]).toEqual([scenario, expect.any(String)]);
+it.each(['programs: [', 'protocol: rooms', web('evn: {}'), `${web()}limits: { absence: x }`])(
+  'uses the recorded scenario in place of %j',
+  (edited) => {
+    const { loadWith, scenario } = project(web());
+    const loaded = loadWith(edited);
+    expect([loaded.scenario, loaded.edits?.problem]).toEqual([scenario, expect.any(String)]);
+  },
+);
+
+it.each([
+  ['env: { PASSWORD: hunter2 }', 'env.PASSWORD=dummy'],
+  ['args: [--password, hunter2]', 'args.1=dummy'],
+])('stores no value of %j that --set has replaced', (keys, set) => {
+  const { file, loadWith } = project(web(keys), [`programs.web.${set}`]);
+  const loaded = loadWith(web(keys));
+  expect(readFileSync(file, 'utf8') + failureText(loaded)).not.toContain('hunter2');
+  expect(loaded.edits).toBeUndefined();
 });
 
 it('needs no scenario file', () => {
