@@ -33,7 +33,7 @@ describe.concurrent('a program', () => {
       checks: [[{ seed: '1' }], [{ seed: '1' }]],
     });
     expect(here.runs.map(({ length }: { length: number }) => length)).toEqual([3, 3]);
-    expect(here.failures[0]).toMatchObject({ protocol: 'echo-room.ts', violation: { kind: 'not-delivered' } });
+    expect(here.failures[0]).toMatchObject({ protocol: 'echo-room.ts', violation: { kind: 'stuck' } });
   });
 });
 
