@@ -1,7 +1,6 @@
 /** `tutti explore` on programs: shrinking, and a failed start. `../explore-findings.test.ts` tests the reports. */
 
 import { expect, it } from 'vitest';
-import { isSameKey } from '../../../src/contract/finding-key.ts';
 import { reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
 import { chaosChat } from '../../support/fixture-chat.ts';
@@ -10,7 +9,7 @@ import { causesOf } from '../../support/results.ts';
 /** Without large messages, the first run of a plan without faults has one test. */
 const small = { workload: { size: '40B' }, heal: { within: '20s' } };
 
-it('a run with two kinds of findings has two shrunk failures that replay', async () => {
+it('a run with two kinds of findings is shrunk, and has a failure file for each', async () => {
   const folder = chaosChat('double no-dedupe skip', { ...small, chaos: [] });
   const { out } = await tutti(folder, ['explore', 'chat.yaml', '--test', 'single-messages', '--json']);
   const { plans, failures = [] } = reportSchema.parse(JSON.parse(out));
@@ -25,8 +24,10 @@ it('a run with two kinds of findings has two shrunk failures that replay', async
     // The random decisions count as one element.
     expect(counterexample?.sizeBeforeShrinking).toBeLessThan(100);
   }
-  for (const { kind = '', key } of causesOf(findings)) {
-    const file = failures.find((failure) => isSameKey(failure.key, key))?.file ?? '';
+  // Both findings may be about one message, and then share an entry.
+  const files = failures.flatMap(({ file, furtherFiles }) => [file ?? '', ...furtherFiles]);
+  for (const { kind = '' } of causesOf(findings)) {
+    const file = files.find((name) => name.includes(kind)) ?? '';
     expect((await tutti(folder, ['replay', file])).out).toMatch(
       new RegExp(`reproduced.*✗ ${kind.replace('-', ' ')} `, 's'),
     );
