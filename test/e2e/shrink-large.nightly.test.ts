@@ -21,6 +21,7 @@ it.each(['connected-client', 'reconnected-client'] as const)(
       check: 'undelivered',
       key: { check: 'undelivered', at },
       kind: 'not-delivered',
+      faults: ['network', 'crashes'],
     } as const;
     const violation = { ...overwritten, ...kind, event: 5_000_000 };
     const small = shrink(prepared, { ...failure, schedule: scheduleOfSeed('1'), violation }) as Failure;

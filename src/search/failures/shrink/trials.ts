@@ -91,6 +91,7 @@ interface Original {
   readonly prepared: PreparedScenario;
   readonly damage: readonly string[];
   readonly where: string | undefined;
+  readonly isAboutProbes: boolean;
 }
 
 export class Trials {
@@ -163,6 +164,7 @@ export class Trials {
         prepared: run.prepared,
         damage: lastingDamageOf(run.details, run.prepared.system),
         where: violation.where,
+        isAboutProbes: violation.isAboutProbes === true,
       };
       this.#maxEvents = 2 * run.result.events + extraEvents;
       return failingRunOf(run, violation);
@@ -194,14 +196,14 @@ export class Trials {
    * because a finding with the original key is always listed first.
    */
   #isSameFailure({ prepared }: Candidate, { result, details }: FinishedRun, violation: Finding): boolean {
-    const { key, isAboutProbes } = this.#found;
+    const { key } = this.#found;
     if (!isSameKey(violation.key, key)) return false;
     if (violation.causedBy !== undefined && this.#found.causedBy === undefined) return false;
     // Under another fault class, the key may stand for another bug. Also, accepting the shrunk failure must waive the
     // original finding.
     if (!isAmong(violation.faults, this.#found.faults)) return false;
     if (this.#original === undefined) return true;
-    const { prepared: original, damage, where } = this.#original;
+    const { prepared: original, damage, where, isAboutProbes } = this.#original;
     // Finding keys omit line numbers so that they survive code edits. The code does not change during shrinking, so a
     // different line means a different bug.
     if (violation.where !== where) return false;
