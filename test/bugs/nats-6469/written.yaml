@@ -8,6 +8,8 @@ programs:
   worker: { run: ./worker.mjs, role: client, count: 2, after: [nats] }
 topology: { rooms: [jobs] }
 guarantees: { to: one, delivery: at-least-once }
+# The seed decides which servers lead, and to which server each worker connects.
+seed: 10
 heal: { within: 30s }
 operations: [{ at: 8s, client: producer1, broadcast: jobs, count: 4, every: 10ms }]
 faults:
