@@ -25,7 +25,7 @@ export interface ExploreOptions extends LoadOptions {
   readonly mutant?: string | undefined;
   /**
    * The directory of a built checkout of the old code, like `--base`. The search then fails only for findings that are
-   * new or worse than in that checkout. The field `comparison` of a finding has the counts of both versions.
+   * new or worse than in that checkout.
    */
   readonly base?: string | undefined;
   /**
@@ -119,7 +119,7 @@ export async function explore(
     // Runs must not continue past the time limit, because vitest would end the test without a report. Aborting a run
     // sets `isInterrupted`, so a failure that the run would have found cannot turn into a pass.
     const settings = { ...driver.defaultOptions, seeds, tests, workers, forMs, deadline, finishesIfHealed: false };
-    const plan = driver.withBase({ regressions, scenarios: planned }, options.base);
+    const plan = { regressions, scenarios: planned };
     const results = await driver.explore(plan, settings);
     if (results.errors.length > 0) throw new InputError(results.errors);
     if (results.bug !== undefined) throw Object.assign(new Error(results.bug.message), results.bug);

@@ -9,7 +9,6 @@ export type { Ledger, LedgerEntry } from '../checker/messages/ledger.ts';
 export type { Outage } from '../checker/messages/outages.ts';
 export type { Unchecked } from '../checker/messages/size-limit.ts';
 export type { BatchDimension } from '../judge/batch.ts';
-export type { BaseComparison, BaseFacts, FixedHalt, SideCounts } from '../judge/comparison.ts';
 export type { UnmetExpectation } from '../judge/expectations.ts';
 export type { ReachedLimit } from '../judge/run.ts';
 export type {

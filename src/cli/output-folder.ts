@@ -173,8 +173,6 @@ function isSmaller(existing: Failure, failure: Failure): boolean {
   if (Object.entries(files).some(([path, hash]) => (existing.files?.[path] ?? hash) !== hash)) return false;
   if (existing.fingerprint !== fingerprint) return false;
   if (!isSameOriginalRun(existing, failure)) return false;
-  // A shrunk run might show only the bug of the base version.
-  if (failure.violation.comparison?.result === 'worse') return false;
   if (counterexample === undefined) return existing.counterexample !== undefined;
   if (existing.counterexample === undefined || counterexample.isMinimal) return false;
   return existing.counterexample.isMinimal || existing.counterexample.elements.length < counterexample.elements.length;

@@ -8,7 +8,6 @@ import { InputError } from '../api/inputs.ts';
 import { appendText } from '../base/files/write.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { merge, outOfTime } from '../judge/index.ts';
-import { weakerClaimLines } from '../report/base.ts';
 import { pathsOf, screensFileOf } from '../report/entries.ts';
 import {
   annotations,
@@ -194,11 +193,7 @@ function htmlPages(
   { output: { path: out }, terminal, screens, otherRuns = [], deadline }: ReportRequest,
 ): Iterable<string> {
   const { batches, failures, known, results, tables: planTables } = exploration;
-  const notes = [
-    ...weakerClaimLines(results),
-    ...errors,
-    ...results.runsWithoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`),
-  ];
+  const notes = [...errors, ...results.runsWithoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`)];
   const runs = failures.map((entry): ReportedRun => {
     const { file: saved, suite } = entry;
     const { name, protocol, mutant } = suite;

@@ -3,7 +3,6 @@
 import { distinctKeys, type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
 import type { Violation } from '../contract/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
-import type { BaseComparison } from './comparison.ts';
 
 /**
  * `failed` if a finding is not waived. Otherwise `inconclusive` if something could not be checked, or else `passed`.
@@ -36,8 +35,6 @@ export interface Finding extends Violation {
   readonly exitCount?: number;
   /** Why the finding is tolerated. Null if it fails the run. */
   readonly waiver: Waiver | null;
-  /** Set only if the search compares with a base revision. Findings with the same symptom share one comparison. */
-  readonly comparison?: BaseComparison;
   /** Added for reports after the verdict is decided, so it has no effect on the finding's key, waiver or verdict. */
   readonly explanation?: Explanation;
 }

@@ -16,7 +16,6 @@ import type { FoundFailure } from '../search/entries.ts';
 import { entriesOf, type PlanTable, type TriedTest } from '../search/plan-table.ts';
 import type { Suite } from '../search/results.ts';
 import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
-import { weakerClaimLines } from './base.ts';
 import { checkedText, uncheckedEntryLines } from './checked-lines.ts';
 import { commandLine } from './command.ts';
 import {
@@ -25,10 +24,8 @@ import {
   entryLabel,
   entryLines,
   entryRecordOf,
-  existingLines,
   occurrenceText,
   rerunCall,
-  sidesLines,
 } from './entries.ts';
 import { findingTitle } from './finding.ts';
 import { colorsAt, pluralize } from './format.ts';
@@ -82,7 +79,6 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
   return [
     title,
     '',
-    ...weakerClaimLines(results).flatMap((line) => [`${cellMarks.warn} ${escapeMarkdown(line)}`, '']),
     ...entriesMarkdown(exploration, out),
     '| | scenario | protocol | verdict | | checked |',
     '|---|---|---|---|---|---|',
@@ -100,7 +96,6 @@ function entriesMarkdown(exploration: ExplorationSummary, out: string): string[]
   const lines = [
     ...entryLines(failures, known, batches.length > 1, plainOptions(out)),
     ...allowedExitLines(exploration, plainOptions(out)),
-    ...existingLines(exploration, plainOptions(out)),
   ];
   return lines.length === 0 ? [] : ['```text', ...lines.map(escapeFence), '```', ''];
 }
@@ -204,12 +199,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
     const problem = { kind: 'error', title: 'inconclusive', description: message, details: [] } as const;
     cases.push({ name: file, classname: 'tutti', wallMs: 0, problems: [problem] });
   }
-  const notes = [
-    ...weakerClaimLines(results),
-    ...existingLines(exploration, plainOptions(out)),
-    ...allowedExitLines(exploration, plainOptions(out)),
-    ...gapLines(exploration),
-  ];
+  const notes = [...allowedExitLines(exploration, plainOptions(out)), ...gapLines(exploration)];
   return documentOf(cases, notes, results.timing.wallMs);
 }
 
@@ -318,7 +308,6 @@ function problemOfEntry(found: FoundFailure, out: string): Problem {
     description: record.finding.description,
     details: [
       `${entryLabel(found)} ${record.title}`,
-      ...sidesLines(found),
       occurrenceText(found),
       ...recordLines(record, noColors),
       ...counterexampleSection(found.file.recorded.failure, noColors),

@@ -9,10 +9,9 @@ import type { Extent, FoundFailure, KnownEntry, SavedFailure } from '../search/e
 import { isVariationSeed } from '../search/failures/variations.ts';
 import type { Suite } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
-import { fixedLines, sidesText } from './base.ts';
 import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOptionsOf, shellQuoted } from './command.ts';
 import { explanationLines, findingTitle } from './finding.ts';
-import { type FindingRecord, findingRecordOf, titleOf, usualFixLines } from './finding-record.ts';
+import { type FindingRecord, findingRecordOf, usualFixLines } from './finding-record.ts';
 import { type Colors, pluralize } from './format.ts';
 import { section } from './sections.ts';
 import { neededLines } from './violation.ts';
@@ -52,17 +51,14 @@ export function entryLabel({ number }: Pick<FoundFailure, 'number'>): string {
 }
 
 /** The part of an entry that is known during the search. */
-export type EntryDraft = Pick<FoundFailure, 'suite' | 'file' | 'furtherFiles' | 'comparison'>;
+export type EntryDraft = Pick<FoundFailure, 'suite' | 'file' | 'furtherFiles'>;
 
 export function entryRecordOf(entry: EntryDraft, { out, unwritten }: FailureFiles): FindingRecord {
   const { suite, file, furtherFiles } = entry;
   const replay = { command: 'replay', file: pathInFolder(out, file.name) } as const;
   const command = commandLine(unwritten?.has(file.name) ? rerunCall(suite, file.recorded) : replay);
   const others = furtherFiles.map(({ recorded }) => recorded.failure.violation);
-  const record = findingRecordOf(file.recorded.report, command, others);
-  // A shrunk run was not compared with the base, so only the entry has that result.
-  const { key, comparison } = record.finding;
-  return { ...record, title: titleOf({ key, comparison: entry.comparison ?? comparison }, suite) };
+  return findingRecordOf(file.recorded.report, command, others);
 }
 
 /** A replay may pass although a variation of a regression fails. `keep` repeats that variation, and saves it. */
@@ -107,17 +103,15 @@ export function entryLines(
     const title = `${colors.strong(escapeLineBreaks(record.title))}, ${occurrenceText(found)}${scenarioOf(found.suite)}`;
     return block(entryLabel(found), colors.bad, [title, ...detailLines(found, record, known, options)]);
   });
-  const isCompared = failures.some(({ comparison }) => comparison !== undefined);
-  const heading = isCompared ? 'New or worse than in the base:' : 'Findings, worst first:';
   return [
     ...(known.length === 0 ? [] : ['Known findings:', ...ofKnown]),
-    ...(failures.length === 0 ? [] : [heading, ...ofFailures, ...nextStepLines(failures, isCompared, options)]),
+    ...(failures.length === 0 ? [] : ['Findings, worst first:', ...ofFailures, ...nextStepLines(failures, options)]),
   ];
 }
 
 const labelWidth = 4;
 
-function nextStepLines(failures: readonly FoundFailure[], isCompared: boolean, options: EntryOptions): string[] {
+function nextStepLines(failures: readonly FoundFailure[], options: EntryOptions): string[] {
   const saved = failures.map(({ file }) => file);
   if (pathsOf(saved, options).length === 0) return [];
   const unshrunk = saved.filter(({ recorded }) => !recorded.failure.counterexample?.isMinimal);
@@ -127,7 +121,7 @@ function nextStepLines(failures: readonly FoundFailure[], isCompared: boolean, o
   const lines = [
     recheck,
     ...(file === undefined ? [] : [`for a smaller run: ${commandLine({ command: 'shrink', file })}`]),
-    ...(isCompared ? [] : [accept]),
+    accept,
   ];
   return section('next', lines, options.colors.strong);
 }
@@ -139,31 +133,6 @@ export function allowedExitLines({ allowedExits }: ExplorationSummary, options: 
     return [finding.description, explanationLines(finding), command].flat();
   });
   return section('allowed', lines, options.colors.warn);
-}
-
-/** Says how often the finding occurs in the changed code and in the base revision. Returns no lines without a base. */
-export function sidesLines({ comparison, key }: FoundFailure): string[] {
-  return comparison === undefined ? [] : [sidesText(comparison, key)];
-}
-
-/** Lists the halts that a change has fixed, and the findings that the comparison with its base revision has waived. */
-export function existingLines(
-  { results, existing }: ExplorationSummary,
-  { colors, out, unwritten }: EntryOptions,
-): string[] {
-  const namesScenarios = results.suites.filter(({ hasBase }) => hasBase).length > 1;
-  const lines = existing.flatMap((entry) => {
-    const { suite, comparison, files } = entry;
-    const scenario = namesScenarios ? ` of ${suite.name}` : '';
-    const text = `  ${escapeLineBreaks(titleOf(entry, suite))}, ${extentText(entry)}${scenario}`;
-    if (comparison.result === 'existing') return text;
-    const remark = comparison.result === 'maybe-new' ? '; `tutti merge` decides whether it fails' : '';
-    return [
-      colors.warn(`${text}; ${sidesText(comparison, entry.key)}${remark}`),
-      ...files.filter((name) => !unwritten?.has(name)).map((name) => `    ${pathInFolder(out, name)}`),
-    ];
-  });
-  return [...fixedLines(results), ...(lines.length === 0 ? [] : ['Not attributed to this change:', ...lines])];
 }
 
 /** The list is an index: each entry has already been printed with its timeline. */
@@ -181,9 +150,7 @@ function detailLines(
   const hasChanged = before !== undefined && isOtherDifference(before.difference, differenceOf(finding));
   const namesakes = known.filter((each) => each.suite === found.suite && isSameKey(each.finding, found.key));
   const lines = [
-    ...sidesLines(found),
     [finding.description, finding.explanation?.text ?? []].flat().join('; '),
-    ...(found.comparison === undefined ? [] : (finding.notes ?? [])),
     hasChanged ? `before shrinking (replay --found): ${before.text}` : '',
     alsoViolated.length === 0 ? '' : `and: ${alsoViolated.map(({ title }) => title).join('; ')}`,
     ...(counterexample?.isMinimal ? neededLines(findingTitle(finding), counterexample) : []),

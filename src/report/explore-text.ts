@@ -7,7 +7,6 @@ import { escapeLineBreaks } from '../base/escape.ts';
 import { nameOfRun } from '../run/index.ts';
 import type { RunWithoutResult } from '../search/results.ts';
 import { type ExplorationSummary, questionOfUnfinished } from '../search/summary.ts';
-import { weakerClaimLines } from './base.ts';
 import {
   allowedExitLines,
   type EntryDraft,
@@ -15,7 +14,6 @@ import {
   entryLabel,
   entryLines,
   entryRecordOf,
-  existingLines,
 } from './entries.ts';
 import { pluralize } from './format.ts';
 import { faultsSection, formatCounts, neverLines } from './run-sections.ts';
@@ -36,7 +34,6 @@ export function explorationText(exploration: ExplorationSummary, options: EntryO
     adviceOf(table).map(({ text, command }) => [tables.length > 1 && `${table.suite.name}:`, text, command]),
   );
   const paragraphs = [
-    weakerClaimLines(results).map((line) => colors.warn(line)),
     [scenariosText(exploration, options)],
     [...summaryLines(exploration, options), ...allowedExitLines(exploration, options)],
     hasTotals ? [batchesSummary(batches, results.timing.wallMs, colors)] : [],
@@ -44,7 +41,6 @@ export function explorationText(exploration: ExplorationSummary, options: EntryO
       ...entryLines(failures, known, batches.length > 1, options),
       ...advice.map((parts) => parts.filter(Boolean).join(' ')),
     ],
-    existingLines(exploration, options),
   ];
   return paragraphs.flatMap((lines) => lines.join('\n') || []).join('\n\n');
 }

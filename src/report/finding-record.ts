@@ -6,7 +6,6 @@ import { idOfKey, isSameKey } from '../contract/finding-key.ts';
 import { isAboutSameMessage } from '../explain/groups.ts';
 import { type Finding, isUnwaived } from '../judge/index.ts';
 import type { FailureReport, TimelineStep } from '../run/index.ts';
-import { resultInWords } from './base.ts';
 import { sentencesOf } from './finding.ts';
 import { type UsualFix, usualFixOf } from './usual-fix.ts';
 
@@ -41,13 +40,8 @@ export function findingRecordOf(run: FailureReport, command?: string, others: re
   };
 }
 
-/** When comparing with a base revision, the title has a prefix such as `worse:`. */
-export function titleOf(
-  { key, comparison }: { readonly key: Finding['key']; readonly comparison?: Finding['comparison'] | undefined },
-  { to }: Pick<FailureReport['guarantees'], 'to'>,
-): string {
-  const phrase = describeKeyUnder(to, key);
-  return comparison === undefined ? phrase : `${resultInWords(comparison)}: ${phrase}`;
+export function titleOf({ key }: Pick<Finding, 'key'>, { to }: Pick<FailureReport['guarantees'], 'to'>): string {
+  return describeKeyUnder(to, key);
 }
 
 /**

@@ -9,7 +9,6 @@ import { changeKinds, findingKinds, guaranteeValues } from '../contract/index.ts
 import { modelValues } from '../contract/model.ts';
 import { questionKinds } from '../judge/index.ts';
 import {
-  comparisonSchema,
   findingKeySchema,
   findingSchema,
   sentenceFields,
@@ -120,7 +119,6 @@ const failureSchema = z.strictObject({
   seed: z.string().describe('the seed of the failure file'),
   planned: plannedSchema,
   ...extentFields,
-  comparison: comparisonSchema.optional(),
   file: z.string().nullable().describe('the path of the failure file; null if the file was not written'),
   furtherFiles: z.array(z.string()).describe('for other keys and fault classes; accept them together with `file`'),
   counterexample: z
@@ -189,23 +187,6 @@ const explorationFields = {
     .array(failureSchema)
     .optional()
     .describe('error exits of programs that are allowed and so do not fail the run, with their failure files'),
-  base: z
-    .strictObject({
-      weakerClaims: z.array(z.string()),
-      fixedHalts: z.array(
-        z.strictObject({ scenario: z.string(), test: z.string().nullable(), description: z.string() }),
-      ),
-      waived: z.array(
-        z.strictObject({
-          scenario: z.string(),
-          key: findingKeySchema,
-          comparison: comparisonSchema,
-          files: z.array(z.string()),
-        }),
-      ),
-    })
-    .optional()
-    .describe('with --base: the differences and findings that do not fail the change'),
   plans: z.array(planSchema).optional().describe('under `chaos`: the verdict of each test'),
   coverage: coverageSchema.optional(),
   runsWithoutResult: z

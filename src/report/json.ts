@@ -7,9 +7,7 @@ import type { Counterexample } from '../search/failures/failure.ts';
 import { entriesOf, stages } from '../search/plan-table.ts';
 import type { RunWithoutResult } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
-import { fixedHaltsOf, weakerClaimLines } from './base.ts';
 import { checkedLines } from './checked-lines.ts';
-import { pathInFolder } from './command.ts';
 import { entryRecordOf, type FailureFiles, pathsOf } from './entries.ts';
 import { findingJson, stepsJson } from './finding-record.ts';
 import type { ErrorJson, Report, SelfCheckJson } from './json-schema.ts';
@@ -56,7 +54,7 @@ export function runLine(result: RunResult): string {
 
 function runJson(result: RunResult): NonNullable<Report['runs']>[number] {
   // Destructuring removes these internal fields from the output.
-  const { limit, unchecked, unmet, endedEarly, usage, base, failedGroups, ...shown } = result;
+  const { limit, unchecked, unmet, endedEarly, usage, failedGroups, ...shown } = result;
   const { crashes, backlogs, ...run } = shown;
   return {
     ...run,
@@ -148,7 +146,6 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     failures: failures.map((failure) => failureJson(failure, context)),
     ...(allowedExits.length > 0 && { allowedExits: allowedExits.map((exit) => failureJson(exit, context)) }),
     ...(known.length > 0 && { known: known.map(({ suite, ...entry }) => ({ scenario: suite.name, ...entry })) }),
-    ...(suites.some(({ hasBase }) => hasBase) && { base: baseJson(exploration, context) }),
     plans: exploration.tables.map((table) => ({
       scenario: table.suite.name,
       tests: table.tests.map((test) => {
@@ -177,19 +174,8 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
   };
 }
 
-function baseJson({ results, existing }: ExplorationSummary, { out, unwritten }: ReportContext): Report['base'] {
-  return {
-    weakerClaims: weakerClaimLines(results),
-    fixedHalts: fixedHaltsOf(results),
-    waived: existing.map(({ suite, key, comparison, files }) => {
-      const written = files.filter((name) => !unwritten?.has(name));
-      return { scenario: suite.name, key, comparison, files: written.map((name) => pathInFolder(out, name)) };
-    }),
-  };
-}
-
 function failureJson(found: FoundFailure, files: FailureFiles): NonNullable<Report['failures']>[number] {
-  const { suite, number, faults, comparison, tests, seeds, file, furtherFiles } = found;
+  const { suite, number, faults, tests, seeds, file, furtherFiles } = found;
   const { seed, planned } = file.recorded;
   return {
     scenario: suite.name,
@@ -198,7 +184,6 @@ function failureJson(found: FoundFailure, files: FailureFiles): NonNullable<Repo
     number,
     ...findingJson(entryRecordOf(found, files)),
     faults,
-    ...(comparison && { comparison }),
     seed,
     planned,
     tests,

@@ -11,7 +11,6 @@ import { formatOrder } from '../contract/guarantees.ts';
 import { type Judgement, mergeAll, type Verdict } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { entriesOf, type PlanTable, roomsRow, type Stage, stages, type TriedTest } from '../search/plan-table.ts';
-import { resultInWords } from './base.ts';
 import { triedLines } from './bounds.ts';
 import { checkedLines } from './checked-lines.ts';
 import { type CommandCall, commandLine, pathInFolder, scenarioOptionsOf } from './command.ts';
@@ -158,8 +157,8 @@ function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCe
     // The consequences of a mutant's finding have no entry.
     return otherCellOf(entries.map(entryLabel).join(' ') || 'failed', 'bad', files);
   }
-  const labels = cell.findings.flatMap(({ waiver, comparison }) => {
-    if (waiver?.by === 'base') return comparison === undefined ? [] : resultInWords(comparison);
+  const labels = cell.findings.flatMap(({ waiver }) => {
+    if (waiver?.by === 'base') return 'old';
     return waiver?.by === 'known' ? knownLabel(waiver.entry + 1) : 'expected';
   });
   return labels.length === 0 ? undefined : otherCellOf([...new Set(labels)].sort().join(' '), 'warn');

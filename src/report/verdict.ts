@@ -8,7 +8,6 @@ import {
   type OpenQuestion,
   type Verdict,
 } from '../judge/index.ts';
-import { resultInWords } from './base.ts';
 import { explanationLines, kindInWords } from './finding.ts';
 import type { Colors } from './format.ts';
 
@@ -55,9 +54,8 @@ const waiverWords = { expect: 'expected', known: 'known', base: 'existing' } as 
  * delivered`.
  */
 export function findingLabel(finding: Finding): string {
-  const { waiver, comparison } = finding;
+  const { waiver } = finding;
   const name = kindInWords(nameOfKind(kindOfFinding(finding)));
-  if (comparison !== undefined) return `${resultInWords(comparison)}: ${name}`;
   return waiver === null ? name : `${waiverWords[waiver.by]}: ${name}`;
 }
 

@@ -10,7 +10,6 @@ import { type Finding, findingsToReport } from '../judge/index.ts';
 import { type FailureReport, leadsWithStuck } from '../run/index.ts';
 import type { Counterexample, Failure, NodeCounts } from '../search/failures/failure.ts';
 import { backlogLines } from './backlogs.ts';
-import { resultInWords } from './base.ts';
 import { countsLines, explanationLines, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
 import { alsoViolatedLines, type FindingRecord, findingRecordOf, usualFixLines } from './finding-record.ts';
 import { type Colors, formatCount, pluralize } from './format.ts';
@@ -207,9 +206,8 @@ function otherFindingLines(run: FailureReport): string[] {
   return variants.slice(1).flatMap(({ finding, count }) => {
     if (alsoViolated.some(({ key, event }) => isSameKey(key, finding.key) && event === finding.event)) return [];
     const others = count === 1 ? '' : ` (and in ${pluralize(count - 1, 'more test')})`;
-    const result = finding.comparison === undefined ? '' : `${resultInWords(finding.comparison)}: `;
     const below = explanationLines(finding).map((line) => `  ${line}`);
-    return [`${result}${findingTitle(finding)}: ${finding.description}${others}`, ...below];
+    return [`${findingTitle(finding)}: ${finding.description}${others}`, ...below];
   });
 }
 

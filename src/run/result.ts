@@ -4,7 +4,6 @@ import { defined } from '../base/assert.ts';
 import type { MessageCounts, Persistence, Unchecked } from '../checker/index.ts';
 import { distinctKeys, type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { ChangeKind, Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
-import type { BaseFacts } from '../judge/comparison.ts';
 import {
   type Finding,
   findingsToReport,
@@ -262,8 +261,6 @@ export interface RunResult extends Judgement {
   readonly backlogs: readonly Backlog[];
   /** Likely mistakes in the set-up, even if the run passes. */
   readonly warnings: readonly string[];
-  /** Set if a search with `--base` has repeated the run on the base revision. */
-  readonly base?: BaseFacts;
   /**
    * The distinct errors with which programs crashed without an injected crash. The run may still pass, because their
    * `restart` policy started them again.

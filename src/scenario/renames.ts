@@ -1,6 +1,6 @@
 /**
  * Adapts a test script to another version of the system, whose programs may have different names or instance counts.
- * This is needed to run a script on the base revision, and to replay a failure file after a program was renamed.
+ * This is needed to replay a failure file after a program was renamed.
  */
 import { faultSchema } from './faults/index.ts';
 import type { ProgramPlan } from './programs.ts';

@@ -3,10 +3,7 @@
  * base version waives. `failure-entries.ts` builds the first kind.
  */
 
-import { defined } from '../base/assert.ts';
-import { groupBy } from '../base/lists.ts';
-import { type FindingKey, idOfKey, isSameKey } from '../contract/finding-key.ts';
-import { type BaseComparison, comparisonResults } from '../judge/comparison.ts';
+import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import { type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
 import { finalCrashName, labelOfRun } from '../run/index.ts';
 import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
@@ -38,8 +35,6 @@ export interface FoundFailure extends Extent {
   readonly key: FindingKey;
   /** The minimal sets of fault classes that preceded the findings. `any` if one of them occurs without faults. */
   readonly faults: AcceptedFaults;
-  /** With `--base`: the worst comparison result among the entry's findings. */
-  readonly comparison?: BaseComparison | undefined;
   /** The failure that the entry shows. */
   readonly file: SavedFailure;
   /** The failures for the entry's other keys and fault classes. Accepting the entry needs them too. */
@@ -54,16 +49,6 @@ export interface KnownEntry extends KnownFinding, Extent {
   readonly number: number;
   /** Whether the search was complete and no finding matched this entry. */
   readonly isStale: boolean;
-}
-
-/** The findings of one key that the comparison with the base version has waived, with the same result. */
-export interface ExistingEntry extends Extent {
-  readonly suite: Suite;
-  readonly key: FindingKey;
-  /** The comparison of the first of these findings. */
-  readonly comparison: BaseComparison;
-  /** The names of the failure files. Empty if the base version has shown the finding. */
-  readonly files: readonly string[];
 }
 
 type Searched = Pick<ExplorationResults, 'runs' | 'plans'>;
@@ -86,44 +71,6 @@ export function isNewWith(key: FindingKey): (finding: Finding) => boolean {
   return (finding) => isSameKey(finding.key, key) && isUnwaived(finding) && !finding.causedBy?.isCertain;
 }
 
-function findingsOf({ runs }: Searched, suite: number): readonly Finding[] {
-  return runs.flatMap((ran) => (ran.suite === suite ? ran.result.findings : []));
-}
-
-/** Returns undefined if the search does not use `--base`. */
-export function worstComparisonOf(
-  results: Searched,
-  suite: number,
-  isOfEntry: (finding: Finding) => boolean,
-): BaseComparison | undefined {
-  const comparisons = findingsOf(results, suite)
-    .filter(isOfEntry)
-    .flatMap(({ comparison }) => comparison ?? []);
-  const rankOf = ({ result }: BaseComparison) => comparisonResults.indexOf(result);
-  return comparisons.sort((one, other) => rankOf(one) - rankOf(other))[0];
-}
-
-/** `save` writes a failure file, and returns its name. */
-export function existingEntriesOf(
-  results: ExplorationResults,
-  suite: Suite,
-  save: (found: RecordedFailure) => string,
-): readonly ExistingEntry[] {
-  const index = results.suites.indexOf(suite);
-  const waived = findingsOf(results, index).filter(({ waiver }) => waiver?.by === 'base');
-  return comparisonResults.flatMap((result) => {
-    const hasResult = ({ comparison }: Finding) => comparison?.result === result;
-    const recorded = results.recorded.filter((found) => found.suite === index && found.purpose.waivedAs === result);
-    return groupBy(waived.filter(hasResult), ({ key }) => idOfKey(key)).map(([{ key, comparison }]) => ({
-      suite,
-      key,
-      comparison: defined(comparison, 'the comparison'),
-      files: recorded.filter(({ purpose }) => isSameKey(purpose.key, key)).map(save),
-      ...extentOf(results, index, (finding) => hasResult(finding) && isSameKey(finding.key, key)),
-    }));
-  });
-}
-
 export function knownEntriesOf(results: ExplorationResults, suite: Suite): readonly KnownEntry[] {
   // A regression test repeats a single run, so it cannot show whether an entry of `known` is still needed.
   if (suite.isRegression) return [];
@@ -133,8 +80,6 @@ export function knownEntriesOf(results: ExplorationResults, suite: Suite): reado
     const isAccepted = ({ waiver }: Finding) => waiver?.by === 'known' && waiver.entry === entry;
     const extent = extentOf(results, index, isAccepted);
     const isUsed = extent.tests.length + extent.seeds.length > 0;
-    // The comparison with the base version replaces `known`, unless the base is broken.
-    if (suite.hasBase && !isUsed) return [];
     return { ...known, ...extent, suite, number: entry + 1, isStale: isComplete && !isUsed };
   });
 }

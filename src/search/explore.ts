@@ -13,7 +13,6 @@ import { type Regression, regressionExpectation } from './failures/regressions.t
 import { variationCount } from './failures/variations.ts';
 import { isSameJob, type Job, type JobRunner } from './job.ts';
 import { type JobOptions, Jobs, type PlanListener } from './jobs.ts';
-import { type Base, loadBase } from './load/base.ts';
 import { type Deadline, nowMs } from './load/deadline.ts';
 import { fingerprintOf } from './load/fingerprint.ts';
 import type { PreparedScenario, ScenarioInput } from './load/prepare.ts';
@@ -27,23 +26,11 @@ import type { SuiteSource } from './workers/tasks.ts';
 export interface ExploredScenario {
   readonly input: ScenarioInput;
   readonly prepared: PreparedScenario;
-  readonly base?: Base;
 }
 
 export interface ExplorePlan {
   readonly regressions: readonly Regression[];
   readonly scenarios: readonly ExploredScenario[];
-}
-
-/**
- * Loads the checkout in `dir` as the base version, so that only new or worse findings fail a scenario. Regression tests
- * are not compared with it.
- *
- * @throws InputError if the base is missing or not installed.
- */
-export function withBase<Plan extends ExplorePlan>(plan: Plan, dir: string | undefined): Plan {
-  if (dir === undefined) return plan;
-  return { ...plan, scenarios: plan.scenarios.map((each) => ({ ...each, base: loadBase(dir, each.prepared) })) };
 }
 
 export interface ExplorationOptions extends PoolOptions, SeedLoopOptions, JobOptions {
@@ -86,9 +73,6 @@ const minShrinkMs = 10_000;
 const shrinkMs = 60_000;
 const minDrawingMs = 2_000;
 
-/** With `--base`, no job starts in this last share of `--for`, because an unfinished comparison is inconclusive. */
-const comparisonShare = 0.1;
-
 /** Errors in scenarios and protocols are returned in the results, not thrown. */
 export async function explore(plan: ExplorePlan, given: ExplorationOptions): Promise<ExplorationResults> {
   const startedMs = nowMs();
@@ -101,8 +85,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   // The time budget `forMs` does not apply to regression tests.
   const untimed = given.deadline;
   const searches = plan.scenarios.map(
-    ({ prepared, base }, nth) =>
-      new Jobs(plan.regressions.length + nth, prepared, { ...options, hasBase: base !== undefined }),
+    ({ prepared }, nth) => new Jobs(plan.regressions.length + nth, prepared, options),
   );
   try {
     const regressions = plan.regressions.flatMap((_, suite) => regressionJobs(suite, untimed));
@@ -155,8 +138,8 @@ function regressionJobs(suite: number, deadline: Deadline): readonly Job[] {
 
 /** Returns one source per suite, in order. Worker threads get only text, and load the suites themselves. */
 function sourcesOf({ regressions, scenarios }: ExplorePlan, workers: number): readonly SuiteSource[] {
-  const toLoad = ({ input, prepared, base }: ExploredScenario): SuiteSource => {
-    return { kind: 'scenario', input, protocol: prepared.protocolSpecifier, baseDir: base?.dir };
+  const toLoad = ({ input, prepared }: ExploredScenario): SuiteSource => {
+    return { kind: 'scenario', input, protocol: prepared.protocolSpecifier };
   };
   if (workers === 0) return [...regressions, ...scenarios].map((suite) => ({ kind: 'loaded', suite }) as const);
   return [
@@ -211,7 +194,6 @@ function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options
   const texts = [
     ...regressions.map(({ failureFile }) => failureFile.text),
     ...scenarios.map(({ input, prepared }) => [input.text, input.set, prepared.mutant, prepared.protocolSpecifier]),
-    ...scenarios.flatMap(({ base }) => base?.prepared.fingerprint ?? []),
   ];
   return fingerprintOf([['', optionsText], ...texts.map((text, index) => [`${index}`, JSON.stringify(text)] as const)]);
 }
@@ -227,9 +209,8 @@ function suitesOf({ regressions, scenarios }: ExplorePlan): readonly Suite[] {
         ...regressionExpectation,
       };
     }),
-    ...scenarios.map(({ prepared, base }) => ({
+    ...scenarios.map(({ prepared }) => ({
       ...suiteOf(prepared),
-      ...(base && { hasBase: true as const, weakerClaims: base.weakerClaims }),
     })),
   ];
 }
@@ -257,10 +238,9 @@ function* jobsOf(
   loop: SeedLoop,
   options: ExplorationOptions,
 ): Generator<Job | Promise<unknown>> {
-  const { shard = unsharded, forMs, deadline, finishesIfHealed } = options;
+  const { shard = unsharded, deadline, finishesIfHealed } = options;
   // Reserves time for shrinking and drawing the failures found so far.
   const leftMs = () => deadline.leftMs - drawingMs(loop, options) - shrinkingMs(loop, options);
-  const comparisonMs = forMs && searches.some(({ hasBase }) => hasBase) ? comparisonShare * forMs : 0;
   let open = searches;
   for (let jobIndex = 0; open.length > 0; jobIndex++) {
     for (const jobs of open) {
@@ -270,7 +250,7 @@ function* jobsOf(
       if (jobIndex >= jobs.count || loop.log.setupErrors.has(jobs.suite)) open = open.filter((other) => other !== jobs);
       else if (isOwn) {
         const allowedMs = jobIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
-        if (allowedMs <= comparisonMs) return;
+        if (allowedMs <= 0) return;
         yield jobs.jobAt(jobIndex, { finishesIfHealed, deadline: deadline.endingIn(allowedMs) });
       }
     }

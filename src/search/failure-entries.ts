@@ -7,7 +7,7 @@ import { groupBy, itemAt } from '../base/lists.ts';
 import { differenceOf, inGroups, isAboutSameMessage, isOtherDifference, isSameDifference } from '../explain/groups.ts';
 import type { Finding, PathDifference } from '../judge/index.ts';
 import { acceptedFaultsOf } from '../scenario/known.ts';
-import { extentOf, type FoundFailure, isNewWith, type SavedFailure, worstComparisonOf } from './entries.ts';
+import { extentOf, type FoundFailure, isNewWith, type SavedFailure } from './entries.ts';
 import type { Failure } from './failures/failure.ts';
 import { failureFileName } from './failures/file-names.ts';
 import { furtherFailuresOf } from './fault-files.ts';
@@ -93,7 +93,6 @@ function entryOf(group: readonly Variant[], results: ExplorationResults): FoundF
     number: 0,
     key: failure.violation.key,
     faults: acceptedFaultsOf(causes.map(({ recorded }) => recorded.failure.violation.faults)),
-    comparison: worstComparisonOf(results, suite, includes),
     ...extentOf(results, suite, includes),
     file,
     furtherFiles: files.slice(1),
@@ -147,9 +146,8 @@ export function furtherFileName(
   { protocol, inputHash }: Suite,
   variant?: string,
 ): string {
-  const { causeKey, faults, waivedAs } = purpose;
+  const { causeKey, faults } = purpose;
   const words = [
-    ...(waivedAs ? [waivedAs] : []),
     ...(causeKey ? ['consequence'] : []),
     ...(variant ? ['variant', variant] : []),
     ...(faults.length === 0 ? ['no-fault'] : faults),

@@ -4,7 +4,6 @@
  * - a later finding with that key, if accepting the earlier files would not waive it;
  * - a likely consequence of another finding, because accepting the cause as known does not waive the consequence;
  * - a later finding with that key, if its message went wrong at a different step (a variant);
- * - with `--base`, a waived finding that the base has not shown.
  *
  * So if the user runs `tutti accept` on all files of a search, the same search then passes.
  */
@@ -15,7 +14,7 @@ import { differenceOf, variantsAmong } from '../explain/groups.ts';
 import { type Finding, findingsToReport, isUnwaived } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { isAmong } from '../scenario/known.ts';
-import { type FilePurpose, type RecordedFailure, resultsWithFile } from './results.ts';
+import type { FilePurpose, RecordedFailure } from './results.ts';
 
 interface Candidate {
   readonly finding: Finding;
@@ -50,19 +49,11 @@ export function findingsToRecord(result: RunResult, seen: readonly FilePurpose[]
       ? [...reported, ...consequences].map((finding) => ({ finding, purpose: purposeOf(finding) }))
       : reported.map((finding) => ({ finding, purpose: { key: finding.key, faults: [] } }));
   const purposes = [...seen];
-  return [...candidates, ...waivedCandidates(result)].flatMap(({ finding, purpose }) => {
+  return candidates.flatMap(({ finding, purpose }) => {
     if (!needsFile(purpose, purposes)) return [];
-    const isShown = purpose.waivedAs === 'maybe-new' || addsVariant(purpose, purposes);
+    const isShown = addsVariant(purpose, purposes);
     purposes.push(purpose);
     return { finding, purpose, isShown };
-  });
-}
-
-function waivedCandidates({ findings }: RunResult): readonly Candidate[] {
-  return findings.flatMap((finding) => {
-    const { key, faults, comparison } = finding;
-    const waivedAs = resultsWithFile.find((result) => result === comparison?.result);
-    return waivedAs === undefined ? [] : { finding, purpose: { key, faults, waivedAs } };
   });
 }
 
@@ -80,9 +71,7 @@ function needsFile(purpose: FilePurpose, earlier: readonly FilePurpose[]): boole
 }
 
 function addsVariant(purpose: FilePurpose, earlier: readonly FilePurpose[]): boolean {
-  const own = [...earlier, purpose].filter(
-    ({ key, causeKey, waivedAs }) => isSameKey(key, purpose.key) && !causeKey && !waivedAs,
-  );
+  const own = [...earlier, purpose].filter(({ key, causeKey }) => isSameKey(key, purpose.key) && !causeKey);
   return variantsAmong(own, ({ difference }) => difference).includes(purpose);
 }
 
@@ -91,7 +80,6 @@ function addsVariant(purpose: FilePurpose, earlier: readonly FilePurpose[]): boo
  * finding that occurs on its own.
  */
 function covers(one: FilePurpose, other: FilePurpose): boolean {
-  if (one.waivedAs !== other.waivedAs) return false;
   if (one.causeKey !== undefined && other.causeKey === undefined) return false;
   return isSameKey(one.key, other.key) && isAmong(one.faults, other.faults);
 }
@@ -102,7 +90,7 @@ interface FurtherFailure extends RecordedFailure {
 
 /** Returns the other failures of the report entry of `first`: its variants, and one for each minimal set of faults. */
 export function furtherFailuresOf(first: RecordedFailure, all: readonly RecordedFailure[]): readonly FurtherFailure[] {
-  const own = all.filter(({ suite, purpose }) => suite === first.suite && purpose.waivedAs === undefined);
+  const own = all.filter(({ suite }) => suite === first.suite);
   const purposes = own.map(({ purpose }) => purpose);
   // Shrinking may have removed fault classes.
   const ofFirstFile = { ...first.purpose, faults: first.failure.violation.faults };

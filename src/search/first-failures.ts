@@ -10,7 +10,7 @@ import type { RecordedFailure } from './results.ts';
 
 /** Returns the first failure of each finding key. `kept` must be sorted by suite and job. */
 export function firstFailures(kept: readonly RecordedFailure[]): readonly RecordedFailure[] {
-  const causes = kept.filter(({ purpose }) => purpose.causeKey === undefined && purpose.waivedAs === undefined);
+  const causes = kept.filter(({ purpose }) => purpose.causeKey === undefined);
   return groupBy(causes, keyOfFailure).map(([first]) => first);
 }
 

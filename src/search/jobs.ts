@@ -22,7 +22,6 @@ export type JobBudget = number | readonly PlannedRun[] | 'default' | undefined;
 export const defaultSeeds = 100;
 
 export interface JobOptions {
-  readonly hasBase?: boolean;
   readonly seeds: JobBudget;
   /**
    * Default: 1 for random runs, and the scenario's own seed for the runs of the test plan. The runs that measure the
@@ -71,10 +70,6 @@ export class Jobs {
   /** Whether every CI shard runs the first job. With a test plan each must, because it needs the system profile. */
   get sharesFirstJob(): boolean {
     return this.#chaos !== undefined;
-  }
-
-  get hasBase(): boolean {
-    return this.#options.hasBase === true;
   }
 
   get count(): number {
@@ -156,7 +151,7 @@ export class Jobs {
         ...id,
         seed,
         planned,
-        ...this.#scenariosOf(planned, plan),
+        generated: plan.scenarioOf(planned),
         measuresProfile: true,
         beginsPlan: index === 0,
       });
@@ -208,13 +203,7 @@ export class Jobs {
   }
 
   #requestOf(planned: readonly string[], request: RunRequest): RunRequest {
-    return { ...request, planned, ...this.#scenariosOf(planned, defined(this.#plan, 'the plan')) };
-  }
-
-  #scenariosOf(planned: readonly string[], plan: Plan): Pick<RunRequest, 'generated' | 'scenariosAlone'> {
-    const generated = plan.scenarioOf(planned);
-    if (!this.hasBase) return { generated };
-    return { generated, scenariosAlone: new Map(planned.map((name) => [name, plan.scenarioOf([name])])) };
+    return { ...request, planned, generated: defined(this.#plan, 'the plan').scenarioOf(planned) };
   }
 
   #contextOf(runner: JobRunner, id: RunRequest): GroupContext {

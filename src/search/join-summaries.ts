@@ -41,7 +41,6 @@ export function joinSummaries(
     failures: numbered(summaries.flatMap(({ failures }) => failures)),
     // A few chosen runs cannot show that an entry is stale.
     known: summaries.flatMap(({ known }) => known).filter(({ seeds }) => seeds.length > 0),
-    existing: [],
     allowedExits: summaries.flatMap(({ allowedExits }) => allowedExits),
     coverage: coverageOf(results),
     tables: [],

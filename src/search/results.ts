@@ -35,10 +35,6 @@ export interface Suite {
   /** All coverage points that the protocol can report. */
   readonly reachable: readonly string[];
   readonly to: Guarantees['to'];
-  /** Set if the suite's findings are compared with the base version (`--base`). */
-  readonly hasBase?: true;
-  /** Describes each kind of claim that is weaker than in the base version. */
-  readonly weakerClaims?: readonly string[];
   readonly known: readonly KnownFinding[];
   readonly hasPrograms: boolean;
   readonly cost: RunCost;
@@ -143,12 +139,7 @@ export interface FilePurpose {
   readonly causeKey?: FindingKey;
   /** The delivery step at which the message went wrong. Findings with one key but different steps are variants. */
   readonly difference?: PathDifference;
-  /** Set if the comparison with the base version waives the finding. Such a file has no numbered report entry. */
-  readonly waivedAs?: (typeof resultsWithFile)[number];
 }
-
-/** The results of a comparison that waive a finding although the base version has not shown it. */
-export const resultsWithFile = ['maybe-new', 'unknown', 'uncovered'] as const;
 
 /** A failure with its report and timeline. Shrinking updates the failure as it goes, and the report when it ends. */
 export interface RecordedFailure extends ExplainedFailure, JobId {

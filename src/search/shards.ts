@@ -15,15 +15,14 @@ import type { ExplainedFailure } from './failures/failure.ts';
 import { failureText, readFailure } from './failures/file-text.ts';
 import { pathDifferenceSchema, stateTableSchema } from './failures/finding-schema.ts';
 import { failuresToKeep } from './fault-files.ts';
-import {
-  type ExplorationResults,
-  type JobId,
-  type PlanResults,
-  type RecordedFailure,
-  type RunRecord,
-  type RunWithoutResult,
-  resultsWithFile,
-  type Shard,
+import type {
+  ExplorationResults,
+  JobId,
+  PlanResults,
+  RecordedFailure,
+  RunRecord,
+  RunWithoutResult,
+  Shard,
 } from './results.ts';
 import { differencesBetween } from './tested-code.ts';
 
@@ -255,7 +254,6 @@ function frameSchema(suites: number) {
   const purpose = z.object({
     key,
     faults: z.array(z.string()),
-    waivedAs: z.enum(resultsWithFile).optional(),
     causeKey: key.optional(),
     difference: pathDifferenceSchema.optional(),
   });

@@ -1,7 +1,5 @@
 /** Shrinks the failures that a search has printed, on the search's workers. */
 
-import { includesKey } from '../contract/finding-key.ts';
-import { isSameJob } from './job.ts';
 import type { Deadline } from './load/deadline.ts';
 import type { RecordedFailure } from './results.ts';
 import type { SeedLoop } from './seed-loop.ts';
@@ -26,17 +24,9 @@ const fewElements = 5;
  * that the rest are needed. So a first round shrinks every failure to `fewElements`, and a second round finishes them.
  */
 export async function shrinkFailures(loop: SeedLoop, pool: Pool, limits: ShrinkLimits): Promise<void> {
-  const shrinkable = loop.failures.shown.filter((found) => !hasBaseItToo(found, loop));
-  await shrinkEach(shrinkable, fewElements, loop, pool, limits);
+  await shrinkEach(loop.failures.shown, fewElements, loop, pool, limits);
   const unfinished = loop.failures.shown.filter(({ failure }) => failure.counterexample?.isMinimal === false);
   await shrinkEach(unfinished, undefined, loop, pool, limits);
-}
-
-/** Such a failure is not shrunk, because a smaller run might show only the bug of the base version. */
-function hasBaseItToo(found: RecordedFailure, { log }: SeedLoop): boolean {
-  const { key, comparison } = found.failure.violation;
-  const keysOfBase = log.runs.filter((ran) => isSameJob(ran, found)).flatMap(({ result }) => result.base?.keys ?? []);
-  return comparison?.result === 'worse' || includesKey(keysOfBase, key);
 }
 
 /**

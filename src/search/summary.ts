@@ -21,15 +21,8 @@ import {
   withQuestions,
 } from '../judge/index.ts';
 import { type Batch, batchOf, labelOfRun, nameOfRun } from '../run/index.ts';
-import { withRareFindingsJudged } from './base/rare-findings.ts';
-import {
-  type ExistingEntry,
-  existingEntriesOf,
-  type FoundFailure,
-  type KnownEntry,
-  knownEntriesOf,
-} from './entries.ts';
-import { failureEntriesOf, furtherFileName, type SaveFailure } from './failure-entries.ts';
+import { type FoundFailure, type KnownEntry, knownEntriesOf } from './entries.ts';
+import { failureEntriesOf, type SaveFailure } from './failure-entries.ts';
 import { firstFailures, keyOfFailure } from './first-failures.ts';
 import { isMeant } from './plan/index.ts';
 import { type PlanTable, planTableOf } from './plan-table.ts';
@@ -42,7 +35,6 @@ export interface ExplorationSummary extends Judgement {
   /** The entries of the findings that are not waived: by suite, and then worst first. */
   readonly failures: readonly FoundFailure[];
   readonly known: readonly KnownEntry[];
-  readonly existing: readonly ExistingEntry[];
   /** Program exits that the scenario allows. They get failure files, but do not fail a run. */
   readonly allowedExits: readonly FoundFailure[];
   readonly coverage: Coverage;
@@ -51,8 +43,7 @@ export interface ExplorationSummary extends Judgement {
 }
 
 /** Evaluates the results of a search. If only some seeds were run, unreached coverage points do not fail a suite. */
-export function summarize(searched: ExplorationResults, save: SaveFailure = (name) => name): ExplorationSummary {
-  const results = withRareFindingsJudged(searched);
+export function summarize(results: ExplorationResults, save: SaveFailure = (name) => name): ExplorationSummary {
   const { suites, runs, ended, shard, suitesEndedByError } = results;
   const isPartial = ended !== 'done' || shard !== undefined || results.bug !== undefined;
   const batches = suites.flatMap((suite, index) => {
@@ -79,9 +70,6 @@ export function summarize(searched: ExplorationResults, save: SaveFailure = (nam
   });
   const { failures, allowedExits } = failureEntriesOf(results, save);
   const known = batches.flatMap(({ suite }) => knownEntriesOf(results, suite));
-  const existing = suites.flatMap((suite) =>
-    existingEntriesOf(results, suite, (found) => save(furtherFileName(found, suite), found.failure)),
-  );
   const tables = results.plans.flatMap((plan) => {
     const { suite, batch } = batches.find((each) => each.suite === suites[plan.suite]) ?? {};
     if (suite === undefined || batch === undefined || suitesEndedByError.includes(plan.suite)) return [];
@@ -101,7 +89,6 @@ export function summarize(searched: ExplorationResults, save: SaveFailure = (nam
     batches,
     failures,
     known,
-    existing,
     allowedExits,
     coverage: coverageOf(results),
     tables,
@@ -179,11 +166,10 @@ function batchOfRecords(suite: Suite, records: readonly RunRecord[], isPartial: 
   });
 }
 
-export function savedFileNames({ failures, existing, allowedExits }: ExplorationSummary): readonly string[] {
+export function savedFileNames({ failures, allowedExits }: ExplorationSummary): readonly string[] {
   return [...failures, ...allowedExits]
     .flatMap(({ file, furtherFiles }) => [file, ...furtherFiles])
-    .map(({ name }) => name)
-    .concat(existing.flatMap(({ files }) => files));
+    .map(({ name }) => name);
 }
 
 /** The coverage points that a protocol reached in all its scenarios. */

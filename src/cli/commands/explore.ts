@@ -10,7 +10,7 @@ import type { Markup } from '../../report/pictures/markup.ts';
 import { nameOfRun } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { fraction } from '../../scenario/values/units.ts';
-import { defaultOptions, type ExplorationOptions, explore, withBase } from '../../search/explore.ts';
+import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
 import { defaultSeeds } from '../../search/jobs.ts';
 import { isInShard, type Suite, unsharded } from '../../search/results.ts';
 import type { ExplorationSummary } from '../../search/summary.ts';
@@ -107,7 +107,7 @@ export async function exploreScenarios(
   const given = orDefaultScenarios(files);
   const { shardOption, ...settings } = readExploreOptions(request, environment);
   const reporters = reportersOf(request.reporter ?? [], environment);
-  const plan = withBase(planScenarios(withOwnRegressions(given), request), request.base);
+  const plan = planScenarios(withOwnRegressions(given), request);
   if (request.test !== undefined) for (const { prepared } of plan.scenarios) requireChaos(prepared, '--test');
   if (plan.skippedNote !== undefined) terminal.log(plan.skippedNote);
   const { json = false, verbose: isVerbose, out = defaultFolder } = request;

@@ -4,7 +4,7 @@ import { type FailureReport, nameOfRun, type RunResult } from '../../run/index.t
 import type { FoundFailure } from '../../search/entries.ts';
 import type { Counterexample } from '../../search/failures/failure.ts';
 import { commandLine } from '../command.ts';
-import { entryLabel, occurrenceText, sidesLines } from '../entries.ts';
+import { entryLabel, occurrenceText } from '../entries.ts';
 import { explanationLines, findingTitle } from '../finding.ts';
 import { alsoViolatedLines, findingRecordOf, titleOf, usualFixLines } from '../finding-record.ts';
 import { runTitle } from '../run-text.ts';
@@ -80,13 +80,10 @@ function factsOf({ result, entry, counterexample, command, file, furtherFiles = 
   const title = runTitle({ ...result, seed: isPlanned ? undefined : result.seed });
   const needs = finding && counterexample && neededLines(findingTitle(finding), counterexample).join(' ');
   const accept =
-    finding &&
-    file &&
-    !entry?.comparison &&
-    `${commandLine({ command: 'accept', file: [file, ...furtherFiles] })} --reason TEXT`;
+    finding && file && `${commandLine({ command: 'accept', file: [file, ...furtherFiles] })} --reason TEXT`;
   return markup`<dl>
 <dt>run<dd>${title}${isPlanned && `, ${nameOfRun(result)}`}
-${entry && markup`${sidesLines(entry).map((line) => markup`<dt>counts<dd>${line}`)}<dt>occurred<dd>${occurrencesOf(entry)}`}
+${entry && markup`<dt>occurred<dd>${occurrencesOf(entry)}`}
 ${needs && markup`<dt>shrunk<dd>${needs}`}
 <dt>replay<dd><code class="command">${command}</code>
 ${accept && markup`<dt>accept<dd><code class="command">${accept}</code>`}

@@ -6,7 +6,7 @@
 import type { Batch } from '../../run/index.ts';
 import type { KnownEntry } from '../../search/entries.ts';
 import type { ExplorationSummary } from '../../search/summary.ts';
-import { allowedExitLines, entryLines, existingLines } from '../entries.ts';
+import { allowedExitLines, entryLines } from '../entries.ts';
 import { pluralize } from '../format.ts';
 import { gapsOfPass } from '../gaps.ts';
 import { exercisedSections } from '../run-sections.ts';
@@ -66,9 +66,7 @@ export function coverageOf({ batches, tables, known, search }: Overview, linkTo:
   });
   const options = { colors, out: search?.out ?? '.' };
   const knownLines = entryLines([], known, batches.length > 1, options);
-  const ofSearch = search
-    ? [existingLines(search.exploration, options), allowedExitLines(search.exploration, options)]
-    : [];
+  const ofSearch = search ? [allowedExitLines(search.exploration, options)] : [];
   const waivedLines = [knownLines, ...ofSearch].flat();
   return markup`${terminalText(waivedLines)}${parts.length > 0 && markup`<h2>Coverage</h2>`}${parts}`;
 }

@@ -3,7 +3,6 @@
 import { z } from 'zod';
 import { viewpoints } from '../../contract/finding-key.ts';
 import { findingKinds } from '../../contract/index.ts';
-import { comparisonResults } from '../../judge/comparison.ts';
 import { faultClasses } from '../../scenario/index.ts';
 
 const countSchema = z.int().nonnegative();
@@ -24,16 +23,6 @@ const waiverSchema = z.union([
   z.strictObject({ by: z.enum(['expect', 'base']) }),
   z.strictObject({ by: z.literal('known'), entry: countSchema.describe('index in `known`') }),
 ]);
-
-const sideSchema = z.strictObject({
-  runs: countSchema,
-  hits: countSchema.describe('the runs with the finding'),
-  messages: countSchema.describe('the highest number of affected messages in one run'),
-});
-
-export const comparisonSchema = z
-  .strictObject({ result: z.enum(comparisonResults), change: sideSchema, base: sideSchema })
-  .describe('with --base: how often the changed and the base version had the finding in one test');
 
 const differenceSchema = z
   .strictObject({
@@ -73,7 +62,6 @@ export const findingSchema = z.object({
   test: z.string().nullable(),
   faults: z.array(z.enum(faultClasses)).readonly().describe('the fault classes that were injected before the finding'),
   waiver: waiverSchema.nullable(),
-  comparison: comparisonSchema.exactOptional(),
   causedBy: z
     .strictObject({ key: findingKeySchema, isCertain: z.boolean() })
     .exactOptional()

@@ -192,18 +192,6 @@ export class Plan {
     return builder.scenarioOf(scripts);
   }
 
-  /**
-   * Returns the tests that inject the same fault into the same nodes as the test `name`, each triggered by a different
-   * send, receive or disk call. `name` need not be in this plan: it may come from another version of the code.
-   */
-  stepsLike(name: string): readonly string[] {
-    const isAtStep = (test: Test) => this.#builder.scriptOf(test).faults.some(({ trigger }) => trigger);
-    const alike = [...this.#tests.values()].filter(
-      (each) => !each.name.includes('#') && withoutVariant(each.name) === withoutVariant(name),
-    );
-    return namesOf(alike.filter(isAtStep));
-  }
-
   isInStartup(name: string): boolean {
     return this.#builder.scriptOf(this.#test(name)).faults.some(({ trigger }) => trigger?.isInStartup);
   }
@@ -239,11 +227,6 @@ export function isMeant({ name, stage }: Pick<PlanEntry, 'name' | 'stage'>, give
   const givenParts = given.split('+');
   const begins = (part: string, index: number) => `${part}/`.startsWith(`${givenParts[index]}/`);
   return given === stage || (parts.length === givenParts.length && parts.every(begins));
-}
-
-/** Removes the variant and the seed number (`#2`) from a test name of the form `kind/subject/variant`. */
-function withoutVariant(name: string): string {
-  return name.replace(/#\d+/, '').replace(/^([^/+]+\/[^+]+)\/[^/+]+/, '$1/');
 }
 
 function namesOf(group: Group): readonly string[] {

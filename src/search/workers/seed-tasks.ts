@@ -14,12 +14,10 @@ import { failureReportOf, type Progress, type RunResult, type SelfCheck, type St
 import { firstRunReporter } from '../../run/milestones.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
-import { askBase } from '../base/ask-base.ts';
 import { type ExplainedFailure, failureOfRun, withUnwaivedFirst } from '../failures/failure.ts';
 import type { Regression } from '../failures/regressions.ts';
 import { asRecordedRun, keepsGoing, runVariation } from '../failures/variations.ts';
 import { findingsToRecord } from '../fault-files.ts';
-import type { Base } from '../load/base.ts';
 import { type Deadline, nowMs, unlessAborted } from '../load/deadline.ts';
 import { withGenerated } from '../load/generated.ts';
 import {
@@ -33,7 +31,7 @@ import {
 } from '../load/prepare.ts';
 import type { CheckedResult } from '../load/self-check.ts';
 import { checkDeterminism } from '../load/self-check.ts';
-import type { GeneratedScenario, Profile } from '../plan/index.ts';
+import type { Profile } from '../plan/index.ts';
 import type { FilePurpose, JobId, PlannedRun, RunWithoutResult } from '../results.ts';
 
 /** A regression ignores the seed. Its first job is the recorded run, and the others are its variations. */
@@ -42,8 +40,6 @@ export interface RunRequest extends PlannedRun, JobId {
   readonly measuresProfile?: boolean;
   /** Whether this is the first run of a test plan. */
   readonly beginsPlan?: boolean;
-  /** For a run of the test plan with `--base`: for each of its tests, a scenario with only that test. */
-  readonly scenariosAlone?: ReadonlyMap<string, GeneratedScenario>;
   readonly deadline: Deadline;
   /** The wall-time limit of a single run, in addition to `deadline`. It restarts for each extra run. */
   readonly timeoutMs?: number | undefined;
@@ -99,9 +95,7 @@ export type SeedReply =
   | { readonly kind: 'bug'; readonly message: string; readonly stack: string };
 
 /** A loaded scenario or regression. */
-export type LoadedSuite = (Regression | { readonly prepared: PreparedScenario }) & {
-  readonly base?: Base | undefined;
-};
+export type LoadedSuite = Regression | { readonly prepared: PreparedScenario };
 
 interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
   onProgress(progress: Progress): void;
@@ -169,33 +163,22 @@ export function scenarioOfRun(prepared: PreparedScenario, { seed, generated }: P
 
 function run(task: RunTask, suite: LoadedSuite, hooks: TaskHooks, limit: TimeLimit): RanReply {
   const { seed, buildsTimeline, measuresProfile } = task;
-  const { prepared, base } = suite;
+  const { prepared } = suite;
   const executed = executePrepared(prepared, scheduleOfSeed(seed), {
     ...hooks,
     ...limit,
     onMilestone: task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined,
     keepsTrace: buildsTimeline || measuresProfile,
-    keepGoing: keepsGoingForBase(suite),
   });
   const ran = withExplanations(executed);
 
-  // The comparison and the timelines may need further runs, and an interrupt abandons the whole task.
-  const warnings = [...ran.result.warnings, ...(base ? [uncomparedWarning] : [])];
-  const provisional = replyOf(task, { ...ran, result: { ...ran.result, warnings } }, (failed) => failed);
+  // The timelines may need further runs, and an interrupt abandons the whole task.
+  const provisional = replyOf(task, ran, (failed) => failed);
   if (provisional.failures.length > 0) hooks.onProvisional?.(provisional);
 
   const profile = measuresProfile ? ran.profile() : undefined;
-  const judged = base ? compare(task, base, ran, hooks) : ran.result;
-  const result = buildsTimeline ? ran.withTimeline(judged) : judged;
+  const result = buildsTimeline ? ran.withTimeline(ran.result) : ran.result;
   return { ...replyOf(task, { ...ran, result }, ran.withTimeline), profile };
-}
-
-const uncomparedWarning = 'the interrupt came before all findings were compared with the base, so some may be old';
-
-function compare(task: RunTask, base: Base, ran: ExecutedRun, hooks: TaskHooks): RunResult {
-  const limit = new TimeLimit({ ...task, finishesIfHealed: false }, hooks);
-  const provesBase = task.measuresProfile ? task.beginsPlan === true : task.jobIndex === 0;
-  return askBase({ ...limit, base, ran, scenariosAlone: task.scenariosAlone, provesBase });
 }
 
 /** The run's result, with a failure for each finding and each allowed exit that needs a file. */
@@ -244,18 +227,9 @@ function runRegression(
   return { kind: 'ran', result: { ...explained, scenario: name }, failures: [], filesRead: details.filesRead };
 }
 
-/**
- * Whether the run must continue after a violation. With `--base` it must, so that an old finding does not hide a new
- * one. Only protocols need this flag, because runs of programs continue anyway unless the system has stopped working.
- */
-function keepsGoingForBase({ base, prepared }: LoadedSuite): true | undefined {
-  return base !== undefined && prepared.scenario.programs === undefined ? true : undefined;
-}
-
 function selfCheck(task: SelfCheckTask, suite: LoadedSuite, { onProgress }: TaskHooks): SeedReply {
   const { prepared } = suite;
-  const keepGoing = keepsGoingForBase(suite);
   const schedule = scheduleOfSeed(task.seed);
   const options = runOptionsOf(scenarioForSchedule(prepared, schedule, onProgress), schedule);
-  return { kind: 'checked', selfCheck: checkDeterminism({ ...options, keepGoing, onProgress }, task) };
+  return { kind: 'checked', selfCheck: checkDeterminism({ ...options, onProgress }, task) };
 }

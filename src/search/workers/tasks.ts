@@ -12,7 +12,6 @@ import { setupErrorIn } from '../failures/file.ts';
 import { type Recheck, type RecheckChoices, recheck } from '../failures/recheck.ts';
 import { prepareRegression, type Regression, readRegression } from '../failures/regressions.ts';
 import { shrinkAndSave } from '../failures/shrink-and-save.ts';
-import { loadBase } from '../load/base.ts';
 import type { Deadline } from '../load/deadline.ts';
 import {
   asScenarioError,
@@ -38,7 +37,6 @@ export type SuiteSource =
       readonly kind: 'scenario';
       readonly input: ScenarioInput;
       readonly protocol: string | ChosenProtocol | undefined;
-      readonly baseDir?: string | undefined;
     }
   | { readonly kind: 'regression'; readonly file: string; readonly text: string };
 
@@ -93,13 +91,10 @@ export function openTaskRunner(sources: readonly SuiteSource[], wrapTask?: TaskW
       const regression = openRegression(source);
       return () => regression;
     }
-    const { input, protocol, baseDir } = source;
+    const { input, protocol } = source;
     const chosen =
       typeof protocol === 'string' ? getOrCreate(protocols, protocol, () => chooseProtocol(protocol)) : protocol;
-    return lazy(() => {
-      const prepared = requirePrepared(prepare(input, chosen));
-      return { prepared, base: baseDir === undefined ? undefined : loadBase(baseDir, prepared) };
-    });
+    return lazy(() => ({ prepared: requirePrepared(prepare(input, chosen)) }));
   });
   return {
     run(task, report) {
