@@ -1,7 +1,7 @@
 /** `simulate()`: runs a scenario once, from a program or a test. */
 
 import { toolVersion } from '../base/installation/version.ts';
-import type { RunResult } from '../run/index.ts';
+import type { RunReport, RunResult } from '../run/index.ts';
 import { type Failure, failureOf } from '../search/failures/failure.ts';
 import { type PreparedScenario, runPrepared } from '../search/load/prepare.ts';
 import { type Schedule, scheduleOfSeed } from '../simulator/random/index.ts';
@@ -22,15 +22,9 @@ export interface SimulateOptions extends LoadOptions {
   readonly schedule?: Schedule | undefined;
   /** The name of a mutant to run: a variant of the protocol with a known bug. */
   readonly mutant?: string | undefined;
-  /**
-   * Whether the run continues after a violation to collect all of them. Default: true if the scenario expects a
-   * violation, if a protocol's scenario lists `known` findings, or if a mutant runs in a scenario that is not `large`.
-   */
-  readonly keepGoing?: boolean | undefined;
 }
 
 const optionNames: Readonly<Record<keyof SimulateOptions, true>> = {
-  keepGoing: true,
   mutant: true,
   protocol: true,
   schedule: true,
@@ -38,14 +32,14 @@ const optionNames: Readonly<Record<keyof SimulateOptions, true>> = {
   set: true, // Overrides keys of the scenario, like `--set`.
 };
 
-/** The result of a run, with the data needed to repeat it. */
-export interface Run extends RunResult {
+/** The result of a run, with the data needed to repeat it. `finding` is a waived one only if the run has no other. */
+export interface Run extends RunResult, RunReport {
   readonly schedule: Schedule;
   /** @internal */
   readonly prepared: PreparedScenario;
   /**
    * Returns the failure in a form that can be saved, replayed and shrunk, or undefined if the run did not fail. This
-   * executes the run again, up to its first violation.
+   * executes the run again.
    */
   failure(): Failure | undefined;
 }
@@ -60,14 +54,14 @@ export interface Run extends RunResult {
  */
 export function simulate(scenario: ScenarioSource, options: SimulateOptions = {}): Run {
   rejectUnknownOptions('simulate', options, optionNames);
-  const { seed, schedule: givenSchedule, keepGoing } = options;
+  const { seed, schedule: givenSchedule } = options;
   if (seed !== undefined && givenSchedule !== undefined) {
     throw InputError.of('seed', 'cannot be combined with a schedule, which replaces the seed', 'leave one of them out');
   }
   const prepared = prepareScenario(scenario, options);
   const schedule =
     givenSchedule ?? scheduleOfSeed(seed === undefined ? prepared.scenario.seed : parseSeed('seed', seed));
-  const result = withInputErrors(prepared, () => runPrepared(prepared, schedule, { keepGoing }));
+  const result = withInputErrors(prepared, () => runPrepared(prepared, schedule));
   const run = { ...result, schedule, prepared, failure: () => failureOf(prepared, schedule, toolVersion) };
   // `prepared` contains the compose file's variables. Hide it so that a printed run or a failed assertion does not show
   // them.

@@ -6,7 +6,7 @@ import {
   counterexampleText as unsafeCounterexampleText,
   runText as unsafeRunText,
 } from '../report/run-text.ts';
-import type { RunResult } from '../run/index.ts';
+import type { RunReport, RunResult } from '../run/index.ts';
 import type { Replay } from '../search/failures/replay.ts';
 import { safeOutput, withTokens } from './safe-output.ts';
 
@@ -16,7 +16,7 @@ import { safeOutput, withTokens } from './safe-output.ts';
  * @example
  * console.log(runText(simulate('tutti.yaml')));
  */
-export function runText(run: RunResult, colors?: Colors): string {
+export function runText(run: RunResult & Partial<RunReport>, colors?: Colors): string {
   return safeOutput(unsafeRunText(run, colors && withTokens(colors)));
 }
 
@@ -27,7 +27,7 @@ export function runText(run: RunResult, colors?: Colors): string {
  * console.log(counterexampleText(replay('failures/lost.json')));
  */
 export function counterexampleText(
-  replayed: Pick<Replay, 'failure' | 'result'>,
+  replayed: Pick<Replay, 'failure' | 'result' | 'report'>,
   { colors, file }: CounterexampleTextOptions = {},
 ): string {
   return safeOutput(unsafeCounterexampleText(replayed, { colors: colors && withTokens(colors), file }));

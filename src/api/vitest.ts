@@ -167,7 +167,8 @@ function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions
   const shouldShrink = shrinkRuns > 0 && failureFound.digest !== undefined;
   const failure = shouldShrink ? shrink(run, { runs: shrinkRuns }) : failureFound;
   const loadedProtocol = run.prepared.chosen;
-  const replayed = shouldShrink ? replay(failure, { protocol: loadedProtocol }) : { failure, result: run };
+  const report = run.finding && { ...run, finding: run.finding };
+  const replayed = shouldShrink ? replay(failure, { protocol: loadedProtocol }) : { failure, result: run, report };
   if (failureFolder === false) return counterexampleText(replayed);
   try {
     const file = writeFailureFile(failure, failureFolder, failureFileName(failure, fileNamePartsOf(run.prepared)));

@@ -35,10 +35,8 @@ import { RunHistory, type RunHistoryOptions } from './run-history.ts';
 export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isOutsideModel' | 'lastTrafficUs'> {
   /** The custom property checks that the protocol defines. */
   readonly properties: readonly PropertyFactory[];
-  /**
-   * Whether the run continues after a program throws an uncaught error. The other programs may still show another bug.
-   */
-  readonly outlastsCrashes?: boolean;
+  /** Whether this violation of an invariant, a custom property or the API contract ends the run. */
+  readonly endsRun?: (violation: Violation) => boolean;
   /** The program name of each node, indexed by node id. Undefined for the nodes of a protocol. */
   readonly programs?: readonly (string | undefined)[];
 }
@@ -64,7 +62,7 @@ export class Checker implements Events {
   readonly faults: RunFaults;
   readonly messages: MessageChecker;
   readonly #facts: RunFacts;
-  readonly #outlastsCrashes: boolean;
+  readonly #endsRun: CheckerOptions['endsRun'];
   readonly #programs: readonly (string | undefined)[];
   readonly #violations = new ViolationLog();
   /** For each node, its first violation of an invariant, a custom property or the API contract. */
@@ -86,7 +84,7 @@ export class Checker implements Events {
     const cluster = hasCluster ? new Cluster(facts, this.leaders) : undefined;
     const isOutsideModel = (node: NodeId, room: RoomId) => this.isOutsideModel({ nodes: [node], room });
     this.#facts = facts;
-    this.#outlastsCrashes = options.outlastsCrashes ?? false;
+    this.#endsRun = options.endsRun;
     this.#programs = options.programs ?? [];
     this.cluster = cluster;
     const lastTrafficUs = (node: NodeId) => this.faults.lastTrafficUsOf(node);
@@ -381,13 +379,13 @@ export class Checker implements Events {
   #report(violation: Omit<Violation, 'event' | 'atUs'>, origin: Origin): void {
     const found = { ...violation, ...this.#now() };
     if (!this.#failures.has(found.nodes[0])) this.#failures.set(found.nodes[0], found);
-    this.isDecided ||= !(this.#outlastsCrashes && violation.check === 'threw');
+    if (this.#endsRun?.(found)) this.isDecided = true;
     this.#violations.add(found, origin);
   }
 
   #isOfBystander({ check, nodes: [node] }: Violation): boolean {
-    const isCrash = this.#outlastsCrashes && check === 'threw';
-    return isCrash && node !== undefined && this.isBystander(node);
+    if (node === undefined || this.#programs[node] === undefined) return false;
+    return check === 'threw' && this.isBystander(node);
   }
 
   #now(): Pick<Violation, 'event' | 'atUs'> {

@@ -310,9 +310,7 @@ function failureFileOf(file: string, protocol: string | undefined): string {
   const saved = openSavedRun(readText(file), file, { protocol });
   if (saved === undefined) return file;
   const { prepared, schedule } = saved;
-  const { result, failure } = withErrorsInFile(saved, () =>
-    runToFailure(prepared, schedule, nameAndVersion, saved.failure.keepGoing),
-  );
+  const { result, failure } = withErrorsInFile(saved, () => runToFailure(prepared, schedule, nameAndVersion));
   requireSavedDigest(saved, result.digest, nameAndVersion);
   if (failure !== undefined) return writeFailure(failure, prepared, 'play');
   throw new NoFailureError([usageError(file, 'this saved run has no finding', 'repeat it with tutti replay')]);

@@ -39,14 +39,14 @@ export function openRun(given: string, choice: RunChoice): OpenedRun {
   }
   const { prepared, seed } = prepareSeed(given, choice);
   const withErrors = <Value>(action: () => Value) => withInputErrors(prepared, action);
-  const options = { ...withErrors(() => runOptionsOf(prepared, scheduleOfSeed(seed))), keepGoing: false };
+  const options = withErrors(() => runOptionsOf(prepared, scheduleOfSeed(seed)));
   return { prepared, failure: undefined, withErrors, options };
 }
 
 function runOfSaved(saved: OpenedSavedRun): OpenedRun {
   const { prepared, schedule } = saved;
   const withErrors = <Value>(action: () => Value) => withErrorsInFile(saved, action);
-  const options = { ...withErrors(() => runOptionsOf(prepared, schedule)), keepGoing: saved.failure.keepGoing };
+  const options = withErrors(() => runOptionsOf(prepared, schedule));
   return { prepared, failure: undefined, withErrors, options };
 }
 

@@ -4,14 +4,14 @@ import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { requireWritable, writeAtomically } from '../base/files/write.ts';
 import { describeKey } from '../checker/index.ts';
-import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
+import { isSameKey } from '../contract/finding-key.ts';
 import type { DiagramData } from '../report/pictures/diagram-data.ts';
 import type { PageRun } from '../report/pictures/findings.ts';
 import type { Overview } from '../report/pictures/overview.ts';
 import { pictureOf, reportPageOf, runPageOf } from '../report/pictures/page.ts';
 import { type DiagramLimits, recordDiagram } from '../report/pictures/record.ts';
 import { svgOf } from '../report/pictures/svg.ts';
-import { firstKeyOf, type RunOptions, type RunResult, SetupError } from '../run/index.ts';
+import { type RecordedFinding, type RunOptions, type RunReport, type RunResult, SetupError } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { Failure } from '../search/failures/failure.ts';
 import { replayOptionsOf } from '../search/failures/replay.ts';
@@ -39,18 +39,15 @@ export interface RunToDraw extends Omit<PageRun, 'result'> {
   /** The folder of the run's scenario. The project name in the page's title is derived from it. */
   readonly folder: string;
   readonly options: RunOptions;
-  /**
-   * The key of the run's finding, or undefined if the run passed. Drawing repeats the run, and checks that the result
-   * still has this key.
-   */
-  readonly key: FindingKey | undefined;
+  /** Undefined if the run passed. Drawing repeats the run, and checks that the result still has this finding. */
+  readonly finding: RecordedFinding | undefined;
 }
 
 /** A run in the HTML report, with its result from the search. It can be drawn if it also is a `RunToDraw`. */
 export type ReportedRun = PageRun | (PageRun & RunToDraw);
 
 interface RecordedRun extends RunToDraw {
-  readonly result: RunResult;
+  readonly result: RunResult & RunReport;
   readonly diagram: DiagramData;
   readonly hasPages: boolean;
 }
@@ -99,16 +96,17 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
     terminal.progress(`${file}  drawing`);
     recorded ??= record(run, pageLimits);
     const { diagram, result, warning = [] } = recorded;
-    const title = result.findings[0]?.description ?? result.scenario;
+    const title = result.finding?.description ?? result.scenario;
     writeAtomically(file, [format === 'html' ? pageOfRun(recorded) : svgOf(diagram, title).text]);
     terminal.log([`wrote ${file}`, warning, diagram.omitted].flat().join('\n  '));
   }
 }
 
 function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
-  const { options, key } = run;
-  const recorded = { ...run, ...recordDiagram(options, limits, key, run.counterexample?.isMinimal) };
-  if (isSameKey(firstKeyOf(recorded.result), key)) return recorded;
+  const { options, finding } = run;
+  const key = finding?.key;
+  const recorded = { ...run, ...recordDiagram(options, limits, finding, run.counterexample?.isMinimal) };
+  if (isSameKey(recorded.result.finding?.key, key)) return recorded;
   const warning = `This is not the original run, which ${key === undefined ? 'passed' : `had the finding "${describeKey(key)}"`}: the code has changed, or is not deterministic.`;
   return { ...recorded, counterexample: undefined, file: undefined, warning };
 }
@@ -184,13 +182,13 @@ function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
 export function failureToDraw(failure: Failure, prepared: PreparedScenario, command: string): RunToDraw {
   const { violation, counterexample, expect } = failure;
   // A regression file has `expect: passed`, because its bug is fixed. Its run should have no finding.
-  const key = expect === 'passed' ? undefined : violation.key;
+  const finding = expect === 'passed' ? undefined : violation;
   return {
     options: replayOptionsOf(failure, prepared),
     folder: prepared.folder ?? '.',
     command,
-    key,
-    counterexample: key === undefined ? undefined : counterexample,
+    finding,
+    counterexample: finding === undefined ? undefined : counterexample,
   };
 }
 

@@ -2,12 +2,18 @@
 
 import { InputError } from '../api/inputs.ts';
 import { masked } from '../base/secrets.ts';
-import { withExplanations } from '../explain/index.ts';
 import { type EventFilter, isUntil } from '../explain/trace/event-list.ts';
 import { RunLog } from '../explain/trace/run-log.ts';
 import { ExitCode } from '../judge/exit-codes.ts';
 import { findingLogLines, type LogLine, logLineFormatter, logLines } from '../report/log-text.ts';
-import { machineNameOf, nodeNamesOf, type RunOptions, runWithDetails } from '../run/index.ts';
+import {
+  machineNameOf,
+  nodeNamesOf,
+  type RecordedFinding,
+  type RunOptions,
+  runWithDetails,
+  withRecordedExit,
+} from '../run/index.ts';
 import { didYouMean } from '../scenario/values/wording.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import { differenceText, listNames, openRun, type RunChoice } from './open-run.ts';
@@ -27,7 +33,7 @@ export function replayLogs(given: string, request: LogsRequest, until: Until, te
   allowOnly(request, 'logs', ['found', 'protocol', 'set', 'until', 'json']);
   terminal.progress(`${given}  replaying`);
   const { prepared, failure, options, withErrors } = openRun(given, request);
-  const { result, lines, printers, endUs } = withErrors(() => record(options, request, until));
+  const { result, lines, printers, endUs } = withErrors(() => record(options, request, until, failure?.violation));
   const isRecordedRun = failure?.digest === undefined ? null : failure.digest === result.digest;
   if (request.json) {
     const head = { toolVersion, file: given, verdict: result.verdict, isRecordedRun };
@@ -45,13 +51,13 @@ export function replayLogs(given: string, request: LogsRequest, until: Until, te
  * Runs and collects the output of the chosen nodes. Faults are kept for all nodes, because the crash of a database, for
  * example, explains the log of its client.
  */
-function record(options: RunOptions, { logs }: LogsRequest, until: Until) {
+function record(options: RunOptions, { logs }: LogsRequest, until: Until, recorded: RecordedFinding | undefined) {
   const names = nodeNamesOf(options);
   const nameOf = (id: number) => names[id - 1] ?? 'the environment';
   const chosen = new Set(typeof logs === 'string' ? nodesOf(logs, names, options) : names);
   const log = new RunLog(options);
   const tracer = { record: (entry: TraceEntry) => isUntil(entry, until) && log.record(entry) };
-  const { result, details } = withExplanations(runWithDetails(options, { tracer }));
+  const { result, details } = withRecordedExit(runWithDetails(options, { tracer }), recorded);
   const entries = log.entries
     .filter(({ entry, output }) => output === undefined || chosen.has(nameOf(entry.node)))
     .map((logged) => masked(details.secrets, logged));

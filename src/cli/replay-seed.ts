@@ -4,14 +4,22 @@
  */
 
 import { markOutputFile } from '../base/files/output-marker.ts';
-import { withExplanations, withTimeline } from '../explain/index.ts';
+import { explainRun, withExplanations } from '../explain/index.ts';
 import type { EventFilter } from '../explain/trace/event-list.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { judgementOf, judgeRun } from '../judge/index.ts';
 import { findingJson, findingRecordOf, stepsJson } from '../report/finding-record.ts';
 import { commandLine } from '../report/index.ts';
 import { seedReplayText } from '../report/seed-replay-text.ts';
-import { firstKeyOf, type RunResult, runWithDetails, traceOf, withStates } from '../run/index.ts';
+import {
+  findingToShow,
+  hasFinding,
+  type RunReport,
+  type RunResult,
+  runWithDetails,
+  traceOf,
+  withStates,
+} from '../run/index.ts';
 import { inspectIfAsked, type inspectOptions } from './inspect.ts';
 import { listEvents } from './list-events.ts';
 import { type OpenedRun, openRun, type RunChoice } from './open-run.ts';
@@ -38,26 +46,27 @@ export async function replaySeed(
   await inspectIfAsked({ file, prepared }, request, terminal);
   terminal.progress(`${file}  replaying`);
   const result = opened.withErrors(() => execute(opened, request));
-  const listing = listEvents(options, result.findings[0]?.event, filter, terminal);
+  const listing = listEvents(options, result.finding?.event, filter, terminal);
   const command = commandLine({ command: 'replay', file, options: { protocol, set } });
   const exitCode = exitCodeOf(result);
   if (!json) terminal.print(seedReplayText(result, { colors: terminal.colors, listing, command, isVerbose }));
   const folder = prepared.folder ?? '.';
-  writePictures({ options, folder, command, key: firstKeyOf(result) }, request, terminal);
+  writePictures({ options, folder, command, finding: result.finding }, request, terminal);
   if (json) {
     const { scenario, seed, digest, events, stateTable } = result;
     const timeline = stepsJson(listing ?? result.timeline);
     const report = { toolVersion, ...judgementOf(result), exitCode, file, scenario, seed, digest, events, timeline };
-    const failures = result.findings.length === 0 ? [] : [findingJson(findingRecordOf(result, command))];
+    const failures = hasFinding(result) ? [findingJson(findingRecordOf(result, command))] : [];
     terminal.print(JSON.stringify({ ...report, stateTable, failures }, undefined, 2));
   }
   return exitCode;
 }
 
-function execute({ options }: OpenedRun, request: ReplayRequest): RunResult {
+function execute({ options }: OpenedRun, request: ReplayRequest): RunResult & RunReport {
   const { result, details } = withTrace(request, options, (tracer) =>
     withExplanations(runWithDetails(options, { tracer, keepsTrace: true })),
   );
   const trace = traceOf(result.findings.length > 0 ? withStates(options, details) : details);
-  return withTimeline(trace, { ...result, ...judgeRun(result, { kind: 'passed' }) });
+  const judged = { ...result, ...judgeRun(result, { kind: 'passed' }) };
+  return explainRun(trace, judged, findingToShow(judged));
 }

@@ -6,7 +6,7 @@ import { isSameKey } from '../contract/finding-key.ts';
 import { rerunCall } from '../report/entries.ts';
 import { commandLine } from '../report/index.ts';
 import type { PageRun } from '../report/pictures/findings.ts';
-import { firstKeyOf, withEachKeyFirst } from '../run/index.ts';
+import { findingsByKey } from '../run/index.ts';
 import type { FoundFailure, SavedFailure } from '../search/entries.ts';
 import { runOptionsOf } from '../search/load/prepare.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
@@ -32,7 +32,8 @@ export function runsToDraw(
   const drawable = one.regression === undefined ? runs : runs.filter(({ seed }) => seed === one.runs[0]?.seed);
   const findings = drawable.flatMap((run, nth) => {
     const planned = defined(one.runs[nth], 'the plan of a run');
-    return withEachKeyFirst(run).map((result) => ({ result, key: firstKeyOf(result), planned }));
+    const shown = run.findings.length === 0 ? [undefined] : findingsByKey(run).map(([first]) => first);
+    return shown.map((finding) => ({ result: { ...run, finding, timeline: [] }, key: finding?.key, planned }));
   });
   const keys = findings.map(({ key }) => key);
   return findings.flatMap(({ result, key, planned }, nth) => {
@@ -41,7 +42,7 @@ export function runsToDraw(
     const options = runOptionsOf(scenarioOfRun(one.prepared, planned), schedule);
     const command = commandLine(rerunCall(suite, result));
     const folder = one.prepared.folder ?? dirname(one.prepared.file);
-    return { options, folder, result, key, command };
+    return { options, folder, result, finding: result.finding, command };
   });
 }
 
@@ -62,7 +63,10 @@ export function runsWithoutEntry(toDraw: readonly DrawnRun[], { failures }: Expl
   return toDraw.filter((run) => !failures.some((entry) => fileOfRun(run, entry)));
 }
 
-function fileOfRun({ key, result }: DrawnRun, { suite, file, furtherFiles }: FoundFailure): SavedFailure | undefined {
+function fileOfRun(
+  { finding, result }: DrawnRun,
+  { suite, file, furtherFiles }: FoundFailure,
+): SavedFailure | undefined {
   if (suite.name !== result.scenario) return undefined;
-  return [file, ...furtherFiles].find(({ recorded }) => isSameKey(recorded.purpose.key, key));
+  return [file, ...furtherFiles].find(({ recorded }) => isSameKey(recorded.purpose.key, finding?.key));
 }

@@ -5,7 +5,7 @@ import { screensFileOf } from '../report/entries.ts';
 import { findingTitle } from '../report/finding.ts';
 import type { Markup } from '../report/pictures/markup.ts';
 import { screensSvg } from '../report/pictures/screens.ts';
-import type { FailureReport, RunOptions } from '../run/index.ts';
+import type { RunOptions, RunReport } from '../run/index.ts';
 import { screensAt, stopPointOfFinding } from '../run/screens.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import type { FoundFailure } from '../search/entries.ts';
@@ -17,15 +17,15 @@ import type { OutputFolder } from './output-folder.ts';
 import type { Terminal } from './terminal.ts';
 
 /**
- * Draws the browser screens at `stopPoint`, by default at the first finding. Returns undefined if no browser page has
+ * Draws the browser screens at `stopPoint`, by default at the finding. Returns undefined if no browser page has
  * started by then.
  */
 export function drawScreens(
   options: RunOptions,
-  report: FailureReport,
+  report: Pick<RunReport, 'finding' | 'timeline'>,
   stopPoint = stopPointOfFinding(report),
 ): Markup | undefined {
-  const [finding] = report.findings;
+  const { finding } = report;
   const screens = screensAt(options, stopPoint, finding);
   const headline = finding && `${findingTitle(finding)}: ${finding.description}`;
   return screens.pages.length === 0 ? undefined : screensSvg(screens, headline);

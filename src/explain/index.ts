@@ -2,7 +2,14 @@
 import type { Violation } from '../contract/index.ts';
 import type { Explanation, Finding } from '../judge/verdict.ts';
 import type { FinishedRun } from '../run/index.ts';
-import type { RunResult, TimelineStep } from '../run/result.ts';
+import {
+  type FailureReport,
+  failureReportOf,
+  type ReportedFacts,
+  type RunReport,
+  type RunResult,
+  type TimelineStep,
+} from '../run/result.ts';
 import { covers, type Trace, traceAround } from '../run/trace.ts';
 import { type Conflict, conflictOf } from './conflict/conflict.ts';
 import { HopGraph } from './graph/hop-graph.ts';
@@ -28,7 +35,7 @@ export function withExplanations<Run extends FinishedRun>(run: Run): Run {
   };
 }
 
-function withExplanation(trace: Trace, finding: Finding): Finding {
+export function withExplanation(trace: Trace, finding: Finding): Finding {
   const explanation = explanationOf(trace, finding);
   return explanation === undefined ? finding : { ...finding, explanation };
 }
@@ -49,27 +56,31 @@ export function explanationOf(trace: Trace, finding: Violation): Explanation | u
 }
 
 /**
- * Adds the timeline and the explanation of the run's first finding. If the run is so long that its trace does not cover
- * the finding, the run is executed again. Without a finding, the timeline shows the faults and the messages sent around
- * them. A conflict between replicas also gets the table of their states.
+ * Builds the timeline and the explanation of a finding. If the run is so long that its trace does not cover the
+ * finding, the run is executed again. A conflict between replicas also gets the table of their states.
  * Set `isShrunk` if the run was minimized, so that the finding needs every one of its faults and operations.
  */
-export function withTimeline<Result extends Pick<RunResult, 'findings' | 'guarantees'>>(
-  trace: Trace,
-  result: Result,
-  isShrunk = false,
-): Result & Pick<RunResult, 'timeline' | 'stateTable'> {
-  const [first, ...others] = result.findings;
-  if (first === undefined) return { ...result, timeline: overviewOf(HopGraph.of(trace)) };
-  const around = traceAround(trace, first.event);
-  const subject = covers(around, first.event) ? subjectOf(HopGraph.of(around), first) : undefined;
+export function explainFinding(trace: Trace, result: ReportedFacts, finding: Finding, isShrunk = false): FailureReport {
+  const around = traceAround(trace, finding.event);
+  const subject = covers(around, finding.event) ? subjectOf(HopGraph.of(around), finding) : undefined;
   const conflict = subject && conflictOf(subject, result.guarantees);
+  const stateTable = conflict && tableOf(HopGraph.of(around), conflict);
   return {
-    ...result,
-    findings: [withExplanation(around, first), ...others],
-    timeline: timelineOf(around, first, isShrunk, conflict),
-    stateTable: conflict && tableOf(HopGraph.of(around), conflict),
+    ...failureReportOf(result, withExplanation(around, finding)),
+    timeline: timelineOf(around, finding, isShrunk, conflict),
+    ...(stateTable && { stateTable }),
   };
+}
+
+/** Like `explainFinding`. Without a finding, the timeline shows the faults and the messages sent around them. */
+export function explainRun(
+  trace: Trace,
+  result: RunResult,
+  finding: Finding | undefined,
+  isShrunk = false,
+): RunResult & RunReport {
+  if (finding === undefined) return { ...result, finding, timeline: overviewOf(HopGraph.of(trace)) };
+  return { ...result, ...explainFinding(trace, result, finding, isShrunk) };
 }
 
 export function timelineOf(

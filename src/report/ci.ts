@@ -12,6 +12,7 @@ import {
   unwaivedKeys,
   withoutCoverageGaps,
 } from '../judge/index.ts';
+import { failureReportOf } from '../run/index.ts';
 import type { FoundFailure } from '../search/entries.ts';
 import { entriesOf, type PlanTable, type TriedTest } from '../search/plan-table.ts';
 import type { Suite } from '../search/results.ts';
@@ -326,7 +327,9 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Suit
     for (const finding of own.length === 0 ? findingsToReport(batch) : []) {
       const { description, key } = finding;
       const run = batch.runs.find((each) => includesKey(unwaivedKeys(each), key));
-      const details = run ? findingLines(run, noColors, commandLine(rerunCall(suite, run))) : [];
+      const details = run
+        ? findingLines(failureReportOf(run, finding), noColors, commandLine(rerunCall(suite, run)))
+        : [];
       problems.push({ suite, kind: 'failure', title: findingLabel(finding), description, details });
     }
     // A finding can end its run early and so cause coverage gaps. Do not report those gaps for a scenario that failed.

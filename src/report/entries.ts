@@ -54,11 +54,10 @@ export function entryLabel({ number }: Pick<FoundFailure, 'number'>): string {
 export type EntryDraft = Pick<FoundFailure, 'suite' | 'file' | 'furtherFiles'>;
 
 export function entryRecordOf(entry: EntryDraft, { out, unwritten }: FailureFiles): FindingRecord {
-  const { suite, file, furtherFiles } = entry;
+  const { suite, file } = entry;
   const replay = { command: 'replay', file: pathInFolder(out, file.name) } as const;
   const command = commandLine(unwritten?.has(file.name) ? rerunCall(suite, file.recorded) : replay);
-  const others = furtherFiles.map(({ recorded }) => recorded.failure.violation);
-  return findingRecordOf(file.recorded.report, command, others);
+  return findingRecordOf(file.recorded.report, command);
 }
 
 /** A replay may pass although a variation of a regression fails. `keep` repeats that variation, and saves it. */

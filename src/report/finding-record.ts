@@ -1,6 +1,6 @@
 /** The record that describes a finding in the terminal, HTML, JUnit, GitHub and JSON. Reports only lay it out. */
 
-import { groupBy, itemAt } from '../base/lists.ts';
+import { groupBy } from '../base/lists.ts';
 import { describeKeyUnder } from '../checker/index.ts';
 import { idOfKey, isSameKey } from '../contract/finding-key.ts';
 import { isAboutSameMessage } from '../explain/groups.ts';
@@ -23,13 +23,12 @@ export interface FindingRecord {
   readonly command: string | undefined;
 }
 
-/** Describes the first finding of a run. `others` are the findings that a search has put into the same entry. */
-export function findingRecordOf(run: FailureReport, command?: string, others: readonly Finding[] = []): FindingRecord {
-  const finding = itemAt(run.findings, 0);
+export function findingRecordOf(run: FailureReport, command?: string): FindingRecord {
+  const { finding } = run;
   const ofRun = run.findings
     .filter((each) => isUnwaived(each) === isUnwaived(finding))
     .filter((each) => isAboutSameMessage(each, finding) || isSameKey(each.causedBy?.key, finding.key));
-  const byKey = groupBy([finding, ...ofRun, ...others], ({ key }) => idOfKey(key));
+  const byKey = groupBy([finding, ...ofRun], ({ key }) => idOfKey(key));
   return {
     title: titleOf(finding, run.guarantees),
     finding,

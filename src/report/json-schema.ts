@@ -353,7 +353,6 @@ const runSchema = z.strictObject({
     .array(z.string())
     .readonly()
     .describe('the message checks that failed, including those that failed as a consequence of another finding'),
-  ...timelineFields,
   digest: z.string().describe('identifies the run: 16 hex digits'),
   events: countSchema,
   virtualUs: countSchema,

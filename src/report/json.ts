@@ -9,7 +9,7 @@ import type { RunWithoutResult } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
 import { checkedLines } from './checked-lines.ts';
 import { entryRecordOf, type FailureFiles, pathsOf } from './entries.ts';
-import { findingJson, stepsJson } from './finding-record.ts';
+import { findingJson } from './finding-record.ts';
 import type { ErrorJson, Report, SelfCheckJson } from './json-schema.ts';
 import { sumCounts, sumOf, uniqueTexts } from './totals.ts';
 
@@ -60,7 +60,6 @@ function runJson(result: RunResult): NonNullable<Report['runs']>[number] {
     ...run,
     ...(crashes.length > 0 && { crashes: [...crashes] }),
     ...(backlogs.length > 0 && { backlogs }),
-    timeline: stepsJson(result.timeline),
     tests: result.tests.map((each) => ({ ...each, faults: Object.fromEntries([...each.faults].sort()) })),
     wallMs: Math.round(result.wallMs),
     faults: Object.fromEntries([...result.faults].sort()),

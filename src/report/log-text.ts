@@ -1,10 +1,10 @@
 /** The log of a run as text, in the layout of `docker compose logs --timestamps`. */
 
 import { printable } from '../base/escape.ts';
-import { itemAt } from '../base/lists.ts';
 import { describeEvent } from '../explain/trace/describe.ts';
 import { type LogEntry, printableLines } from '../explain/trace/run-log.ts';
-import { firstKeyOf, type NameOf, type RunResult, withEachKeyFirst } from '../run/index.ts';
+import type { Finding } from '../judge/index.ts';
+import { findingsByKey, type NameOf, type RunResult } from '../run/index.ts';
 import { findingTitle } from './finding.ts';
 import { type Colors, formatTimestamp } from './format.ts';
 
@@ -18,16 +18,15 @@ export interface LogLine {
   readonly text: string;
 }
 
-/** The first finding of a failed run. */
-function findingLogLine(result: RunResult): LogLine {
-  const { event, atUs, description } = itemAt(result.findings, 0);
-  const text = `${findingTitle(itemAt(result.findings, 0))}: ${description}`;
+function findingLogLine(finding: Finding): LogLine {
+  const { event, atUs, description } = finding;
+  const text = `${findingTitle(finding)}: ${description}`;
   return { atUs, event, kind: 'violation', node: null, text: printable(text) };
 }
 
 /** Returns a log line for the first finding with each key, in event order. */
 export function findingLogLines(result: RunResult): LogLine[] {
-  const lines = firstKeyOf(result) === undefined ? [] : withEachKeyFirst(result).map(findingLogLine);
+  const lines = findingsByKey(result).map(([first]) => findingLogLine(first));
   return lines.sort((one, other) => one.event - other.event);
 }
 

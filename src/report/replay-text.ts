@@ -1,9 +1,8 @@
 /** Replays and shrunk failures as text. */
 
 import { describeKeyUnder } from '../checker/index.ts';
-import { isSameKey } from '../contract/finding-key.ts';
-import { isInDoubt, type Judgement, unwaivedKeys } from '../judge/index.ts';
-import { firstKeyOf, type RunResult, type TimelineStep } from '../run/index.ts';
+import { isInDoubt, type Judgement } from '../judge/index.ts';
+import type { FailureReport, RunResult, TimelineStep } from '../run/index.ts';
 import { isOtherScenario } from '../search/failures/changes.ts';
 import type { ExplainedFailure } from '../search/failures/failure.ts';
 import type { Replay } from '../search/failures/replay.ts';
@@ -84,10 +83,8 @@ export function replayText(
 }
 
 /** Chooses the findings that get a timeline: the recorded one, or else all that fail the run. */
-export function shownFindings({ hasRecordedFinding, result, otherFindings }: Replay): readonly RunResult[] {
-  if (hasRecordedFinding) return [result];
-  const unwaived = unwaivedKeys(result);
-  return [result, ...otherFindings].filter((one) => unwaived.some((each) => isSameKey(each, firstKeyOf(one))));
+export function shownFindings({ report, otherReports }: Replay): readonly FailureReport[] {
+  return report?.verdict === 'failed' ? [report, ...otherReports] : [];
 }
 
 /** Formats timeline steps, with the time and the event number in columns. */

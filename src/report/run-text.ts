@@ -1,14 +1,14 @@
 /** Formats single runs for the API and for tests, and the names of runs for all reports. */
 
 import { type Finding, isUnwaived, type Judgement, mergeAll, withoutCoverageGaps } from '../judge/index.ts';
-import type { RunResult } from '../run/index.ts';
+import { findingToShow, type RunReport, type RunResult } from '../run/index.ts';
 import type { Replay } from '../search/failures/replay.ts';
 import { checkedLines } from './checked-lines.ts';
 import { commandLine } from './command.ts';
 import { type Colors, colorsAt, pluralize } from './format.ts';
 import { exercisedSections, faultsSection } from './run-sections.ts';
 import { section } from './sections.ts';
-import { findingLabel, findingTexts, verdictInWords, verdictStyles } from './verdict.ts';
+import { findingLabel, findingTexts, questionLines, verdictInWords, verdictStyles } from './verdict.ts';
 import { checkedSection, counterexampleSection, violationLines } from './violation.ts';
 
 export function waivedLines({ findings }: Judgement, colors: Colors): string[] {
@@ -47,12 +47,12 @@ export function runTitle(
 }
 
 /** Formats one run: its verdict, its violations, and what it exercised. There is no trailing newline. */
-export function runText(run: RunResult, colors: Colors = noColors): string {
+export function runText(run: RunResult & Partial<RunReport>, colors: Colors = noColors): string {
   return [
     runHeadline(run, colors),
     ...waivedLabels(run, colors),
     '',
-    ...violationLines(run, colors),
+    ...violationLines({ finding: findingToShow(run), timeline: [], ...run }, colors),
     ...exercisedSections([run], colors, false),
     ...section('digest', [run.digest], colors.strong),
   ].join('\n');
@@ -83,7 +83,7 @@ export interface CounterexampleTextOptions {
 
 /** A replayed failure: its violation, its timeline, what remains after shrinking, and how to repeat it. */
 export function counterexampleText(
-  { failure, result }: Pick<Replay, 'failure' | 'result'>,
+  { failure, result, report }: Pick<Replay, 'failure' | 'result' | 'report'>,
   { colors = noColors, file }: CounterexampleTextOptions = {},
 ): string {
   // A protocol that was passed as an object has no fingerprint and no known file, so the command gets a placeholder.
@@ -92,7 +92,7 @@ export function counterexampleText(
   return [
     runHeadline(result, colors),
     '',
-    ...violationLines(result, colors),
+    ...(report === undefined ? questionLines(result, colors) : violationLines(report, colors)),
     ...checkedSection(result, colors),
     ...counterexampleSection(failure, colors),
     ...section('repeat', commands, colors.strong),

@@ -6,7 +6,7 @@
 import { groupBy, itemAt } from '../base/lists.ts';
 import { idOfKey } from '../contract/finding-key.ts';
 import { type BatchDimension, findingsToReport, incomplete, withoutCoverageGaps } from '../judge/index.ts';
-import { type Batch, labelOfRun, nameOfRun, type RunResult } from '../run/index.ts';
+import { type Batch, findingToShow, labelOfRun, nameOfRun, type RunResult } from '../run/index.ts';
 import type { PlanTable } from '../search/plan-table.ts';
 import type { Suite } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
@@ -102,7 +102,7 @@ function resultLines(scenario: ScenarioResult, hasSections: boolean, options: En
     ...shown.flatMap((run) => [
       '',
       ...(isSingleRun ? [] : [`  ${colors.strong(nameOfRun(run))}`]),
-      ...violationLines({ ...run, questions: [] }, colors),
+      ...violationLines({ ...run, questions: [], finding: findingToShow(run), timeline: [] }, colors),
     ]),
     ...(hasSections && shown.length === 0 ? [''] : []),
     ...(hasSections ? sectionLines(scenario, options) : []),
@@ -160,7 +160,7 @@ const maxExampleRuns = 3;
 function exampleRuns({ runs, verdict }: Batch): readonly RunResult[] {
   const candidates = runs
     .filter(({ findings }) => findings.length > 0)
-    .filter((run) => (verdict === 'failed' ? run.verdict === 'failed' : run.timeline.length > 0));
+    .filter((run) => verdict !== 'failed' || run.verdict === 'failed');
   const byKey = groupBy(candidates, ({ findings }) => idOfKey(itemAt(findings, 0).key));
   return byKey.map(([first]) => first).slice(0, maxExampleRuns);
 }

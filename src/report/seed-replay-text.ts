@@ -1,6 +1,6 @@
 /** Formats the replay of a run that was selected by scenario and seed or test, instead of by a failure file. */
 import { escapeLineBreaks } from '../base/escape.ts';
-import type { RunResult, TimelineStep } from '../run/index.ts';
+import { hasFinding, type RunReport, type RunResult, type TimelineStep } from '../run/index.ts';
 import { checkedLines } from './checked-lines.ts';
 import type { Colors } from './format.ts';
 import { timelineStepLines } from './replay-text.ts';
@@ -19,14 +19,16 @@ interface SeedReplayOptions {
 }
 
 /** The returned text has no trailing newline. */
-export function seedReplayText(result: RunResult, { colors, listing, command, isVerbose }: SeedReplayOptions): string {
+export function seedReplayText(
+  result: RunResult & RunReport,
+  { colors, listing, command, isVerbose }: SeedReplayOptions,
+): string {
   const shown = listing === undefined ? result : { ...result, timeline: [], stateTable: undefined };
-  const hasFinding = result.findings.length > 0;
   return [
     `${verdictText(result, colors)}  ${runTitle(result, colors)}`,
     ...questionLines(result, colors),
     '',
-    ...(hasFinding ? findingLines(shown, colors) : timelineLines(shown, colors).map(escapeLineBreaks)),
+    ...(hasFinding(shown) ? findingLines(shown, colors) : timelineLines(shown, colors).map(escapeLineBreaks)),
     ...timelineStepLines(listing ?? [], colors),
     '',
     ...section('checked', checkedLines([result], isVerbose), colors.strong),

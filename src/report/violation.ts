@@ -1,13 +1,9 @@
 /** A failure as text: the violation, its timeline, and the shrunk counterexample. */
 
 import { escapeLineBreaks } from '../base/escape.ts';
-import { itemAt } from '../base/lists.ts';
-import { getOrCreate } from '../base/maps.ts';
-import { idOfKey, isSameKey } from '../contract/finding-key.ts';
+import { isSameKey } from '../contract/finding-key.ts';
 import { nounOf } from '../contract/groups.ts';
-import { differenceOf, isSameDifference, variantsAmong } from '../explain/groups.ts';
-import { type Finding, findingsToReport } from '../judge/index.ts';
-import { type FailureReport, leadsWithStuck } from '../run/index.ts';
+import { type FailureReport, findingsByKey, hasFinding, isAboutStuckRun, type RunReport } from '../run/index.ts';
 import type { Counterexample, Failure, NodeCounts } from '../search/failures/failure.ts';
 import { backlogLines } from './backlogs.ts';
 import { countsLines, explanationLines, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
@@ -17,7 +13,7 @@ import { section, wrapItems } from './sections.ts';
 import { stateTableLines } from './state-table.ts';
 import { questionLines } from './verdict.ts';
 
-/** The first finding of a failed run as one block: headline, timeline, and the command that repeats it. */
+/** A finding as one block: headline, timeline, and the command that repeats it. */
 export function findingLines(run: FailureReport, colors: Colors, command?: string): string[] {
   return recordLines(findingRecordOf(run, command), colors);
 }
@@ -25,7 +21,11 @@ export function findingLines(run: FailureReport, colors: Colors, command?: strin
 /** `source` names the run, such as `chat, seed 7`. */
 export function recordLines(record: FindingRecord, colors: Colors, source?: string): string[] {
   const { finding: violation, run, command } = record;
-  const [first, ...rest] = findingHeadline(violation, colors, violation.kind !== undefined && !leadsWithStuck(run));
+  const [first, ...rest] = findingHeadline(
+    violation,
+    colors,
+    violation.kind !== undefined && !isAboutStuckRun(run.finding, run),
+  );
   return [
     `  ${first}${source === undefined ? '' : `   ${colors.strong(escapeLineBreaks(source))}`}`,
     ...rest.map((line) => `  ${line}`),
@@ -39,26 +39,26 @@ export function recordLines(record: FindingRecord, colors: Colors, source?: stri
 }
 
 /**
- * Formats all findings of a run: the first in full, the others briefly, and then the message counts. Without findings,
+ * Formats all findings of a run: `finding` in full, the others briefly, and then the message counts. Without findings,
  * lists the reasons for an inconclusive verdict.
  */
-export function violationLines(run: FailureReport, colors: Colors): string[] {
-  if (run.findings.length === 0) return questionLines(run, colors);
+export function violationLines(run: RunReport, colors: Colors): string[] {
+  if (!hasFinding(run)) return questionLines(run, colors);
   return [...findingLines(run, colors), '', ...remainderLines(run, colors)];
 }
 
 /** `violationLines` without the headline and the timeline. */
-export function detailLines(run: FailureReport, colors: Colors): string[] {
-  if (run.findings.length === 0) return questionLines(run, colors);
+export function detailLines(run: RunReport, colors: Colors): string[] {
+  if (!hasFinding(run)) return questionLines(run, colors);
   return [...stateLines(run, colors), ...remainderLines(run, colors)];
 }
 
 function stateLines(run: FailureReport, colors: Colors): string[] {
-  const { kind } = itemAt(run.findings, 0);
+  const { kind } = run.finding;
   const isDelay = kind === 'stuck' || kind === 'late';
   return [
     ...section('backlog', isDelay ? backlogLines(run.backlogs) : [], colors.warn),
-    ...(leadsWithStuck(run) ? lastOutputLines(run, colors) : []).map(escapeLineBreaks),
+    ...(isAboutStuckRun(run.finding, run) ? lastOutputLines(run, colors) : []).map(escapeLineBreaks),
   ];
 }
 
@@ -179,7 +179,7 @@ function counterexampleLines(failure: ShrunkFailure): string[] {
 }
 
 /** The timeline: the events that led to the violation. */
-export function timelineLines({ timeline: steps }: FailureReport, colors: Colors): string[] {
+export function timelineLines({ timeline: steps }: RunReport, colors: Colors): string[] {
   const last = steps.at(-1);
   if (last === undefined) return [];
   const timeText = (atUs: number) => `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`;
@@ -192,35 +192,17 @@ export function timelineLines({ timeline: steps }: FailureReport, colors: Colors
   });
 }
 
-/**
- * Lists the run's findings about other messages than that of its first finding. Findings with the same key and cause get
- * one line. A finding that is a consequence of another is listed only if it would fail the run by itself.
- */
+/** One line for each key that the block of the report's own finding does not name. */
 function otherFindingLines(run: FailureReport): string[] {
-  const causes = run.findings.filter(({ causedBy }, index) => index === 0 || causedBy === undefined);
-  const byKey = new Map<string, Finding[]>();
-  for (const finding of new Set([...causes, ...findingsToReport(run)]))
-    getOrCreate(byKey, idOfKey(finding.key), () => []).push(finding);
-  const variants = [...byKey.values()].flatMap(countedVariants);
   const { alsoViolated } = findingRecordOf(run);
-  return variants.slice(1).flatMap(({ finding, count }) => {
+  return findingsByKey(run).flatMap(([finding, ...repeated]) => {
+    if (isSameKey(finding.key, run.finding.key)) return [];
     if (alsoViolated.some(({ key, event }) => isSameKey(key, finding.key) && event === finding.event)) return [];
-    const others = count === 1 ? '' : ` (and in ${pluralize(count - 1, 'more test')})`;
+    const otherTests = new Set(repeated.map(({ test }) => test).filter((test) => test !== finding.test));
+    const others = otherTests.size === 0 ? '' : ` (and in ${pluralize(otherTests.size, 'more test')})`;
     const below = explanationLines(finding).map((line) => `  ${line}`);
     return [`${findingTitle(finding)}: ${finding.description}${others}`, ...below];
   });
-}
-
-/**
- * Groups findings that have the same key by how their message went wrong. Returns an example and a count for each
- * group. A finding that fits no group counts toward the first.
- */
-function countedVariants(findings: readonly Finding[]) {
-  const variants = variantsAmong(findings, differenceOf);
-  const owners = findings.map(
-    (finding) => variants.find((each) => isSameDifference(differenceOf(each), differenceOf(finding))) ?? variants[0],
-  );
-  return variants.map((finding) => ({ finding, count: owners.filter((owner) => owner === finding).length }));
 }
 
 function joinWords(words: readonly string[]): string {

@@ -3,21 +3,19 @@
  * that file treats the exit as the finding to reproduce.
  */
 
+import { isSameKey } from '../contract/finding-key.ts';
 import type { Violation } from '../contract/index.ts';
 import { judgeRun } from '../judge/index.ts';
 import { allowedExitProperty } from '../simulator/diagnosis.ts';
-import type { RunResult } from './result.ts';
 import type { FinishedRun } from './run.ts';
 
-/**
- * Returns one copy of the run's result for each program exit that the scenario allows. That exit is the copy's first
- * finding, just as when its failure file is replayed.
- */
-export function resultsOfAllowedExits({ result, details, allowedExits }: FinishedRun): readonly RunResult[] {
-  return allowedExits.map((exit) => {
-    const facts = { ...result, findings: [exit, ...result.findings] };
-    return { ...facts, ...judgeRun(facts, details.scenario.expect) };
-  });
+/** Judges the run as the failure file of `recorded` needs it: an allowed exit with its key counts as a finding. */
+export function withRecordedExit<Run extends FinishedRun>(run: Run, recorded: Pick<Violation, 'key'> | undefined): Run {
+  const { result, details, allowedExits } = run;
+  const exits = allowedExits.filter(({ key }) => isSameKey(key, recorded?.key));
+  if (exits.length === 0) return run;
+  const facts = { ...result, findings: [...result.findings, ...exits] };
+  return { ...run, result: { ...facts, ...judgeRun(facts, details.scenario.expect, details.scenario.known) } };
 }
 
 export function isAllowedExit({ property }: Pick<Violation, 'property'>): boolean {

@@ -23,8 +23,8 @@ import type { NameOf, Trace } from './trace.ts';
 export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtualUs' | 'deliveries' | 'tests'> {
   readonly scenario: Scenario;
   readonly end: EndReason;
-  /** Whether the run was configured to continue after a violation. */
-  readonly keepGoing: boolean;
+  /** The check of `RunOptions.stopsAt`, if a violation has ended the run. */
+  readonly stoppedAt: string | undefined;
   /** Whether all pending deliveries and answers have arrived or timed out. */
   readonly isFinished: boolean;
   readonly checkpoints: Checkpoints;
@@ -150,7 +150,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
   return {
     scenario: execution.scenario,
     end: execution.end,
-    keepGoing: execution.keepGoing,
+    stoppedAt: execution.stoppedAt,
     isFinished: phases.isFinished,
     digest: simulator.digest.hex(),
     checkpoints: simulator.digest.checkpoints(),

@@ -1,5 +1,6 @@
 /** Runs a scenario, and has the judge decide the verdict of a run or a batch. */
 
+export { withRecordedExit } from './allowed-exits.ts';
 export { type Batch, batchOf } from './batch.ts';
 export {
   decisionsOf,
@@ -20,20 +21,23 @@ export {
   type FailureReport,
   failureReportOf,
   finalCrashName,
-  firstKeyOf,
+  findingsByKey,
+  findingToShow,
+  findRecorded,
+  hasFinding,
+  isAboutStuckRun,
   labelOfRun,
-  leadsWithStuck,
   nameOfRun,
   type Percentiles,
   packetsPerBroadcast,
+  type RecordedFinding,
   type RunIdentity,
+  type RunReport,
   type RunResult,
   type RunUsage,
-  ruleOf,
   type Stuck,
   type TestResult,
   type TimelineStep,
-  withEachKeyFirst,
 } from './result.ts';
 export { type FinishedRun, run, runUnjudged, runWithDetails } from './run.ts';
 export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts';

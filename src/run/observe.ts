@@ -58,10 +58,10 @@ const notShown = placeholder(
  * so the run that decides the verdict never calls it. This costs a repetition, unless no process has a `state()`.
  */
 export function withStates(options: RunOptions, details: RunDetails, repetition: ExecutionOptions = {}): RunDetails {
-  const { hasStates, keepGoing, digest, end, trace } = details;
+  const { hasStates, digest, end, trace } = details;
   if (!hasStates) return details;
   const observers = { ...repetition, keepsTrace: true, recordsStates: true };
-  const repeated = observe({ ...options, keepGoing }, digest, observers).details;
+  const repeated = observe(options, digest, observers).details;
   if (repeated?.end === end) return { ...details, trace: repeated.trace };
   return { ...details, trace: trace && { ...trace, entries: trace.entries.flatMap(withNoticeAfterBoot) } };
 }

@@ -1,12 +1,12 @@
 /** The inputs of a run, and the hooks for tools that watch or stop it. */
 import type { HistoryEvent } from '../checker/index.ts';
-import type { FindingKey } from '../contract/finding-key.ts';
+import type { Violation } from '../contract/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { CheckpointOptions, Diagnosis, Simulator, SystemUnderTest, Tracer } from '../simulator/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
 import type { TrafficSample } from './counters/traffic-sampler.ts';
 import type { Milestone } from './milestones.ts';
-import type { FindingPlace, Stuck } from './result.ts';
+import type { Stuck } from './result.ts';
 import type { Trace } from './trace.ts';
 
 /** How far a run has come. */
@@ -28,11 +28,10 @@ export interface RunOptions {
   readonly scenario: Scenario;
   readonly schedule: Schedule;
   /**
-   * Whether the run continues after a violation of an invariant or of tutti's API contract. Defaults to true if
-   * violations are anticipated: the run has a seeded bug (mutant) and the scenario is not `large`, the scenario expects
-   * a finding, or a protocol's scenario lists `known` findings.
+   * Ends the run as soon as this check reports this key. Only for the shrinker, and for the replay of its runs. Most
+   * checks of messages report at the end of the run, and so stop nothing.
    */
-  readonly keepGoing?: boolean | undefined;
+  readonly stopsAt?: Pick<Violation, 'key' | 'check'> | undefined;
   /** Receives every event. */
   readonly tracer?: Tracer | undefined;
   /** Called periodically during the run. */
@@ -47,13 +46,6 @@ export interface RunOptions {
    * are made in event order. If the run is restarted, its milestones are reported again.
    */
   readonly onMilestone?: ((milestone: Milestone) => void) | undefined;
-  /**
-   * Identifies the finding that the result should list first. A program exit with this key is listed as a finding even
-   * if the scenario allows the exit.
-   */
-  readonly leadingKey?: FindingKey | undefined;
-  /** If several findings match `leadingKey`, the test and event of the one to list first. */
-  readonly leadingPlace?: FindingPlace | undefined;
   /** If false, the checker stores each delivery separately. This does not change the result. */
   readonly compressesDeliveries?: boolean;
 }

@@ -1,8 +1,9 @@
 /** The result of a run as plain data. */
 
 import { defined } from '../base/assert.ts';
+import { groupBy } from '../base/lists.ts';
 import type { MessageCounts, Persistence, Unchecked } from '../checker/index.ts';
-import { distinctKeys, type FindingKey, isSameKey } from '../contract/finding-key.ts';
+import { idOfKey, isSameKey } from '../contract/finding-key.ts';
 import type { ChangeKind, Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
 import {
   type Finding,
@@ -50,72 +51,60 @@ export interface StateRow {
   readonly cells: readonly { readonly isDown: boolean; readonly values: readonly string[] }[];
 }
 
-/** The part of a result that the report of a failure needs. */
-export type FailureReport = Pick<
+/** The part of a result that reports need. */
+export type ReportedFacts = Pick<
   RunResult,
-  | 'verdict'
-  | 'questions'
-  | 'stuck'
-  | 'backlogs'
-  | 'findings'
-  | 'timeline'
-  | 'stateTable'
-  | 'counts'
-  | 'guarantees'
-  | 'faults'
+  'verdict' | 'questions' | 'stuck' | 'backlogs' | 'findings' | 'counts' | 'guarantees' | 'faults'
 >;
 
-export type FindingPlace = Partial<Pick<Finding, 'test' | 'event'>>;
-
-/**
- * Moves a finding with the given key to the front of the list. If several have that key, `place` selects one, and the
- * default is the first.
- */
-export function withKeyFirst(
-  findings: readonly Finding[],
-  key: FindingKey | undefined,
-  place: FindingPlace = {},
-): readonly Finding[] {
-  const own = findings.filter((finding) => isSameKey(finding.key, key) && !finding.causedBy?.isCertain);
-  const inTest = own.filter(({ test }) => test === place.test);
-  const leading = inTest.find(({ event }) => event === place.event) ?? inTest[0] ?? own[0];
-  return leading === undefined ? findings : [leading, ...findings.filter((other) => other !== leading)];
+/** A run, described around one of its findings. */
+export interface RunReport extends ReportedFacts {
+  /** The finding that the timeline is about. Undefined if the run has none. */
+  readonly finding: Finding | undefined;
+  readonly timeline: readonly TimelineStep[];
+  /** The states of the replicas, if the finding comes from a conflict between them. */
+  readonly stateTable?: StateTable | undefined;
 }
 
-/**
- * Whether the first finding says that the whole run is stuck. The kind alone does not show this: an overdue message has
- * the kind `stuck` too.
- */
-export function leadsWithStuck({ findings: [first], stuck }: Pick<RunResult, 'findings' | 'stuck'>): boolean {
-  return first?.kind === 'stuck' && first.check === stuck?.cause;
+export interface FailureReport extends RunReport {
+  /** One of `findings`, or a program exit that the scenario allows. */
+  readonly finding: Finding;
 }
 
-/**
- * Returns one copy of the result for each distinct finding key, with that key's first finding in front. A finding that
- * was caused by another finding gets a copy only if `findingsToReport` lists it, as when its cause is waived.
- */
-export function withEachKeyFirst(result: RunResult): readonly RunResult[] {
-  const { findings } = result;
-  const causes = findings.filter(({ causedBy }, index) => index === 0 || causedBy === undefined);
-  const [, ...others] = distinctKeys([...causes, ...findingsToReport(result)]);
-  return [result, ...others.map((key) => ({ ...result, findings: withKeyFirst(findings, key) }))];
+export function hasFinding(report: RunReport): report is FailureReport {
+  return report.finding !== undefined;
 }
 
-export function failureReportOf(result: RunResult): FailureReport {
-  const { verdict, questions, stuck, backlogs, findings } = result;
-  const { timeline, stateTable, counts, guarantees, faults } = result;
-  return {
-    verdict,
-    questions,
-    stuck,
-    backlogs,
-    findings,
-    timeline,
-    counts,
-    guarantees,
-    faults,
-    ...(stateTable && { stateTable }),
-  };
+/** The report has no timeline yet. */
+export function failureReportOf(result: ReportedFacts, finding: Finding): FailureReport {
+  const { verdict, questions, stuck, backlogs, findings, counts, guarantees, faults } = result;
+  return { verdict, questions, stuck, backlogs, findings, counts, guarantees, faults, finding, timeline: [] };
+}
+
+/** Identifies a finding in a repetition of its run. If several have the key, the test and the event select one. */
+export type RecordedFinding = Pick<Finding, 'key'> & Partial<Pick<Finding, 'test' | 'event'>>;
+
+export function findRecorded(findings: readonly Finding[], recorded: RecordedFinding): Finding | undefined {
+  const own = findings.filter(({ key, causedBy }) => isSameKey(key, recorded.key) && !causedBy?.isCertain);
+  const inTest = own.filter(({ test }) => test === recorded.test);
+  return inTest.find(({ event }) => event === recorded.event) ?? inTest[0] ?? own[0];
+}
+
+/** Chooses the finding for a view that shows only one: the recorded one, or else one that fails the run, or else any. */
+export function findingToShow(run: Pick<RunResult, 'findings'>, recorded?: RecordedFinding): Finding | undefined {
+  return (recorded && findRecorded(run.findings, recorded)) ?? findingsToReport(run)[0] ?? run.findings[0];
+}
+
+/** Groups the findings by key. A consequence of another finding is included only if it fails the run by itself. */
+export function findingsByKey(run: Pick<RunResult, 'findings'>): readonly (readonly [Finding, ...Finding[]])[] {
+  const failing = findingsToReport(run);
+  const listed = run.findings.filter((finding) => finding.causedBy === undefined || failing.includes(finding));
+  return groupBy(listed, ({ key }) => idOfKey(key));
+}
+
+/** Whether the finding says that the whole run is stuck, and not only one request. */
+export function isAboutStuckRun({ kind, check }: Finding, { stuck }: Pick<RunResult, 'stuck'>): boolean {
+  return kind === 'stuck' && check === stuck?.cause;
 }
 
 export type StuckCause =
@@ -271,10 +260,7 @@ export interface RunResult extends Judgement {
    * number of such entries in one list, and `example` is one of them.
    */
   readonly uncheckedEntries?: { readonly count: number; readonly example: string };
-  /**
-   * The checker's findings come first, and findings that were caused by another finding come last. A finding with the
-   * key `RunOptions.leadingKey` is moved to the front.
-   */
+  /** The checker's findings come first, and findings that were caused by another finding come last. */
   readonly findings: readonly Finding[];
   /** The names of all message checks that failed. A finding may cover several of them, but names only one. */
   readonly failedChecks: readonly string[];
@@ -325,10 +311,6 @@ export interface RunResult extends Judgement {
   readonly skippedChecks: readonly string[];
   /** Remarks for the report that do not affect the verdict. */
   readonly notes: readonly string[];
-  /** The timeline of the first violation. */
-  readonly timeline: readonly TimelineStep[];
-  /** The states of the replicas, if the first violation comes from a conflict between them. */
-  readonly stateTable?: StateTable | undefined;
 }
 
 export type RunIdentity = Pick<RunResult, 'seed'> & { readonly planned?: readonly string[] | undefined };
@@ -440,16 +422,6 @@ function upperEdgeOf(bucket: number): number {
   if (bucket < 16) return bucket;
   const shift = Math.floor(bucket / 16) - 1;
   return (16 + (bucket % 16) + 1) * 2 ** shift - 1;
-}
-
-/** Returns the key of the first finding, or undefined if there is no finding. */
-export function firstKeyOf({ findings: [first] }: Pick<RunResult, 'findings'>): FindingKey | undefined {
-  return first?.key;
-}
-
-/** The property and check of the first finding, such as `persisted/acknowledged-lost`. Undefined without a finding. */
-export function ruleOf({ findings: [first] }: { readonly findings: readonly Violation[] }): string | undefined {
-  return first && `${first.property}/${first.check}`;
 }
 
 /**

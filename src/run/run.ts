@@ -2,7 +2,6 @@
 
 import { defined } from '../base/assert.ts';
 import { masked } from '../base/secrets.ts';
-import { isSameKey } from '../contract/finding-key.ts';
 import { neverFails } from '../contract/groups.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import { changeKinds } from '../contract/index.ts';
@@ -21,7 +20,7 @@ import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpect
 import { recordedAttackOf } from './materialize.ts';
 import { withRepeatableTrace } from './observe.ts';
 import type { ExecutionOptions, RunOptions } from './options.ts';
-import { type Histogram, type Percentiles, type RunResult, withKeyFirst } from './result.ts';
+import type { Histogram, Percentiles, RunResult } from './result.ts';
 import { maskedResult, maskingErrors } from './secrets.ts';
 import { SetupError } from './setup/layout.ts';
 
@@ -33,7 +32,7 @@ import { SetupError } from './setup/layout.ts';
  */
 export function run(options: RunOptions): RunResult {
   const execution = execute(options, { tracer: options.tracer });
-  const result = resultOf(options, execution, allowedExitsOf(execution));
+  const result = resultOf(options, execution);
   maskingErrors(execution.secrets, () => rejectMisuse(result, execution));
   return maskedResult(execution.secrets, result);
 }
@@ -53,11 +52,11 @@ export function runWithDetails(
 ): FinishedRun {
   const execution = execute(options, executionOptions);
   const allowedExits = allowedExitsOf(execution);
-  const result = resultOf(options, execution, allowedExits);
+  const result = resultOf(options, execution);
   const { secrets } = execution;
   if (executionOptions.rejectsMisuse) maskingErrors(secrets, () => rejectMisuse(result, execution));
   // Only a failure file needs the attack, which costs 4% of a short run.
-  const attack = result.findings.length > 0 ? recordedAttackOf(execution) : undefined;
+  const attack = result.findings.length + allowedExits.length > 0 ? recordedAttackOf(execution) : undefined;
   const details = withRepeatableTrace({ ...detailsOf(execution, executionOptions), attack }, options, executionOptions);
   return { result: maskedResult(secrets, result), details, allowedExits: masked(secrets, allowedExits) };
 }
@@ -75,19 +74,18 @@ export function runUnderDebugger(options: RunOptions): string {
   return executeOnce(options, {}).simulator.digest.hex();
 }
 
-function resultOf(options: RunOptions, execution: Execution, allowedExits: readonly Finding[]): RunResult {
+function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { schedule, mutant } = options;
   const { end, simulator, checker, phases, statistics, reconnectTimes, replicas, system, scenario } = execution;
   const { broadcasts, outcomes, latenciesUs, sometimesCounts } = statistics;
   const { sent, heartbeats } = execution.packets;
   const deliveries = checker.messages.deliveryCount;
   const faults = simulator.counters.all;
-  const { failedChecks, counts, hasDelivered, ...found } = findingsOf(execution);
+  const { findings, failedChecks, counts, hasDelivered, ...found } = findingsOf(execution);
   const finalReads = finalReadsOf(execution);
   // Persistence is not tested if the history could not be read back, even if messages were delivered after a restart.
   const persistence =
     found.persistence === 'tested' && finalReads?.isHistoryUnchecked ? 'untestable' : found.persistence;
-  const findings = [...found.findings, ...allowedExits.filter(({ key }) => isSameKey(key, options.leadingKey))];
   // Do not report untested persistence if there is a more specific problem: a finding, or a history that was not read.
   const isExplained = findings.length > 0 || finalReads?.isHistoryUnchecked === true;
   const unmet = unmetOf(execution, {
@@ -95,9 +93,7 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
     isPersistenceUntestable: persistence === 'untestable' && !isExplained,
   });
   const facts = {
-    findings: withKeyFirst(findings, options.leadingKey, options.leadingPlace).map((each) =>
-      withMissedBy(each, execution),
-    ),
+    findings: findings.map((each) => withMissedBy(each, execution)),
     counts,
     finalReads,
     limit: limitReached(execution),
@@ -146,7 +142,6 @@ function resultOf(options: RunOptions, execution: Execution, allowedExits: reado
     // The caller fills this in if `chaos` generated the scenario.
     generatedScenario: null,
     notes: [],
-    timeline: [],
   };
 }
 

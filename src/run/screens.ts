@@ -20,7 +20,7 @@ import {
 } from '../simulator/index.ts';
 import { pagesOf } from './details.ts';
 import type { LiveRun, RunOptions } from './options.ts';
-import type { RunResult } from './result.ts';
+import type { RunReport, RunResult } from './result.ts';
 import { type FinishedRun, runWithDetails } from './run.ts';
 import { executeUntil, type StopPoint, stateOf } from './stop-point.ts';
 
@@ -45,8 +45,7 @@ export interface PageScreen extends Screen {
  * last local event on another node if that is later. For example, a receiver may skip a message before the sender's
  * page shows it as sent. Stopping any later could let new traffic repair the page.
  */
-export function stopPointOfFinding({ findings, timeline }: Pick<RunResult, 'findings' | 'timeline'>): StopPoint {
-  const [finding] = findings;
+export function stopPointOfFinding({ finding, timeline }: Pick<RunReport, 'finding' | 'timeline'>): StopPoint {
   const report = timeline.findLast(({ nodes = [] }) => nodes.length === 1 && nodes[0] !== finding?.nodes[0]);
   return { event: Math.max(finding?.event ?? 0, report?.event ?? 0) };
 }

@@ -59,7 +59,7 @@ function alsoShows(found: RecordedFailure, other: Finding): boolean {
 }
 
 function findingAsFound(found: RecordedFailure): Finding {
-  return itemAt((found.original ?? found).report.findings, 0);
+  return (found.original ?? found).report.finding;
 }
 
 /** Saves the failures of one key. A finding or a file that matches no later variant belongs to the first. */

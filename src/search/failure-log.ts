@@ -64,7 +64,7 @@ export class FailureLog {
 
 export function recordOf(found: RanReply['failures'][number], request: RunRequest): RecordedFailure {
   const { suite, jobIndex, seed, planned = [] } = request;
-  const test = found.report.findings[0]?.test;
+  const test = found.report.finding.test;
   const failedFirst = planned.toSorted((one, other) => Number(other === test) - Number(one === test));
   return {
     ...found,

@@ -81,9 +81,8 @@ function openSetup(
 }
 
 /**
- * Opens the run that an argument `SCENARIO:SEED` names. `openRun` is not used, for two reasons:
- * - For a scenario with programs and `chaos`, it would start the programs before `requireProtocol` can reject them.
- * - It would stop at the first finding, even where `tutti run` continues.
+ * Opens the run that an argument `SCENARIO:SEED` names. `openRun` is not used, because for a scenario with programs
+ * and `chaos`, it would start the programs before `requireProtocol` can reject them.
  */
 function openSeed(given: string, request: PlayRequest) {
   const { prepared, seed } = prepareSeed(given, request);

@@ -226,8 +226,8 @@ interface ReplayOutput {
 }
 
 function replayJson(replayed: Replay, { file, command, exitCode, listing, recordedAgain }: ReplayOutput): object {
-  const { failure, result, violation: found, divergence, isChanged, unusedDecisions, ...changes } = replayed;
-  const { verdict, digest, events, scenario, protocol, mutant, timeline } = result;
+  const { failure, result, report, violation: found, divergence, isChanged, unusedDecisions, ...changes } = replayed;
+  const { verdict, digest, events, scenario, protocol, mutant } = result;
   const { violation, schedule, counterexample = null } = failure;
   return {
     toolVersion,
@@ -254,8 +254,8 @@ function replayJson(replayed: Replay, { file, command, exitCode, listing, record
     ...(changes.edits && { edits: changes.edits }),
     unusedDecisions: { count: unusedDecisions.length, first: unusedDecisions.slice(0, 3) },
     counterexample,
-    timeline: stepsJson(listing ?? timeline),
-    stateTable: result.stateTable,
+    timeline: stepsJson(listing ?? report?.timeline ?? []),
+    stateTable: report?.stateTable,
     failures: shownFindings(replayed).map((run) => findingJson(findingRecordOf(run, command))),
   };
 }

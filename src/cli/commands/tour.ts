@@ -81,7 +81,7 @@ async function showNewsfeed(terminal: Terminal): Promise<void> {
   );
   for (const protocol of ['newsfeed', 'channel-servers', 'rooms']) {
     const run = simulate({ ...gatewayCrash, protocol });
-    const result = run.findings[0]?.description ?? `${formatCount(run.deliveries)} deliveries checked`;
+    const result = run.finding?.description ?? `${formatCount(run.deliveries)} deliveries checked`;
     terminal.print(`  ${protocol.padEnd(17)}${verdictText(run, terminal.colors)}  ${result}`);
   }
   terminal.print('');

@@ -4,10 +4,10 @@ import { InputError } from '../../api/inputs.ts';
 import { markOutputFile } from '../../base/files/output-marker.ts';
 import { requireWritable, writeAtomically } from '../../base/files/write.ts';
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
-import { withExplanations, withTimeline } from '../../explain/index.ts';
+import { explainFinding, withExplanations } from '../../explain/index.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { findingHeadline } from '../../report/finding.ts';
-import { failureReportOf, type RunResult, traceOf } from '../../run/index.ts';
+import { findingToShow, type RunResult, traceOf, withRecordedExit } from '../../run/index.ts';
 import { tracePages } from '../../run/screens.ts';
 import type { StopPoint } from '../../run/stop-point.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
@@ -50,11 +50,11 @@ export function writeScreens(
   requireWritable(file);
   markOutputFile(file, prepared.system.projects ?? []);
   terminal.progress(`${given}  replaying`);
-  const { result, details, stopPoint } = withExplanations(planStopPoint(opened, until, terminal));
-  const report = failureReportOf(result.findings.length > 0 ? withTimeline(traceOf(details), result) : result);
+  const { result, details, stopPoint, violation } = planStopPoint(opened, until, terminal);
+  const timeline = violation === undefined ? [] : explainFinding(traceOf(details), result, violation).timeline;
   terminal.progress(`${given}  taking the screens`);
-  const isOfFinding = until === undefined && result.findings.length > 0;
-  const picture = drawScreens(options, report, isOfFinding ? undefined : stopPoint);
+  const isOfFinding = until === undefined && violation !== undefined;
+  const picture = drawScreens(options, { finding: violation, timeline }, isOfFinding ? undefined : stopPoint);
   if (picture === undefined)
     throw InputError.of('--screens', 'no browser page is open at that point of the run', noPageRemedy);
   writeAtomically(file, [picture.text]);
@@ -76,7 +76,8 @@ export function writeTraces(
   };
   const output = new OutputFolder(request.playwright ?? '', fail, prepared.system.projects);
   terminal.progress(`${given}  tracing`);
-  const { result, zips, gaps } = withErrors(() => withExplanations(tracePages(options, from)));
+  const traced = withErrors(() => withExplanations(tracePages(options, from)));
+  const { result, zips, gaps } = withRecordedExit(traced, failure?.violation);
   for (const gap of gaps) terminal.log(gap);
   if (zips.size === 0) {
     const remedy = from === undefined ? noPageRemedy : `${noPageRemedy}; the run has ${result.events} events`;
@@ -94,10 +95,10 @@ export function writeTraces(
   return ExitCode.ok;
 }
 
-function outcomeText({ findings }: RunResult, key: FindingKey | undefined, { colors }: Terminal): string {
-  const [first] = findings;
-  const found = first === undefined ? 'no finding' : `this finding:\n  ${findingHeadline(first, colors).join('\n  ')}`;
+function outcomeText(result: RunResult, key: FindingKey | undefined, { colors }: Terminal): string {
+  const shown = findingToShow(result, key && { key });
+  const found = shown === undefined ? 'no finding' : `this finding:\n  ${findingHeadline(shown, colors).join('\n  ')}`;
   if (key === undefined) return `the traced run has ${found}`;
-  if (isSameKey(first?.key, key)) return `the traced run still has ${found}`;
-  return `tracing changed the timing of the run; use --until to start tracing later. The traced run has ${first ? 'only ' : ''}${found}`;
+  if (isSameKey(shown?.key, key)) return `the traced run still has ${found}`;
+  return `tracing changed the timing of the run; use --until to start tracing later. The traced run has ${shown ? 'only ' : ''}${found}`;
 }

@@ -4,8 +4,17 @@
  */
 import { InputError } from '../../api/inputs.ts';
 import { defined } from '../../base/assert.ts';
+import type { Finding } from '../../judge/index.ts';
 import { formatTimestamp } from '../../report/format.ts';
-import { type FinishedRun, type LiveRun, type RunDetails, type RunOptions, runWithDetails } from '../../run/index.ts';
+import {
+  type FinishedRun,
+  findingToShow,
+  type LiveRun,
+  type RunDetails,
+  type RunOptions,
+  runWithDetails,
+  withRecordedExit,
+} from '../../run/index.ts';
 import type { ExecutionOptions } from '../../run/options.ts';
 import type { StopPoint } from '../../run/stop-point.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
@@ -80,7 +89,7 @@ export function planStopPoint(
   until: StopPoint | undefined,
   terminal: Terminal,
   { onEntry, onStart }: Pick<ExecutionOptions, 'onStart'> & { readonly onEntry?: (entry: TraceEntry) => void } = {},
-): FinishedRun & { readonly stopPoint: StopPoint } {
+): FinishedRun & { readonly stopPoint: StopPoint; readonly violation: Finding | undefined } {
   let eventsUntil = 0;
   const record = (entry: TraceEntry) => {
     onEntry?.(entry);
@@ -89,8 +98,8 @@ export function planStopPoint(
   const finished = withErrors(() =>
     runWithDetails(options, { tracer: { record }, checkpoints: { every: 1 }, onStart }),
   );
-  const { result, details } = finished;
-  const [violation] = result.findings;
+  const { result, details } = withRecordedExit(finished, failure?.violation);
+  const violation = findingToShow(result, failure?.violation);
   const stopPoint = until ?? { event: violation?.event ?? result.events };
   if (until !== undefined) requireWithinRun(stopPoint, details);
   const isEnd = until === undefined && violation === undefined;
@@ -98,7 +107,7 @@ export function planStopPoint(
     const ending = isEnd ? '; the replay has no violation, so it stops at the end of the run' : '';
     terminal.log(`${differenceText(failure, prepared)}${ending}`);
   }
-  return { ...finished, stopPoint };
+  return { ...finished, stopPoint, violation };
 }
 
 /** Finds the machine for a name: that of a node, of a program with a single instance, or of a virtual user. */

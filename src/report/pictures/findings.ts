@@ -1,6 +1,6 @@
 /** Renders a finding in the HTML report: its card in the list, and its detail page. Both work without JavaScript. */
 import { describeKeyUnder } from '../../checker/index.ts';
-import { type FailureReport, nameOfRun, type RunResult } from '../../run/index.ts';
+import { nameOfRun, type RunReport, type RunResult } from '../../run/index.ts';
 import type { FoundFailure } from '../../search/entries.ts';
 import type { Counterexample } from '../../search/failures/failure.ts';
 import { commandLine } from '../command.ts';
@@ -15,7 +15,7 @@ import { stateTableOf } from './state-table.ts';
 import { colors, terminalText } from './terminal-text.ts';
 
 export interface PageRun {
-  readonly result: FailureReport & Pick<RunResult, 'scenario' | 'protocol' | 'mutant' | 'seed' | 'planned'>;
+  readonly result: RunReport & Pick<RunResult, 'scenario' | 'protocol' | 'mutant' | 'seed' | 'planned'>;
   /** The command line that repeats the run. */
   readonly command: string;
   /** The path of the run's failure file. */
@@ -56,17 +56,16 @@ ${factsOf(run)}${terminalText([...details, ...shrunk])}${below}`;
 }
 
 function headlineOf({ result, entry }: PageRun): Markup {
-  const [finding] = result.findings;
+  const { finding } = result;
   if (finding === undefined) return verdictOf(result);
   if (entry === undefined && result.verdict !== 'failed')
     return markup`${verdictOf({ verdict: result.verdict })}, with a known or expected finding: ${describeKeyUnder(result.guarantees.to, finding.key)}`;
   return markup`${entry && markup`<span class="bad">${entryLabel(entry)}</span> `}${titleOf(entry ?? finding, result.guarantees)}`;
 }
 
-function summaryOf({ result, warning, entry }: PageRun): Markup {
-  const [finding] = result.findings;
-  const others = entry?.furtherFiles.map(({ recorded }) => recorded.failure.violation);
-  const record = finding && findingRecordOf(result, undefined, others);
+function summaryOf({ result, warning }: PageRun): Markup {
+  const { finding } = result;
+  const record = finding && findingRecordOf({ ...result, finding });
   const below = record
     ? [...explanationLines(record.finding), ...alsoViolatedLines(record), ...usualFixLines(record)]
     : [];
@@ -75,7 +74,7 @@ ${finding && markup`<p class="summary"><b class="bad">✗ ${findingTitle(finding
 }
 
 function factsOf({ result, entry, counterexample, command, file, furtherFiles = [] }: PageRun): Markup {
-  const [finding] = result.findings;
+  const { finding } = result;
   const isPlanned = result.planned.length > 0;
   const title = runTitle({ ...result, seed: isPlanned ? undefined : result.seed });
   const needs = finding && counterexample && neededLines(findingTitle(finding), counterexample).join(' ');

@@ -1,24 +1,21 @@
-/**
- * Executes a run again, and turns its trace into a `DiagramData`, up to the end of a finding's timeline. For a long
- * run, only the timeline, the faults and the last events are kept.
- */
-import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { HopGraph } from '../../explain/graph/hop-graph.ts';
-import { withExplanations, withTimeline } from '../../explain/index.ts';
+import { explainRun, withExplanations } from '../../explain/index.ts';
 import { printableLines, RunLog } from '../../explain/trace/run-log.ts';
 import {
-  firstKeyOf,
+  findingToShow,
   nodesOf,
+  type RecordedFinding,
   type RunDetails,
   type RunOptions,
+  type RunReport,
   type RunResult,
   runWithDetails,
   type TimelineStep,
   type Trace,
   traceAround,
   traceOf,
-  withEachKeyFirst,
+  withRecordedExit,
   withStates,
 } from '../../run/index.ts';
 import { eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
@@ -43,7 +40,7 @@ export interface DiagramLimits {
 }
 
 /**
- * Executes the run and returns its diagram. `key` selects one of several findings. `isShrunk` means that the finding
+ * Executes the run and returns its diagram. `recorded` selects one of several findings. `isShrunk` means that the finding
  * needs every fault and operation of the run.
  *
  * @throws SetupError as `run` does.
@@ -51,27 +48,27 @@ export interface DiagramLimits {
 export function recordDiagram(
   options: RunOptions,
   limits: DiagramLimits,
-  key?: FindingKey,
+  recorded?: RecordedFinding,
   isShrunk = false,
-): { readonly diagram: DiagramData; readonly result: RunResult; readonly hasPages: boolean } {
-  const { result: whole, details: judged } = withExplanations(runWithDetails(options, { keepsTrace: true }));
-  const details = withStates(options, judged);
-  const found = withEachKeyFirst(whole).find((each) => isSameKey(firstKeyOf(each), key)) ?? whole;
-  const trace = traceAround(traceOf(details), found.findings[0]?.event ?? 0);
-  const result = withTimeline(trace, found, isShrunk);
+): { readonly diagram: DiagramData; readonly result: RunResult & RunReport; readonly hasPages: boolean } {
+  const ran = withExplanations(withRecordedExit(runWithDetails(options, { keepsTrace: true }), recorded));
+  const details = withStates(options, ran.details);
+  const finding = findingToShow(ran.result, recorded);
+  const trace = traceAround(traceOf(details), finding?.event ?? 0);
+  const result = explainRun(trace, ran.result, finding, isShrunk);
   const nodes = shownNodes(details, result, limits.nodes);
-  const { timeline, findings } = result;
-  const lastEvent = findings[0] ? Math.max(findings[0].event, timeline.at(-1)?.event ?? 0) : result.events;
+  const { timeline } = result;
+  const lastEvent = finding ? Math.max(finding.event, timeline.at(-1)?.event ?? 0) : result.events;
   const diagram = diagramOf({ trace, timeline, lastEvent, nodes, log: new RunLog(options) }, limits);
   return { diagram, result, hasPages: details.pages.length > 0 };
 }
 
-function involvedNodes({ timeline, findings }: RunResult): ReadonlySet<NodeId> {
-  return new Set([...(findings[0]?.nodes ?? []), ...timeline.flatMap(({ nodes = [] }) => nodes)]);
+function involvedNodes({ timeline, finding }: RunReport): ReadonlySet<NodeId> {
+  return new Set([...(finding?.nodes ?? []), ...timeline.flatMap(({ nodes = [] }) => nodes)]);
 }
 
 /** Chooses the nodes to draw: those in the timeline, and then the first nodes of each role, up to `maxCount`. */
-function shownNodes(details: RunDetails, result: RunResult, maxCount: number): readonly NodeId[] {
+function shownNodes(details: RunDetails, result: RunReport, maxCount: number): readonly NodeId[] {
   const involved = involvedNodes(result);
   const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
   return nodesOf(details)

@@ -31,7 +31,7 @@ export function requireProtocol({ file, scenario }: PreparedScenario): void {
 /** @throws InputError if the run exceeds the limits. @throws SetupError as `run` does. */
 export function baseRunOf(
   given: PreparedScenario,
-  { schedule, keepGoing }: Pick<RunOptions, 'schedule' | 'keepGoing'>,
+  { schedule }: Pick<RunOptions, 'schedule'>,
   limits = drawingLimits,
 ): SavedRun {
   const prepared = scenarioForSchedule(given, schedule);
@@ -48,10 +48,7 @@ export function baseRunOf(
   requireAtMost('nodes', nodeNamesOf(prepared).length, 'topology.clients=5');
   const onProgress: RunOptions['onProgress'] = ({ events }) =>
     requireAtMost('events', events, 'workload.broadcasts=20');
-  const details = runUnjudged(
-    { ...runOptionsOf(prepared, schedule), keepGoing, onProgress },
-    { recordDecisions: true },
-  );
+  const details = runUnjudged({ ...runOptionsOf(prepared, schedule), onProgress }, { recordDecisions: true });
   return {
     savedBy: 'tutti play',
     format: failureFormat,
@@ -60,7 +57,6 @@ export function baseRunOf(
     ...(mutant !== undefined && { mutant }),
     fingerprint,
     digest: details.digest,
-    keepGoing: details.keepGoing,
     scenario: data,
     schedule: scheduleToJson(listedScheduleOf(schedule, details)),
   };

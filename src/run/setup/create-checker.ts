@@ -43,7 +43,7 @@ export interface CheckerWithReaders {
   readonly diskReaders: readonly (DiskReader | undefined)[];
 }
 
-export interface CheckerHooks extends Pick<CheckerOptions, 'onLatency' | 'onEvent' | 'isCompressed'> {
+export interface CheckerHooks extends Pick<CheckerOptions, 'onLatency' | 'onEvent' | 'endsRun' | 'isCompressed'> {
   readonly clock: Pick<CheckerOptions['facts'], 'nowUs' | 'event'>;
 }
 
@@ -106,7 +106,6 @@ export function createChecker(
     recoveryLimitUs: scenario.heal.withinUs,
     dependenciesOf: layout.dependenciesOf,
     programs: [undefined, ...layout.nodes.map(({ program }) => program?.name)],
-    outlastsCrashes: scenario.programs !== undefined,
     properties: (system.properties ?? []).map((factory) =>
       safePropertyFactory(factory, (violation) => contractViolations.report(0, violation)),
     ),

@@ -15,7 +15,7 @@ import { type Claim, claims, claimsRefutedBy, findingAgainst, isClaimed, judgeCl
 import { unmet } from '../../judge/expectations.ts';
 import { incomplete, type Judgement, type OpenQuestion, withoutCoverageGaps } from '../../judge/index.ts';
 import type { RunResult } from '../../run/index.ts';
-import { type FailedGroups, withKeyFirst } from '../../run/result.ts';
+import type { FailedGroups } from '../../run/result.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { mayAnyFail } from '../../scenario/faults/faulty-nodes.ts';
 import { completeModel, type ModelPlan } from '../../scenario/model.ts';
@@ -177,8 +177,8 @@ class Trial {
       const failure = this.#failureAgainst(claim, round);
       this.#cells.set(claim, { ...judgeClaim(claim, round.runs, questions), failure });
     }
-    for (const { failure, report } of round.recorded) {
-      const isOther = claimsRefutedBy(itemAt(report.findings, 0)).length === 0;
+    for (const { failure } of round.recorded) {
+      const isOther = claimsRefutedBy(failure.violation).length === 0;
       if (isOther) this.#otherFailures.set(idOfKey(failure.violation.key), failure);
     }
   }
@@ -201,9 +201,7 @@ class Trial {
       const prepared = defined(prepareWith(this.scenario.prepared, { ...data, guarantees }), 'a valid scenario');
       const ran = withExplanations(executePrepared(prepared, schedule));
       const finding = findingAgainst(claim, ran.result);
-      if (finding === undefined) continue;
-      const findings = withKeyFirst(ran.result.findings, finding.key);
-      return failureOfRun(prepared, schedule, toolVersion, { ...ran, result: { ...ran.result, findings } });
+      if (finding !== undefined) return failureOfRun(prepared, schedule, toolVersion, ran, finding);
     }
     return undefined;
   }

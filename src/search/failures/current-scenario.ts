@@ -160,9 +160,7 @@ export function withRecordedClaims(edited: Failure, prepared: PreparedScenario) 
   if (!isClaimSet && !hasEditIn(edited, claimSections)) return undefined;
   const paths = claimSections.map((name) => [name]);
   const restore = (scenario: Data) => withValuesOf(scenario, uneditedScenario, paths);
-  const { found, ...restored } = withScenarios(edited, restore);
-  // The system may now violate another old claim by design, which must not end the run.
-  const failure: Failure = { ...restored, keepGoing: true, ...(found && { found: { ...found, keepGoing: true } }) };
+  const failure = withScenarios(edited, restore);
   const withClaims = prepareWith(prepared, restore(prepared.data));
   if (withClaims !== undefined) return { failure, prepared: withClaims };
   throw InputError.of(prepared.file, 'the recorded guarantees do not fit the edited system', 'explore it again');

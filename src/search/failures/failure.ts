@@ -6,19 +6,18 @@
 import { isAbsolute, relative } from 'node:path';
 import { withForwardSlashes } from '../../base/files/folders.ts';
 import { itemAt } from '../../base/lists.ts';
-import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
+import type { FindingKey } from '../../contract/finding-key.ts';
 import { withExplanations } from '../../explain/index.ts';
-import { type Finding, findingsToReport, isUnwaived, otherKeysOf } from '../../judge/index.ts';
+import { type Finding, otherKeysOf } from '../../judge/index.ts';
 import {
   endsAtRealLimit,
   type FailureReport,
   type FinishedRun,
+  findingToShow,
   type RunDetails,
-  type RunOptions,
   type RunResult,
   runWithDetails,
 } from '../../run/index.ts';
-import { withKeyFirst } from '../../run/result.ts';
 import { replicasOf } from '../../scenario/compose/project.ts';
 import type { Translation } from '../../scenario/compose/translate.ts';
 import { isRepeated } from '../../scenario/index.ts';
@@ -83,8 +82,8 @@ export interface Failure {
   readonly otherKeys?: readonly FindingKey[];
   /** The labels of the fault rules that injected a fault, except rules that repeat at random times. */
   readonly injectedRules?: readonly string[];
-  /** Set if the run was configured to continue after a violation, e.g. for a mutant or a scenario with `known`. */
-  readonly keepGoing?: true;
+  /** Set if the shrinker ended the run when this check reported the finding. A replay does the same. */
+  readonly stoppedAt?: string;
   /** The total number of events, if the run continued after the violating event. */
   readonly events?: number;
   /** The hash that identifies the run. Undefined for a `limit-exceeded` finding, which may depend on wall time. */
@@ -139,7 +138,7 @@ export type NodeCounts = Readonly<Record<string, number>>;
 
 export type FailureAsFound = Pick<
   Failure,
-  'scenario' | 'schedule' | 'violation' | 'otherKeys' | 'injectedRules' | 'cluster' | 'keepGoing' | 'events' | 'digest'
+  'scenario' | 'schedule' | 'violation' | 'otherKeys' | 'injectedRules' | 'cluster' | 'stoppedAt' | 'events' | 'digest'
 >;
 
 /** The last event of the recorded run. */
@@ -155,7 +154,7 @@ export function asFound(failure: Failure): Failure {
     checkpoints,
     otherKeys,
     injectedRules,
-    keepGoing,
+    stoppedAt,
     events,
     digest,
     ...rest
@@ -163,31 +162,16 @@ export function asFound(failure: Failure): Failure {
   return found === undefined ? failure : { ...rest, ...found };
 }
 
-/**
- * Runs the schedule far enough to report its first violation. A finding that `known` accepts does not end the run, and
- * is listed after any new finding.
- */
+/** Runs the schedule. The failure is about a waived finding only if the run has no other. */
 export function runToFailure(
   given: PreparedScenario,
   schedule: Schedule,
   toolVersion: string,
-  keepGoing = given.scenario.known.length > 0,
 ): { readonly result: RunResult; readonly failure: Failure | undefined } {
   const prepared = scenarioForSchedule(given, schedule);
-  const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing };
-  const ran = withExplanations(runWithDetails(options, { checkpoints: { every: 1 } }));
-  const result = withUnwaivedFirst(ran.result);
-  return { result, failure: failureOfRun(prepared, schedule, toolVersion, { ...ran, result }) };
-}
-
-/**
- * Reorders the findings so that an unwaived one comes first. One with the `preferred` key comes even before its likely
- * cause.
- */
-export function withUnwaivedFirst(result: RunResult, preferred?: FindingKey): RunResult {
-  const isPreferred = ({ key, causedBy }: Finding) => isSameKey(key, preferred) && !causedBy?.isCertain;
-  const leading = result.findings.filter(isUnwaived).find(isPreferred) ?? findingsToReport(result)[0];
-  return { ...result, findings: withKeyFirst(result.findings, leading?.key, leading) };
+  const ran = withExplanations(runWithDetails(runOptionsOf(prepared, schedule), { checkpoints: { every: 1 } }));
+  const finding = findingToShow(ran.result);
+  return { result: ran.result, failure: finding && failureOfRun(prepared, schedule, toolVersion, ran, finding) };
 }
 
 /** Runs the schedule and returns its failure, or undefined if the run has no violation. */
@@ -200,15 +184,14 @@ export interface ExplainedFailure {
   readonly report: FailureReport;
 }
 
-/** The failure of the first finding in `result`. Undefined if the run did not fail. */
+/** `violation` is a finding or an allowed exit of the run. */
 export function failureOfRun(
   prepared: PreparedScenario,
   schedule: Schedule,
   toolVersion: string,
   { result, details }: FinishedRun,
-): Failure | undefined {
-  const [violation] = result.findings;
-  if (violation === undefined) return undefined;
+  violation: Finding,
+): Failure {
   const { protocolSpecifier, mutant, fingerprint, data, folder, services, scenarioFile, mergeBase } = prepared;
   const injectedRules = injectedRulesOf(details);
   const folders = folder === undefined ? {} : folderListings(details.filesRead, folder);
@@ -235,7 +218,7 @@ export function failureOfRun(
     ...(otherKeys.length > 0 && { otherKeys }),
     ...(injectedRules.length > 0 && { injectedRules }),
     cluster: details.nodeCounts,
-    ...(details.keepGoing && { keepGoing: true }),
+    ...(details.stoppedAt !== undefined && { stoppedAt: details.stoppedAt }),
     ...(result.events > violation.event && { events: result.events }),
     ...(!isTimeout && {
       digest: result.digest,

@@ -29,7 +29,7 @@ const otherKeysSchema = z.array(findingKeySchema).describe("the keys of the run'
 const injectedRulesSchema = z
   .array(z.string())
   .describe('the fault rules that injected a fault; a rerun that verifies a fix must trigger them too');
-const keepGoingSchema = z.literal(true).describe('the run continued to its end after the violation');
+const stoppedAtSchema = z.string().describe('the shrinker ended the run when this check reported the finding');
 const eventsSchema = countSchema.describe('total number of events, if the run continued after the violation');
 const digestSchema = z.string().describe('hash of the run: 16 hex digits');
 
@@ -82,7 +82,7 @@ export const failureSchema = z.strictObject({
   otherKeys: otherKeysSchema.optional(),
   injectedRules: injectedRulesSchema.optional(),
   cluster: clusterSchema.optional(),
-  keepGoing: keepGoingSchema.optional(),
+  stoppedAt: stoppedAtSchema.optional(),
   events: eventsSchema.optional(),
   digest: digestSchema.optional(),
   expect: z
@@ -98,7 +98,7 @@ export const failureSchema = z.strictObject({
       otherKeys: otherKeysSchema.optional(),
       injectedRules: injectedRulesSchema.optional(),
       cluster: clusterSchema.optional(),
-      keepGoing: keepGoingSchema.optional(),
+      stoppedAt: stoppedAtSchema.optional(),
       events: eventsSchema.optional(),
       digest: digestSchema.optional(),
     })

@@ -10,7 +10,7 @@ import { isSameKey } from '../../contract/finding-key.ts';
 import { isInDoubt, type Judgement, judgementOf } from '../../judge/index.ts';
 import { knownWaiver } from '../../judge/known.ts';
 import { isAllowedExit } from '../../run/allowed-exits.ts';
-import { type FailureReport, failureReportOf, SetupError } from '../../run/index.ts';
+import { type FailureReport, SetupError } from '../../run/index.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { sections } from '../../scenario/schema.ts';
@@ -98,7 +98,7 @@ function replayFile(failureFile: FailureFile, { protocol, set }: RecheckChoices,
     const replayed = replay(failure, prepared, undefined, onProgress);
     const { hasRecordedFinding, violation, edits } = replayed;
     const recorded = failure.violation;
-    const report = replayed.verdict === 'failed' && violation ? failureReportOf(replayed.result) : undefined;
+    const report = replayed.verdict === 'failed' ? replayed.report : undefined;
     return { state: 'replayed', ...judgementOf(replayed), hasRecordedFinding, violation, edits, recorded, report };
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;

@@ -6,13 +6,14 @@
 import { defined } from '../../base/assert.ts';
 import { isSameExceptMasks } from '../../base/secrets.ts';
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
-import { withExplanations, withTimeline } from '../../explain/index.ts';
+import { explainFinding, withExplanations } from '../../explain/index.ts';
 import { stepOf } from '../../explain/trace/event-list.ts';
 import { maskedEntries } from '../../explain/trace/masked-trace.ts';
 import {
   type Finding,
   hasKey,
   isInDoubt,
+  isUnwaived,
   type Judgement,
   judgementOf,
   withEditsNotApplied,
@@ -22,7 +23,10 @@ import {
 } from '../../judge/index.ts';
 import { knownWaiver } from '../../judge/known.ts';
 import {
+  type FailureReport,
   type FinishedRun,
+  findingsByKey,
+  findingToShow,
   nodeNamerOf,
   observe,
   type RunDetails,
@@ -31,15 +35,15 @@ import {
   runWithDetails,
   type TimelineStep,
   traceOf,
-  withEachKeyFirst,
+  withRecordedExit,
   withStates,
 } from '../../run/index.ts';
 import type { RunOptions } from '../../run/options.ts';
 import type { KnownFinding } from '../../scenario/index.ts';
 import type { TraceEntry, Tracer } from '../../simulator/index.ts';
 import { faultName, idOf, patternOf } from '../../simulator/random/index.ts';
-import { type PreparedScenario, runOptionsOf, withLeadingKey } from '../load/prepare.ts';
-import { type Changes, changesSinceRecording, isCodeChanged, isOtherScenario } from './changes.ts';
+import { type PreparedScenario, runOptionsOf } from '../load/prepare.ts';
+import { type Changes, changesSinceRecording, isOtherScenario } from './changes.ts';
 import { withRecordedClaims } from './current-scenario.ts';
 import {
   compressCheckpoints,
@@ -48,9 +52,8 @@ import {
   failureOfRun,
   firstDifference,
   lastEventOf,
-  withUnwaivedFirst,
 } from './failure.ts';
-import { asRecordedRun, keepsGoing } from './variations.ts';
+import { asRecordedRun } from './variations.ts';
 
 /**
  * The result of a replay. The verdict is `passed` if the recorded finding has disappeared after a change to the code or
@@ -72,11 +75,13 @@ export interface Replay extends Changes, Judgement {
   readonly failure: Failure;
   /** The new run as a failure, if it has the recorded finding and differs only because of its environment. */
   readonly recordedAgain: Failure | undefined;
-  /** The result of the new run. Its first finding is the recorded one if present, or else one that is not waived. */
+  /** The result of the new run. */
   readonly result: RunResult;
-  /** A copy of `result` for each other distinct finding, with that finding first and with its timeline. */
-  readonly otherFindings: readonly RunResult[];
-  /** The violation of the new run. */
+  /** Has the timeline of `violation`. */
+  readonly report: FailureReport | undefined;
+  /** If the recorded finding is gone: a report for each further key that fails the run. */
+  readonly otherReports: readonly FailureReport[];
+  /** The recorded finding as the new run has it, or else another finding. */
   readonly violation: Finding | undefined;
   /**
    * The events between which the runs first differ. Undefined if they are the same, if the file has no checkpoints,
@@ -97,15 +102,9 @@ export interface ReplayDivergence {
   readonly steps: readonly TimelineStep[];
 }
 
-/** Returns the options for replaying the failure. They make the run list the recorded finding before any others. */
-export function replayOptionsOf(failure: Failure, prepared: PreparedScenario): RunOptions {
-  const { schedule, violation } = failure;
-  // With unchanged code, a replay must reproduce the recorded digest. So it must stop where the recorded run stopped,
-  // even if the scenario now has known findings.
-  const isEdited = isOtherScenario({ sets: prepared.sets, edits: failure.edits });
-  const mayDiffer = () => failure.expect === 'passed' || isEdited || isCodeChanged(failure, prepared);
-  const keepGoing = failure.keepGoing === true || (keepsGoing(failure, prepared) && mayDiffer());
-  return { ...runOptionsOf(withLeadingKey(prepared, violation), schedule), keepGoing };
+export function replayOptionsOf({ schedule, violation, stoppedAt }: Failure, prepared: PreparedScenario): RunOptions {
+  const stopsAt = stoppedAt === undefined ? undefined : { key: violation.key, check: stoppedAt };
+  return { ...runOptionsOf(prepared, schedule), stopsAt };
 }
 
 /**
@@ -134,10 +133,9 @@ export function replay(
   const { result, details } = ran;
   const judged = asRecordedRun(ran, failure, prepared);
   const { key } = failure.violation;
-  const reordered = withUnwaivedFirst(judged, key);
-  const shown = reordered.findings.length > 0 ? withStates(options, details) : details;
-  const trace = traceOf(shown);
-  const [violation] = reordered.findings;
+  const failing = { findings: judged.findings.filter(isUnwaived) };
+  const violation = findingToShow(failing, failure.violation) ?? findingToShow(judged);
+  const trace = traceOf(violation === undefined ? details : withStates(options, details));
   const checkpoints = compressCheckpoints(details.checkpoints);
   const isSameRun =
     failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;
@@ -161,16 +159,17 @@ export function replay(
     ...(changes.isOnlyEnvironment && !hasFinding ? withOnlyEnvironmentChanged(compared) : compared),
     hasRecordedFinding: hasFinding,
     isReproduced,
-    isKnown: isKnown(prepared.scenario.known, key, result),
+    isKnown: isKnown(prepared.scenario.known, key, judged),
     failure,
     recordedAgain:
       hasFinding && !isExact && changes.isOnlyEnvironment
-        ? recordAgain(failure, prepared, { ...ran, result: reordered })
+        ? recordAgain(failure, prepared, ran, defined(violation, 'the recorded finding'))
         : undefined,
-    result: violation === undefined ? reordered : withTimeline(trace, reordered, failure.counterexample?.isMinimal),
-    otherFindings: withEachKeyFirst(reordered)
-      .slice(1)
-      .map((other) => withTimeline(trace, other)),
+    result: judged,
+    report: violation && explainFinding(trace, judged, violation, failure.counterexample?.isMinimal),
+    otherReports: (hasFinding ? [] : findingsByKey(failing))
+      .filter(([other]) => !isSameKey(other.key, violation?.key))
+      .map(([other]) => explainFinding(trace, judged, other)),
     violation,
     divergence: divergenceRange && {
       ...divergenceRange,
@@ -197,13 +196,13 @@ function violatesRecordedClaims(failure: Failure, prepared: PreparedScenario, on
   const recorded = withRecordedClaims(failure, prepared);
   if (recorded === undefined) return false;
   const options = { ...replayOptionsOf(recorded.failure, recorded.prepared), onProgress };
-  return hasKey(runWithDetails(options, {}).result, failure.violation.key);
+  return hasKey(withRecordedExit(runWithDetails(options, {}), failure.violation).result, failure.violation.key);
 }
 
 /** Records the replay as a new failure. It keeps the unshrunk run (`found`), from which variations start. */
-function recordAgain(failure: Failure, prepared: PreparedScenario, run: FinishedRun): Failure {
+function recordAgain(failure: Failure, prepared: PreparedScenario, run: FinishedRun, finding: Finding): Failure {
   const { schedule, toolVersion, found, counterexample, sharedRunDigest } = failure;
-  const recorded = defined(failureOfRun(prepared, schedule, toolVersion, run), 'the failure of the replay');
+  const recorded = failureOfRun(prepared, schedule, toolVersion, run, finding);
   return {
     ...recorded,
     ...(found && { found }),

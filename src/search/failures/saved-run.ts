@@ -17,7 +17,6 @@ const savedRunSchema = failureSchema
     savedBy: z.literal('tutti play'),
     protocol: z.string().exactOptional(),
     mutant: z.string().exactOptional(),
-    keepGoing: z.boolean(),
   });
 
 export type SavedRun = z.infer<typeof savedRunSchema>;

@@ -13,12 +13,19 @@ import { withExplanations } from '../../explain/index.ts';
 import {
   type Finding,
   hasKey,
+  isUnwaived,
   type Judgement,
   judgeInvalidVariation,
   judgementOf,
   judgeRecordedRun,
 } from '../../judge/index.ts';
-import { failureReportOf, type RunResult } from '../../run/index.ts';
+import {
+  type FailureReport,
+  type FinishedRun,
+  findingToShow,
+  type RunResult,
+  withRecordedExit,
+} from '../../run/index.ts';
 import { isOfFault, type Schedule, scheduleOfSeed, seedOf } from '../../simulator/random/index.ts';
 import {
   type ExecutedRun,
@@ -26,17 +33,9 @@ import {
   executePrepared,
   type PreparedScenario,
   prepareWith,
-  withLeadingKey,
 } from '../load/prepare.ts';
 import { withRecordedClaims } from './current-scenario.ts';
-import {
-  asFound,
-  type ExplainedFailure,
-  type Failure,
-  failureOfRun,
-  isFoundByAdversary,
-  withUnwaivedFirst,
-} from './failure.ts';
+import { asFound, type ExplainedFailure, type Failure, failureOfRun, isFoundByAdversary } from './failure.ts';
 import { harderScenariosOf } from './harder-variations.ts';
 
 export const variationCount = 8;
@@ -46,12 +45,13 @@ export const variationCount = 8;
  * from which it was derived.
  */
 export function asRecordedRun(
-  { result, details }: Pick<ExecutedRun, 'result' | 'details'>,
+  run: FinishedRun,
   failure: Failure,
   { scenario }: PreparedScenario,
   varied?: Failure,
 ): RunResult {
   const { schedule, violation, injectedRules = [], otherKeys = [] } = varied ?? failure;
+  const { result, details } = withRecordedExit(run, failure.violation);
   const { faultRules } = details;
   const isShrunk = seedOf(schedule) === undefined;
   const hasMessages = schedule.operations?.some(({ operation }) => operation.kind === 'broadcast') !== false;
@@ -108,8 +108,7 @@ export function runVariation(
     base: { seed: variationSeed(failure, nth) },
     overrides: varied.schedule.overrides.filter(({ decision }) => isOfFault(decision)),
   };
-  const options = { ...extra, keepGoing: keepsGoing(varied, own) };
-  const ran = executePrepared(withLeadingKey(own, varied.violation), schedule, options);
+  const ran = executePrepared(own, schedule, extra);
   const result = asRecordedRun(ran, failure, own, varied);
   return { ...ran, result, schedule };
 }
@@ -118,14 +117,13 @@ export function runVariation(
 function* harderRuns(failure: Failure, prepared: PreparedScenario): Generator<TriedVariation, void> {
   const [varied, own] = toVary(failure, prepared);
   const { schedule } = varied;
-  const options = { keepGoing: keepsGoing(varied, own) };
-  const measure = (changed: PreparedScenario) => executePrepared(changed, schedule, { ...options, keepsTrace: true });
+  const measure = (changed: PreparedScenario) => executePrepared(changed, schedule, { keepsTrace: true });
   for (const { change, prepared: changed } of harderScenariosOf(varied, failure.injectedRules ?? [], own, measure)) {
     if ('errors' in changed) {
       yield { ...judgeInvalidVariation(itemAt(changed.errors, 0).message), change, found: undefined };
       continue;
     }
-    const ran = executePrepared(withLeadingKey(changed, varied.violation), schedule, options);
+    const ran = executePrepared(changed, schedule);
     yield asTried({ ...ran, result: asRecordedRun(ran, failure, own, varied), schedule }, failure, change);
   }
 }
@@ -146,7 +144,7 @@ function* newAttacks(failure: Failure, prepared: PreparedScenario): Generator<Tr
   let events = 0;
   for (let nth = 1; nth <= maxAttacks && events < maxAttackEvents; nth++) {
     const schedule = scheduleOfSeed(variationSeed(failure, variationCount + nth));
-    const ran = executePrepared(withLeadingKey(own, violation), schedule, { keepGoing: keepsGoing(varied, own) });
+    const ran = executePrepared(own, schedule);
     const result = asRecordedRun(ran, failure, own, expected);
     yield asTried({ ...ran, result, schedule }, failure, 'a new attack of the adversary');
     if (result.verdict === 'failed') return;
@@ -162,11 +160,6 @@ function toVary(failure: Failure, prepared: PreparedScenario): readonly [Failure
   const found = asFound(failure);
   const asFoundScenario = prepareWith(prepared, found.scenario, prepared.sets);
   return asFoundScenario === undefined ? [failure, prepared] : [found, asFoundScenario];
-}
-
-/** Whether a rerun continues after a violation. It must if a known finding could end it before the recorded one. */
-export function keepsGoing({ keepGoing }: Failure, { scenario }: PreparedScenario): boolean {
-  return keepGoing === true || scenario.known.length > 0;
 }
 
 export interface TriedVariation extends Judgement {
@@ -207,8 +200,14 @@ function* allRuns(failure: Failure, prepared: PreparedScenario): Generator<Tried
   yield* isFoundByAdversary(failure) ? newAttacks(failure, prepared) : harderRuns(failure, prepared);
 }
 
-function explain(ran: VariationRun, { violation, toolVersion }: Failure): ExplainedFailure {
-  const result = withUnwaivedFirst(withExplanations(ran).result, violation.key);
-  const failure = failureOfRun(ran.prepared, ran.schedule, toolVersion, { ...ran, result });
-  return { failure: defined(failure, 'the failure of a variation'), report: failureReportOf(ran.withTimeline(result)) };
+function explain(ran: VariationRun, recorded: Failure): ExplainedFailure {
+  const report = reportOfRerun(ran, recorded);
+  return { failure: failureOfRun(ran.prepared, ran.schedule, recorded.toolVersion, ran, report.finding), report };
+}
+
+/** Describes a run that `asRecordedRun` has judged as failed: by the recorded finding, or else by another one. */
+export function reportOfRerun(ran: ExecutedRun, { violation }: Failure): FailureReport {
+  const { result } = withExplanations(ran);
+  const finding = findingToShow({ findings: result.findings.filter(isUnwaived) }, violation);
+  return { ...ran.explain(defined(finding, 'the finding of a failed run')), ...judgementOf(result) };
 }

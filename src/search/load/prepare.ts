@@ -4,17 +4,21 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import { defined } from '../../base/assert.ts';
 import { kindOf } from '../../base/files/read.ts';
-import type { FindingKey } from '../../contract/finding-key.ts';
 import type { ContractViolation, Protocol } from '../../contract/index.ts';
 import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';
-import { withExplanations, withTimeline } from '../../explain/index.ts';
+import { explainFinding, withExplanations } from '../../explain/index.ts';
+import type { Finding } from '../../judge/index.ts';
 import { ProgramError, programSystem } from '../../programs/index.ts';
 import {
+  type FailureReport,
   type FinishedRun,
+  failureReportOf,
+  findingToShow,
   knownNamesOf,
   observe,
   protocolSystem,
   type RunOptions,
+  type RunReport,
   type RunResult,
   runWithDetails,
   type SetupError,
@@ -22,7 +26,6 @@ import {
   withStates,
 } from '../../run/index.ts';
 import type { RepetitionSupervisor } from '../../run/options.ts';
-import type { FindingPlace } from '../../run/result.ts';
 import type { ComposeReader } from '../../scenario/compose/merge.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import {
@@ -111,9 +114,6 @@ export interface PreparedScenario extends ParsedScenario {
   readonly fingerprint: string;
   /** A shorter time limit for handlers than the scenario's. It speeds up shrinking when a handler never returns. */
   readonly handlerMs?: number;
-  /** If a run has several findings, the one with this identity (its key) is reported first. */
-  readonly leadingKey?: FindingKey | undefined;
-  readonly leadingPlace?: FindingPlace;
   /** Whether `chaos` generated this scenario. */
   readonly isGenerated?: true;
 }
@@ -253,17 +253,16 @@ function programErrors(
 
 /**
  * Returns a copy with different scenario data and these `--set` values, or undefined if that is not a valid scenario.
- * The copy has no `leadingPlace`, because another scenario has other tests and events.
  */
 export function prepareWith(
   prepared: PreparedScenario,
   data: PreparedScenario['data'],
   set: readonly string[] = [],
 ): PreparedScenario | undefined {
-  const { file, scenarioFile, mergeBase, folder, mutant, handlerMs, leadingKey } = prepared;
+  const { file, scenarioFile, mergeBase, folder, mutant, handlerMs } = prepared;
   const input = { file, scenarioFile, mergeBase, folder, text: { data }, set, mutant, isUntrusted: true };
   const changed = prepare(input, prepared.chosen, () => defined(prepared.services, 'the compose file'));
-  return 'errors' in changed ? undefined : { ...changed, leadingKey, ...(handlerMs !== undefined && { handlerMs }) };
+  return 'errors' in changed ? undefined : { ...changed, ...(handlerMs !== undefined && { handlerMs }) };
 }
 
 /**
@@ -284,16 +283,6 @@ export function scenarioForSchedule(
   return withGenerated(prepared, chaosOf(prepared, onProgress).randomRun(seedOf(schedule) ?? scenario.seed, profile));
 }
 
-/**
- * Makes runs report the finding with this key first. A run may have several findings, but a failure file is about one.
- */
-export function withLeadingKey(
-  prepared: PreparedScenario,
-  { key, ...leadingPlace }: { readonly key?: FindingKey } & FindingPlace = {},
-): PreparedScenario {
-  return { ...prepared, leadingKey: key, leadingPlace };
-}
-
 /** The shortened time limit for one call into the code under test. Every run with an infinite loop takes this long. */
 const handlerMs = 400;
 
@@ -308,14 +297,7 @@ export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOp
   const { limits } = original;
   const isShorter = handlerMs < limits.handlerMs;
   const scenario = isShorter ? { ...original, limits: { ...limits, handlerMs } } : original;
-  return {
-    scenario,
-    system,
-    mutant,
-    schedule,
-    leadingKey: prepared.leadingKey,
-    leadingPlace: prepared.leadingPlace,
-  };
+  return { scenario, system, mutant, schedule };
 }
 
 function unknownProtocolError(protocolSpecifier: string, origin: string): ScenarioError {
@@ -375,8 +357,7 @@ function locateError(
   return errorAt({ file: sourceFile, line: Number(line), column: Number(column) }, message.replace(` (${where})`, ''));
 }
 
-export interface ExtraRunOptions
-  extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onProgress' | 'onNotice' | 'onMilestone'> {
+export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'onProgress' | 'onNotice' | 'onMilestone'> {
   /** Keeps the trace even for a system whose runs do not keep one by default. */
   readonly keepsTrace?: boolean | undefined;
   /** Called before the run is repeated to record its trace. */
@@ -386,13 +367,10 @@ export interface ExtraRunOptions
 export interface ExecutedRun extends FinishedRun {
   /** The scenario that was run. If the user's scenario has the key `chaos`, this is the generated scenario. */
   readonly prepared: PreparedScenario;
-  /** The result without a timeline and without explanations. `withTimeline` and `withExplanations` add them. */
+  /** The result without explanations. `withExplanations` adds them. */
   readonly result: RunResult;
-  /**
-   * Adds the timeline of the first finding to `result`, which may be a copy of this run's result with its findings
-   * reordered. May repeat the run to record its trace.
-   */
-  withTimeline(result: RunResult): RunResult;
+  /** Builds the timeline of a finding or an allowed exit. May repeat the run to record its trace. */
+  explain(finding: Finding): FailureReport;
   /** Measures the system profile. Valid only for the test plan's first run, which must have kept its trace. */
   profile(): Profile;
 }
@@ -417,10 +395,10 @@ function notesOf({ ignored, system, isGenerated }: PreparedScenario, { details }
 
 /** Runs the scenario once, with the random decisions that `schedule` gives. */
 export function executePrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): ExecutedRun {
-  const { keepsTrace, tracer, keepGoing, onProgress, onNotice, onMilestone } = extra;
+  const { keepsTrace, tracer, onProgress, onNotice, onMilestone } = extra;
   // Generating a scenario takes a profiling run, which may be long.
   const prepared = scenarioForSchedule(given, schedule, onProgress, onNotice);
-  const options = { ...runOptionsOf(prepared, schedule), keepGoing, onProgress };
+  const options = { ...runOptionsOf(prepared, schedule), onProgress };
   // If the deadline passes while the run is repeated for its trace, keep the finding and give up only the timeline.
   const superviseRepetition: RepetitionSupervisor = (repeat) =>
     unlessAborted(() => {
@@ -440,6 +418,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     rejectBrokenOpen(prepared.system, details, (script) => controlOptionsOf(prepared, script));
   const wallMs = performance.now() - startedMs;
   let trace: Trace | undefined;
+  let explained: RunResult | undefined;
   return {
     ...finished,
     prepared,
@@ -451,20 +430,24 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
       wallMs,
     },
     profile: () => completeProfile(details, options),
-    withTimeline(failed) {
-      const focusEvent = failed.findings[0]?.event;
-      if (focusEvent === undefined) return failed;
-      const observers = { keepsTrace: true, focusEvent, superviseRepetition };
+    explain(finding) {
+      const observers = { keepsTrace: true, focusEvent: finding.event, superviseRepetition };
       const record = () =>
         withStates(options, details, observers).trace ?? observe(options, details.digest, observers).details?.trace;
       trace ??= superviseRepetition(record) ?? details.trace;
-      return trace === undefined ? failed : withTimeline(trace, failed);
+      explained ??= withExplanations(finished).result;
+      return trace === undefined ? failureReportOf(explained, finding) : explainFinding(trace, explained, finding);
     },
   };
 }
 
-/** The result of a schedule, with explanations, and the timeline of its first finding. */
-export function runPrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): RunResult {
-  const ran = withExplanations(executePrepared(given, schedule, extra));
-  return ran.withTimeline(ran.result);
+/** The result of a schedule, with explanations, and with the timeline of one finding if it has any. */
+export function runPrepared(
+  given: PreparedScenario,
+  schedule: Schedule,
+  extra: ExtraRunOptions = {},
+): RunResult & RunReport {
+  const { result, explain } = withExplanations(executePrepared(given, schedule, extra));
+  const finding = findingToShow(result);
+  return finding === undefined ? { ...result, finding, timeline: [] } : { ...result, ...explain(finding) };
 }

@@ -3,20 +3,24 @@
  * are plain data, so they can be sent between threads.
  */
 
-import { defined } from '../../base/assert.ts';
-import { itemAt } from '../../base/lists.ts';
 import { isSameKey } from '../../contract/finding-key.ts';
 import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';
 import { withExplanations } from '../../explain/index.ts';
-import { type Finding, merge } from '../../judge/index.ts';
-import { resultsOfAllowedExits } from '../../run/allowed-exits.ts';
-import { failureReportOf, type Progress, type RunResult, type SelfCheck, type Stuck } from '../../run/index.ts';
+import {
+  type FailureReport,
+  failureReportOf,
+  findingToShow,
+  type Progress,
+  type RunResult,
+  type SelfCheck,
+  type Stuck,
+} from '../../run/index.ts';
 import { firstRunReporter } from '../../run/milestones.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
-import { type ExplainedFailure, failureOfRun, withUnwaivedFirst } from '../failures/failure.ts';
+import { type ExplainedFailure, failureOfRun } from '../failures/failure.ts';
 import type { Regression } from '../failures/regressions.ts';
-import { asRecordedRun, keepsGoing, runVariation } from '../failures/variations.ts';
+import { asRecordedRun, reportOfRerun, runVariation } from '../failures/variations.ts';
 import { findingsToRecord } from '../fault-files.ts';
 import { type Deadline, nowMs, unlessAborted } from '../load/deadline.ts';
 import { withGenerated } from '../load/generated.ts';
@@ -27,7 +31,6 @@ import {
   type PreparedScenario,
   runOptionsOf,
   scenarioForSchedule,
-  withLeadingKey,
 } from '../load/prepare.ts';
 import type { CheckedResult } from '../load/self-check.ts';
 import { checkDeterminism } from '../load/self-check.ts';
@@ -76,6 +79,8 @@ export interface RanReply {
   readonly kind: 'ran';
   readonly result: RunResult;
   readonly failures: readonly (ExplainedFailure & { readonly purpose: FilePurpose })[];
+  /** The timeline of one finding: for a regression that fails, and with `buildsTimeline`. */
+  readonly report?: FailureReport | undefined;
   readonly profile?: Profile | undefined;
   /** The real paths of the user's files and folders that the run has read. */
   readonly filesRead: ReadonlySet<string>;
@@ -173,37 +178,29 @@ function run(task: RunTask, suite: LoadedSuite, hooks: TaskHooks, limit: TimeLim
   const ran = withExplanations(executed);
 
   // The timelines may need further runs, and an interrupt abandons the whole task.
-  const provisional = replyOf(task, ran, (failed) => failed);
+  const provisional = replyOf(task, ran, (finding) => failureReportOf(ran.result, finding));
   if (provisional.failures.length > 0) hooks.onProvisional?.(provisional);
 
   const profile = measuresProfile ? ran.profile() : undefined;
-  const result = buildsTimeline ? ran.withTimeline(ran.result) : ran.result;
-  return { ...replyOf(task, { ...ran, result }, ran.withTimeline), profile };
+  const shown = buildsTimeline ? findingToShow(ran.result) : undefined;
+  return { ...replyOf(task, ran, ran.explain), report: shown && ran.explain(shown), profile };
 }
 
 /** The run's result, with a failure for each finding and each allowed exit that needs a file. */
-function replyOf(task: RunTask, ran: ExecutedRun, withTimeline: ExecutedRun['withTimeline']): RanReply {
+function replyOf(task: RunTask, ran: ExecutedRun, explain: ExecutedRun['explain']): RanReply {
   const { seed, planned = [], seen, toolVersion } = task;
   const result = { ...ran.result, planned };
-  const failureOf = (failed: RunResult, purpose: FilePurpose) => {
-    const failure = failureOfRun(ran.prepared, scheduleOfSeed(seed), toolVersion, { ...ran, result: failed });
-    return { purpose, failure: defined(failure, 'the failure of a finding'), report: failureReportOf(failed) };
+  const failureOf = (report: FailureReport, purpose: FilePurpose) => {
+    const failure = failureOfRun(ran.prepared, scheduleOfSeed(seed), toolVersion, ran, report.finding);
+    return { purpose, failure, report };
   };
-  const ofFindings = findingsToRecord(result, seen).map(({ finding, purpose, isShown }) => {
-    const failed = withFindingFirst(result, finding);
-    return failureOf(isShown ? withTimeline(failed) : failed, purpose);
-  });
-  const ofExits = resultsOfAllowedExits({ ...ran, result }).flatMap((failed) => {
-    const { key } = itemAt(failed.findings, 0);
-    return seen.some((each) => isSameKey(each.key, key)) ? [] : failureOf(withTimeline(failed), { key, faults: [] });
-  });
+  const ofFindings = findingsToRecord(result, seen).map(({ finding, purpose, isShown }) =>
+    failureOf(isShown ? explain(finding) : failureReportOf(result, finding), purpose),
+  );
+  const ofExits = ran.allowedExits
+    .filter(({ key }) => !seen.some((each) => isSameKey(each.key, key)))
+    .map((exit) => failureOf(explain(exit), { key: exit.key, faults: [] }));
   return { kind: 'ran', result, failures: [...ofFindings, ...ofExits], filesRead: ran.details.filesRead };
-}
-
-/** A failure file never waives its own finding. */
-function withFindingFirst(result: RunResult, first: Finding): RunResult {
-  const others = result.findings.filter((other) => other !== first);
-  return { ...result, ...merge({ findings: [{ ...first, waiver: null }, ...others], questions: result.questions }) };
 }
 
 /** Makes one run of a regression test: the recorded run if `nth` is 0, or else its nth variation. */
@@ -213,18 +210,13 @@ function runRegression(
   hooks: TaskHooks,
 ): RanReply {
   const runRecorded = () => {
-    const keepGoing = keepsGoing(failure, prepared);
-    const ran = executePrepared(withLeadingKey(prepared, failure.violation), failure.schedule, {
-      ...hooks,
-      keepGoing,
-    });
+    const ran = executePrepared(prepared, failure.schedule, hooks);
     return { ...ran, result: asRecordedRun(ran, failure, prepared) };
   };
   const finished = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
-  const { result, withTimeline, details } = withExplanations(finished);
-  const failed = withUnwaivedFirst(result);
-  const explained = result.verdict === 'failed' ? withTimeline(failed) : failed;
-  return { kind: 'ran', result: { ...explained, scenario: name }, failures: [], filesRead: details.filesRead };
+  const { result, details } = withExplanations(finished);
+  const report = result.verdict === 'failed' ? reportOfRerun(finished, failure) : undefined;
+  return { kind: 'ran', result: { ...result, scenario: name }, report, failures: [], filesRead: details.filesRead };
 }
 
 function selfCheck(task: SelfCheckTask, suite: LoadedSuite, { onProgress }: TaskHooks): SeedReply {

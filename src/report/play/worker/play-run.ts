@@ -1,10 +1,11 @@
 /** Executes an edited run with the ordinary engine, and turns its trace into a scene. */
 import { defined } from '../../../base/assert.ts';
 import type { Protocol } from '../../../contract/index.ts';
-import { withExplanations, withTimeline } from '../../../explain/index.ts';
+import { explainRun, withExplanations } from '../../../explain/index.ts';
 import { RunLog } from '../../../explain/trace/run-log.ts';
 import {
   type FinishedRun,
+  findingToShow,
   nodesOf,
   protocolSystem,
   type RunOptions,
@@ -52,7 +53,6 @@ export function playRun(
     system: protocolSystem(protocol, { reloadProtocol: loadOwnProtocol }),
     schedule: scheduleFromJson(saved.schedule),
     mutant: saved.mutant,
-    keepGoing: saved.keepGoing,
     onProgress,
   };
   const flights = new FlightRecorder(maxEvents);
@@ -64,16 +64,17 @@ export function playRun(
   report({ kind: 'picture', picture: pictureOf(judged, saved, protocol, flights) });
   return () => {
     onProgress();
-    explainRun(options, judged, report);
+    reportExplanations(options, judged, report);
   };
 }
 
-function explainRun(options: RunOptions, judged: FinishedRun, report: (reply: WorkerReply) => void): void {
+function reportExplanations(options: RunOptions, judged: FinishedRun, report: (reply: WorkerReply) => void): void {
   const { events } = judged.result;
   const details = withStates(options, judged.details);
   report({ kind: 'explaining' });
   const trace = traceOf(details);
-  const { timeline, findings } = withTimeline(trace, withExplanations({ ...judged, details }).result);
+  const { result } = withExplanations({ ...judged, details });
+  const { timeline, findings } = explainRun(trace, result, findingToShow(result));
   const nodes = nodesOf(details).map(({ id }) => id);
   const diagram = diagramOf({ trace, timeline, lastEvent: events, nodes, log: new RunLog(options) }, diagramLimits);
   report({ kind: 'explained', diagram, findings });

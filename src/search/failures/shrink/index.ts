@@ -3,16 +3,9 @@
  * stopped at any time: each smaller run is a complete failure, and shrinking that failure continues the work.
  */
 
-import { defined } from '../../../base/assert.ts';
-import { withExplanations, withTimeline } from '../../../explain/index.ts';
-import { endsAtRealLimit, failureReportOf, traceOf, withStates } from '../../../run/index.ts';
-import {
-  type PreparedScenario,
-  runOptionsOf,
-  scenarioForSchedule,
-  withLeadingKey,
-  withShortTimeLimit,
-} from '../../load/prepare.ts';
+import { explainFinding, withExplanation, withExplanations } from '../../../explain/index.ts';
+import { endsAtRealLimit, traceOf, withStates } from '../../../run/index.ts';
+import { type PreparedScenario, scenarioForSchedule, withShortTimeLimit } from '../../load/prepare.ts';
 import { isCodeChanged } from '../changes.ts';
 import {
   type CounterexampleElement,
@@ -22,6 +15,7 @@ import {
   failureOfRun,
   lastEventOf,
 } from '../failure.ts';
+import { replayOptionsOf } from '../replay.ts';
 import { describeElements } from './describe-elements.ts';
 import { isChoice, type ScheduleElement } from './elements.ts';
 import { runsWithFewerUsers } from './fewer-users.ts';
@@ -67,15 +61,14 @@ export function shrinkAndExplain(
 ): ExplainedFailure | undefined {
   const shrunk = shrinkRun(given, failure, settings);
   if (shrunk === undefined) return undefined;
-  const { prepared, schedule, result, details } = withExplanations(shrunk.run);
-  const options = runOptionsOf(prepared, schedule);
-  const trace = traceOf(withStates(options, details));
-  const explained = withTimeline(trace, result, shrunk.failure.counterexample?.isMinimal);
-  return { failure: shrunk.failure, report: failureReportOf(explained) };
+  const { prepared, result, details, violation } = withExplanations(shrunk.run);
+  const trace = traceOf(withStates(replayOptionsOf(shrunk.failure, prepared), details));
+  const report = explainFinding(trace, result, violation, shrunk.failure.counterexample?.isMinimal);
+  return { failure: shrunk.failure, report };
 }
 
 function shrinkRun(given: PreparedScenario, recorded: Failure, settings: ShrinkSettings) {
-  const prepared = withLeadingKey(scenarioForSchedule(given, recorded.schedule), recorded.violation);
+  const prepared = scenarioForSchedule(given, recorded.schedule);
   // Every run with a handler that never returns takes as long as the time limit.
   const isEndless = endsAtRealLimit(recorded.violation);
   const trials = new Trials(recorded, settings);
@@ -89,7 +82,7 @@ function shrinkRun(given: PreparedScenario, recorded: Failure, settings: ShrinkS
   // Shrinking works on an explicit schedule, which does not check each test separately. It misses a finding if a later
   // test repairs the damage. In that case, return the failure unshrunk.
   const needsTests = first.result.tests.length > 1 && trials.reproduce(first) === undefined;
-  if (needsTests) return { run: { ...first, schedule: failure.schedule }, failure };
+  if (needsTests) return { run: first, failure };
   const sizeBeforeShrinking = failure.counterexample?.sizeBeforeShrinking ?? withTimingAsOne(first.elements).length;
   const failureOf = (run: FailingRun, verdictWithout?: Shrinker['verdictWithout'], values: readonly string[] = []) =>
     shrunkFailureOf(run, failure, {
@@ -139,11 +132,7 @@ function firstRun(prepared: PreparedScenario, failure: Failure, trials: Trials):
     const run = trials.reproduce(candidate);
     if (run !== undefined) return run;
   }
-  const asFound = { prepared, schedule: failure.schedule };
-  const run = trials.reproduce(asFound);
-  // An earlier finding may end the run before the wanted finding occurs. If so, retry with `keepGoing`.
-  trials.keepGoing = run === undefined && failure.keepGoing === true;
-  return run ?? trials.reproduce(asFound);
+  return trials.reproduce({ prepared, schedule: failure.schedule });
 }
 
 function withOwnTimeLimit({ prepared, schedule }: FailingRun, failure: Failure, limits: TrialLimits) {
@@ -182,9 +171,9 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   });
   const size = counted.length;
   const counterexample = { elements, ...(size !== elements.length && { size }), ...effort, isMinimal };
-  const failure = failureOfRun(run.prepared, run.schedule, original.toolVersion, withExplanations(run));
+  const finding = withExplanation(run.trace, run.violation);
   // Keep `checkpoints` as the last key in the failure file.
-  const { checkpoints, ...fields } = defined(failure, 'the failure of a failing run');
+  const { checkpoints, ...fields } = failureOfRun(run.prepared, run.schedule, original.toolVersion, run, finding);
   // Keep the original run's file hashes, because it may have read more files. Drop them if the code has changed since.
   const isSameCode = !isCodeChanged(original, run.prepared);
   const files = isSameCode && original.files ? { ...original.files, ...fields.files } : fields.files;
@@ -201,7 +190,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
 }
 
 function failureAsFound(failure: Failure): FailureAsFound {
-  const { found, scenario, schedule, violation, otherKeys, injectedRules, cluster, keepGoing, events, digest } =
+  const { found, scenario, schedule, violation, otherKeys, injectedRules, cluster, stoppedAt, events, digest } =
     failure;
   if (found !== undefined) return found;
   return {
@@ -211,7 +200,7 @@ function failureAsFound(failure: Failure): FailureAsFound {
     ...(otherKeys && { otherKeys }),
     ...(injectedRules && { injectedRules }),
     ...(cluster && { cluster }),
-    ...(keepGoing && { keepGoing }),
+    ...(stoppedAt && { stoppedAt }),
     ...(events !== undefined && { events }),
     ...(digest !== undefined && { digest }),
   };

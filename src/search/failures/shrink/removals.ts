@@ -6,7 +6,7 @@
 
 import { defined } from '../../../base/assert.ts';
 import { groupBy } from '../../../base/lists.ts';
-import { leadsWithStuck, nodeNamerOf } from '../../../run/index.ts';
+import { isAboutStuckRun, nodeNamerOf } from '../../../run/index.ts';
 import { isObservation } from '../../../simulator/index.ts';
 import { type Decision, faultName, idOf, isPattern, patternOf } from '../../../simulator/random/index.ts';
 import { type Edit, hasTrigger, needsEventNode, type Pass } from './edit.ts';
@@ -107,7 +107,7 @@ function focusOf(run: FailingRun): readonly number[] {
   const namedUs = [...messageIds].flatMap(([name, id]) =>
     run.namedMessages.includes(id) ? (timesUs.get(name) ?? []) : [],
   );
-  if (!leadsWithStuck(result)) return [...namedUs, findingUsOf(run)];
+  if (!isAboutStuckRun(run.violation, result)) return [...namedUs, findingUsOf(run)];
   const deliveries = trace.entries.filter((entry) => isObservation(entry, 'delivered'));
   const nameOf = nodeNamerOf(details);
   const toStuck = deliveries.filter(({ node }) => result.stuck?.nodes.includes(nameOf(node)));

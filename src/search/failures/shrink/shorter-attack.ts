@@ -1,18 +1,10 @@
-/**
- * The first step for a failure of the adversary: a random search for a shorter attack. Removing faults is not enough,
- * because each period decides who leads in the next one, so most faults are needed by coincidence. This step also cuts
- * off the start, merges faults, and tries other latencies. Few of its trials fail again, so they record nothing.
- */
-
-import { itemAt } from '../../../base/lists.ts';
-import type { FinishedRun } from '../../../run/index.ts';
 import { faultName, isOfFault, RandomStream, type Schedule } from '../../../simulator/random/index.ts';
 import type { PreparedScenario } from '../../load/prepare.ts';
 import { type Attack, type AttackEdit, attackEdits, timedFaultsOf } from './attack-edits.ts';
 import { isOfAdversary } from './edit.ts';
 import { operationName, sizeOf, withoutElements } from './elements.ts';
 import { withoutPacketFaults } from './smaller-scenario.ts';
-import type { Candidate, FailingRun, Trials } from './trials.ts';
+import type { Candidate, FailingRun, RunWithViolation, Trials } from './trials.ts';
 
 /** The search leaves this many faults to the passes that follow. */
 const fewFaults = 4;
@@ -106,7 +98,7 @@ interface FailingAttack extends Attack {
 }
 
 /** Leaves out the faults and operations that did not happen. */
-function attackOf({ prepared, schedule: planned }: Candidate, { result, details }: FinishedRun): FailingAttack {
+function attackOf({ prepared, schedule: planned }: Candidate, { violation, details }: RunWithViolation): FailingAttack {
   const { injectedFaults, virtualUs, times, scenario, nodeNames } = details;
   const { faults = [], operations = [] } = planned;
   const late = operations.filter(({ atUs }) => (times.workloadStartUs ?? 0) + atUs > virtualUs);
@@ -119,7 +111,7 @@ function attackOf({ prepared, schedule: planned }: Candidate, { result, details 
     faults: timedFaultsOf(schedule),
     nodes: nodeNames.filter((name) => name !== undefined),
     timeoutUs: scenario.adversary.timeoutUs,
-    findingUs: itemAt(result.findings, 0).atUs,
+    findingUs: violation.atUs,
   };
 }
 

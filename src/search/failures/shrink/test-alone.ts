@@ -3,12 +3,11 @@
  * script, so it takes the place of the original run, from which `tutti keep` derives its variations.
  */
 
-import { defined } from '../../../base/assert.ts';
-import { itemAt } from '../../../base/lists.ts';
 import { differenceOf, isOtherDifference } from '../../../explain/groups.ts';
-import { explanationOf, withExplanations } from '../../../explain/index.ts';
+import { explanationOf, withExplanation } from '../../../explain/index.ts';
+import type { Finding } from '../../../judge/index.ts';
 import { onlyTests } from '../../../scenario/only-tests.ts';
-import { type PreparedScenario, prepareWith, withLeadingKey } from '../../load/prepare.ts';
+import { type PreparedScenario, prepareWith } from '../../load/prepare.ts';
 import { type Failure, failureOfRun } from '../failure.ts';
 import type { FailingRun, RecordedRun, Trials } from './trials.ts';
 
@@ -26,18 +25,17 @@ export function withTestAlone(
   const own = tests.find((name) => name === violation.test) ?? first;
   // A finding may need the first test too, because that one begins with a message of each sender.
   const selections = own === first ? [[own]] : [[own], [first, own]];
-  const failsInSamePlace = ({ trace, result }: RecordedRun) => {
-    const finding = itemAt(result.findings, 0);
+  const failsInSamePlace = ({ trace }: RecordedRun, finding: Finding) => {
     if (finding.test !== violation.test) return false;
     return !isOtherDifference(explanationOf(trace, finding)?.difference, differenceOf(violation));
   };
   for (const names of selections.filter(({ length }) => length < tests.length)) {
     const alone = prepareWith(prepared, onlyTests(prepared.data, names));
-    const run = alone && trials.reproduce({ prepared: withLeadingKey(alone, violation), schedule }, failsInSamePlace);
+    const run = alone && trials.reproduce({ prepared: alone, schedule }, failsInSamePlace);
     if (run === undefined) continue;
-    const failure = failureOfRun(run.prepared, schedule, toolVersion, withExplanations(run));
+    const failure = failureOfRun(run.prepared, schedule, toolVersion, run, withExplanation(run.trace, run.violation));
     const origin = sharedRunDigest !== undefined && { sharedRunDigest };
-    return { run, failure: { ...defined(failure, 'the failure of a failing run'), ...origin } };
+    return { run, failure: { ...failure, ...origin } };
   }
   return undefined;
 }

@@ -6,18 +6,20 @@
 import { createHash } from 'node:crypto';
 import { getOrCreate } from '../../../base/maps.ts';
 import { describeKey } from '../../../checker/index.ts';
-import { type FindingKey, includesKey, isSameKey } from '../../../contract/finding-key.ts';
+import { type FindingKey, includesKey } from '../../../contract/finding-key.ts';
 import type { MessageId } from '../../../contract/index.ts';
 import { type Finding, hasKey, judgeTrial, keysOf, unwaivedKeys } from '../../../judge/index.ts';
 import {
   decisionsOf,
   type FinishedRun,
+  findRecorded,
   type RunOptions,
   type RunResult,
   runWithDetails,
   SetupError,
   type Trace,
   traceOf,
+  withRecordedExit,
 } from '../../../run/index.ts';
 import type { RepetitionSupervisor } from '../../../run/options.ts';
 import { isAmong } from '../../../scenario/known.ts';
@@ -46,9 +48,13 @@ export interface RecordedRun extends Omit<Candidate, 'alignedTo'>, FinishedRun {
   readonly occurrences: Occurrences;
 }
 
-/** A run that fails like the original. */
-export interface FailingRun extends RecordedRun {
+export interface RunWithViolation extends FinishedRun {
+  /** The finding that is being shrunk, as this run has it. */
   readonly violation: Finding;
+}
+
+/** A run that fails like the original. */
+export interface FailingRun extends RecordedRun, RunWithViolation {
   readonly elements: readonly ScheduleElement[];
   readonly workloadStartUs: number;
   /** For each element's name, the time at which it first takes effect, relative to the start of the workload. */
@@ -98,8 +104,6 @@ export class Trials {
   runs = 0;
   /** The total number of events in all runs, weighted by `unrecordedCost`. */
   events = 0;
-  /** Whether runs continue after their first violation. */
-  keepGoing = false;
   readonly #limits: TrialLimits;
   readonly #found: Finding;
   readonly #otherKeys: readonly FindingKey[];
@@ -132,30 +136,35 @@ export class Trials {
   }
 
   /** Like `reproduce`, but records no decisions, and ends the run at the virtual time `stopUs`. */
-  reproduceUnrecorded(candidate: Candidate, stopUs: number | undefined): FinishedRun | undefined {
-    const hash = hashOf(candidate, this.keepGoing);
+  reproduceUnrecorded(candidate: Candidate, stopUs: number | undefined): RunWithViolation | undefined {
+    const hash = hashOf(candidate);
     if (this.isOver || this.#triedUnrecorded.has(hash)) return undefined;
     this.#triedUnrecorded.add(hash);
     return unlessAborted(() => {
       const run = this.#runWith(candidate, (options) => runUnrecorded(options, stopUs));
       if (typeof run === 'string') return undefined;
-      const [violation] = run.result.findings;
-      return violation !== undefined && this.#isSameFailure(candidate, run, violation) ? run : undefined;
+      const violation = findRecorded(run.result.findings, this.#found);
+      return violation !== undefined && this.#isSameFailure(candidate, run, violation)
+        ? { ...run, violation }
+        : undefined;
     });
   }
 
   /** Runs the candidate. Returns undefined unless it fails like the original, and `isWanted` accepts its run. */
-  reproduce(candidate: Candidate, isWanted: (run: RecordedRun) => boolean = () => true): FailingRun | undefined {
-    const hash = hashOf(candidate, this.keepGoing);
+  reproduce(
+    candidate: Candidate,
+    isWanted: (run: RecordedRun, violation: Finding) => boolean = () => true,
+  ): FailingRun | undefined {
+    const hash = hashOf(candidate);
     if (this.isOver || this.#verdicts.has(hash)) return undefined;
     return unlessAborted(() => {
       const run = this.#run(candidate);
-      const violation = typeof run === 'string' ? undefined : run.result.findings[0];
+      const violation = typeof run === 'string' ? undefined : findRecorded(run.result.findings, this.#found);
       if (
         typeof run === 'string' ||
         violation === undefined ||
         !this.#isSameFailure(candidate, run, violation) ||
-        !isWanted(run)
+        !isWanted(run, violation)
       ) {
         this.#verdicts.set(hash, typeof run === 'string' ? run : this.#endOf(run.result));
         return undefined;
@@ -177,7 +186,7 @@ export class Trials {
    * undefined if the candidate was accepted or has not run.
    */
   verdict(candidate: Candidate): string | undefined {
-    return this.#verdicts.get(hashOf(candidate, this.keepGoing));
+    return this.#verdicts.get(hashOf(candidate));
   }
 
   /**
@@ -191,13 +200,9 @@ export class Trials {
     return unwaivedKeys(judgement).map(describeKey)[0] ?? judgement.verdict;
   }
 
-  /**
-   * Whether the run shows the original bug. `violation` is the run's first finding. Checking that one is enough,
-   * because a finding with the original key is always listed first.
-   */
+  /** Whether `violation`, which has the original's key, shows the original bug. */
   #isSameFailure({ prepared }: Candidate, { result, details }: FinishedRun, violation: Finding): boolean {
     const { key } = this.#found;
-    if (!isSameKey(violation.key, key)) return false;
     if (violation.causedBy !== undefined && this.#found.causedBy === undefined) return false;
     // Under another fault class, the key may stand for another bug. Also, accepting the shrunk failure must waive the
     // original finding.
@@ -242,7 +247,7 @@ export class Trials {
       const options = runOptionsOf(candidate.prepared, candidate.schedule);
       const { limits } = options.scenario;
       const scenario = { ...options.scenario, limits: { ...limits, events: Math.min(limits.events, this.#maxEvents) } };
-      const run = execute({ ...options, scenario, keepGoing: this.keepGoing, onProgress });
+      const run = withRecordedExit(execute({ ...options, scenario, stopsAt: this.#found, onProgress }), this.#found);
       this.runs++;
       this.events += run.result.events * (run.details.decisions === undefined ? unrecordedCost : 1);
       const isCutShort = run.details.end === 'events' && this.#maxEvents < candidate.prepared.scenario.limits.events;
@@ -315,9 +320,9 @@ function clusterOf({ scenario: { topology, settings } }: PreparedScenario): stri
   return JSON.stringify([topology, settings]);
 }
 
-function hashOf({ prepared, schedule, alignedTo }: Candidate, keepGoing: boolean): string {
+function hashOf({ prepared, schedule, alignedTo }: Candidate): string {
   const overrides = schedule.overrides.map(({ decision, value }) => [idOf(decision), value]);
   const { base, operations, faults, healAtUs } = schedule;
-  const text = JSON.stringify([prepared.data, base, overrides, operations, faults, healAtUs, !alignedTo, keepGoing]);
+  const text = JSON.stringify([prepared.data, base, overrides, operations, faults, healAtUs, !alignedTo]);
   return createHash('sha1').update(text).digest('base64');
 }

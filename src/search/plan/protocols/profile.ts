@@ -104,7 +104,6 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
       ...options,
       scenario: profilingScenarioOf(scenario, mayCrash && !guessesLeader ? downUs : undefined),
       schedule: scheduleOfSeed('calm'),
-      keepGoing: true,
     },
     { tracer: { record }, onStart },
   );
