@@ -6,7 +6,8 @@ import { ExitCode } from '../judge/exit-codes.ts';
 import { InputError } from '../scenario/errors.ts';
 import { nearest } from '../scenario/values/wording.ts';
 import { ignoreSandboxRejections } from '../search/load/rejections.ts';
-import { commanderError, fileProblem, reportBug, reportUsageErrors, toError } from './errors.ts';
+import { OutOfResources } from '../simulator/nodes/machine.ts';
+import { commanderError, fileProblem, reportBug, reportLimit, reportUsageErrors, toError } from './errors.ts';
 import { withExecWordsAsValues } from './exec-words.ts';
 import type { CommandSetup } from './options.ts';
 import { processTerminal, type Terminal, version } from './terminal.ts';
@@ -168,6 +169,7 @@ export async function runCommandLine(words: readonly string[], terminal: Termina
   } catch (error) {
     if (error instanceof InputError) return reportUsageErrors(await saveScreenshots(error.errors), isJson, terminal);
     if (error instanceof FileError) return reportUsageErrors([fileProblem(error)], isJson, terminal);
+    if (error instanceof OutOfResources) return reportLimit(error, isJson, terminal);
     if (!(error instanceof CommanderError)) return reportBug(toError(error), isJson, terminal);
     if (error.exitCode === 0) return ExitCode.ok;
     if (error.code === 'commander.help' && !isJson) {

@@ -50,6 +50,14 @@ export async function reportUsageErrors(
   return ExitCode.usage;
 }
 
+/** Reports that a run which prepares the command's own run has exhausted a resource. */
+export async function reportLimit({ message }: Error, json: boolean, terminal: Terminal): Promise<ExitCode> {
+  const error = usageError('tutti', message, 'look for a memory leak, or make the scenario smaller');
+  if (json) await printErrorJson([error], ExitCode.inconclusive, terminal);
+  else terminal.log(formatError(error));
+  return ExitCode.inconclusive;
+}
+
 export async function reportBug(error: Error, json: boolean, terminal: Terminal): Promise<ExitCode> {
   if (json) await printErrorJson([usageError('tutti', bugReport(error))], ExitCode.bug, terminal);
   else terminal.log(bugReport(error));

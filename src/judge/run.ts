@@ -17,10 +17,10 @@ import { type Finding, type Judgement, merge, type OpenQuestion, type Waiver, wa
 
 /**
  * The limit that ended a run. `key` names an entry of the scenario's `limits`, or is null if a physical resource ran
- * out. The limit of `duplicates` is fixed.
+ * out. The limit of `duplicates` is fixed. `cut-off` is a limit of wall time, and `memory` is tutti's own heap.
  */
 export interface ReachedLimit {
-  readonly key: 'events' | 'virtual' | 'handler' | 'duplicates' | null;
+  readonly key: 'events' | 'virtual' | 'handler' | 'duplicates' | 'cut-off' | 'memory' | null;
   readonly description: string;
 }
 
@@ -133,12 +133,16 @@ function coverageGapsOf(run: RunFacts): readonly OpenQuestion[] {
 }
 
 function limitQuestion({ key, description }: ReachedLimit): OpenQuestion {
-  if (key === 'duplicates') return { kind: 'limit', reason: description, remedy: 'fix the duplicates first' };
-  const remedy =
-    key === null
-      ? 'make the scenario smaller, or run it on a larger machine'
-      : `raise \`limits.${key}\`, or make the scenario smaller`;
-  return { kind: 'limit', reason: description, remedy };
+  return { kind: 'limit', reason: description, remedy: remedyOfLimit(key) };
+}
+
+function remedyOfLimit(key: ReachedLimit['key']): string {
+  if (key === 'duplicates') return 'fix the duplicates first';
+  if (key === 'cut-off') return 'allow more time with --timeout or --for, or make the scenario smaller';
+  if (key === 'memory')
+    return 'look for a memory leak, make the scenario smaller, or raise --max-old-space-size in NODE_OPTIONS';
+  if (key === null) return 'make the scenario smaller, or run it on a larger machine';
+  return `raise \`limits.${key}\`, or make the scenario smaller`;
 }
 
 function questionOfUnchecked({ reason, remedy, mayHideFinding }: Unchecked): OpenQuestion {

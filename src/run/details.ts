@@ -25,6 +25,7 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly end: EndReason;
   /** The check of `RunOptions.stopsAt`, if a violation has ended the run. */
   readonly stoppedAt: string | undefined;
+  readonly cutOffEvent: Execution['cutOffEvent'];
   /** Whether all pending deliveries and answers have arrived or timed out. */
   readonly isFinished: boolean;
   readonly checkpoints: Checkpoints;
@@ -151,7 +152,8 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     scenario: execution.scenario,
     end: execution.end,
     stoppedAt: execution.stoppedAt,
-    isFinished: phases.isFinished,
+    cutOffEvent: execution.cutOffEvent,
+    isFinished: execution.isFinished,
     digest: simulator.digest.hex(),
     checkpoints: simulator.digest.checkpoints(),
     events: simulator.events,

@@ -18,7 +18,7 @@ export function observe(options: RunOptions, digest: string, observers: Executio
   const silent = { ...options, onNotice: undefined, onMilestone: undefined };
   const details = detailsOf(execute(silent, observers), observers);
   if (details.digest === digest) return { outcome: 'same', details: withRepeatableTrace(details, options, observers) };
-  return { outcome: details.end === 'resources' || details.end === 'event-timeout' ? 'cut-off' : 'different' };
+  return { outcome: ['memory', 'resources', 'event-timeout'].includes(details.end) ? 'cut-off' : 'different' };
 }
 
 /**
@@ -30,7 +30,7 @@ export function withRepeatableTrace(
   options: RunOptions,
   { translateAt, superviseRepetition = (repeat) => repeat(options.onProgress) }: ExecutionOptions,
 ): RunDetails {
-  const { trace, events, digest, decisions } = details;
+  const { trace, events, digest, decisions, cutOffEvent } = details;
   if (trace === undefined || (trace.firstEvent === 0 && events <= trace.lastEvent)) return details;
   // `translateAt` is stateful and cannot be reused, so replay the recorded decisions, which already include its effect.
   const { schedule } = (translateAt && decisions) ?? options;
@@ -40,7 +40,10 @@ export function withRepeatableTrace(
     if (hasFailed || (latest !== undefined && covers(latest, focusEvent))) return latest;
     latest = undefined;
     latest = superviseRepetition((onProgress) => {
-      const repeated = observe({ ...options, schedule, onProgress }, digest, { keepsTrace: true, focusEvent });
+      const repeated = observe({ ...options, schedule, cutOffEvent, onProgress }, digest, {
+        keepsTrace: true,
+        focusEvent,
+      });
       return repeated.details?.trace;
     });
     hasFailed = latest === undefined;
@@ -58,11 +61,12 @@ const notShown = placeholder(
  * so the run that decides the verdict never calls it. This costs a repetition, unless no process has a `state()`.
  */
 export function withStates(options: RunOptions, details: RunDetails, repetition: ExecutionOptions = {}): RunDetails {
-  const { hasStates, digest, end, trace } = details;
+  const { hasStates, digest, end, cutOffEvent, trace } = details;
   if (!hasStates) return details;
   const observers = { ...repetition, keepsTrace: true, recordsStates: true };
-  const repeated = observe(options, digest, observers).details;
-  if (repeated?.end === end) return { ...details, trace: repeated.trace };
+  const { outcome, details: repeated } = observe({ ...options, cutOffEvent }, digest, observers);
+  if (outcome === 'cut-off' && cutOffEvent !== undefined) return details;
+  if (repeated?.end === (cutOffEvent === undefined ? end : 'cut-off')) return { ...details, trace: repeated.trace };
   return { ...details, trace: trace && { ...trace, entries: trace.entries.flatMap(withNoticeAfterBoot) } };
 }
 

@@ -8,10 +8,10 @@ import { changeKinds } from '../contract/index.ts';
 import { type Finding, judgeRun, type ReachedLimit } from '../judge/index.ts';
 import { classOfFault } from '../scenario/fault-catalogue.ts';
 import { clientNumber, formatDuration, startDateHint } from '../scenario/index.ts';
-import type { SimNode } from '../simulator/index.ts';
+import { describeFullMemory, type SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
-import { type Execution, execute, executeOnce, isEarlyEnd } from './execution.ts';
+import { type Execution, execute, executeOnce, isCutOff, isEarlyEnd } from './execution.ts';
 import { boundsOf } from './facts/bounds.ts';
 import { failedGroupsOf } from './facts/failed-groups.ts';
 import { finalReadsOf } from './facts/final-reads.ts';
@@ -240,6 +240,7 @@ function rejectBrokenClient({ verdict, findings, stuck, crashes }: RunResult, ex
   const hasOtherCause =
     Number.isFinite(execution.simulator.counters.firstFaultEvent) ||
     execution.end === 'resources' ||
+    isCutOff(execution.end) ||
     crashes.length > 0 ||
     findings.some(({ kind }) => kind === undefined) ||
     ['crash-loop', 'exited', 'not-ready', 'overloaded'].includes(stuck?.cause ?? '');
@@ -260,6 +261,11 @@ function quantilesOf(durations: Histogram): Percentiles {
 function limitReached({ end, simulator, checker, scenario: { limits } }: Execution): ReachedLimit | null {
   const { events, nowUs } = simulator;
   if (end === 'resources') return { key: null, description: defined(simulator.exhaustedResource, 'the resource') };
+  if (isCutOff(end)) {
+    const reached = `after ${events} events, at ${formatDuration(nowUs)} of virtual time`;
+    if (end === 'memory') return { key: 'memory', description: `the run ${describeFullMemory()} ${reached}` };
+    return { key: 'cut-off', description: `the run was cut off ${reached}` };
+  }
   if (end === 'duplicates')
     return { key: 'duplicates', description: defined(checker.messages.duplicateFlood, 'the flood') };
   if (end === 'event-timeout') {

@@ -44,7 +44,7 @@ export async function recheckFiles(files: readonly string[], options: RecheckOpt
 
 function outcomeOf(reply: TaskResult): Outcome {
   if (reply.kind === 'rechecked') return reply.recheck;
-  if (reply.kind === 'worker-died') return { state: 'unfinished', why: reply.why };
+  if (reply.kind === 'no-result') return { state: 'unfinished', why: reply.why };
   if (reply.kind === 'bug') return { state: 'bug', message: reply.message, stack: reply.stack };
   assert(reply.kind === 'given-up', 'a recheck has no other reply');
   return interrupted;

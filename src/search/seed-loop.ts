@@ -5,7 +5,6 @@
  */
 
 import { itemAt } from '../base/lists.ts';
-import { formatDuration } from '../scenario/index.ts';
 import { byMessage } from './failure-entries.ts';
 import { type FailureListener, FailureLog, recordOf } from './failure-log.ts';
 import { keyOfFailure } from './first-failures.ts';
@@ -15,7 +14,7 @@ import type { Deadline } from './load/deadline.ts';
 import type { ExplorationResults, RecordedFailure, RunRecord, RunWithoutResult, Suite } from './results.ts';
 import { RunLog } from './run-log.ts';
 import { onEachWorker, type Pool } from './workers/pool.ts';
-import type { RanReply, RunRequest, SeedReply } from './workers/seed-tasks.ts';
+import type { RanReply, RunRequest } from './workers/seed-tasks.ts';
 import type { TaskResult } from './workers/tasks.ts';
 
 /** The default timeout of a run is multiplied by its number of tests divided by this value, rounded up. */
@@ -118,9 +117,9 @@ export class SeedLoop {
   async #attempt(worker: number, request: RunRequest): Promise<Attempt | undefined> {
     const { suite, jobIndex, seed, planned } = request;
     const reply = await this.#send(worker, request);
+    if (reply.kind === 'ran' && reply.cutOff) return this.#addCutOff(request, reply, reply.cutOff);
     if (reply.kind === 'ran') return this.#addRun(request, reply);
-    if (reply.kind === 'timed-out') return this.#addTimedOut(request, reply);
-    if (reply.kind === 'worker-died')
+    if (reply.kind === 'no-result')
       return this.#addRunWithoutResult(request, { suite, jobIndex, seed, planned, why: reply.why });
     if (reply.kind === 'setup-error') this.log.addSetupError(request, reply.error);
     return undefined;
@@ -176,18 +175,13 @@ export class SeedLoop {
     return { request, result: undefined, why: run.why };
   }
 
-  #addTimedOut(
-    request: RunRequest,
-    { wallMs, virtualUs, events, usage, output, traffic }: Extract<SeedReply, { kind: 'timed-out' }>,
-  ): Attempt | undefined {
+  #addCutOff(request: RunRequest, reply: RanReply, cutOff: NonNullable<RanReply['cutOff']>): Attempt | undefined {
     const { suite, jobIndex, seed, planned } = request;
-    const timeoutMs = this.#timeoutMsOf(request) ?? Number.POSITIVE_INFINITY;
-    const seconds = (ms: number) => `${Math.round(ms / 1000)}s`;
-    const reached = formatDuration(virtualUs - (virtualUs % 1000));
-    const why = `unfinished after ${seconds(wallMs)}, at ${reached} of virtual time`;
+    const { by, why, output, traffic } = cutOff;
+    const { wallMs, events, usage, verdict } = reply.result;
+    if (verdict === 'failed') return this.#addRun(request, reply);
     const run = { suite, jobIndex, seed, planned, why, spent: { wallMs, events, usage } };
-    if (wallMs >= timeoutMs)
-      return this.#addRunWithoutResult(request, { ...run, why: `${why}; --timeout sets this limit`, output, traffic });
+    if (by === 'timeout') return this.#addRunWithoutResult(request, { ...run, output, traffic });
     this.log.addRunCutOff(run);
     return undefined;
   }

@@ -53,6 +53,7 @@ export type { Box, PageControl, Screen, Sighting, WantedMessage } from './nodes/
 export type { ProgramStatus } from './nodes/program-status.ts';
 export type { ProgramNodeSpec, SimNodeSpec } from './nodes/spec.ts';
 export { isPlaceholder, isStateRecord, omittedKey, placeholder } from './nodes/state-snapshot.ts';
+export { describeFullMemory } from './sandbox/memory-limit.ts';
 export { callSite, describeThrown } from './sandbox/stack-trace.ts';
 export { retryOnSpuriousTimeout } from './sandbox/time-limit.ts';
 export { runUserCode, type UserCodeResult } from './sandbox/user-code.ts';

@@ -7,6 +7,7 @@ import { Script } from 'node:vm';
 import { constants, inflateRawSync } from 'node:zlib';
 import type * as minizlib from 'minizlib';
 import { createCpuClock } from './cpu-time.ts';
+import { heap } from './heap.ts';
 import type { Abort, Platform } from './platform.ts';
 
 const load = createRequire(import.meta.url);
@@ -20,6 +21,7 @@ export const platform: Platform = {
     ofFrame: pathOfFrame,
     relative: (path) => relative(process.cwd(), path),
   },
+  heap,
   runAbortable,
   watchPromises(onCreated) {
     const stop = promiseHooks.onInit(onCreated);

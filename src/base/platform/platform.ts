@@ -6,6 +6,7 @@ import type { CpuClock } from './cpu-time.ts';
 export interface Platform {
   readonly cpuClock: CpuClock;
   readonly paths: SourcePaths;
+  readonly heap?: Heap;
   /**
    * Returns false if it has aborted the callback, which then skips its `catch` and `finally`. Without this member, the
    * owner of the thread must end an endless handler.
@@ -19,6 +20,14 @@ export interface Platform {
   /** Only programs have compressed traffic. */
   readonly zlib?: Pick<typeof zlib, 'constants' | 'inflateRawSync'> &
     Pick<typeof minizlib, 'BrotliDecompress' | 'Gunzip' | 'Inflate' | 'InflateRaw'>;
+}
+
+/** The memory of one thread. */
+export interface Heap {
+  readonly limitBytes: number;
+  /** The size of all objects or of all buffers, whichever is larger. It includes garbage. */
+  usedBytes(): number;
+  collectGarbage(): void;
 }
 
 /** `timeout` is wall time in milliseconds. */

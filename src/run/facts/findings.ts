@@ -25,7 +25,7 @@ interface ExecutionFindings extends Omit<RunFindings, 'violations'> {
 
 export function findingsOf(execution: Execution): ExecutionFindings {
   const { checker, phases, scenario } = execution;
-  const { violations, ...facts } = checker.findings(phases.isFinished);
+  const { violations, ...facts } = checker.findings(execution.isFinished);
   const identify = identifierOf(execution, violations);
   const ofChecker = violations.map((violation) => identify(violation));
   const allExits = exitsOf(execution, 'fatal').map((exit) => identify(exit));

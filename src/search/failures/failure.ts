@@ -86,6 +86,8 @@ export interface Failure {
   readonly stoppedAt?: string;
   /** The total number of events, if the run continued after the violating event. */
   readonly events?: number;
+  /** Set if wall time or memory has cut the run off. A replay ends after this event. */
+  readonly cutOffEvent?: number;
   /** The hash that identifies the run. Undefined for a `limit-exceeded` finding, which may depend on wall time. */
   readonly digest?: string;
   /** Set by `tutti keep`: the verdict must be `passed`. The file is then a regression test. */
@@ -138,7 +140,16 @@ export type NodeCounts = Readonly<Record<string, number>>;
 
 export type FailureAsFound = Pick<
   Failure,
-  'scenario' | 'schedule' | 'violation' | 'otherKeys' | 'injectedRules' | 'cluster' | 'stoppedAt' | 'events' | 'digest'
+  | 'scenario'
+  | 'schedule'
+  | 'violation'
+  | 'otherKeys'
+  | 'injectedRules'
+  | 'cluster'
+  | 'stoppedAt'
+  | 'events'
+  | 'cutOffEvent'
+  | 'digest'
 >;
 
 /** The last event of the recorded run. */
@@ -156,6 +167,7 @@ export function asFound(failure: Failure): Failure {
     injectedRules,
     stoppedAt,
     events,
+    cutOffEvent,
     digest,
     ...rest
   } = failure;
@@ -220,6 +232,7 @@ export function failureOfRun(
     cluster: details.nodeCounts,
     ...(details.stoppedAt !== undefined && { stoppedAt: details.stoppedAt }),
     ...(result.events > violation.event && { events: result.events }),
+    ...(details.cutOffEvent !== undefined && { cutOffEvent: details.cutOffEvent }),
     ...(!isTimeout && {
       digest: result.digest,
       checkpoints: compressCheckpoints(details.checkpoints),

@@ -31,6 +31,7 @@ const injectedRulesSchema = z
   .describe('the fault rules that injected a fault; a rerun that verifies a fix must trigger them too');
 const stoppedAtSchema = z.string().describe('the shrinker ended the run when this check reported the finding');
 const eventsSchema = countSchema.describe('total number of events, if the run continued after the violation');
+const cutOffEventSchema = countSchema.describe('the event after which wall time or memory has cut the run off');
 const digestSchema = z.string().describe('hash of the run: 16 hex digits');
 
 export const failureSchema = z.strictObject({
@@ -84,6 +85,7 @@ export const failureSchema = z.strictObject({
   cluster: clusterSchema.optional(),
   stoppedAt: stoppedAtSchema.optional(),
   events: eventsSchema.optional(),
+  cutOffEvent: cutOffEventSchema.optional(),
   digest: digestSchema.optional(),
   expect: z
     .literal('passed', { error: ({ input }) => `expected passed, found ${quoteValue(input)}` })
@@ -100,6 +102,7 @@ export const failureSchema = z.strictObject({
       cluster: clusterSchema.optional(),
       stoppedAt: stoppedAtSchema.optional(),
       events: eventsSchema.optional(),
+      cutOffEvent: cutOffEventSchema.optional(),
       digest: digestSchema.optional(),
     })
     .optional()

@@ -371,8 +371,11 @@ export interface ExecutedRun extends FinishedRun {
   readonly result: RunResult;
   /** Builds the timeline of a finding or an allowed exit. May repeat the run to record its trace. */
   explain(finding: Finding): FailureReport;
-  /** Measures the system profile. Valid only for the test plan's first run, which must have kept its trace. */
-  profile(): Profile;
+  /**
+   * Measures the system profile. Valid only for the test plan's first run, which must have kept its trace. Undefined if
+   * the measurement was cut off, because the plan must not depend on the machine.
+   */
+  profile(): Profile | undefined;
 }
 
 /**
@@ -408,12 +411,13 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   const startedMs = performance.now();
   const finished = runWithDetails(
     { ...options, onNotice, onMilestone },
-    { tracer, keepsTrace, checkpoints: { every: 1 }, rejectsMisuse: true, superviseRepetition },
+    { tracer, keepsTrace, checkpoints: { every: 1 }, rejectsMisuse: true, mayBeCutOff: true, superviseRepetition },
   );
   const { result, details } = finished;
+  const { cutOffEvent } = details;
   // Check for mistakes in the user's browser steps. Generated scenarios skip this, because the test plan begins with a
   // test without faults, which would show them.
-  if (!prepared.isGenerated) rejectBrokenSteps(options, details);
+  if (!prepared.isGenerated) unlessAborted(() => rejectBrokenSteps(options, details));
   if (result.verdict !== 'passed')
     rejectBrokenOpen(prepared.system, details, (script) => controlOptionsOf(prepared, script));
   const wallMs = performance.now() - startedMs;
@@ -429,11 +433,12 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
       warnings: [...result.warnings, ...(prepared.services?.warnings ?? [])],
       wallMs,
     },
-    profile: () => completeProfile(details, options),
+    profile: () => (cutOffEvent === undefined ? unlessAborted(() => completeProfile(details, options)) : undefined),
     explain(finding) {
       const observers = { keepsTrace: true, focusEvent: finding.event, superviseRepetition };
       const record = () =>
-        withStates(options, details, observers).trace ?? observe(options, details.digest, observers).details?.trace;
+        withStates(options, details, observers).trace ??
+        observe({ ...options, cutOffEvent }, details.digest, observers).details?.trace;
       trace ??= superviseRepetition(record) ?? details.trace;
       explained ??= withExplanations(finished).result;
       return trace === undefined ? failureReportOf(explained, finding) : explainFinding(trace, explained, finding);

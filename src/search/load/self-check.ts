@@ -17,6 +17,7 @@ export function checkDeterminism(
   options: RunOptions,
   { seed, digest, findings, limit, endedEarly }: CheckedResult,
 ): SelfCheck | undefined {
+  if (limit?.key === 'cut-off' || limit?.key === 'memory') return undefined;
   if (findings.some(exceedsLimit) || (limit !== null && endedEarly)) return undefined;
   const { outcome } = observe(options, digest, { isolateProcesses: true });
   if (outcome === 'cut-off') return undefined;

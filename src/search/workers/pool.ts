@@ -87,6 +87,8 @@ class ThreadPool implements Pool {
 
 const checksPerTimeout = 10;
 const interruptPollMs = 200;
+/** After an interrupt, a worker has this long to cut off its run and to report the findings. */
+const interruptGraceMs = 2_000;
 
 /** A thread with its current task. */
 class WorkerThread {
@@ -165,7 +167,7 @@ class WorkerThread {
       if (++this.#checksWithoutHeartbeat < checksPerTimeout) return;
       // A missed heartbeat can be due to a busy machine. So it is not reported as a bug in tutti, even during startup.
       this.hasFailed = true;
-      this.#reply({ kind: 'worker-died', why: `its worker did not respond for ${ms / 1000}s` });
+      this.#reply({ kind: 'no-result', why: `its worker did not respond for ${ms / 1000}s` });
     }, ms / checksPerTimeout);
   }
 
@@ -173,8 +175,10 @@ class WorkerThread {
    * A worker that is inside a long handler or boot cannot notice an interrupt, so the main thread abandons its task.
    */
   #watchInterrupt(deadline: Deadline): void {
+    let waitedMs = 0;
     this.#interruptTimer = setInterval(() => {
-      if (!deadline.isInterrupted) return;
+      if (deadline.isInterrupted) waitedMs += interruptPollMs;
+      if (waitedMs < interruptGraceMs) return;
       this.hasFailed = true;
       this.#reply({ kind: 'given-up' });
     }, interruptPollMs);
@@ -196,7 +200,7 @@ class WorkerThread {
   #fail(why: string): void {
     this.hasFailed = true;
     const bug = { message: `a worker cannot start: ${why}`, stack: why };
-    this.#reply(this.#isReady ? { kind: 'worker-died', why } : { kind: 'bug', ...bug });
+    this.#reply(this.#isReady ? { kind: 'no-result', why } : { kind: 'bug', ...bug });
   }
 }
 

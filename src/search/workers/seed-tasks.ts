@@ -4,7 +4,6 @@
  */
 
 import { isSameKey } from '../../contract/finding-key.ts';
-import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';
 import { withExplanations } from '../../explain/index.ts';
 import {
   type FailureReport,
@@ -13,7 +12,6 @@ import {
   type Progress,
   type RunResult,
   type SelfCheck,
-  type Stuck,
 } from '../../run/index.ts';
 import { firstRunReporter } from '../../run/milestones.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
@@ -22,7 +20,7 @@ import { type ExplainedFailure, failureOfRun } from '../failures/failure.ts';
 import type { Regression } from '../failures/regressions.ts';
 import { asRecordedRun, reportOfRerun, runVariation } from '../failures/variations.ts';
 import { findingsToRecord } from '../fault-files.ts';
-import { type Deadline, nowMs, unlessAborted } from '../load/deadline.ts';
+import { unlessAborted } from '../load/deadline.ts';
 import { withGenerated } from '../load/generated.ts';
 import {
   type ExecutedRun,
@@ -35,23 +33,15 @@ import {
 import type { CheckedResult } from '../load/self-check.ts';
 import { checkDeterminism } from '../load/self-check.ts';
 import type { Profile } from '../plan/index.ts';
-import type { FilePurpose, JobId, PlannedRun, RunWithoutResult } from '../results.ts';
+import type { FilePurpose, JobId, PlannedRun } from '../results.ts';
+import { type CutOff, TimeLimit, type TimeLimits } from './time-limit.ts';
 
 /** A regression ignores the seed. Its first job is the recorded run, and the others are its variations. */
-export interface RunRequest extends PlannedRun, JobId {
+export interface RunRequest extends PlannedRun, JobId, TimeLimits {
   /** Whether the run belongs to the first job of a test plan, which measures the system profile. */
   readonly measuresProfile?: boolean;
   /** Whether this is the first run of a test plan. */
   readonly beginsPlan?: boolean;
-  readonly deadline: Deadline;
-  /** The wall-time limit of a single run, in addition to `deadline`. It restarts for each extra run. */
-  readonly timeoutMs?: number | undefined;
-  /**
-   * If set, a run whose faults have ended may finish after `deadline`; only `timeoutMs` or an interrupt aborts it. This
-   * avoids a bias: runs that wait for a lost message are the slowest, so the deadline would abort failing runs more
-   * often than passing ones.
-   */
-  readonly finishesIfHealed?: boolean;
 }
 
 interface RunTask extends RunRequest {
@@ -71,10 +61,6 @@ interface SelfCheckTask extends RunRequest, CheckedResult {
 
 export type SeedTask = RunTask | SelfCheckTask;
 
-/** The state of a run that was ended early. */
-type Reached = Pick<RunResult, 'virtualUs' | 'events' | 'usage'> &
-  Pick<RunWithoutResult, 'traffic'> & { readonly output: Stuck['output'] };
-
 export interface RanReply {
   readonly kind: 'ran';
   readonly result: RunResult;
@@ -82,6 +68,8 @@ export interface RanReply {
   /** The timeline of one finding: for a regression that fails, and with `buildsTimeline`. */
   readonly report?: FailureReport | undefined;
   readonly profile?: Profile | undefined;
+  /** Set if wall time or an interrupt has ended the run, or the measurement of its profile. */
+  readonly cutOff?: CutOff | undefined;
   /** The real paths of the user's files and folders that the run has read. */
   readonly filesRead: ReadonlySet<string>;
 }
@@ -89,12 +77,10 @@ export interface RanReply {
 export type SeedReply =
   | RanReply
   | { readonly kind: 'checked'; readonly selfCheck: SelfCheck | undefined }
-  /** The run reached its deadline or its timeout. */
-  | ({ readonly kind: 'timed-out'; readonly wallMs: number } & Reached)
-  /** The user interrupted the search. */
+  /** The deadline or an interrupt came before the task had a result. */
   | { readonly kind: 'given-up' }
-  /** The worker thread died. */
-  | { readonly kind: 'worker-died'; readonly why: string }
+  /** The worker thread died, or a run that prepares or repeats the task's run reached a limit. */
+  | { readonly kind: 'no-result'; readonly why: string }
   /** A mistake in the scenario or the protocol. */
   | { readonly kind: 'setup-error'; readonly error: ScenarioError }
   | { readonly kind: 'bug'; readonly message: string; readonly stack: string };
@@ -114,51 +100,18 @@ export type TaskWrapper = (task: SeedTask, perform: (hooks: TaskHooks) => SeedRe
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function runSeedTask(task: SeedTask, loaded: LoadedSuite, hooks: TaskHooks): SeedReply {
   const suite = task.generated === undefined ? loaded : { ...loaded, prepared: scenarioOfRun(loaded.prepared, task) };
-  const limit = new TimeLimit(task, hooks);
+  const limit = new TimeLimit(task, hooks.onProgress);
   const reply = unlessAborted(() => {
     if (task.kind === 'self-check') return selfCheck(task, suite, limit);
     if ('failureFile' in suite) return runRegression(suite, task.jobIndex, { ...hooks, ...limit });
     return run(task, suite, hooks, limit);
   });
-  return reply ?? (task.deadline.isInterrupted ? { kind: 'given-up' } : limit.timedOut());
-}
-
-type Limits = Pick<RunRequest, 'deadline' | 'timeoutMs' | 'finishesIfHealed'>;
-
-/** The hooks that abort runs at the task's deadline, and each single run at its timeout. */
-class TimeLimit {
-  readonly #limits: Limits;
-  readonly #hooks: TaskHooks;
-  #deadline: Deadline;
-  #startedMs = nowMs();
-  #reached: Reached = { virtualUs: 0, events: 0, usage: undefined, output: [] };
-
-  constructor(limits: Limits, hooks: TaskHooks) {
-    this.#limits = limits;
-    this.#hooks = hooks;
-    this.#deadline = limits.deadline;
-  }
-
-  readonly onProgress = (progress: Progress): void => {
-    const { finishesIfHealed, timeoutMs = Number.POSITIVE_INFINITY } = this.#limits;
-    this.#hooks.onProgress(progress);
-    if (finishesIfHealed && progress.isHealed) this.#deadline = this.#deadline.endingIn(Number.POSITIVE_INFINITY);
-    const ofRun = this.#deadline.within(this.#startedMs + timeoutMs - nowMs());
-    if (!ofRun.hasPassed) return;
-    const { virtualUs, events, usage, lastOutput } = progress;
-    const traffic = progress.traffic && frequentTrafficLines(progress.traffic());
-    this.#reached = { virtualUs, events, traffic, usage: usage?.(), output: lastOutput?.() ?? [] };
-    ofRun.abortIfPassed();
-  };
-
-  readonly onExtraRun = (): void => {
-    this.#startedMs = nowMs();
-    this.#deadline.abortIfPassed();
-  };
-
-  timedOut(): SeedReply {
-    return { kind: 'timed-out', wallMs: nowMs() - this.#startedMs, ...this.#reached };
-  }
+  const { reached } = limit;
+  if (reply === undefined)
+    return reached?.by === 'timeout' ? { kind: 'no-result', why: reached.why } : { kind: 'given-up' };
+  if (reply.kind !== 'ran') return reply;
+  const lacksProfile = task.measuresProfile === true && reply.profile === undefined;
+  return reply.result.limit?.key === 'cut-off' || lacksProfile ? { ...reply, cutOff: reached } : reply;
 }
 
 /** The scenario of one run, as `chaos` has generated it. */

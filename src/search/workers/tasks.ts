@@ -7,6 +7,7 @@ import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { SetupError } from '../../run/index.ts';
 import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
+import { OutOfResources } from '../../simulator/index.ts';
 import type { ExplainedFailure, Failure } from '../failures/failure.ts';
 import { setupErrorIn } from '../failures/file.ts';
 import { type Recheck, type RecheckChoices, recheck } from '../failures/recheck.ts';
@@ -106,6 +107,7 @@ export function openTaskRunner(sources: readonly SuiteSource[], wrapTask?: TaskW
       try {
         return runTask(task, suite(), report, wrapTask);
       } catch (error) {
+        if (error instanceof OutOfResources) return { kind: 'no-result', why: error.message };
         if (error instanceof SetupError) return { kind: 'setup-error', error: locate(error, suite()) };
         return bugOf(error);
       }

@@ -205,7 +205,7 @@ describe('a seed loop', () => {
     const pool = new HeldPool();
     const loop = loopOn(pool, false);
     const done = loop.run(seedJobs(2));
-    await pool.answer(0, () => ({ kind: 'worker-died', why: 'out of memory' }));
+    await pool.answer(0, () => ({ kind: 'no-result', why: 'out of memory' }));
     await pool.answer(0, replyTo);
     await done;
     expect(loop.log.runsWithoutResult).toEqual([{ suite: 0, jobIndex: 0, seed: '1', why: 'out of memory' }]);

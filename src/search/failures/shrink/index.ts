@@ -190,8 +190,19 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
 }
 
 function failureAsFound(failure: Failure): FailureAsFound {
-  const { found, scenario, schedule, violation, otherKeys, injectedRules, cluster, stoppedAt, events, digest } =
-    failure;
+  const {
+    found,
+    scenario,
+    schedule,
+    violation,
+    otherKeys,
+    injectedRules,
+    cluster,
+    stoppedAt,
+    events,
+    cutOffEvent,
+    digest,
+  } = failure;
   if (found !== undefined) return found;
   return {
     scenario,
@@ -202,6 +213,7 @@ function failureAsFound(failure: Failure): FailureAsFound {
     ...(cluster && { cluster }),
     ...(stoppedAt && { stoppedAt }),
     ...(events !== undefined && { events }),
+    ...(cutOffEvent !== undefined && { cutOffEvent }),
     ...(digest !== undefined && { digest }),
   };
 }

@@ -7,7 +7,14 @@ import type { MessageId, NodeId, Role } from '../../../contract/index.ts';
 import { runUnjudged } from '../../../run/index.ts';
 import type { LiveRun, RunOptions } from '../../../run/options.ts';
 import type { FaultRule, Scenario } from '../../../scenario/index.ts';
-import type { SimNodeSpec, Simulator, SystemUnderTest, TraceEntry } from '../../../simulator/index.ts';
+import {
+  describeFullMemory,
+  OutOfResources,
+  type SimNodeSpec,
+  type Simulator,
+  type SystemUnderTest,
+  type TraceEntry,
+} from '../../../simulator/index.ts';
 import { scheduleOfSeed } from '../../../simulator/random/index.ts';
 import { machinesOf } from '../model.ts';
 
@@ -99,7 +106,7 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     if (guessesLeader) simulator.schedule(crashAtUs, () => profiling.isolateBusiest(simulator));
   };
   // Every profiling run uses the same arbitrary seed.
-  const { events, virtualUs } = runUnjudged(
+  const { end, events, virtualUs } = runUnjudged(
     {
       ...options,
       scenario: profilingScenarioOf(scenario, mayCrash && !guessesLeader ? downUs : undefined),
@@ -107,6 +114,8 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     },
     { tracer: { record }, onStart },
   );
+  // A partial profile would make the scenario of a seed depend on the machine.
+  if (end === 'memory') throw new OutOfResources(`the profiling run ${describeFullMemory()}`);
   const simulator = defined(running, 'the simulator of the profiling run');
   const { broadcastUs = broadcastGapUs, electionUs, hasCrashed, usesDisks } = profiling;
   const measuredUs = profiling.failoverUs ?? (hasCrashed ? broadcastGapUs : 0);
@@ -118,7 +127,8 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     scenario,
     broadcastUs,
     usesDisks,
-    nodes: simulator.participants.map(({ spec }) => spec),
+    // Profiles are cached, and `boot` would keep the variables of the protocol's module alive.
+    nodes: simulator.participants.map(({ spec }) => ({ ...spec, boot: undefined })),
     failoverUs,
     timeoutUs: electionUs === undefined ? failoverUs : atLeast(electionUs, 0),
     routes: routesOf(profiling, simulator),

@@ -1,0 +1,74 @@
+/**
+ * The limits of wall time for one task: its deadline, an interrupt, and a timeout for each run. The task's own run is cut
+ * off, and keeps its findings. A run that only supports it, such as one that profiles or records a timeline, is aborted.
+ */
+
+import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';
+import type { Progress, Stuck } from '../../run/index.ts';
+import { formatDuration } from '../../scenario/index.ts';
+import { type Deadline, nowMs } from '../load/deadline.ts';
+
+export interface TimeLimits {
+  readonly deadline: Deadline;
+  /** The wall-time limit of a single run, in addition to `deadline`. It restarts for each extra run. */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * If set, a run whose faults have ended may finish after `deadline`; only `timeoutMs` or an interrupt ends it. This
+   * avoids a bias: runs that wait for a lost message are the slowest, so the deadline would cut off failing runs more
+   * often than passing ones.
+   */
+  readonly finishesIfHealed?: boolean;
+}
+
+export interface CutOff {
+  /** An interrupt counts as `deadline`. */
+  readonly by: 'timeout' | 'deadline';
+  readonly why: string;
+  /** The last lines that the programs have printed. */
+  readonly output: Stuck['output'];
+  readonly traffic: readonly string[] | undefined;
+}
+
+export class TimeLimit {
+  /** Describes the first run that has reached the limit. */
+  reached: CutOff | undefined;
+  readonly #limits: TimeLimits;
+  readonly #onProgress: (progress: Progress) => void;
+  #deadline: Deadline;
+  #startedMs = nowMs();
+
+  constructor(limits: TimeLimits, onProgress: (progress: Progress) => void) {
+    this.#limits = limits;
+    this.#onProgress = onProgress;
+    this.#deadline = limits.deadline;
+  }
+
+  readonly onProgress = (progress: Progress): void => {
+    const { finishesIfHealed, timeoutMs = Number.POSITIVE_INFINITY } = this.#limits;
+    this.#onProgress(progress);
+    if (finishesIfHealed && progress.isHealed) this.#deadline = this.#deadline.endingIn(Number.POSITIVE_INFINITY);
+    const wallMs = nowMs() - this.#startedMs;
+    const ofRun = this.#deadline.within(timeoutMs - wallMs);
+    if (!ofRun.hasPassed) return;
+    const isTimeout = wallMs >= timeoutMs || !this.#deadline.hasPassed;
+    this.reached ??= cutOffOf(isTimeout ? 'timeout' : 'deadline', wallMs, progress);
+    if (progress.cutOff === undefined) ofRun.abortIfPassed();
+    else progress.cutOff();
+  };
+
+  readonly onExtraRun = (): void => {
+    this.#startedMs = nowMs();
+    this.#deadline.abortIfPassed();
+  };
+}
+
+function cutOffOf(by: CutOff['by'], wallMs: number, { virtualUs, traffic, lastOutput }: Progress): CutOff {
+  const reached = formatDuration(virtualUs - (virtualUs % 1000));
+  const why = `unfinished after ${Math.round(wallMs / 1000)}s, at ${reached} of virtual time`;
+  return {
+    by,
+    why: by === 'timeout' ? `${why}; --timeout sets this limit` : why,
+    output: lastOutput?.() ?? [],
+    traffic: traffic && frequentTrafficLines(traffic()),
+  };
+}
