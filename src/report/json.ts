@@ -152,7 +152,7 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
         const failures = entriesOf(table, test).map(({ number }) => number);
         return { name, row, program, stage, job, hasRun, ...judgementOf(test), rejected, failures };
       }),
-      sizes: Object.fromEntries(stages.map((stage) => [stage, table.totals?.[stage].count ?? 0])),
+      sizes: Object.fromEntries(stages.map((stage) => [stage, table.totals?.[stage]?.count ?? 0])),
       omissions: table.omissions,
       randomRuns: table.randomRuns.length,
     })),

@@ -172,7 +172,9 @@ function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCe
 export function extentText(table: PlanTable): string {
   const { tests, totals, randomRuns, selection } = table;
   const ranOf = (stage: Stage) => tests.filter((each) => each.hasRun && each.stage === stage).length;
-  const ofPlan = totals ? stages.map((stage) => `${stage} ${ranOf(stage)} of ${totals[stage].count}`) : ['no plan'];
+  const ofPlan = totals
+    ? stages.map((stage) => `${stage} ${ranOf(stage)}${totals[stage] ? ` of ${totals[stage].count}` : ''}`)
+    : ['no plan'];
   const parts = [...ofPlan, ...(randomRuns.length === 0 ? [] : [pluralize(randomRuns.length, 'random run')])];
   const seconds = restSecondsOf(table);
   const rest = seconds === 0 ? '' : `; the rest of the plan would take about ${roughTime(seconds)}`;
@@ -186,7 +188,7 @@ export function extentText(table: PlanTable): string {
 function restSecondsOf({ tests, totals, runs }: PlanTable): number {
   if (totals === undefined || runs.some(({ verdict }) => verdict === 'failed')) return 0;
   const doneUs = tests.reduce((sum, { hasRun, costUs }) => sum + (hasRun ? costUs : 0), 0);
-  const leftUs = stages.reduce((sum, stage) => sum + totals[stage].costUs, 0) - doneUs;
+  const leftUs = stages.reduce((sum, stage) => sum + (totals[stage]?.costUs ?? 0), 0) - doneUs;
   const spentMs = runs.reduce((sum, { planned, wallMs }) => sum + (planned.length > 0 ? wallMs : 0), 0);
   return Math.ceil((leftUs * spentMs) / Math.max(1, doneUs) / 1_000);
 }
@@ -254,7 +256,8 @@ export function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarant
   );
   const slowness = slownessLines(runs);
   const isGreen = runs.every(({ verdict }) => verdict !== 'failed');
-  const hasSmokeTests = tests.filter(({ hasRun, stage }) => hasRun && stage === 'smoke').length === totals?.smoke.count;
+  const hasSmokeTests =
+    tests.filter(({ hasRun, stage }) => hasRun && stage === 'smoke').length === totals?.smoke?.count;
   const hasPrograms = runs.some(({ protocol }) => protocol === 'programs');
   const failsWithRooms = withVerdict(tests, 'failed').some(({ row }) => row === roomsRow);
   const advice = [

@@ -87,7 +87,9 @@ export function knownEntriesOf(results: ExplorationResults, suite: Suite): reado
 function isSearchComplete({ ended, shard, plans, runsWithoutResult }: ExplorationResults, suite: number): boolean {
   const plan = plans.find((each) => each.suite === suite);
   // Running the entire test plan takes hours, so a search with the default budget counts as complete.
-  const hasWholePlan = plan === undefined || (plan.selection === undefined && plan.outcomes.length >= plan.defaultSize);
+  const hasWholePlan =
+    plan === undefined ||
+    (plan.selection === undefined && plan.outcomes.length >= (plan.defaultSize ?? Number.POSITIVE_INFINITY));
   const hasAllResults = runsWithoutResult.every((run) => run.suite !== suite);
   return ended === 'done' && shard === undefined && hasWholePlan && hasAllResults;
 }

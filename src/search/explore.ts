@@ -247,7 +247,7 @@ function* jobsOf(
       // Wait until profiling has finished. This needs a loop, because every idle worker resumes this generator.
       while (jobs.profiling !== undefined) yield jobs.profiling;
       const isOwn = isInShard(jobIndex, shard) || (jobIndex === 0 && jobs.sharesFirstJob);
-      if (jobIndex >= jobs.count || loop.log.setupErrors.has(jobs.suite)) open = open.filter((other) => other !== jobs);
+      if (!jobs.has(jobIndex) || loop.log.setupErrors.has(jobs.suite)) open = open.filter((other) => other !== jobs);
       else if (isOwn) {
         const allowedMs = jobIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
         if (allowedMs <= 0) return;

@@ -9,7 +9,7 @@ import { decideGroup, type GroupContext } from './group-runs.ts';
 import type { Attempt, Job, JobRunner } from './job.ts';
 import { chaosOf, unknownTestError } from './load/generated.ts';
 import { asScenarioError, type PreparedScenario } from './load/prepare.ts';
-import { type Chaos, type Plan, type Profile, type Stage, withTrial } from './plan/index.ts';
+import { type Chaos, type Plan, type PlanEntry, type Profile, type Stage, stages, withTrial } from './plan/index.ts';
 import type { PlannedRun, PlanResults, TestOutcome } from './results.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 
@@ -38,6 +38,8 @@ export interface PlanListener {
   onPlan?(results: PlanResults): void;
 }
 
+type Overview = Pick<PlanResults, 'totals' | 'omissions'>;
+
 export class Jobs {
   readonly suite: number;
   readonly #prepared: PreparedScenario;
@@ -47,8 +49,9 @@ export class Jobs {
   readonly #outcomes = new Map<string, TestOutcome>();
   #plan: Plan | undefined;
   #profile: Profile | undefined;
-  #totals: PlanResults['totals'];
-  #omissions: readonly string[] = [];
+  #ofSmokeStage: Overview = { totals: undefined, omissions: [] };
+  /** Set once the search has asked for a job after the smoke tests, or the user has selected tests. */
+  #ofWholePlan: Overview | undefined;
   /** Whether the system failed before its first test, or the first run has no result. No further jobs run then. */
   #isHopeless = false;
   #onProfiled = () => {};
@@ -72,6 +75,18 @@ export class Jobs {
     return this.#chaos !== undefined;
   }
 
+  /** Whether the budget includes this job. The first question about a job after the smoke tests builds the whole plan. */
+  has(jobIndex: number): boolean {
+    const { seeds } = this.#options;
+    const plan = this.#plan;
+    if (typeof seeds === 'number' && jobIndex >= seeds) return false;
+    if (plan === undefined || this.#isHopeless) return jobIndex < this.count;
+    if (jobIndex < plan.smokeJobCount) return true;
+    this.#ofWholePlan ??= { totals: totalsOf(plan.entries, stages), omissions: plan.omissions };
+    return jobIndex < this.count;
+  }
+
+  /** May build the whole plan, so a running search uses `has`. */
   get count(): number {
     const { seeds } = this.#options;
     if (this.#isHopeless) return 1;
@@ -80,17 +95,28 @@ export class Jobs {
     return Math.min(seeds ?? Number.POSITIVE_INFINITY, this.#plan?.jobCount ?? Number.POSITIVE_INFINITY);
   }
 
-  /** Returns undefined if there is no test plan. */
-  results(): PlanResults | undefined {
-    if (this.#plan === undefined) return undefined;
-    const { entries, defaultJobCount, smokeBeyondLimits } = this.#plan;
-    const defaultSize = entries.filter(({ job }) => job < defaultJobCount).length;
-    const outcomes = entries.flatMap(({ name }) => this.#outcomes.get(name) ?? []);
-    const { suite, count } = this;
-    const selection = this.#options.tests;
-    const ofWholePlan = { totals: this.#totals, omissions: this.#omissions };
-    const jobCount = Number.isFinite(count) ? count : undefined;
-    return { suite, entries, outcomes, smokeBeyondLimits, ...ofWholePlan, selection, defaultSize, jobCount };
+  /**
+   * Returns undefined if there is no test plan. A search that has stopped at a failure passes its last job, because other
+   * workers may have gone on to later stages.
+   */
+  results(lastJobIndex = Number.POSITIVE_INFINITY): PlanResults | undefined {
+    const plan = this.#plan;
+    if (plan === undefined) return undefined;
+    const { seeds, tests: selection } = this.#options;
+    const endsInSmokeStage = selection === undefined && lastJobIndex < plan.smokeJobCount;
+    const ofWholePlan = endsInSmokeStage ? undefined : this.#ofWholePlan;
+    const entries = ofWholePlan ? plan.entries : plan.smokeEntries;
+    const isCountOpen = seeds === 'default' && ofWholePlan === undefined && !this.#isHopeless;
+    return {
+      suite: this.suite,
+      entries,
+      outcomes: entries.flatMap(({ name }) => this.#outcomes.get(name) ?? []),
+      smokeBeyondLimits: plan.smokeBeyondLimits,
+      ...(ofWholePlan ?? this.#ofSmokeStage),
+      selection,
+      defaultSize: ofWholePlan && entries.filter(({ job }) => job < plan.defaultJobCount).length,
+      jobCount: isCountOpen || !Number.isFinite(this.count) ? undefined : this.count,
+    };
   }
 
   jobAt(jobIndex: number, limits: Pick<RunRequest, 'deadline' | 'finishesIfHealed'>): Job {
@@ -180,26 +206,28 @@ export class Jobs {
       profile = withTrial(profile, names, trial);
     }
     this.#isHopeless = first.result?.tests.length === 0;
-    const whole = this.#adopt(profile, chaos);
+    const plan = this.#adopt(profile, chaos);
     // If the search ended before all profiling runs were made, the plan lacks the tests that depend on the missing
     // runs.
     const isComplete = !this.#isHopeless && attempts.length === ofFirstJob.profilingGroups.length;
     const { tests } = this.#options;
-    const error = tests && unknownTestError(tests, whole);
+    // Only the suggestion for a wrong name needs the tests that are not selected.
+    const error = tests && unknownTestError(tests, plan) && unknownTestError(tests, chaos.plan(profile));
     if (error !== undefined && isComplete) runner.reject(error);
     return attempts;
   }
 
-  /** Builds the test plan from the measured profile. Returns the full plan, ignoring any `--test` selection. */
+  /** Begins the test plan for the measured profile. A report lists each selected test, even one that has not run. */
   #adopt(profile: Profile, chaos: Chaos): Plan {
     const { tests } = this.#options;
-    const whole = chaos.plan(profile);
+    const plan = chaos.plan(profile, tests);
+    const totals = totalsOf((tests ? chaos.plan(profile) : plan).smokeEntries, ['smoke']);
     this.#profile = profile;
-    this.#plan = tests ? chaos.plan(profile, tests) : whole;
-    this.#totals = totalsOf(whole);
-    this.#omissions = this.#isHopeless ? [] : whole.omissions;
+    this.#plan = plan;
+    this.#ofSmokeStage = { totals, omissions: this.#isHopeless ? [] : plan.smokeOmissions };
+    this.#ofWholePlan = tests && { totals, omissions: this.#isHopeless ? [] : plan.omissions };
     this.#report();
-    return whole;
+    return plan;
   }
 
   #requestOf(planned: readonly string[], request: RunRequest): RunRequest {
@@ -224,10 +252,10 @@ export class Jobs {
   }
 }
 
-function totalsOf({ entries }: Plan): PlanResults['totals'] {
+function totalsOf(entries: readonly PlanEntry[], builtStages: readonly Stage[]): PlanResults['totals'] {
   const totalOf = (stage: Stage) => {
     const own = entries.filter((entry) => entry.stage === stage);
     return { count: own.length, costUs: own.reduce((sum, { costUs }) => sum + costUs, 0) };
   };
-  return { smoke: totalOf('smoke'), steps: totalOf('steps'), pairs: totalOf('pairs') };
+  return Object.fromEntries(builtStages.map((stage) => [stage, totalOf(stage)]));
 }

@@ -112,16 +112,16 @@ export interface PlanResults {
   /** The smoke tests that do not fit within the scenario's `limits`. */
   readonly smokeBeyondLimits: readonly string[];
   /**
-   * The test count and cost of each stage of the full plan, even if `entries` is only a selection. Undefined if the
+   * The test count and cost of each stage that was planned in full, even if `entries` is only a selection. Undefined if the
    * system profile was not measured.
    */
-  readonly totals: Readonly<Record<Stage, { readonly count: number; readonly costUs: number }>> | undefined;
+  readonly totals: Partial<Readonly<Record<Stage, { readonly count: number; readonly costUs: number }>>> | undefined;
   /** Describes each part of the full test plan that was shortened or left out. */
   readonly omissions: readonly string[];
   /** The tests or stages that the user selected with `--test`. The search needs to cover only those. */
   readonly selection: readonly string[] | undefined;
-  /** The number of tests within the default budget. */
-  readonly defaultSize: number;
+  /** The number of tests within the default budget. Undefined until all stages are planned. */
+  readonly defaultSize: number | undefined;
   /** The number of jobs that the budget asks for. Undefined: no limit. */
   readonly jobCount: number | undefined;
 }

@@ -5,6 +5,7 @@
  */
 
 import { groupBy, itemAt } from '../../base/lists.ts';
+import type { Kind } from './generators/order.ts';
 import { namedInstancesOf } from './generators/subjects.ts';
 import type { System } from './generators/system.ts';
 import { largestTriedBytes } from './generators/traffic.ts';
@@ -12,7 +13,7 @@ import { shorteningsOf } from './parameters.ts';
 import type { ScenarioBuilder } from './scenario-builder.ts';
 
 /** Returns one report line for each part of the test plan that was shortened or left out. */
-export function omissionsOf(builder: ScenarioBuilder): readonly string[] {
+export function omissionsOf(builder: ScenarioBuilder, kinds: readonly Kind[]): readonly string[] {
   const { system } = builder;
   return [
     ...shorteningsOf(system),
@@ -21,7 +22,7 @@ export function omissionsOf(builder: ScenarioBuilder): readonly string[] {
     ...omittedSteps(system),
     ...omittedInstances(system),
     ...(system.pages.length > 0 ? ['browser clients get fewer smoke tests, and no test waits for their timers'] : []),
-    ...beyondLimits(builder),
+    ...beyondLimits(builder, kinds),
   ];
 }
 
@@ -61,8 +62,8 @@ function omittedInstances(system: System): readonly string[] {
   });
 }
 
-function beyondLimits(builder: ScenarioBuilder): readonly string[] {
-  const all = builder.allKinds.flatMap(({ tests }) => tests);
+function beyondLimits(builder: ScenarioBuilder, kinds: readonly Kind[]): readonly string[] {
+  const all = kinds.flatMap(({ tests }) => tests);
   const [first, ...others] = all.filter((test) => !builder.isWithinLimits(test));
   if (first === undefined) return [];
   const names = others.length === 0 ? first.name : `${first.name} and ${others.length} more`;

@@ -1,7 +1,8 @@
 /**
  * The test plan: first the smoke tests, then the remaining single-fault tests (stage `steps`) and the two-fault tests
  * (stage `pairs`). Tests of programs are batched into groups that share a run, and each test of a protocol runs alone.
- * Random runs alternate with them. The plan depends only on the scenario and the system profile.
+ * Random runs alternate with them. The plan depends only on the scenario and the system profile. The stages
+ * after the smoke tests take seconds to build, so they are built at their first use.
  */
 
 import { defined } from '../../base/assert.ts';
@@ -13,7 +14,7 @@ import { conditions } from './generators/conditions.ts';
 import type { PlanGenerator } from './generators/define.ts';
 import { crashes, events, reconnects } from './generators/events.ts';
 import { injectionPoints, whenIdle } from './generators/injection-points.ts';
-import { restOf, smokeTestsOf } from './generators/order.ts';
+import { keepTests, restOf, smokeTestsOf } from './generators/order.ts';
 import { largeMessages, similarRooms, singleMessages, traffic } from './generators/traffic.ts';
 import { type Group, groupingOf, groupsOf, runCostOf } from './groups.ts';
 import { omissionsOf } from './omissions.ts';
@@ -82,71 +83,157 @@ const randomRunCounts = {
   protocol: { inSmoke: 200, perGroup: 8 },
 };
 
-export class Plan {
-  /** All tests, in the order in which they run. */
+/** The jobs of a plan from its start, up to the end of a stage. */
+interface Listing {
+  /** The tests of each job. Undefined for a random run. */
+  readonly groups: readonly (Group | undefined)[];
+  readonly jobs: readonly PlanJob[];
+  readonly randomRuns: number;
+  readonly tests: ReadonlyMap<string, Test>;
   readonly entries: readonly PlanEntry[];
+}
+
+export class Plan {
   /**
    * The test names for each run of the first job: the profiling run, and the runs that try large messages and several
    * rooms.
    */
   readonly profilingGroups: readonly (readonly string[])[];
+  /** The names of the smoke tests that were dropped because they exceed `limits.virtual` or `limits.events`. */
+  readonly smokeBeyondLimits: readonly string[];
+  readonly #builder: ScenarioBuilder;
+  readonly #selection: readonly string[] | undefined;
+  readonly #hasRandomRuns: boolean;
+  readonly #hasNamedTests: boolean;
+  /** Includes the profiling tests, and the smoke tests that are not selected. */
+  readonly #smokeNames: ReadonlySet<string>;
+  readonly #smoke: Listing;
+  #builtWhole: Listing | undefined;
+  #defaultJobCount: number | undefined;
+
+  /** `selection` lists the names of the tests or stages to run. The profiling job always runs, whatever is selected. */
+  constructor(builder: ScenarioBuilder, selection?: readonly string[]) {
+    const { system } = builder;
+    this.#builder = builder;
+    this.#selection = selection;
+    this.#hasRandomRuns = selection?.includes(randomStage) ?? true;
+    this.#hasNamedTests = selection?.some((name) => name !== randomStage) ?? true;
+
+    const profiling = profilingGroupsOf(builder);
+    const profilingNames = namesOf(profiling.flat());
+    this.profilingGroups = profiling.map(namesOf);
+
+    const allKinds = this.#hasNamedTests ? builder.allSmokeKinds : [];
+    const kinds = keepTests(allKinds, (test) => builder.isWithinLimits(test));
+    const smoke = smokeTestsOf(kinds, system).filter(({ name }) => !profilingNames.includes(name));
+    this.#smokeNames = new Set([...profilingNames, ...namesOf(smoke)]);
+    const hasSmokeStage = selection?.includes('smoke') ?? true;
+    const allSmokeTests = hasSmokeStage ? smokeTestsOf(allKinds, system) : [];
+    this.smokeBeyondLimits = namesOf(allSmokeTests.filter((test) => !builder.isWithinLimits(test)));
+
+    const groups = this.#selectedGroupsOf(smoke, 'smoke');
+    const randomRuns = hasSmokeStage ? this.#randomRunCounts.inSmoke : 0;
+    this.#smoke = this.#listingOf([
+      profiling.flat(),
+      ...withGaps(groups, (done) => (done * randomRuns) / groups.length),
+    ]);
+  }
+
+  /** The tests of the stage `smoke`. Using them and their jobs builds no later stage. */
+  get smokeEntries(): readonly PlanEntry[] {
+    return this.#smoke.entries;
+  }
+
+  get smokeJobCount(): number {
+    return this.#smoke.jobs.length;
+  }
+
+  /** All tests, in the order in which they run. */
+  get entries(): readonly PlanEntry[] {
+    return this.#whole.entries;
+  }
+
   /**
    * The number of jobs in a default search: all smoke tests, and as many more jobs as fit into the default budget. A
    * small plan ends earlier, after its last test.
    */
-  readonly defaultJobCount: number;
-  /** The names of the smoke tests that were dropped because they exceed `limits.virtual` or `limits.events`. */
-  readonly smokeBeyondLimits: readonly string[];
-  readonly #builder: ScenarioBuilder;
-  readonly #tests: ReadonlyMap<string, Test>;
-  /** The planned jobs. Unlimited random runs follow them, unless the user's selection excludes random runs. */
-  readonly #jobs: readonly PlanJob[];
-  readonly #plannedRandomRuns: number;
-  readonly #hasRandomRuns: boolean;
+  get defaultJobCount(): number {
+    this.#defaultJobCount ??= this.#countDefaultJobs();
+    return this.#defaultJobCount;
+  }
 
-  /** `selection` lists the names of the tests or stages to run. The profiling job always runs, whatever is selected. */
-  constructor(builder: ScenarioBuilder, selection?: readonly string[]) {
-    const profiling = profilingGroupsOf(builder);
-    const { smoke, rest, stageOf } = laterGroupsOf(builder, profiling.flat(), selection);
-    this.#builder = builder;
-    const hasSmokeTests = selection?.includes('smoke') ?? true;
-    const allSmokeTests = hasSmokeTests ? smokeTestsOf(builder.allKinds, builder.system) : [];
-    this.smokeBeyondLimits = namesOf(allSmokeTests.filter((test) => !builder.isWithinLimits(test)));
-    this.#hasRandomRuns = selection?.includes(randomStage) ?? true;
-    const { inSmoke, perGroup } = randomRunCounts[builder.system.hasPrograms ? 'programs' : 'protocol'];
-    const smokeRandomRuns = hasSmokeTests ? inSmoke : 0;
-    const smokeJobs = withGaps(smoke, (done) => (done * smokeRandomRuns) / smoke.length);
-    const laterJobs = withGaps(rest, (done) => (this.#hasRandomRuns ? done * perGroup : 0));
-    const groups = [profiling.flat(), ...smokeJobs, ...laterJobs];
+  /** Unlimited random runs follow these jobs, unless the user's selection excludes random runs. */
+  get #whole(): Listing {
+    this.#builtWhole ??= this.#selectsLaterTests
+      ? this.#listingOf([...this.#smoke.groups, ...this.#laterGroups()])
+      : this.#smoke;
+    return this.#builtWhole;
+  }
+
+  get #selectsLaterTests(): boolean {
+    const isSelectedLater = (test: Test) => this.#stageOf(test) !== 'smoke' && this.#isSelected(test);
+    return this.#hasNamedTests && this.#builder.candidateKinds.some(({ tests }) => tests.some(isSelectedLater));
+  }
+
+  #laterGroups(): Listing['groups'] {
+    const builder = this.#builder;
+    const restartsOf = (test: Test) => builder.costOf(builder.scriptOf(test)) / builder.system.profile.events.restart;
+    const rest = restOf(builder.kinds, builder.system, ({ name }) => this.#smokeNames.has(name), restartsOf);
+    const perGroup = this.#hasRandomRuns ? this.#randomRunCounts.perGroup : 0;
+    return withGaps(this.#selectedGroupsOf(rest, 'rest'), (done) => done * perGroup);
+  }
+
+  #stageOf({ name, row }: Test): Stage {
+    if (this.#smokeNames.has(name)) return 'smoke';
+    return row === pairsRow ? 'pairs' : 'steps';
+  }
+
+  #isSelected(test: Test): boolean {
+    return this.#selection?.some((given) => isMeant({ name: test.name, stage: this.#stageOf(test) }, given)) ?? true;
+  }
+
+  #selectedGroupsOf(tests: Group, part: 'smoke' | 'rest'): readonly Group[] {
+    // If the user selects tests by name, allow the largest cost per run. Tests that share a run in the full plan then
+    // share a run again when the user names exactly those tests.
+    const hasOnlyNames = this.#selection?.every((given) => stages.every((stage) => stage !== given)) ?? false;
+    const grouping = groupingOf(part, this.#builder);
+    const costsInRuns = hasOnlyNames ? grouping.costsInRuns.slice(-1) : grouping.costsInRuns;
+    const selected = tests.filter((test) => this.#isSelected(test));
+    return groupsOf(selected, this.#builder, { ...grouping, costsInRuns });
+  }
+
+  #listingOf(groups: Listing['groups']): Listing {
+    const builder = this.#builder;
     let randomRuns = 0;
-    this.#jobs = groups.map((group, job) =>
+    const jobs = groups.map((group, job) =>
       // Job 0 profiles the system, and job 1 also gets seed offset 0. So if the selected tests fit into one run, a
       // search runs them with the same seed as `tutti run`.
       group === undefined ? { randomRun: randomRuns++ } : { names: namesOf(group), seedOffset: Math.max(0, job - 1) },
     );
-    this.#plannedRandomRuns = randomRuns;
-    this.profilingGroups = profiling.map(namesOf);
-    this.#tests = new Map(groups.flatMap((group = []) => group.map((test) => [test.name, test])));
-    this.entries = groups.flatMap((group = [], job) =>
+    const tests = new Map(groups.flatMap((group = []) => group.map((test) => [test.name, test])));
+    const entries = groups.flatMap((group = [], job) =>
       group.map((test) => {
         const { name, row, program = null } = test;
         const script = builder.scriptOf(test);
         const costUs = this.#usOf(builder.costOf(script) + this.#runCost / group.length);
         const traits = { hasFaults: script.faults.length > 0, hasVirtualUsers: script.world.clients !== undefined };
-        return { name, row, program, stage: stageOf(test), ...traits, job, costUs };
+        return { name, row, program, stage: this.#stageOf(test), ...traits, job, costUs };
       }),
     );
-    this.defaultJobCount = this.#countDefaultJobs(1 + smokeJobs.length);
+    return { groups, jobs, randomRuns, tests, entries };
   }
 
   /** The names of the tests in each run. */
   get groups(): readonly (readonly string[])[] {
-    return [...this.profilingGroups, ...this.#jobs.slice(1).flatMap((job) => ('names' in job ? [job.names] : []))];
+    return [
+      ...this.profilingGroups,
+      ...this.#whole.jobs.slice(1).flatMap((job) => ('names' in job ? [job.names] : [])),
+    ];
   }
 
   /** The generators that the plan uses, each with the number of its tests. */
   get parts() {
-    const tests = [...this.#tests.values()];
+    const tests = [...this.#whole.tests.values()];
     const counted = (generator: PlanGenerator) => ({
       ...generator,
       count: tests.filter((test) => test.generators.includes(generator)).length,
@@ -158,28 +245,33 @@ export class Plan {
 
   /** One report line for each part of the test plan that was shortened or left out. */
   get omissions(): readonly string[] {
-    return omissionsOf(this.#builder);
+    return this.#selectsLaterTests ? omissionsOf(this.#builder, this.#builder.allKinds) : this.smokeOmissions;
+  }
+
+  get smokeOmissions(): readonly string[] {
+    return omissionsOf(this.#builder, this.#builder.allSmokeKinds);
   }
 
   get jobCount(): number {
-    return this.#hasRandomRuns ? Number.POSITIVE_INFINITY : this.#jobs.length;
+    return this.#hasRandomRuns ? Number.POSITIVE_INFINITY : this.#whole.jobs.length;
   }
 
-  #countDefaultJobs(smokeCount: number): number {
-    if (!this.#hasRandomRuns) return this.#jobs.length;
-    const costsUs = this.#jobs.map((job) => ('names' in job ? 0 : this.#randomRunUs));
+  #countDefaultJobs(): number {
+    if (!this.#hasRandomRuns) return this.#whole.jobs.length;
+    const costsUs = this.#whole.jobs.map((job) => ('names' in job ? 0 : this.#randomRunUs));
     for (const { job, costUs } of this.entries) costsUs[job] = itemAt(costsUs, job) + costUs;
-    const hasOnlyRandomRuns = this.#jobs.length === 1;
-    const maxCount = hasOnlyRandomRuns ? 1 + defaultRandomRuns : this.#jobs.length;
+    const hasOnlyRandomRuns = this.#whole.jobs.length === 1;
+    const maxCount = hasOnlyRandomRuns ? 1 + defaultRandomRuns : this.#whole.jobs.length;
     let count = 0;
     let spentUs = 0;
-    while (count < maxCount && (count < Math.max(2, smokeCount) || spentUs < defaultBudgetUs))
+    while (count < maxCount && (count < Math.max(2, this.smokeJobCount) || spentUs < defaultBudgetUs))
       spentUs += costsUs[count++] ?? this.#randomRunUs;
     return count;
   }
 
   jobAt(index: number): PlanJob {
-    return this.#jobs[index] ?? { randomRun: this.#plannedRandomRuns + index - this.#jobs.length };
+    const { jobs, randomRuns } = index < this.smokeJobCount ? this.#smoke : this.#whole;
+    return jobs[index] ?? { randomRun: randomRuns + index - jobs.length };
   }
 
   /** The scenario in which these tests run, in this order. */
@@ -196,6 +288,10 @@ export class Plan {
     return this.#builder.scriptOf(this.#test(name)).faults.some(({ trigger }) => trigger?.isInStartup);
   }
 
+  get #randomRunCounts() {
+    return randomRunCounts[this.#builder.system.hasPrograms ? 'programs' : 'protocol'];
+  }
+
   get #runCost(): number {
     return runCostOf(this.#builder.system.profile);
   }
@@ -210,7 +306,7 @@ export class Plan {
   }
 
   #test(name: string): Test {
-    return defined(this.#tests.get(name), 'the test of a name');
+    return defined(this.#smoke.tests.get(name) ?? this.#whole.tests.get(name), 'the test of a name');
   }
 }
 
@@ -257,28 +353,6 @@ function profilingGroupsOf(builder: ScenarioBuilder): readonly Group[] {
   const isUsable = (test: Test) =>
     builder.isWithinModel(test) && builder.isWithinLimits(test) && builder.scriptOf(test).placeInRun !== 'last';
   return groups.map((group) => group.filter(isUsable)).filter(({ length }) => length > 0);
-}
-
-function laterGroupsOf(builder: ScenarioBuilder, profiling: Group, selection: readonly string[] | undefined) {
-  const needsNoKinds = selection?.every((name) => name === randomStage) ?? false;
-  const kinds = needsNoKinds ? [] : builder.kinds;
-  const taken = new Set(namesOf(profiling));
-  const smoke = smokeTestsOf(kinds, builder.system).filter(({ name }) => !taken.has(name));
-  for (const { name } of smoke) taken.add(name);
-  const restartsOf = (test: Test) => builder.costOf(builder.scriptOf(test)) / builder.system.profile.events.restart;
-  const rest = restOf(kinds, builder.system, ({ name }) => taken.has(name), restartsOf);
-  const stageOf = ({ name, row }: Test): Stage => (taken.has(name) ? 'smoke' : row === pairsRow ? 'pairs' : 'steps');
-  const isWanted = (test: Test) =>
-    selection?.some((given) => isMeant({ name: test.name, stage: stageOf(test) }, given)) ?? true;
-  // If the user selects tests by name, allow the largest cost per run. Tests that share a run in the full plan then
-  // share a run again when the user names exactly those tests.
-  const hasOnlyNames = selection?.every((given) => stages.every((stage) => stage !== given)) ?? false;
-  const wantedGroupsOf = (all: Group, part: 'smoke' | 'rest') => {
-    const grouping = groupingOf(part, builder);
-    const costsInRuns = hasOnlyNames ? grouping.costsInRuns.slice(-1) : grouping.costsInRuns;
-    return groupsOf(all.filter(isWanted), builder, { ...grouping, costsInRuns });
-  };
-  return { smoke: wantedGroupsOf(smoke, 'smoke'), rest: wantedGroupsOf(rest, 'rest'), stageOf };
 }
 
 /** Inserts `undefined` placeholders for random runs. `gapsAfter` gives their total number after so many groups. */

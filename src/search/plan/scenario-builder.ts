@@ -15,7 +15,7 @@ import { namesIn } from '../../scenario/values/targets.ts';
 import { declaredOf } from './declared.ts';
 import { duration, type ScenarioFragment } from './fragments.ts';
 import type { Test } from './generators/combine.ts';
-import { type Kind, keepTests, kindsOf } from './generators/order.ts';
+import { hasSmokeTests, type Kind, keepTests, kindsOf } from './generators/order.ts';
 import { System } from './generators/system.ts';
 import { singleMessages } from './generators/traffic.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
@@ -137,6 +137,7 @@ export class ScenarioBuilder {
   /** The two rooms that tutti has chosen. Undefined if the scenario sets the rooms, or if tests use only one. */
   readonly #rooms: Rooms | undefined;
   readonly #scripts = new WeakMap<Test, Script>();
+  #candidateKinds: readonly Kind[] | undefined;
   #allKinds: readonly Kind[] | undefined;
   #kinds: readonly Kind[] | undefined;
 
@@ -186,9 +187,20 @@ export class ScenarioBuilder {
     };
   }
 
+  /** All test kinds, unfiltered. Filtering writes the script of each test, which takes seconds for a whole plan. */
+  get candidateKinds(): readonly Kind[] {
+    this.#candidateKinds ??= kindsOf(this.system);
+    return this.#candidateKinds;
+  }
+
+  /** The part of `allKinds` from which the smoke tests are chosen. */
+  get allSmokeKinds(): readonly Kind[] {
+    return keepTests(this.candidateKinds.filter(hasSmokeTests), (test) => this.isWithinModel(test));
+  }
+
   /** All test kinds that the fault model allows, including tests that exceed `limits`. */
   get allKinds(): readonly Kind[] {
-    this.#allKinds ??= keepTests(kindsOf(this.system), (test) => this.isWithinModel(test));
+    this.#allKinds ??= keepTests(this.candidateKinds, (test) => this.isWithinModel(test));
     return this.#allKinds;
   }
 

@@ -92,6 +92,10 @@ function kindWithChanges({ name, rank, tests }: Kind): Kind {
   return { name: `${name}+${changes.name}`, rank, tests: tests.map(withChanges) };
 }
 
+export function hasSmokeTests({ name }: Kind): boolean {
+  return priorities.some((row) => row.kind === name && row.smoke !== undefined);
+}
+
 /** Whether the smoke tests run this test kind against every program. */
 export function isBasic({ name }: Kind): boolean {
   return priorities.some((row) => row.kind === name && isForEachProgram(row));
