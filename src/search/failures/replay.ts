@@ -102,9 +102,27 @@ export interface ReplayDivergence {
   readonly steps: readonly TimelineStep[];
 }
 
-export function replayOptionsOf({ schedule, violation, stoppedAt }: Failure, prepared: PreparedScenario): RunOptions {
+export function replayOptionsOf(
+  failure: Failure,
+  prepared: PreparedScenario,
+  onProgress?: RunOptions['onProgress'],
+): RunOptions {
+  const { schedule, violation, stoppedAt } = failure;
   const stopsAt = stoppedAt === undefined ? undefined : { key: violation.key, check: stoppedAt };
-  return { ...runOptionsOf(prepared, schedule), stopsAt };
+  const options = { ...runOptionsOf(prepared, schedule), stopsAt, onProgress };
+  return withRecordedEnd(options, failure, prepared);
+}
+
+/**
+ * Ends the replay where the recorded run was cut off. After a change, the finding may only come later. So if a trial
+ * lacks the finding up to that event, the replay runs to its own end.
+ */
+function withRecordedEnd(options: RunOptions, failure: Failure, prepared: PreparedScenario): RunOptions {
+  const { cutOffEvent, violation, expect } = failure;
+  if (cutOffEvent === undefined) return options;
+  const bounded = { ...options, cutOffEvent };
+  const mayDiffer = expect === 'passed' || hasChange(failure, changesSinceRecording(failure, prepared));
+  return mayDiffer && !hasKey(runWithDetails(bounded, {}).result, violation.key) ? options : bounded;
 }
 
 /**
@@ -118,7 +136,7 @@ export function replay(
   tracer?: Tracer,
   onProgress?: RunOptions['onProgress'],
 ): Replay {
-  const options = { ...replayOptionsOf(failure, prepared), onProgress };
+  const options = replayOptionsOf(failure, prepared, onProgress);
   // A run keeps a limited number of checkpoints, so it doubles their spacing as it gets longer. `until` stops this at
   // the recorded run's length, so that a longer replay does not get coarser checkpoints than the recording.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };
@@ -137,8 +155,7 @@ export function replay(
   const violation = findingToShow(failing, failure.violation) ?? findingToShow(judged);
   const trace = traceOf(violation === undefined ? details : withStates(options, details));
   const checkpoints = compressCheckpoints(details.checkpoints);
-  const isSameRun =
-    failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;
+  const isSameRun = isRecordedRun(failure, details, violation);
   // With another scenario or CPU architecture, the runs are expected to differ, so do not locate the difference.
   const changes = changesSinceRecording(failure, prepared, details.filesRead);
   const divergenceRange =
@@ -195,7 +212,7 @@ function withScenarioDoubts(
 function violatesRecordedClaims(failure: Failure, prepared: PreparedScenario, onProgress: RunOptions['onProgress']) {
   const recorded = withRecordedClaims(failure, prepared);
   if (recorded === undefined) return false;
-  const options = { ...replayOptionsOf(recorded.failure, recorded.prepared), onProgress };
+  const options = replayOptionsOf(recorded.failure, recorded.prepared, onProgress);
   return hasKey(withRecordedExit(runWithDetails(options, {}), failure.violation).result, failure.violation.key);
 }
 
@@ -227,6 +244,13 @@ function isKnown(known: readonly KnownFinding[], key: FindingKey, { findings }: 
  */
 function hasChange({ fingerprint }: Failure, changes: Changes): boolean {
   return changes.isChanged || isOtherSetup(changes) || fingerprint === '';
+}
+
+function isRecordedRun(failure: Failure, details: RunDetails, violation: Replay['violation']): boolean {
+  if (failure.digest === undefined) return isSameViolation(violation, failure.violation);
+  if (details.end !== 'memory' || failure.checkpoints === undefined) return details.digest === failure.digest;
+  // This machine has less memory, so only the start of the run can be compared.
+  return firstDifference(failure.checkpoints, compressCheckpoints(details.checkpoints)) === undefined;
 }
 
 /**

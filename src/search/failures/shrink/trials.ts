@@ -108,6 +108,8 @@ export class Trials {
   readonly #found: Finding;
   readonly #otherKeys: readonly FindingKey[];
   readonly #maxTotalEvents: number;
+  /** If the original run was cut off, no trial goes further. */
+  readonly #cutOffEvent: number | undefined;
   #maxEvents: number;
   /** Facts about the first failing run, with which later candidates are compared. */
   #original: Original | undefined;
@@ -120,6 +122,7 @@ export class Trials {
   constructor(failure: Failure, limits: TrialLimits) {
     this.#limits = limits;
     this.#found = failure.violation;
+    this.#cutOffEvent = failure.cutOffEvent;
     this.#otherKeys = failure.otherKeys ?? [];
     this.#maxEvents = 2 * lastEventOf(failure) + extraEvents;
     this.#maxTotalEvents = fullRuns * this.#maxEvents;
@@ -247,7 +250,10 @@ export class Trials {
       const options = runOptionsOf(candidate.prepared, candidate.schedule);
       const { limits } = options.scenario;
       const scenario = { ...options.scenario, limits: { ...limits, events: Math.min(limits.events, this.#maxEvents) } };
-      const run = withRecordedExit(execute({ ...options, scenario, stopsAt: this.#found, onProgress }), this.#found);
+      const run = withRecordedExit(
+        execute({ ...options, scenario, cutOffEvent: this.#cutOffEvent, stopsAt: this.#found, onProgress }),
+        this.#found,
+      );
       this.runs++;
       this.events += run.result.events * (run.details.decisions === undefined ? unrecordedCost : 1);
       const isCutShort = run.details.end === 'events' && this.#maxEvents < candidate.prepared.scenario.limits.events;
