@@ -6,7 +6,8 @@
 
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
-import type { ErrorOrigin, FindingKey } from '../contract/finding-key.ts';
+import type { ErrorOrigin } from '../contract/finding-key.ts';
+import { isLivenessKind } from '../contract/guarantees.ts';
 import type {
   ContractViolation,
   EnvironmentEvents,
@@ -162,10 +163,11 @@ export class Checker implements Events {
     return { ...others, violations, counts: { ...counts, violated }, persistence: isTested ? 'tested' : persistence };
   }
 
-  /** Builds the deduplication key for the failure of a single node, such as a program exit. */
-  keyOfFailure(check: string, node: NodeId, origin?: ErrorOrigin): FindingKey {
+  /** Identifies the failure of a single node, such as a program exit. The key omits the file, since code may move. */
+  identifyFailure(check: string, node: NodeId, { file, ...origin }: ErrorOrigin = {}): Pick<Violation, 'key' | 'file'> {
     const program = this.#programs[node];
-    return { check, ...(program !== undefined && { program }), ...origin };
+    const key = { name: check, ...(program !== undefined && { program }), ...origin };
+    return file === undefined ? { key } : { key, file };
   }
 
   /** Whether no client depends on this program. An example is a job that only reports metrics. */
@@ -228,11 +230,11 @@ export class Checker implements Events {
   contractBroken(node: NodeId, violation: ContractViolation): void {
     const { origin, ...details } = violation;
     const { check, description, where } = details;
-    const key = this.keyOfFailure(check, node, origin);
+    const identity = this.identifyFailure(check, node, origin);
     const location = where === undefined ? '' : ` (${where})`;
     // Node 0 stands for protocol code outside any node, such as the top level of its module.
     const nodes = node === 0 ? [] : [node];
-    this.#report({ ...details, key, property: 'contract', description: description + location, nodes }, 'own');
+    this.#report({ ...details, ...identity, property: 'contract', description: description + location, nodes }, 'own');
     for (const listener of this.#listeners) listener.contractBroken?.(node, violation);
   }
 
@@ -240,7 +242,7 @@ export class Checker implements Events {
     for (const messageId of this.history.mutatedMessages()) {
       const description = `the bytes of ${messageId} changed after it was reported`;
       this.#report(
-        { property: 'contract', check: 'impure', key: { check: 'impure' }, description, nodes: [], messageId },
+        { property: 'contract', check: 'impure', key: { name: 'impure' }, description, nodes: [], messageId },
         'own',
       );
     }
@@ -333,10 +335,17 @@ export class Checker implements Events {
   #reporterOf({ checks }: Invariant): InvariantReporter<string> {
     const report = (check: string, finding: ViolationDetails) => {
       const { property, kind, isSymptom } = defined(checks[check], 'a check');
-      const isLiveness = kind === 'stuck' || kind === 'late';
+      const isLiveness = isLivenessKind(kind);
       if (isLiveness && this.isOutsideModel(finding)) return;
       const note = kind === 'stuck' && this.#deadlineNote(finding);
-      const violation = { property, check, key: { check }, ...(kind && { kind }), ...finding, ...note };
+      const violation = {
+        property,
+        check,
+        key: { name: finding.kind ?? kind ?? check },
+        ...(kind && { kind }),
+        ...finding,
+        ...note,
+      };
       if (isSymptom) this.#violations.add({ ...violation, ...this.#now() }, 'symptom');
       else if (isLiveness) this.#report(violation, 'symptom');
       else this.#report(violation, kind === undefined ? 'own' : 'safety');
@@ -355,7 +364,8 @@ export class Checker implements Events {
       const isLiveness = livenessChecks.includes(check);
       if (isLiveness && this.isOutsideModel(finding)) return;
       const note = isLiveness && this.#deadlineNote(finding);
-      this.#report({ property, check, ...finding, key: { check: `${property}/${check}` }, ...note }, 'own');
+      const key = { name: finding.kind ?? `${property}/${check}` };
+      this.#report({ property, check, ...finding, key, ...note }, 'own');
     };
     const context = {
       nodes,
@@ -377,15 +387,19 @@ export class Checker implements Events {
   }
 
   #report(violation: Omit<Violation, 'event' | 'atUs'>, origin: Origin): void {
-    const found = { ...violation, ...this.#now() };
+    const isBreach = !this.#isCrashOfProgram(violation);
+    const found = { ...violation, ...this.#now(), ...(isBreach && { isBreach }) };
     if (!this.#failures.has(found.nodes[0])) this.#failures.set(found.nodes[0], found);
     if (this.#endsRun?.(found)) this.isDecided = true;
     this.#violations.add(found, origin);
   }
 
-  #isOfBystander({ check, nodes: [node] }: Violation): boolean {
-    if (node === undefined || this.#programs[node] === undefined) return false;
-    return check === 'threw' && this.isBystander(node);
+  #isCrashOfProgram({ check, nodes: [node] }: Pick<Violation, 'check' | 'nodes'>): boolean {
+    return check === 'threw' && node !== undefined && this.#programs[node] !== undefined;
+  }
+
+  #isOfBystander(failure: Violation): boolean {
+    return this.#isCrashOfProgram(failure) && this.isBystander(itemAt(failure.nodes, 0));
   }
 
   #now(): Pick<Violation, 'event' | 'atUs'> {

@@ -4,6 +4,7 @@ import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { idOfKey } from '../contract/finding-key.ts';
+import { isLivenessKind } from '../contract/guarantees.ts';
 import type { MessageId, Violation } from '../contract/index.ts';
 import type { MessageFindings } from './messages/findings.ts';
 
@@ -67,7 +68,7 @@ export class ViolationLog {
     const link = (violation: Violation): Violation => {
       const { causedBy, affectedMessageIds, kind } = violation;
       if (causedBy !== undefined) return violation;
-      const isStall = kind === 'stuck' || kind === 'late';
+      const isStall = isLivenessKind(kind);
       const halt = isStall ? fatal.find((each) => byTimestamp(each, violation) <= 0) : undefined;
       if (halt !== undefined) return asConsequence(violation, halt, halt.property === 'contract');
       const isSameMessage = affectedMessageIds?.every((id) => rootMessages.has(id)) === true;
@@ -112,20 +113,26 @@ export function asConsequence<Found extends Violation>(
   return { ...violation, causedBy: { key, isCertain } };
 }
 
+/** Only the findings of a simulated run have these. */
+interface Circumstances {
+  readonly test?: string | null;
+  readonly faults?: readonly string[];
+}
+
 /**
- * Merges the violations that have the same deduplication key and root cause, and that belong to the same test of the
- * test plan. The first violation of each group is kept, and lists the messages of the whole group. The result has the
- * root causes first and then the consequences, each in event order.
+ * Merges the violations that have the same key, check, root cause, test and fault classes. The first violation of each
+ * group is kept, and lists the messages of the whole group. The result has the root causes first and then the
+ * consequences, each in event order.
  */
-export function mergeViolations<Found extends Violation & { readonly test?: string | null }>(
+export function mergeViolations<Found extends Violation & Circumstances>(
   violations: readonly Found[],
   firstOf = (group: readonly Found[]) => itemAt(group, 0),
 ): readonly Found[] {
   const groups = new Map<string, Found[]>();
   for (const violation of violations) {
-    const { key, kind, test, causedBy } = violation;
+    const { key, property, check, test, faults, causedBy } = violation;
     const cause = causedBy && `${idOfKey(causedBy.key)} ${causedBy.isCertain}`;
-    getOrCreate(groups, `${idOfKey(key)} ${kind} ${cause} ${test}`, () => []).push(violation);
+    getOrCreate(groups, `${idOfKey(key)} ${property}/${check} ${cause} ${test} ${faults}`, () => []).push(violation);
   }
   const merged = Array.from(groups.values(), (group) => {
     const first = firstOf(group);
@@ -145,6 +152,6 @@ function explains(root: Violation, violation: Violation): boolean {
 }
 
 /** Breaks ties by time, because a deadline expires between events, and its violation reuses the last event number. */
-function byTimestamp(a: Violation, b: Violation): number {
+export function byTimestamp(a: Violation, b: Violation): number {
   return a.event - b.event || a.atUs - b.atUs;
 }

@@ -4,8 +4,8 @@
  */
 export { Checker, type CheckerOptions } from './checker.ts';
 export { ClusterStatus, type StallReason } from './cluster/status.ts';
-export { asConsequence, consequencesLast, mergeViolations, type RunFindings } from './findings.ts';
-export { checksOfKeys, describeKey, describeKeyUnder } from './key-phrases.ts';
+export { asConsequence, byTimestamp, consequencesLast, mergeViolations, type RunFindings } from './findings.ts';
+export { describeKey, describeKeyUnder, describeStatus, namesOfKeys } from './key-phrases.ts';
 export { causesOfKinds } from './messages/anomalies.ts';
 export type * from './messages/events.ts';
 export { exemptionReasons, exemptions } from './messages/exemptions.ts';

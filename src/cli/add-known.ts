@@ -4,42 +4,40 @@
  * file that is one `{ … }` mapping, such as JSON: it is printed again as a whole.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { Document, isMap, isNode, isScalar, isSeq, parseDocument, visit, YAMLSeq } from 'yaml';
+import { Document, isMap, isNode, isScalar, isSeq, parseDocument } from 'yaml';
 import { assert } from '../base/assert.ts';
-import { isSameKey } from '../contract/finding-key.ts';
+import { covers } from '../judge/index.ts';
 import { InputError } from '../scenario/errors.ts';
-import { type AcceptedFaults, acceptedFaultsOf, accepts, faultSetsOf, type KnownFinding } from '../scenario/known.ts';
+import { type FaultSet, type KnownFinding, lineOfKnown } from '../scenario/known.ts';
 import { readSections } from '../scenario/parse.ts';
 import { sections } from '../scenario/schema.ts';
 
 export interface AddedKnown {
   readonly text: string;
-  /** `widened`: the finding was already listed, and its entry got more fault classes. The entry keeps its `reason`. */
-  readonly change: 'added' | 'widened' | 'none';
-  /** The finding's entry under `known`, as it appears in the edited `text`. */
+  readonly change: 'added' | 'none';
+  /** The line of `known` that covers the finding in the edited `text`. */
   readonly entry: KnownFinding;
 }
 
 /** @throws InputError if the scenario has a mistake, or cannot be edited safely. */
-export function addKnown(content: string, file: string, wanted: KnownFinding): AddedKnown {
+export function addKnown(
+  content: string,
+  file: string,
+  entry: KnownFinding & { readonly faults: FaultSet },
+): AddedKnown {
   const data = dataOf(content, file);
-  const known = (data.known ?? []) as readonly KnownFinding[];
-  const entries = known.filter(({ finding }) => isSameKey(finding, wanted.finding));
-  const [existing] = entries;
-  const missing = missingFaults(entries, wanted.faults);
-  if (existing !== undefined && missing.length === 0) return { text: content, change: 'none', entry: existing };
+  const existing = sections.known.parse(data.known).find((known) => covers(known, entry));
+  if (existing !== undefined) return { text: content, change: 'none', entry: existing };
 
-  const index = existing === undefined ? known.length : known.indexOf(existing);
-  const entry = existing === undefined ? wanted : { ...existing, faults: joinFaults(existing.faults, missing) };
-  const expected = { ...data, known: known.toSpliced(index, 1, entry) };
-  const edit = (document: Document) => (existing ? addFaults(document, index, missing) : addEntry(document, entry));
+  const lines = Array.isArray(data.known) ? data.known : [];
+  const expected = { ...data, known: [...lines, lineOfKnown(entry)] };
+  const edit = (document: Document) => addEntry(document, entry);
   const text = withSameEncoding(content, (plain) => withEditedSection(plain, edit));
   // Checks that nothing else has changed: through a YAML anchor, the edit could also affect another part of the file.
   const read = readSections(text, file, []);
-  if ('data' in read && isDeepStrictEqual(read.data, expected))
-    return { text, change: existing === undefined ? 'added' : 'widened', entry };
+  if ('data' in read && isDeepStrictEqual(read.data, expected)) return { text, change: 'added', entry };
   const message = 'tutti cannot edit `known` without changing other values of this file';
-  throw InputError.of(file, message, `write the entry by hand: ${JSON.stringify(entry)}`);
+  throw InputError.of(file, message, `add this line by hand: ${entryLine(entry)}`);
 }
 
 function dataOf(text: string, file: string): Readonly<Record<string, unknown>> {
@@ -53,23 +51,13 @@ function dataOf(text: string, file: string): Readonly<Record<string, unknown>> {
   return read.data;
 }
 
-function missingFaults(entries: readonly KnownFinding[], wanted: AcceptedFaults): AcceptedFaults {
-  return acceptedFaultsOf(faultSetsOf(wanted).filter((set) => !entries.some(({ faults }) => accepts(faults, set))));
+/** Formats an entry of `known` as a YAML list item. */
+export function entryLine(entry: KnownFinding): string {
+  return `- ${print(new Document(nodeOf(entry)))}`;
 }
 
-function joinFaults(one: AcceptedFaults, other: AcceptedFaults): AcceptedFaults {
-  return one === 'any' || other === 'any' ? 'any' : [...one, ...other];
-}
-
-/** Formats an entry of `known` as YAML lines, without the leading dash of a list item. */
-export function entryLines(entry: KnownFinding): readonly string[] {
-  return print(new Document(nodeOf(entry))).split('\n');
-}
-
-function nodeOf({ finding, faults, reason }: KnownFinding) {
-  const document = new Document();
-  const onOneLine = (value: unknown) => document.createNode(value, { flow: true });
-  return document.createNode({ finding: onOneLine(finding), faults: onOneLine(faults), reason });
+function nodeOf(entry: KnownFinding) {
+  return new Document().createNode(lineOfKnown(entry), { flow: true });
 }
 
 function addEntry(document: Document, entry: KnownFinding): void {
@@ -82,20 +70,9 @@ function addEntry(document: Document, entry: KnownFinding): void {
   document.set('known', Object.assign(document.createNode([nodeOf(entry)]), { commentBefore }));
 }
 
-function addFaults(document: Document, index: number, missing: AcceptedFaults): void {
-  const path = ['known', index, 'faults'];
-  const list = document.getIn(path, true);
-  // If the fault list is a YAML alias, leave it unchanged. `addKnown` then notices the missing edit, and reports an
-  // error.
-  if (!isSeq(list)) return;
-  if (missing !== 'any') list.items.push(...missing);
-  else document.setIn(path, Object.assign(document.createNode(missing), { comment: commentsIn(list).join('\n') }));
-}
-
 function commentsIn(node: unknown): readonly string[] {
   if (!isNode(node)) return [];
-  const inner = isSeq(node) ? node.items.flatMap(commentsIn) : [];
-  return [node.commentBefore ?? [], inner, node.comment ?? []].flat();
+  return [node.commentBefore ?? [], node.comment ?? []].flat();
 }
 
 /** Calls `change` on the text without its byte order mark and carriage returns, and restores both in the result. */
@@ -137,22 +114,10 @@ function isJson(text: string): boolean {
   }
 }
 
-/** Prints a list as `[a, b]`, while maps stay `{ a: b }`. The options of `yaml` can only pad both or neither. */
-class UnpaddedList extends YAMLSeq {
-  override toString(...[context, ...callbacks]: Parameters<YAMLSeq['toString']>): string {
-    return super.toString(context && { ...context, flowCollectionPadding: '' }, ...callbacks);
-  }
-}
-
 /**
  * Prints YAML without the final newline. Aliases are not verified, because their anchors may be in a section that is
  * not part of `document`.
  */
 function print(document: Document): string {
-  visit(document, {
-    Seq(_, list) {
-      if (list.flow && !list.items.some(isMap)) Object.setPrototypeOf(list, UnpaddedList.prototype);
-    },
-  });
   return document.toString({ lineWidth: 0, verifyAliasOrder: false }).trimEnd();
 }

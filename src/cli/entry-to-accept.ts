@@ -1,4 +1,4 @@
-import { type Finding, hasKey } from '../judge/index.ts';
+import { type Finding, occursIn } from '../judge/index.ts';
 import { runWithDetails } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { replayOptionsOf } from '../search/failures/replay.ts';
@@ -27,5 +27,5 @@ export function entryToAccept(file: string): Pick<Finding, 'key' | 'faults'> {
 function showFinding(opened: PreparedFailure): Finding | undefined {
   const { failure, prepared } = opened;
   const { result } = withErrorsInFile(opened, () => runWithDetails(replayOptionsOf(failure, prepared), {}));
-  return hasKey(result, failure.violation.key) ? failure.violation : undefined;
+  return occursIn(result, failure.violation) ? failure.violation : undefined;
 }

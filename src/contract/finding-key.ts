@@ -13,31 +13,21 @@ export interface ErrorOrigin {
   readonly file?: string | undefined;
 }
 
-export const viewpoints = ['sender', 'connected-client', 'reconnected-client', 'fresh-client', 'one-instance'] as const;
-
 /**
- * Identifies a finding in a scenario's `known` list and in failure files: `{ check: 'undelivered', at: 'sender' }`. The
- * key depends only on the events that the checker sees, so a change of encodings, timers or log lines does not change
- * it. Two different bugs may have the same key.
+ * Identifies a finding across runs: `{ name: 'lost' }`. The key depends only on the events that the checker sees, so a
+ * change of encodings, timers or log lines does not change it. Two different bugs may have the same key.
  */
-export interface FindingKey extends ErrorOrigin {
+export interface FindingKey extends Omit<ErrorOrigin, 'file'> {
   /**
-   * The name of a check from `tutti list properties -v`, or one of `lost`, `stuck`, `not-ready` and `crash-loop`. For a
-   * check that a protocol defines itself, it has the form `property/check`.
+   * The finding's kind. The failure of a program, and any finding without a kind, has the name of its check. For a
+   * check that a protocol defines itself, that name has the form `property/check`.
    */
-  readonly check: string;
-  /**
-   * The kind of client that observed the violation. `one-instance` is a fresh client that can reach only one instance
-   * of a server.
-   */
-  readonly at?: (typeof viewpoints)[number] | undefined;
-  /** Set for a message that no client got. True if the system had acknowledged the message. */
-  readonly acknowledged?: boolean | undefined;
+  readonly name: string;
   /** The program that has failed. The key of a finding about messages names no program. */
   readonly program?: string | undefined;
 }
 
-const fields = ['check', 'at', 'acknowledged', 'program', 'status', 'function', 'file'] satisfies (keyof FindingKey)[];
+const fields = ['name', 'program', 'status', 'function'] satisfies (keyof FindingKey)[];
 
 /** Returns the key as JSON with its fields in a fixed order, for use in maps and file names. */
 export function idOfKey(key: FindingKey): string {

@@ -155,7 +155,8 @@ export function isAtomicBroadcast({ delivery, order, uniform, to, persisted }: G
  *   member.
  * - `not-durable`: a message was acknowledged, applied or delivered before it was durable.
  * - `late`: a deadline was missed.
- * - `stuck`: an expected event never happened.
+ * - `unresolved`: a sender never learned the outcome of a message.
+ * - `stuck`: the system, or a part of it, has stopped.
  * - `lost-update`: the system no longer has an acknowledged edit or deletion.
  * - `diverged`: two devices end with different versions of a message.
  * - `reverted`: a device goes back to an older version of a message.
@@ -169,6 +170,7 @@ export const findingKinds = [
   'unexpected',
   'not-durable',
   'late',
+  'unresolved',
   'stuck',
   'lost-update',
   'diverged',
@@ -176,6 +178,11 @@ export const findingKinds = [
 ] as const;
 
 export type FindingKind = (typeof findingKinds)[number];
+
+/** Whether findings of this kind are about a lack of progress. */
+export function isLivenessKind(kind: FindingKind | undefined): boolean {
+  return kind === 'late' || kind === 'unresolved' || kind === 'stuck';
+}
 
 /** Returns the name that reports use for a client that lacks a message. A work queue has no particular receiver. */
 export function nameOfReceiver({ to }: Guarantees, client: string | undefined): string | undefined {

@@ -224,6 +224,10 @@ export interface Violation extends ViolationDetails {
   /** The number of the simulator's event at which the check failed, counted from 1. */
   readonly event: number;
   readonly atUs: number;
+  /** The name of the file with the key's `function`, without its directory. */
+  readonly file?: string;
+  /** True for a broken invariant, custom property or API contract. The crash of a program is no breach. */
+  readonly isBreach?: boolean;
   /** True if the violation involves only tutti's probe messages, and no message of the workload. */
   readonly isAboutProbes?: boolean;
   /**

@@ -2,7 +2,6 @@
 import { itemAt } from '../base/lists.ts';
 import { describeKey } from '../checker/index.ts';
 import { messageChecks } from '../checker/messages/checks.ts';
-import { isSameKey } from '../contract/finding-key.ts';
 import type { Guarantees, Violation } from '../contract/index.ts';
 import type { BatchRun } from './batch.ts';
 import { unmet, untestedAgreement } from './expectations.ts';
@@ -77,8 +76,8 @@ function failedChecksOf(claim: Claim, { failedChecks }: ClaimRun) {
 }
 
 /**
- * Returns the run's finding that refutes the claim, if any. All lost messages share one finding, which names only the
- * check that the first message failed. The other messages may have failed a different check, for example after a crash.
+ * Returns the run's finding that refutes the claim, if any. A lost message has one finding, which names only the first
+ * check that it failed. It may have failed another check later, for example after a crash.
  */
 export function findingAgainst(claim: Claim, run: ClaimRun): Finding | undefined {
   const causes = run.findings.filter(({ causedBy }) => causedBy === undefined);
@@ -94,7 +93,7 @@ export function findingAgainst(claim: Claim, run: ClaimRun): Finding | undefined
 export function judgeClaim(claim: Claim, runs: readonly ClaimRun[], questions: readonly OpenQuestion[]): Judgement {
   const findings = runs.flatMap((run) => {
     const refuting = findingAgainst(claim, run);
-    return run.findings.filter(({ key, causedBy }) => isSameKey(key, refuting?.key) && causedBy === undefined);
+    return run.findings.filter(({ check, causedBy }) => check === refuting?.check && causedBy === undefined);
   });
   const claiming = runs.filter(({ guarantees }) => isClaimed(claim, guarantees));
   const doubts = claiming.flatMap((run) => doubtsAbout(claim, run));

@@ -2,15 +2,14 @@
  * Decides whether a bug is fixed. The inputs are the replay of its failure file with the current code, and variations
  * of that replay with other seeds. Regression tests are judged in the same way.
  */
-import { type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
+import { type FindingKey, includesKey } from '../contract/finding-key.ts';
 import type { KnownFinding } from '../scenario/index.ts';
+import { covers, occursIn } from './entry.ts';
 import { allRunsPpm, questionOfUnmet, type UnmetExpectation, unmet } from './expectations.ts';
-import { knownWaiver } from './known.ts';
 import { doubtsOf, isHalted, judgeRun, type RunFacts } from './run.ts';
 import { questionsOfScript } from './test.ts';
 import {
   type Finding,
-  hasKey,
   isCoverageGap,
   type Judgement,
   merge,
@@ -30,8 +29,7 @@ export interface Recording {
   readonly missedFault: string | undefined;
   /** Whether the message of the recorded finding has not reached all receivers, or no reader has looked for it. */
   readonly isMessageUntested: boolean;
-  /** The key of the recorded finding. */
-  readonly key: FindingKey;
+  readonly recorded: Pick<Finding, 'key' | 'faults'>;
   readonly test?: string | null;
   /** The keys of the other findings in the recorded run. */
   readonly otherKeys: readonly FindingKey[];
@@ -47,10 +45,14 @@ export function judgeRecordedRun(run: RunFacts, recording: Recording): Judgement
   return waive(merge({ findings, questions: [...doubts, ...gaps] }), (finding) => waiverOf(finding, recording));
 }
 
-/** The recorded finding is never waived, even if the scenario lists it under `known`. */
-function waiverOf(finding: Finding, { key, known }: Recording): Waiver | null {
-  if (isSameKey(finding.key, key)) return null;
-  return knownWaiver(known, finding);
+/**
+ * The recorded finding is never waived. A line of `known` that covers it waives nothing else either, because the same
+ * bug may show after fewer faults in another run.
+ */
+function waiverOf(finding: Finding, { recorded, known }: Recording): Waiver | null {
+  if (covers(recorded, finding)) return null;
+  const entry = known.findIndex((line) => covers(line, finding) && !covers(line, recorded));
+  return entry < 0 ? null : { by: 'known', entry };
 }
 
 /**
@@ -162,8 +164,7 @@ export function judgeInvalidVariation(error: string): Judgement {
 }
 
 interface FixFacts {
-  /** The key of the recorded finding. */
-  readonly key: FindingKey;
+  readonly recorded: Pick<Finding, 'key' | 'faults'>;
   readonly replayed: Judgement;
   readonly variations: readonly Judgement[];
   /** A regression test does not repeat the harder variations, so they cannot stand in for the ordinary ones. */
@@ -173,9 +174,10 @@ interface FixFacts {
 }
 
 /** A bug is fixed if no run fails, and at least one variation has tested the fix. */
-export function judgeFix({ key, replayed, variations, harder, isInterrupted, isOnlyEnvironment }: FixFacts): Judgement {
+export function judgeFix(facts: FixFacts): Judgement {
+  const { recorded, replayed, variations, harder, isInterrupted, isOnlyEnvironment } = facts;
   const judgement = merge(...conclusiveRuns([replayed, ...variations, ...harder]));
-  if (hasKey(judgement, key)) return judgement;
+  if (occursIn(judgement, recorded)) return judgement;
   if (isInterrupted) return withQuestions(judgement, [interrupted]);
   if (isOnlyEnvironment) return withOnlyEnvironmentChanged(judgement);
   if (judgement.verdict !== 'passed' || variations.some(({ verdict }) => verdict === 'passed')) return judgement;

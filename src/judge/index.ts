@@ -1,6 +1,7 @@
 /** Turns the facts of runs, tests, searches, fixes and logs into verdicts. No other folder computes one. */
 
 export { type BatchDimension, judgeBatch } from './batch.ts';
+export { covers, type EntryId, findingsToReport, findingsWithEntry, nameOfEntry, occursIn } from './entry.ts';
 export { allRunsPpm, anyRunPpm, type UnmetExpectation } from './expectations.ts';
 export {
   conclusiveRuns,
@@ -38,8 +39,6 @@ export {
 export { judgeTest, notRun, notStarted } from './test.ts';
 export {
   type Finding,
-  findingsToReport,
-  hasKey,
   isUnwaived,
   type Judgement,
   judgementOf,
@@ -51,8 +50,6 @@ export {
   otherKeysOf,
   type PathDifference,
   questionKinds,
-  unwaivedKeys,
-  unwaivedKinds,
   type Verdict,
   type Waiver,
   waive,

@@ -1,8 +1,10 @@
 /** Computes the verdict of a single simulated run, or of a recorded log. */
 
+import { assert } from '../base/assert.ts';
 import { exemptions, type LedgerEntry, type MessageCounts, type Unchecked } from '../checker/index.ts';
 import type { Violation } from '../contract/index.ts';
 import type { Expectation, KnownFinding } from '../scenario/index.ts';
+import { findingsWithEntry } from './entry.ts';
 import {
   allRunsPpm,
   missingFinding,
@@ -13,7 +15,7 @@ import {
 } from './expectations.ts';
 import { knownWaiver } from './known.ts';
 import { questionsOfScript, type TestFacts } from './test.ts';
-import { type Finding, type Judgement, merge, type OpenQuestion, type Waiver, waive } from './verdict.ts';
+import { type Finding, isUnwaived, type Judgement, merge, type OpenQuestion, type Waiver, waive } from './verdict.ts';
 
 /**
  * The limit that ended a run. `key` names an entry of the scenario's `limits`, or is null if a physical resource ran
@@ -69,7 +71,10 @@ export function judgeRun(run: RunFacts, expect: Expectation, known: readonly Kno
       ...(lacksExpected ? [missingFinding(expected)] : []),
     ],
   });
-  return waive(judgement, (finding) => expectedWaiver(expected, finding) ?? knownWaiver(known, finding));
+  const judged = waive(judgement, (finding) => expectedWaiver(expected, finding) ?? knownWaiver(known, finding));
+  if (judged.verdict === 'failed')
+    assert(findingsWithEntry(judged.findings).some(isUnwaived), 'a failed run has an entry');
+  return judged;
 }
 
 /** `expected` names kinds of findings, such as `lost`, and properties, such as `persisted`. */

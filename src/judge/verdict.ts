@@ -1,6 +1,6 @@
 /** The three verdicts, and the one function that decides between them. Source: Jepsen's `merge-valid`. */
 
-import { distinctKeys, type FindingKey, includesKey, isSameKey } from '../contract/finding-key.ts';
+import { distinctKeys, type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import type { Violation } from '../contract/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
 
@@ -126,28 +126,9 @@ export function kindOfFinding({ kind, property, check }: Pick<Violation, 'kind' 
   return kind ?? `${property}/${check}`;
 }
 
-/** Returns the findings that are not waived, except consequences that a report lists under their cause. */
-export function findingsToReport({ findings }: Pick<Judgement, 'findings'>): readonly Finding[] {
-  const unwaived = findings.filter(isUnwaived);
-  const reported = unwaived.filter((finding) => causesAmong(unwaived, finding).length === 0);
-  // A finding refers to its cause by key, and keys are not unique. So two findings may name each other as their cause,
-  // which would leave nothing to report. In that case, report all unwaived findings.
-  return reported.length > 0 ? reported : unwaived;
-}
-
 function causesAmong(findings: readonly Finding[], { causedBy }: Finding): readonly Finding[] {
   if (causedBy === undefined) return [];
   return findings.filter((each) => isSameKey(each.key, causedBy.key) && !isSameKey(each.causedBy?.key, causedBy.key));
-}
-
-/** Returns the distinct kinds of the findings to report, in order. */
-export function unwaivedKinds(judgement: Pick<Judgement, 'findings'>): readonly string[] {
-  return [...new Set(findingsToReport(judgement).map(kindOfFinding))];
-}
-
-/** Returns the distinct keys of the findings to report, in order. */
-export function unwaivedKeys(judgement: Pick<Judgement, 'findings'>): readonly FindingKey[] {
-  return distinctKeys(findingsToReport(judgement));
 }
 
 /**
@@ -156,10 +137,6 @@ export function unwaivedKeys(judgement: Pick<Judgement, 'findings'>): readonly F
  */
 export function keysOf({ findings }: Pick<Judgement, 'findings'>): readonly FindingKey[] {
   return distinctKeys(findings.filter(({ causedBy }) => !causedBy?.isCertain));
-}
-
-export function hasKey(judgement: Pick<Judgement, 'findings'>, key: FindingKey): boolean {
-  return includesKey(keysOf(judgement), key);
 }
 
 /** Returns the keys of findings that point to bugs other than the `recorded` one, so not its likely consequences. */

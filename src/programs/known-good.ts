@@ -42,7 +42,7 @@ function kindOf({ run }: ProgramPlan): Kind {
 
 function planOf(kind: Kind): ProgramPlan {
   const data = { programs: { 'known-good': knownGoodPrograms[kind].definition }, workload: { broadcasts: 0 } };
-  const names = { protocols: new Map(), properties: [], checks: [], counters: [] };
+  const names = { protocols: new Map(), properties: [], findings: [], counters: [] };
   const parsed = parseScenario(JSON.stringify(data), 'known-good.yaml', names);
   assert(!('errors' in parsed), 'the scenario of a known good program is valid');
   return defined(parsed.scenario.programs?.[0], 'the known good program');

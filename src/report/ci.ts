@@ -4,14 +4,7 @@
  */
 
 import { includesKey } from '../contract/finding-key.ts';
-import {
-  findingsToReport,
-  incomplete,
-  type OpenQuestion,
-  outOfTime,
-  unwaivedKeys,
-  withoutCoverageGaps,
-} from '../judge/index.ts';
+import { findingsToReport, incomplete, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
 import { failureReportOf } from '../run/index.ts';
 import type { FoundFailure } from '../search/entries.ts';
 import { entriesOf, type PlanTable, type TriedTest } from '../search/plan-table.ts';
@@ -326,7 +319,12 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Suit
     // A failing regression test writes no new failure file, so take its findings from the scenario's combined result.
     for (const finding of own.length === 0 ? findingsToReport(batch) : []) {
       const { description, key } = finding;
-      const run = batch.runs.find((each) => includesKey(unwaivedKeys(each), key));
+      const run = batch.runs.find((each) =>
+        includesKey(
+          findingsToReport(each).map((one) => one.key),
+          key,
+        ),
+      );
       const details = run
         ? findingLines(failureReportOf(run, finding), noColors, commandLine(rerunCall(suite, run)))
         : [];

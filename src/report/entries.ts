@@ -94,7 +94,7 @@ export function entryLines(
     ...rest.map((line) => `  ${' '.repeat(labelWidth)}${line}`),
   ];
   const ofKnown = known.flatMap((entry) => {
-    const title = escapeLineBreaks(describeKeyUnder(entry.suite.to, entry.finding)) + scenarioOf(entry.suite);
+    const title = escapeLineBreaks(describeKeyUnder(entry.suite.to, entry.key)) + scenarioOf(entry.suite);
     return block(knownLabel(entry.number), colors.warn, [title, knownText(entry, colors)]);
   });
   const ofFailures = failures.flatMap((found) => {
@@ -147,7 +147,7 @@ function detailLines(
   const { counterexample, found: unshrunk } = found.file.recorded.failure;
   const before = unshrunk?.violation.explanation;
   const hasChanged = before !== undefined && isOtherDifference(before.difference, differenceOf(finding));
-  const namesakes = known.filter((each) => each.suite === found.suite && isSameKey(each.finding, found.key));
+  const namesakes = known.filter((each) => each.suite === found.suite && isSameKey(each.key, found.key));
   const lines = [
     [finding.description, finding.explanation?.text ?? []].flat().join('; '),
     hasChanged ? `before shrinking (replay --found): ${before.text}` : '',

@@ -72,7 +72,7 @@ const extentFields = {
 const knownSchema = z.strictObject({
   scenario: z.string(),
   number: countSchema.describe('the position of the entry in `known`, from 1'),
-  finding: findingKeySchema,
+  key: findingKeySchema,
   faults: acceptedFaultsSchema,
   reason: z.string(),
   ...extentFields,

@@ -1,8 +1,8 @@
 /** The report of `tutti keep`: whether the recorded run and its variations prove a fix. */
 
 import { describeKeyUnder } from '../checker/index.ts';
-import type { FindingKey } from '../contract/finding-key.ts';
-import { hasKey, type Judgement } from '../judge/index.ts';
+import type { EntryId } from '../judge/index.ts';
+import { type Judgement, occursIn } from '../judge/index.ts';
 import type { Changes } from '../search/failures/changes.ts';
 import type { ExplainedFailure } from '../search/failures/failure.ts';
 import type { Replay } from '../search/failures/replay.ts';
@@ -50,9 +50,9 @@ export function keepText(report: KeepReport, colors: Colors): string {
     '',
     ...timelines.flatMap((lines) => [...lines, '']),
     ...section('finding', [describeKeyUnder(result.guarantees.to, key)], colors.strong),
-    ...section('replay', [describeRun(replayed, key)], colors.strong),
-    ...section('variations', variationLines(variations, key), colors.strong),
-    ...section('harder', variationLines(harder, key), colors.strong),
+    ...section('replay', [describeRun(replayed, failure.violation)], colors.strong),
+    ...section('variations', variationLines(variations, failure.violation), colors.strong),
+    ...section('harder', variationLines(harder, failure.violation), colors.strong),
     ...section('also', otherFindingLines(judgement, replayed), colors.warn),
     ...section('known', replayed.isKnown ? knownLines(judgement) : [], colors.warn),
     ...section('checked', checkedLines([result], false), colors.strong),
@@ -75,14 +75,14 @@ function describeOutcome({ judgement, replayed }: KeepReport): string {
   if (judgement.verdict === 'passed') return 'fixed';
   if (judgement.verdict === 'inconclusive') return '';
   if (replayed.hasRecordedFinding) return 'not fixed';
-  if (hasKey(judgement, replayed.failure.violation.key)) return 'not fixed: a variation has the recorded finding';
+  if (occursIn(judgement, replayed.failure.violation)) return 'not fixed: a variation has the recorded finding';
   return 'no run has the recorded finding, but there is another finding';
 }
 
 /** Variations with the same change and the same result share a line. */
-function variationLines(variations: readonly TriedVariation[], key: FindingKey): string[] {
+function variationLines(variations: readonly TriedVariation[], recorded: EntryId): string[] {
   const lines = variations.map(
-    (one) => `${one.change ?? 'the same faults, with other timing'}: ${describeRun(one, key)}`,
+    (one) => `${one.change ?? 'the same faults, with other timing'}: ${describeRun(one, recorded)}`,
   );
   return [...new Set(lines)].map((line) => {
     const count = lines.filter((each) => each === line).length;
@@ -90,8 +90,8 @@ function variationLines(variations: readonly TriedVariation[], key: FindingKey):
   });
 }
 
-function describeRun(run: Judgement, key: FindingKey): string {
-  if (hasKey(run, key)) return 'failed';
+function describeRun(run: Judgement, recorded: EntryId): string {
+  if (occursIn(run, recorded)) return 'failed';
   const [question] = run.questions;
   if (question !== undefined) return `did not test the fix, since ${question.reason}`;
   return run.verdict === 'passed' ? 'passed' : 'only another finding';

@@ -1,7 +1,7 @@
 /** Progress lines for the terminal, for an exploration and for a single run. */
 
 import { idOfKey } from '../contract/finding-key.ts';
-import { unwaivedKeys } from '../judge/index.ts';
+import { findingsToReport } from '../judge/index.ts';
 import { nameOfRun, type Progress, type RunResult } from '../run/index.ts';
 import type { PlanResults } from '../search/results.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
@@ -81,7 +81,7 @@ export class ExplorationProgress {
   addResult(result: RunResult): void {
     const { scenario } = result;
     this.#runs++;
-    for (const key of unwaivedKeys(result)) this.#findings.add(`${scenario} ${idOfKey(key)}`);
+    for (const { key } of findingsToReport(result)) this.#findings.add(`${scenario} ${idOfKey(key)}`);
     this.#last = `${scenario} ${nameOfRun(result)}`;
   }
 

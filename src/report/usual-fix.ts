@@ -3,7 +3,6 @@
  * the choice is only a hint. A finding that no pattern fits gets none.
  */
 import { manualPath } from '../base/installation/shipped-files.ts';
-import type { FindingKey } from '../contract/finding-key.ts';
 import type { Step } from '../explain/title/title.ts';
 import type { Finding } from '../judge/index.ts';
 import type { FailureReport } from '../run/index.ts';
@@ -17,27 +16,22 @@ export interface UsualFix {
 
 /** The advice for each section of the page, by its anchor. */
 const patterns = {
-  'catch-up-by-cursor': 'catch up by cursor',
   'store-before-acknowledging': 'store before acknowledging',
   'frame-any-text': 'frame any text',
   'number-on-the-server': 'number messages on the server',
-  // A server without a catch-up has the same key and step as one whose catch-up has a race.
-  'subscribe-before-loading': 'catch up by cursor, and subscribe before loading',
   'retry-with-an-id': 'retry with an id',
 };
 
 /** A field that a row leaves out matches any value. */
-interface Row extends Pick<FindingKey, 'check' | 'at' | 'acknowledged'> {
+interface Row {
+  readonly check: string;
   readonly step?: Step;
   readonly pattern: keyof typeof patterns;
 }
 
 /** The first row that matches applies. */
 const rows: readonly Row[] = [
-  { check: 'undelivered', at: 'reconnected-client', step: 'not-sent', pattern: 'subscribe-before-loading' },
-  { check: 'undelivered', at: 'reconnected-client', pattern: 'catch-up-by-cursor' },
-  { check: 'lost', acknowledged: true, pattern: 'store-before-acknowledging' },
-  { check: 'lost', at: 'fresh-client', pattern: 'store-before-acknowledging' },
+  { check: 'acknowledged-lost', pattern: 'store-before-acknowledging' },
   { check: 'acknowledged-before-durable', pattern: 'store-before-acknowledging' },
   { check: 'delivered-before-durable', pattern: 'store-before-acknowledging' },
   { check: 'bytes-changed', pattern: 'frame-any-text' },
@@ -45,21 +39,18 @@ const rows: readonly Row[] = [
   { check: 'causal-order', pattern: 'number-on-the-server' },
   { check: 'real-time', pattern: 'number-on-the-server' },
   { check: 'delivered-twice', step: 'retried', pattern: 'retry-with-an-id' },
-  { check: 'delivered-twice', at: 'reconnected-client', pattern: 'catch-up-by-cursor' },
 ];
 
 export function usualFixOf(
-  { key, explanation, faults }: Pick<Finding, 'key' | 'explanation' | 'faults'>,
+  { check, explanation, faults }: Pick<Finding, 'check' | 'explanation' | 'faults'>,
   { stateTable }: Pick<FailureReport, 'stateTable'>,
 ): UsualFix | undefined {
   // A conflict between replicas is a flaw of the replication protocol, whatever its symptom.
   if (stateTable !== undefined) return undefined;
   // Durability cannot fix a loss that needs no fault, such as that of a history with a size limit.
-  if (key.check === 'lost' && faults.length === 0) return undefined;
+  if (check === 'acknowledged-lost' && faults.length === 0) return undefined;
   const row = rows
-    .filter(({ check }) => check === key.check)
-    .filter(({ at }) => at === undefined || at === key.at)
-    .filter(({ acknowledged }) => acknowledged === undefined || acknowledged === key.acknowledged)
+    .filter((each) => each.check === check)
     .find(({ step }) => step === undefined || step === explanation?.difference?.step);
   const page = manualPath('correct-chat.md');
   return row && { text: `hint: the usual fix is to ${patterns[row.pattern]}`, link: `${page}#${row.pattern}` };

@@ -3,6 +3,7 @@
 import { escapeLineBreaks } from '../base/escape.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import { nounOf } from '../contract/groups.ts';
+import { isLivenessKind } from '../contract/guarantees.ts';
 import { type FailureReport, findingsByKey, hasFinding, isAboutStuckRun, type RunReport } from '../run/index.ts';
 import type { Counterexample, Failure, NodeCounts } from '../search/failures/failure.ts';
 import { backlogLines } from './backlogs.ts';
@@ -55,7 +56,7 @@ export function detailLines(run: RunReport, colors: Colors): string[] {
 
 function stateLines(run: FailureReport, colors: Colors): string[] {
   const { kind } = run.finding;
-  const isDelay = kind === 'stuck' || kind === 'late';
+  const isDelay = isLivenessKind(kind);
   return [
     ...section('backlog', isDelay ? backlogLines(run.backlogs) : [], colors.warn),
     ...(isAboutStuckRun(run.finding, run) ? lastOutputLines(run, colors) : []).map(escapeLineBreaks),

@@ -81,13 +81,15 @@ export function failureReportOf(result: ReportedFacts, finding: Finding): Failur
   return { verdict, questions, stuck, backlogs, findings, counts, guarantees, faults, finding, timeline: [] };
 }
 
-/** Identifies a finding in a repetition of its run. If several have the key, the test and the event select one. */
-export type RecordedFinding = Pick<Finding, 'key'> & Partial<Pick<Finding, 'test' | 'event'>>;
+/** Identifies a finding in a repetition of its run. If several have the key, its other fields select one. */
+export type RecordedFinding = Pick<Finding, 'key'> & Partial<Pick<Finding, 'check' | 'test' | 'event'>>;
 
 export function findRecorded(findings: readonly Finding[], recorded: RecordedFinding): Finding | undefined {
   const own = findings.filter(({ key, causedBy }) => isSameKey(key, recorded.key) && !causedBy?.isCertain);
   const inTest = own.filter(({ test }) => test === recorded.test);
-  return inTest.find(({ event }) => event === recorded.event) ?? inTest[0] ?? own[0];
+  const ofCheck = inTest.filter(({ check }) => check === recorded.check);
+  const isAtEvent = ({ event }: Finding) => event === recorded.event;
+  return ofCheck.find(isAtEvent) ?? ofCheck[0] ?? inTest.find(isAtEvent) ?? inTest[0] ?? own[0];
 }
 
 /** Chooses the finding for a view that shows only one: the recorded one, or else one that fails the run, or else any. */
@@ -95,7 +97,7 @@ export function findingToShow(run: Pick<RunResult, 'findings'>, recorded?: Recor
   return (recorded && findRecorded(run.findings, recorded)) ?? findingsToReport(run)[0] ?? run.findings[0];
 }
 
-/** Groups the findings by key. A consequence of another finding is included only if it fails the run by itself. */
+/** Groups the findings by key. A consequence of another finding is included only if it has an entry that fails the run. */
 export function findingsByKey(run: Pick<RunResult, 'findings'>): readonly (readonly [Finding, ...Finding[]])[] {
   const failing = findingsToReport(run);
   const listed = run.findings.filter((finding) => finding.causedBy === undefined || failing.includes(finding));
@@ -103,8 +105,8 @@ export function findingsByKey(run: Pick<RunResult, 'findings'>): readonly (reado
 }
 
 /** Whether the finding says that the whole run is stuck, and not only one request. */
-export function isAboutStuckRun({ kind, check }: Finding, { stuck }: Pick<RunResult, 'stuck'>): boolean {
-  return kind === 'stuck' && check === stuck?.cause;
+export function isAboutStuckRun({ check }: Finding, { stuck }: Pick<RunResult, 'stuck'>): boolean {
+  return check === stuck?.cause;
 }
 
 export type StuckCause =
@@ -429,7 +431,7 @@ function upperEdgeOf(bucket: number): number {
  * reproducible.
  */
 export function endsAtRealLimit({ key }: Violation): boolean {
-  return key.check === 'limit-exceeded';
+  return key.name === 'limit-exceeded';
 }
 
 /** The pseudo test name for findings that appear only when all servers are crashed at the end of the run. */

@@ -3,7 +3,6 @@
 import { printable } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
 import type { AwaitedMessage, Checker } from '../checker/index.ts';
-import type { FindingKey } from '../contract/finding-key.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Guarantees, MessageId, Violation } from '../contract/index.ts';
 import { formatDuration } from '../scenario/index.ts';
@@ -17,7 +16,7 @@ export interface StuckReason {
   readonly reason: string;
   /** Further lines for the report. The root cause, if known, comes first. */
   readonly notes: readonly string[];
-  readonly rule: Pick<Violation, 'property' | 'check' | 'key'>;
+  readonly rule: Pick<Violation, 'property' | 'check' | 'key' | 'file'>;
   readonly details: Stuck;
   /** When the run stopped waiting. The run itself may end later, after the final reads. */
   readonly noticed: Pick<Violation, 'event' | 'atUs'>;
@@ -50,11 +49,11 @@ export function explainStuck(
   const { root = loop, output } = diagnosis.explain(symptom);
   const { cause, nodes } = root ?? symptom;
   const isCrashLoop = root?.cause === 'crash-loop' && !checker.isBystander(itemAt(nodes, 0));
-  const key = keyOfStall(isCrashLoop ? root : observed, checker);
+  const identity = identifyStall(isCrashLoop ? root : observed, checker);
   return {
     reason: printable(symptom.reason),
     notes: [root?.reason ?? [], symptom.notes ?? []].flat().map(printable),
-    rule: { property: observed.cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause, key },
+    rule: { property: observed.cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause, ...identity },
     details: { cause, nodes: nodes.map((id) => simulator.node(id).name), output: printableOutput(output) },
     noticed: { event: simulator.events, atUs: simulator.nowUs },
   };
@@ -65,10 +64,9 @@ export function explainStuck(
  * vary from run to run for one bug. For example, `loop` and `overloaded` depend on event rates, and a dead connection
  * or an exit may be a coincidence.
  */
-function keyOfStall({ cause, nodes, origin }: Symptom, checker: Checker): FindingKey {
-  if (cause === 'crash-loop' || cause === 'not-ready') return checker.keyOfFailure(cause, itemAt(nodes, 0), origin);
-  const isOfRead = cause === 'read-unanswered' || cause === 'read-back-short';
-  return isOfRead ? { check: 'stuck', at: 'fresh-client' } : { check: 'stuck' };
+function identifyStall({ cause, nodes, origin }: Symptom, checker: Checker): Pick<Violation, 'key' | 'file'> {
+  if (cause === 'crash-loop' || cause === 'not-ready') return checker.identifyFailure(cause, itemAt(nodes, 0), origin);
+  return { key: { name: 'stuck' } };
 }
 
 /**

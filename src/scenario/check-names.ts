@@ -84,10 +84,9 @@ export function checkNames(
     check.checkKnown(name, ['expect', 'violated', index], [...findingKinds, ...names.properties], 'finding');
   }
   const programs = (parts.programs ?? []).map(({ name }) => name);
-  for (const [index, { finding }] of isUnknownProtocol ? [] : (parts.known ?? []).entries()) {
-    check.checkKnown(finding.check, ['known', index, 'finding', 'check'], names.checks, 'check');
-    if (finding.program !== undefined)
-      check.checkKnown(finding.program, ['known', index, 'finding', 'program'], programs, 'program');
+  for (const [index, { key }] of isUnknownProtocol ? [] : (parts.known ?? []).entries()) {
+    check.checkKnown(key.name, ['known', index, 'finding'], names.findings, 'finding');
+    if (key.program !== undefined) check.checkKnown(key.program, ['known', index, 'program'], programs, 'program');
   }
   const protocol = replacement ?? parts.protocol ?? '';
   const { errors, ignored } = check;
@@ -223,8 +222,8 @@ export interface KnownNames {
   readonly protocols: ReadonlyMap<string, ProtocolNames>;
   /** The names of all checked properties, including those that protocols define. */
   readonly properties: readonly string[];
-  /** The check names that are valid in a `known` entry. */
-  readonly checks: readonly string[];
+  /** The values of `finding` in a line of `known`. */
+  readonly findings: readonly string[];
   /** The names under which reports count faults. */
   readonly counters: readonly string[];
 }

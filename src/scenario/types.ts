@@ -12,7 +12,7 @@ import type { WorkloadPlan } from './workload.ts';
 export type { LatencyPlan, LinkPlan, NetworkPlan, RolePair } from './environment.ts';
 export type { Expectation } from './expect.ts';
 export type { FaultAction, FaultClass, FaultRule } from './faults/index.ts';
-export type { AcceptedFaults, KnownFinding } from './known.ts';
+export type { FaultSet, KnownFinding } from './known.ts';
 export type { PhaseEnd, PhasePlan } from './phases.ts';
 export type { ProgramPlan } from './programs.ts';
 export type { Dependency, ReadyCheck } from './readiness.ts';

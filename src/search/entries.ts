@@ -6,7 +6,7 @@
 import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import { type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
 import { finalCrashName, labelOfRun } from '../run/index.ts';
-import type { AcceptedFaults, KnownFinding } from '../scenario/index.ts';
+import type { KnownFinding } from '../scenario/index.ts';
 import type { ExplorationResults, RecordedFailure, Suite } from './results.ts';
 
 /** Where the findings of an entry have occurred. */
@@ -34,7 +34,7 @@ export interface FoundFailure extends Extent {
   /** The key of the worst finding. */
   readonly key: FindingKey;
   /** The minimal sets of fault classes that preceded the findings. `any` if one of them occurs without faults. */
-  readonly faults: AcceptedFaults;
+  readonly faults: 'any' | readonly string[];
   /** The failure that the entry shows. */
   readonly file: SavedFailure;
   /** The failures for the entry's other keys and fault classes. Accepting the entry needs them too. */

@@ -6,7 +6,6 @@
 import { groupBy, itemAt } from '../base/lists.ts';
 import { differenceOf, inGroups, isAboutSameMessage, isOtherDifference, isSameDifference } from '../explain/groups.ts';
 import type { Finding, PathDifference } from '../judge/index.ts';
-import { acceptedFaultsOf } from '../scenario/known.ts';
 import { extentOf, type FoundFailure, isNewWith, type SavedFailure } from './entries.ts';
 import type { Failure } from './failures/failure.ts';
 import { failureFileName } from './failures/file-names.ts';
@@ -92,7 +91,7 @@ function entryOf(group: readonly Variant[], results: ExplorationResults): FoundF
     suite: itemAt(results.suites, suite),
     number: 0,
     key: failure.violation.key,
-    faults: acceptedFaultsOf(causes.map(({ recorded }) => recorded.failure.violation.faults)),
+    faults: causes.map(({ recorded }) => recorded.failure.violation.faults.join('+') || 'no-fault'),
     ...extentOf(results, suite, includes),
     file,
     furtherFiles: files.slice(1),
@@ -115,6 +114,7 @@ const kindsFromWorst = [
   'reverted',
   'out-of-order',
   'duplicated',
+  'unresolved',
   'late',
 ];
 

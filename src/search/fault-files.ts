@@ -11,9 +11,8 @@
 import { itemAt } from '../base/lists.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import { differenceOf, variantsAmong } from '../explain/groups.ts';
-import { type Finding, findingsToReport, isUnwaived } from '../judge/index.ts';
+import { covers as coversFinding, type Finding, findingsToReport, isUnwaived } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
-import { isAmong } from '../scenario/known.ts';
 import type { FilePurpose, RecordedFailure } from './results.ts';
 
 interface Candidate {
@@ -81,7 +80,7 @@ function addsVariant(purpose: FilePurpose, earlier: readonly FilePurpose[]): boo
  */
 function covers(one: FilePurpose, other: FilePurpose): boolean {
   if (one.causeKey !== undefined && other.causeKey === undefined) return false;
-  return isSameKey(one.key, other.key) && isAmong(one.faults, other.faults);
+  return coversFinding(one, other);
 }
 
 interface FurtherFailure extends RecordedFailure {

@@ -7,6 +7,7 @@ import { assert } from '../base/assert.ts';
 import { distinctKeys, idOfKey, includesKey } from '../contract/finding-key.ts';
 import {
   conclusiveRuns,
+  findingsToReport,
   incomplete,
   isUnwaived,
   type Judgement,
@@ -17,7 +18,6 @@ import {
   questionsOfSelection,
   questionsOfSmokeTests,
   type SmokeFacts,
-  unwaivedKeys,
   withQuestions,
 } from '../judge/index.ts';
 import { type Batch, batchOf, labelOfRun, nameOfRun } from '../run/index.ts';
@@ -123,7 +123,7 @@ function assertEachFindingIsReported({ suites, runs, recorded }: ExplorationResu
     const { suite, result } = ran;
     // A regression test needs no new failure file.
     const needsFiles = suites[suite]?.isRegression === false;
-    for (const key of unwaivedKeys(result)) {
+    for (const { key } of findingsToReport(result)) {
       const isReported = includesKey(reported, key) && (!needsFiles || files.has(`${suite} ${idOfKey(key)}`));
       assert(isReported, `${idOfKey(key)} in ${labelOfRun(ran.result)} is reported or waived`);
     }

@@ -1,7 +1,8 @@
 /** The bugs that `npm run bugs` searches for, and how a finding is traced to each. */
-import type { FindingKind } from '../../src/contract/index.ts';
+
 import type { FaultClass } from '../../src/scenario/index.ts';
 import { blind } from './blind.ts';
+import { checksOf } from './checks.ts';
 import { unseen } from './unseen.ts';
 
 export interface Bug {
@@ -14,8 +15,8 @@ export interface Bug {
   readonly buggy?: readonly string[];
   /** Values of `--set` that turn the bug off. A finding that remains with them has another cause. */
   readonly fixed?: readonly string[];
-  /** The findings that the bug can cause. Default: all. */
-  readonly kinds?: readonly FindingKind[];
+  /** The checks that the bug can fail. Default: all. */
+  readonly checks?: readonly string[];
   /** With faults of another class, such a finding may have another cause. */
   readonly only?: readonly FaultClass[];
   /** The bug needs a fault of one of these classes. */
@@ -39,100 +40,100 @@ const packages: readonly Bug[] = [
     name: 'aedes-1060',
     reference: 'https://github.com/moscajs/aedes/issues/1060',
     fixed: fixedIn('server'),
-    kinds: ['late', 'stuck'],
+    checks: checksOf('late', 'stall'),
     only: withoutRestarts,
   },
   {
     name: 'eventsource-89',
     reference: 'https://github.com/EventSource/eventsource/issues/89',
     fixed: fixedIn('client'),
-    kinds: ['duplicated'],
+    checks: checksOf('duplicated'),
   },
   {
     name: 'eventsource-108',
     reference: 'https://github.com/EventSource/eventsource/issues/108',
     fixed: fixedIn('client'),
-    kinds: ['altered'],
+    checks: checksOf('altered'),
   },
   {
     name: 'mqtt-2015',
     reference: 'https://github.com/mqttjs/MQTT.js/issues/2015',
     fixed: fixedIn('client'),
-    kinds: ['stuck'],
+    checks: checksOf('stall'),
   },
   {
     name: 'nedb-235',
     reference: 'https://github.com/louischatriot/nedb/issues/235',
     fixed: fixedIn('server'),
-    kinds: ['lost', 'not-delivered'],
+    checks: checksOf('lost', 'not-delivered'),
     needs: ['power-loss', 'posix-power-loss'],
   },
   {
     name: 'new-aedes-qos2',
     fixed: fixedIn('server'),
-    kinds: ['duplicated', 'lost', 'not-delivered'],
+    checks: checksOf('duplicated', 'lost', 'not-delivered'),
     only: withoutRestarts,
   },
-  { name: 'new-redis-recovery', kinds: ['not-delivered'], only: withoutRestarts },
+  { name: 'new-redis-recovery', checks: checksOf('not-delivered'), only: withoutRestarts },
   {
     name: 'sio-5258',
     reference: 'https://github.com/socketio/socket.io/issues/5258',
     fixed: fixedIn('client'),
-    kinds: ['duplicated'],
+    checks: checksOf('duplicated'),
   },
   {
     name: 'sio-5282',
     reference: 'https://github.com/socketio/socket.io/issues/5282',
     fixed: fixedIn('server'),
-    kinds: ['not-delivered'],
+    checks: checksOf('not-delivered'),
   },
   {
     name: 'sio-5419',
     reference: 'https://github.com/socketio/socket.io/issues/5419',
     fixed: fixedIn('server'),
-    kinds: ['duplicated'],
+    checks: checksOf('duplicated'),
   },
   {
     name: 'trpc-2776',
     reference: 'https://github.com/trpc/trpc/issues/2776',
     fixed: fixedIn('client'),
-    kinds: ['stuck', 'not-delivered'],
+    checks: checksOf('stall', 'not-delivered'),
   },
   {
     name: 'graphql-ws-99',
     reference: 'https://github.com/enisdenjo/graphql-ws/issues/99',
     fixed: fixedIn('client'),
-    kinds: ['stuck', 'not-delivered'],
+    checks: checksOf('stall', 'not-delivered'),
   },
   {
     name: 'ioredis-1718',
     reference: 'https://github.com/redis/ioredis/issues/1718',
     fixed: fixedIn('client'),
-    kinds: ['stuck', 'not-delivered'],
+    checks: checksOf('stall', 'not-delivered'),
   },
   {
     name: 'nats-376',
     reference: 'https://github.com/nats-io/nats.deno/pull/376',
     fixed: fixedIn('client'),
-    kinds: ['stuck', 'not-delivered', 'lost'],
+    checks: checksOf('stall', 'not-delivered', 'lost'),
   },
   {
     name: 'postgres-490',
     reference: 'https://github.com/porsager/postgres/issues/490',
     fixed: fixedIn('server'),
-    kinds: ['stuck', 'not-delivered', 'lost'],
+    checks: checksOf('stall', 'not-delivered', 'lost'),
   },
   {
     name: 'sio-1531',
     reference: 'https://github.com/socketio/socket.io-client/issues/1531',
     fixed: fixedIn('client'),
-    kinds: ['lost', 'not-delivered'],
+    checks: checksOf('lost', 'not-delivered'),
   },
   {
     name: 'sonic-boom-139',
     reference: 'https://github.com/pinojs/sonic-boom/issues/139',
     fixed: fixedIn('server'),
-    kinds: ['stuck'],
+    checks: checksOf('stall'),
   },
 ];
 
@@ -223,15 +224,15 @@ const timers: readonly Bug[] = [
     name: 'bullmq-4585',
     reference: 'https://github.com/taskforcesh/bullmq/issues/4585',
     fixed: fixedIn('producer', 'worker'),
-    kinds: ['stuck', 'not-delivered', 'lost'],
+    checks: checksOf('stall', 'not-delivered', 'lost'),
   },
   {
     name: 'go-redis-3295',
     reference: 'https://github.com/redis/go-redis/pull/3295',
     fixed: fixedIn('client'),
   },
-  { name: 'idle-close-race', kinds: ['lost', 'not-delivered'] },
-  { name: 'sequence-gap', kinds: ['lost', 'not-delivered'] },
+  { name: 'idle-close-race', checks: checksOf('lost', 'not-delivered') },
+  { name: 'sequence-gap', checks: checksOf('lost', 'not-delivered') },
 ];
 
 /** Public bugs of servers. Only the `written.yaml` of each folder ran before the first search. */
@@ -240,39 +241,39 @@ const servers: readonly Bug[] = [
     name: 'etcd-14370',
     reference: 'https://github.com/etcd-io/etcd/issues/14370',
     fixed: fixedIn('etcd'),
-    kinds: ['lost', 'not-delivered', 'out-of-order'],
+    checks: checksOf('lost', 'not-delivered', 'out-of-order'),
   },
   {
     name: 'mosquitto-2604',
     reference: 'https://github.com/eclipse-mosquitto/mosquitto/issues/2604',
     fixed: fixedIn('edge'),
-    kinds: ['lost', 'not-delivered'],
+    checks: checksOf('lost', 'not-delivered'),
     needs: ['deploys'],
   },
   {
     name: 'nats-5729',
     reference: 'https://github.com/nats-io/nats-server/pull/5729',
     fixed: fixedIn('nats'),
-    kinds: ['stuck', 'lost'],
+    checks: checksOf('stall', 'lost'),
     needs: ['power-loss', 'posix-power-loss'],
   },
   {
     name: 'nats-5827',
     reference: 'https://github.com/nats-io/nats-server/pull/5827',
     fixed: fixedIn('nats'),
-    kinds: ['lost'],
+    checks: checksOf('lost'),
   },
   {
     name: 'nats-7643',
     reference: 'https://github.com/nats-io/nats-server/pull/7643',
     fixed: fixedIn('server'),
-    kinds: ['stuck', 'not-delivered'],
+    checks: checksOf('stall', 'not-delivered'),
   },
   {
     name: 'redis-10737',
     reference: 'https://github.com/redis/redis/pull/10737',
     fixed: fixedIn('redis'),
-    kinds: ['lost', 'not-delivered', 'stuck'],
+    checks: checksOf('lost', 'not-delivered', 'stall'),
     needs: ['power-loss', 'posix-power-loss'],
   },
 ];
@@ -283,37 +284,37 @@ const fresh: readonly Bug[] = [
     name: 'etcd-14685',
     reference: 'https://github.com/etcd-io/etcd/pull/14685',
     fixed: fixedIn('etcd'),
-    kinds: ['duplicated', 'not-delivered', 'out-of-order', 'stuck'],
+    checks: checksOf('duplicated', 'not-delivered', 'out-of-order', 'stall'),
   },
   {
     name: 'ioredis-1589',
     reference: 'https://github.com/redis/ioredis/pull/1589',
     fixed: fixedIn('client'),
-    kinds: ['stuck', 'not-delivered', 'lost'],
+    checks: checksOf('stall', 'not-delivered', 'lost'),
   },
   {
     name: 'mosquitto-2609',
     reference: 'https://github.com/eclipse-mosquitto/mosquitto/issues/2609',
     fixed: fixedIn('broker'),
-    kinds: ['stuck', 'not-delivered'],
+    checks: checksOf('stall', 'not-delivered'),
   },
   {
     name: 'nats-6469',
     reference: 'https://github.com/nats-io/nats-server/pull/6469',
     fixed: fixedIn('nats'),
-    kinds: ['not-delivered', 'lost', 'stuck'],
+    checks: checksOf('not-delivered', 'lost', 'stall'),
   },
   {
     name: 'nats-6716',
     reference: 'https://github.com/nats-io/nats-server/pull/6716',
     fixed: fixedIn('nats'),
-    kinds: ['stuck', 'not-delivered'],
+    checks: checksOf('stall', 'not-delivered'),
   },
   {
     name: 'psycopg-962',
     reference: 'https://github.com/psycopg/psycopg/issues/962',
     fixed: fixedIn('client'),
-    kinds: ['lost', 'not-delivered', 'stuck'],
+    checks: checksOf('lost', 'not-delivered', 'stall'),
   },
 ];
 

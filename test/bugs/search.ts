@@ -1,4 +1,5 @@
 /** The benchmark's use of tutti: a search as `tutti explore --no-shrink` makes it, and a second look at each finding. */
+
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type RunResult, type ScenarioData, simulate } from '../../src/api/index.ts';
@@ -8,6 +9,7 @@ import { nameOfRun } from '../../src/run/index.ts';
 import { defaultOptions, explore } from '../../src/search/explore.ts';
 import { Deadline } from '../../src/search/load/deadline.ts';
 import { type Bug, folderOf } from './catalogue.ts';
+import { symptomOf } from './checks.ts';
 
 export interface Find {
   /** CPU time from the loading of the scenario, without the second looks. */
@@ -35,10 +37,10 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
   let find: Find | undefined;
   const examine = (run: RunResult) => {
     const seconds = usedSeconds() - startSeconds;
-    if (find !== undefined || seconds > maxSeconds || kindsOf(run).length === 0) return;
+    if (find !== undefined || seconds > maxSeconds || symptomsOf(run).length === 0) return;
     const found = findingsOf(bug, run);
     startSeconds = usedSeconds() - seconds;
-    if (found.length === 0) return log(`${nameOfRun(run)} is ${kindsOf(run).join(', ')}, with another cause`);
+    if (found.length === 0) return log(`${nameOfRun(run)} is ${symptomsOf(run).join(', ')}, with another cause`);
     log(`${found.join(', ')} after ${seconds.toFixed(1)} s, in ${nameOfRun(run)}`);
     find = { seconds, run };
     deadline.interrupt();
@@ -70,31 +72,34 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
 
 /** The findings that the bug can cause, and that go away with its fix. */
 function findingsOf(bug: Bug, run: RunResult): readonly string[] {
-  const { kinds, only, needs, fixed } = bug;
+  const { checks, only, needs, fixed } = bug;
   const fitsFaults = ({ faults }: Finding) =>
     (only === undefined || faults.every((name) => only.includes(name))) &&
     (needs === undefined || faults.some((name) => needs.includes(name)));
-  const ofKinds = run.findings.filter(({ kind }) => kinds?.some((each) => each === kind) ?? true);
-  const possible = kindsOf({ findings: ofKinds.filter(fitsFaults) });
+  const ofChecks = run.findings.filter(({ check }) => checks?.includes(check) ?? true);
+  const possible = symptomsOf({ findings: ofChecks.filter(fitsFaults) });
   if (fixed === undefined || possible.length === 0) return possible;
-  const remaining = kindsWith(folderOf(bug), fixed, run.generatedScenario!, run.seed);
-  return possible.filter((kind) => !remaining.includes(kind));
+  const remaining = symptomsWith(folderOf(bug), fixed, run.generatedScenario!, run.seed);
+  return possible.filter((symptom) => !remaining.includes(symptom));
 }
 
 /** The findings of the same generated scenario and seed with other settings. */
-function kindsWith(folder: string, set: readonly string[], generated: ScenarioData, seed: string): readonly string[] {
+function symptomsWith(
+  folder: string,
+  set: readonly string[],
+  generated: ScenarioData,
+  seed: string,
+): readonly string[] {
   // The paths of a scenario without a file start at the working directory.
   const previous = resolve();
   process.chdir(folder);
   try {
-    return kindsOf(simulate(generated, { set, seed }));
+    return symptomsOf(simulate(generated, { set, seed }));
   } finally {
     process.chdir(previous);
   }
 }
 
-function kindsOf({ findings }: Pick<RunResult, 'findings'>): readonly string[] {
-  return [
-    ...new Set(findings.filter(({ causedBy }) => causedBy === undefined).map(({ kind, property }) => kind ?? property)),
-  ];
+function symptomsOf({ findings }: Pick<RunResult, 'findings'>): readonly string[] {
+  return [...new Set(findings.filter(({ causedBy }) => causedBy === undefined).map(({ check }) => symptomOf(check)))];
 }

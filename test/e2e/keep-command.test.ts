@@ -67,7 +67,7 @@ it('finds the bug at another step if its fault no longer happens', async () => {
 it('exits with 4 if a variation has only another finding, and names the remedy', async () => {
   const { command, isKept } = projectWith({
     ...hidden,
-    violation: { ...hidden.violation, key: { check: 'ordered/gap' } },
+    violation: { ...hidden.violation, key: { name: 'ordered/gap' } },
   });
   const { code, out } = await command('keep');
   expect(out).toMatch(/but there is another finding.*✗ lost .*not known: .*tutti accept/s);

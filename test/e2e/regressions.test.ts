@@ -30,7 +30,9 @@ it.each(Object.entries(mutants))('%s fails only with its mutant, which uses ever
   expect(replayWith(correctRules).verdict).toBe('passed');
 
   const { verdict, questions, violation, failure, unusedDecisions } = replayWith({ ...correctRules, ...wrongRules });
-  const outcome = [verdict, violation?.key ?? questions[0]?.kind];
-  expect(outcome).toEqual(name === reachesLimit ? ['inconclusive', 'limit'] : ['failed', failure.violation.key]);
+  const outcome = [verdict, violation?.check ?? questions[0]?.kind];
+  expect(outcome).toEqual(name === reachesLimit ? ['inconclusive', 'limit'] : ['failed', failure.violation.check]);
+  if (name !== reachesLimit)
+    expect(violation).toMatchObject({ key: failure.violation.key, faults: failure.violation.faults });
   expect(unusedDecisions).toEqual([]);
 });

@@ -186,7 +186,7 @@ describe('tutti replay', () => {
   });
 
   it('exits with 4 if changed code has another violation', async () => {
-    const violation = { ...failure.violation, key: { check: 'ordered/gap' }, kind: 'out-of-order' as const };
+    const violation = { ...failure.violation, key: { name: 'ordered/gap' }, kind: 'out-of-order' as const };
     const { code, printed } = await replayed({ ...failure, fingerprint: '0'.repeat(16), violation });
     expect([code, printed]).toEqual([
       4,
@@ -287,8 +287,8 @@ describe('tutti replay', () => {
     ['is no JSON', 'name: x', /^F:1:\d: the file is not valid JSON$/],
     [
       'is newer',
-      edited('"format": 7', '"format": 8'),
-      /^F:1:1: the file has format 8, but this version of tutti reads format 7$/,
+      edited('"format": 8', '"format": 9'),
+      /^F:1:1: the file has format 9, but this version of tutti reads format 8$/,
     ],
     ['is a scenario', '{ "name": "x" }', /^F:1:1: this is not a failure file$/],
     ['has another key', edited('"toolVersion"', '"more": 1, "toolVersion"'), /^F:3:11: unknown key "more"$/],

@@ -25,7 +25,7 @@ it('leads from a seed to a file, and from there to the same failure', async () =
   const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '-n', '3', '--json']);
   const [failure] = reportSchema.parse(JSON.parse(out)).failures ?? [];
   expect(code).toBe(1);
-  expect(failure).toMatchObject({ scenario: 'lossy', protocol: 'newsfeed', key: { check: expect.any(String) } });
+  expect(failure).toMatchObject({ scenario: 'lossy', protocol: 'newsfeed', key: { name: expect.any(String) } });
   expect(existsSync(join(folder, failure?.file ?? 'none'))).toBe(true);
 });
 

@@ -10,24 +10,21 @@ it('a failure in an election among thousands of events shrinks to a minimal one'
   expectMinimal('leader-isolated', 'state-kept-over-election', '2', 6);
 });
 
-it.each(['connected-client', 'reconnected-client'] as const)(
-  'a shrunk failure at a %s has a few clients even if the original has a hundred thousand',
-  (at) => {
-    const prepared = preparedOf('room-100k', { mutant: 'drop-when-full', set: ['settings.window=64'] });
-    // As it is found there, which takes a minute; it is not run again.
-    const { failure } = failing(forgets, '1');
-    const { related: _, ...overwritten } = failure.violation;
-    const kind = {
-      check: 'undelivered',
-      key: { check: 'undelivered', at },
-      kind: 'not-delivered',
-      faults: ['network', 'crashes'],
-    } as const;
-    const violation = { ...overwritten, ...kind, event: 5_000_000 };
-    const small = shrink(prepared, { ...failure, schedule: scheduleOfSeed('1'), violation }) as Failure;
-    expect(small.violation.key).toEqual(violation.key);
-    expect(prepareWith(prepared, small.scenario)?.scenario.topology.clients).toBeLessThanOrEqual(3);
-    expect(small.counterexample?.isMinimal).toBe(true);
-    expect(small.counterexample?.size ?? small.counterexample?.elements.length).toBeLessThanOrEqual(12);
-  },
-);
+it('a shrunk failure has a few clients even if the original has a hundred thousand', () => {
+  const prepared = preparedOf('room-100k', { mutant: 'drop-when-full', set: ['settings.window=64'] });
+  // As it is found there, which takes a minute; it is not run again.
+  const { failure } = failing(forgets, '1');
+  const { related: _, ...overwritten } = failure.violation;
+  const kind = {
+    check: 'undelivered',
+    key: { name: 'not-delivered' },
+    kind: 'not-delivered',
+    faults: ['network', 'crashes'],
+  } as const;
+  const violation = { ...overwritten, ...kind, event: 5_000_000 };
+  const small = shrink(prepared, { ...failure, schedule: scheduleOfSeed('1'), violation }) as Failure;
+  expect(small.violation.key).toEqual(violation.key);
+  expect(prepareWith(prepared, small.scenario)?.scenario.topology.clients).toBeLessThanOrEqual(3);
+  expect(small.counterexample?.isMinimal).toBe(true);
+  expect(small.counterexample?.size ?? small.counterexample?.elements.length).toBeLessThanOrEqual(12);
+});

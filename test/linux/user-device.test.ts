@@ -74,7 +74,7 @@ describeLinux('a failure file', [], () => {
     const elsewhere = { architecture: 'riscv64', binaries: { sh: '0' }, digest: '0'.repeat(16) };
     const failure = { ...runScript(assertion).failure()!, ...elsewhere };
     expect(replay(failure)).toMatchObject({ isReproduced: true, isOtherArchitecture: true, divergence: undefined });
-    const unfound = { ...failure, violation: { ...failure.violation, key: { check: 'persisted/overwritten' } } };
+    const unfound = { ...failure, violation: { ...failure.violation, key: { name: 'persisted/overwritten' } } };
     expect(replay(unfound)).toMatchObject({ hasRecordedFinding: false, verdict: 'failed', changedBinaries: [] });
     expect(replay({ ...unfound, fingerprint: '' }).verdict).toBe('failed');
   });

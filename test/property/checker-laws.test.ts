@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import type { HistoryEvent } from '../../src/checker/index.ts';
 import { invariants } from '../../src/checker/invariants/index.ts';
+import { isLivenessKind } from '../../src/contract/guarantees.ts';
 import { completeGuarantees, type FindingKind, type StatedGuarantees } from '../../src/contract/index.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
 import { runOptionsOf } from '../../src/search/load/prepare.ts';
@@ -93,11 +94,15 @@ const ofLog = ['overwritten', 'restored-unapplied', 'membership-twice', 'members
 
 const weakenings: readonly Weakening[] = [
   { guarantees: { delivery: 'at-least-once' }, kinds: ['duplicated'], checks: ['twice-in-log'] },
-  { guarantees: { delivery: 'at-most-once' }, kinds: [...missing, 'stuck'], checks: [...durability, ...ofLog] },
+  {
+    guarantees: { delivery: 'at-most-once' },
+    kinds: [...missing, 'unresolved', 'stuck'],
+    checks: [...durability, ...ofLog],
+  },
   { guarantees: { order: 'per-sender' }, kinds: ['out-of-order'], checks: [] },
   { guarantees: { order: 'none' }, kinds: ['out-of-order'], checks: [] },
   { guarantees: { to: 'subscribed' }, kinds: missing, checks: [] },
-  { guarantees: { to: 'connected' }, kinds: [...missing, 'stuck'], checks: [...durability, ...ofLog] },
+  { guarantees: { to: 'connected' }, kinds: [...missing, 'unresolved', 'stuck'], checks: [...durability, ...ofLog] },
   { guarantees: { persisted: false }, kinds: missing, checks: [...durability, ...ofLog] },
 ];
 
@@ -117,7 +122,8 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
         const mayBeHit = guarantees.order !== undefined && sentSinceFault(finding.nodes[0], events);
         expect(mayBeHit ? [...kinds, 'late'] : kinds).toContain(finding.kind);
         // Systems that may miss messages need neither outcomes nor a history to read.
-        const isUnchecked = finding.kind === 'stuck' || events[finding.event]?.type === 'read';
+        const isUnchecked =
+          finding.kind === 'stuck' || finding.kind === 'unresolved' || events[finding.event]?.type === 'read';
         // A loss that a fault exempts only after the latency limit stays a finding.
         const isLate = weak.findings.some(
           ({ kind, affectedMessageIds }) => kind === 'late' && affectedMessageIds?.includes(finding.messageId!),
@@ -130,10 +136,7 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
 
   it('of the invariants of replicas', () => {
     const isSafety = (check: string) =>
-      invariants.some(
-        ({ checks: { [check]: found } }) =>
-          found && !found.isSymptom && found.kind !== 'stuck' && found.kind !== 'late',
-      );
+      invariants.some(({ checks: { [check]: found } }) => found && !found.isSymptom && !isLivenessKind(found.kind));
     const law = fc.property(brokenRuns, (run) => {
       const broken = resultOf(run).findings.find(({ check }) => isSafety(check));
       // After the heal, the guarantees decide when probes are sent, so the runs may differ.

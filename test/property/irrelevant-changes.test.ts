@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import type { FindingKey } from '../../src/contract/finding-key.ts';
 import { keysOf } from '../../src/judge/index.ts';
 import { tutti } from '../support/command.ts';
+import { knownLineOf } from '../support/results.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { verboseReportSchema } from '../support/verbose-report.ts';
 import { runs } from './runs.ts';
@@ -13,13 +14,13 @@ import { runs } from './runs.ts';
 const source = (name: string) => resolve(`test/fixtures/programs/encoded-chat/${name}.mjs`);
 
 const bugs: Readonly<Record<string, FindingKey>> = {
-  'skips-in-catch-up': { check: 'undelivered', at: 'reconnected-client' },
-  'only-logs': { check: 'lost', acknowledged: true },
-  'skips-c1': { check: 'undelivered', at: 'sender' },
-  'skips-c2': { check: 'undelivered', at: 'connected-client' },
-  repeats: { check: 'delivered-twice', at: 'connected-client' },
-  hangs: { check: 'stuck' },
-  throws: { check: 'threw', program: 'server', status: 1, function: 'say', file: 'server.mjs' },
+  'skips-in-catch-up': { name: 'not-delivered' },
+  'only-logs': { name: 'lost' },
+  'skips-c1': { name: 'not-delivered' },
+  'skips-c2': { name: 'not-delivered' },
+  repeats: { name: 'duplicated' },
+  hangs: { name: 'stuck' },
+  throws: { name: 'threw', program: 'server', status: 1, function: 'say' },
 };
 
 const faultOfBystander = fc
@@ -63,8 +64,8 @@ const chosen = Object.entries(bugs).slice(0, runs(Object.keys(bugs).length, 2));
 it.each(chosen)('the bug %s keeps its keys and its exit code', async (BUG, key) => {
   const { code, keys } = await outcomeOf({ BUG, WIRE: 'utf8' }, [], []);
   expect({ code, keys }).toEqual({ code: 1, keys: expect.arrayContaining([key]) });
-  const accepted = key.at === 'reconnected-client' ? ['disconnects'] : 'any';
-  const known = keys.map((finding) => ({ finding, faults: accepted, reason: 'a ticket' }));
+  const accepted = BUG === 'skips-in-catch-up' ? (['disconnects'] as const) : 'any';
+  const known = keys.map((each) => knownLineOf(each, accepted));
   const law = fc.asyncProperty(changes, async ({ faults, isKnown, ...env }) => {
     expect(await outcomeOf({ BUG, ...env }, faults, isKnown ? known : [])).toEqual({ code: isKnown ? 0 : 1, keys });
   });

@@ -80,7 +80,7 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
   const { result, suite, jobIndex } = ran;
   const { property = '', check = '', description = '', event = 0, atUs = 0 } = result.findings[0] ?? {};
   const rule = `${property}/${check}`;
-  const { key = { check: rule }, faults = [] } = result.findings[0] ?? {};
+  const { key = { name: rule }, faults = [] } = result.findings[0] ?? {};
   const shrunk = acts && {
     schedule: {
       base: 'defaults' as const,
@@ -102,7 +102,7 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     report: result,
     purpose: { key, faults },
     failure: {
-      format: 7,
+      format: 8,
       toolVersion: 'tutti 0.1.0',
       scenario: { name: 'leader-crash' },
       fingerprint: '0123456789abcdef',

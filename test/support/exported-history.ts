@@ -4,6 +4,7 @@ import { expect } from 'vitest';
 import { mergeViolations } from '../../src/checker/index.ts';
 import { messageChecks } from '../../src/checker/messages/checks.ts';
 import { historyLines } from '../../src/cli/history.ts';
+import { isLivenessKind } from '../../src/contract/guarantees.ts';
 import type { Violation, ViolationDetails } from '../../src/contract/index.ts';
 import { execute } from '../../src/run/execution.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
@@ -20,7 +21,7 @@ const essence = ({ kind, messageId, affectedMessageIds }: Omit<ViolationDetails,
 /** Only the positions of joins and reads show the first violation of these mutants, and a log does not have them. */
 const needPositions = ['read-without-no-op', 'fresh-by-empty-log', 'fetch-before-subscribe', 'gateway-numbers-repeat'];
 
-const isAboutDeliveries = ({ check, kind }: Violation) => check in messageChecks && kind !== 'late' && kind !== 'stuck';
+const isAboutDeliveries = ({ check, kind }: Violation) => check in messageChecks && !isLivenessKind(kind);
 
 function runAndJudge(options: RunOptions) {
   const { result } = runWithDetails(options, {});

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { Schedule } from '../../src/api/index.ts';
 import { describeKey } from '../../src/checker/index.ts';
-import { hasKey } from '../../src/judge/index.ts';
+import { covers } from '../../src/judge/index.ts';
 import { run } from '../../src/run/index.ts';
 import type { Failure } from '../../src/search/failures/failure.ts';
 import { failureText, readFailure } from '../../src/search/failures/file-text.ts';
@@ -28,7 +28,10 @@ export function expectMinimal(name: string, mutant: string | undefined, seed: st
   const { prepared: again } = prepareText({ file: 'failure.json', text: JSON.stringify(read.scenario) }, tried);
   const runOf = (schedule: Schedule) => {
     const { findings, digest } = run({ ...runOptionsOf(again, schedule), keepGoing: false });
-    return { digest, hasFinding: hasKey({ findings }, failure.violation.key) };
+    return {
+      digest,
+      hasFinding: findings.some((each) => !each.causedBy?.isCertain && covers(each, failure.violation)),
+    };
   };
   expect(runOf(read.schedule)).toEqual({ digest: small.digest, hasFinding: true });
   for (const schedule of less(read.schedule)) expect(runOf(schedule).hasFinding).toBe(false);

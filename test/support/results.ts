@@ -3,6 +3,7 @@ import { completeGuarantees, type Violation } from '../../src/contract/index.ts'
 import { defaultModel } from '../../src/contract/model.ts';
 import { type Finding, judgeRun } from '../../src/judge/index.ts';
 import type { RunResult } from '../../src/run/result.ts';
+import { type KnownFinding, lineOfKnown } from '../../src/scenario/known.ts';
 import type { Scenario } from '../../src/scenario/types.ts';
 
 /** The counts of a run that passed, with these changes. */
@@ -123,7 +124,12 @@ export function violationOf(
 
 /** Of a finding without faults, outside of tests. */
 export function identityOf(check: string): Pick<Finding, 'key' | 'test' | 'faults' | 'waiver'> {
-  return { key: { check }, test: null, faults: [], waiver: null };
+  return { key: { name: check }, test: null, faults: [], waiver: null };
+}
+
+/** A line of `known` that covers the key. */
+export function knownLineOf(key: Finding['key'], faults: KnownFinding['faults'] = 'any') {
+  return lineOfKnown({ key, faults, reason: 'a ticket' });
 }
 
 /** Leaves out the consequences. */

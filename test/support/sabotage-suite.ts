@@ -6,8 +6,9 @@
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { FindingKey } from '../../src/contract/finding-key.ts';
-import { nameOfKind, unwaivedKeys, unwaivedKinds } from '../../src/judge/index.ts';
+import { findingsToReport, keysOf, kindOfFinding, nameOfKind } from '../../src/judge/index.ts';
 import { tutti } from './command.ts';
+import { knownLineOf } from './results.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { verboseReportSchema } from './verbose-report.ts';
 
@@ -35,7 +36,7 @@ export const sabotages: readonly Sabotage[] = [
   { bug: 'deadlocks-on-large-message', hasOneSender: true },
   { bug: 'never-acknowledges-after-restart', finding: 'stuck' },
   { bug: 'ignores-c2-after-restart', finding: 'stuck' },
-  { bug: 'loses-a-wake-up', finding: 'stuck' },
+  { bug: 'loses-a-wake-up', finding: 'late' },
   { bug: 'only-echoes', finding: 'stuck' },
   { bug: 'stops-saving-at-a-large-message', finding: 'lost' },
   { bug: 'drops-large-messages', finding: 'lost' },
@@ -56,12 +57,8 @@ let keysOfKnownBug: Promise<readonly FindingKey[]> | undefined;
 /** If `bugs` has the known one: its entries, as a search with no other bug reports them. */
 async function knownFor(bugs: readonly string[]) {
   if (!bugs.includes(knownBug)) return [];
-  keysOfKnownBug ??= exploreSabotaged([knownBug]).then(({ report }) => report.scenarios.flatMap(unwaivedKeys));
-  return (await keysOfKnownBug).map((finding) => ({
-    finding,
-    faults: 'any',
-    reason: 'A restart repeats a message.',
-  }));
+  keysOfKnownBug ??= exploreSabotaged([knownBug]).then(({ report }) => report.scenarios.flatMap(keysOf));
+  return (await keysOfKnownBug).map((key) => knownLineOf(key));
 }
 
 /** The exit code of `explore`, and its JSON report. */
@@ -102,7 +99,7 @@ export function testSabotages(chosen: readonly Sabotage[]): void {
       ['beside a known bug', [bug, knownBug]],
     ])('%s', async (_, bugs) => {
       const { code, report } = await exploreSabotaged(bugs, sabotage, await knownFor(bugs));
-      const reported = report.scenarios.flatMap(unwaivedKinds).map(nameOfKind);
+      const reported = report.scenarios.flatMap(findingsToReport).map(kindOfFinding).map(nameOfKind);
       expect({ code, reported, errors: report.errors }).toEqual({
         code: finding === undefined ? 3 : 1,
         reported: finding === undefined ? [] : expect.arrayContaining([finding]),

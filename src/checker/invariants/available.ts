@@ -21,7 +21,7 @@ const checks = {
     kind: 'late',
     rule: 'while nothing fails, a broadcast gets an outcome in time',
   },
-  unknown: { property: 'liveness', kind: 'stuck', rule: 'while nothing fails, no outcome is unknown' },
+  unknown: { property: 'liveness', kind: 'unresolved', rule: 'while nothing fails, no outcome is unknown' },
   unanswered: {
     property: 'liveness',
     kind: 'stuck',

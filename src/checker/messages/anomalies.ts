@@ -4,14 +4,19 @@ import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { FindingKind, MessageId, NodeId, RoomId, Violation, ViolationDetails } from '../../contract/index.ts';
-import { messageChecks } from './checks.ts';
+import { type MessageCheck, messageChecks } from './checks.ts';
 import type { ExemptionReason } from './exemptions.ts';
 import type { AnomalyCounts, ExemptedCount, Pending } from './findings.ts';
-import type { MessageKeys, Sighting } from './keys.ts';
 import { type MessageName, never } from './records.ts';
 
-/** A violation whose description and deduplication key are computed on demand, because a large room has very many. */
-export interface Anomaly extends Omit<Sighting, 'nodes'> {
+/** A violation whose description is computed on demand, because a large room has very many. */
+export interface Anomaly {
+  readonly check: MessageCheck;
+  readonly message: MessageName;
+  /** Another message that is involved in the anomaly, such as the one that overtook `message`. */
+  readonly related?: MessageName | undefined;
+  /** The number of the event that shows the anomaly. Undefined if it only shows at the end of the history. */
+  readonly seq: number | undefined;
   readonly room: RoomId;
   /**
    * If a server restart erased the message from the stored history: the event number of that restart. The loss cannot
@@ -30,8 +35,8 @@ export interface Anomaly extends Omit<Sighting, 'nodes'> {
 export const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
   'not-delivered': ['lost', 'unexpected'],
   lost: ['unexpected'],
-  late: ['out-of-order', 'lost', 'not-delivered'],
-  stuck: ['lost', 'not-delivered', 'unexpected'],
+  late: ['out-of-order', 'lost', 'not-delivered', 'unexpected'],
+  unresolved: ['lost', 'not-delivered', 'unexpected'],
   'lost-update': ['duplicated'],
   reverted: ['duplicated', 'lost-update'],
   diverged: ['lost', 'duplicated', 'altered', 'lost-update', 'reverted'],
@@ -78,10 +83,7 @@ export class Anomalies {
     const byMessage = getOrCreate(this.#violated, kind, () => new Map<MessageId, readonly Anomaly[]>());
     const known = byMessage.get(anomaly.message.id) ?? [];
     const maxCount = repeatedKinds.has(kind) ? maxPerMessage : 1;
-    const ofClaim = known.filter((each) => claimOf(each) === claimOf(anomaly));
-    // The cap applies separately to anomalies that a final read of the history found. They affect the finding's
-    // deduplication key, so the anomalies of many room members must not push them out.
-    const rivals = repeatedKinds.has(kind) ? ofClaim.filter(({ read }) => read === anomaly.read) : ofClaim;
+    const rivals = known.filter((each) => claimOf(each) === claimOf(anomaly));
     const lastKept = rivals[maxCount - 1];
     if (lastKept !== undefined && byEvent(lastKept, anomaly) <= 0) return;
     byMessage.set(anomaly.message.id, [...known.filter((each) => each !== lastKept), anomaly].sort(byEvent));
@@ -129,15 +131,10 @@ export class Anomalies {
    * Returns one violation per anomaly, in event order. Violations of probe messages, which only test recovery, come
    * last. `timeOf` maps an event number to its time, and undefined to the time at which the history ends.
    */
-  violations(keys: MessageKeys, timeOf: (seq: number | undefined) => number): readonly Violation[] {
+  violations(timeOf: (seq: number | undefined) => number): readonly Violation[] {
     const violations = new Map<Anomaly, Violation>();
     for (const ofMessage of [...this.#violated.values()].flatMap((byMessage) => [...byMessage.values()])) {
-      const details = ofMessage.map(detailsOf);
-      const sightings = ofMessage.map((anomaly, index) => ({ ...anomaly, nodes: itemAt(details, index).nodes }));
-      for (const [index, anomaly] of ofMessage.entries()) {
-        const key = keys.of(itemAt(sightings, index), sightings);
-        violations.set(anomaly, { ...itemAt(details, index), key, atUs: timeOf(anomaly.seq) });
-      }
+      for (const anomaly of ofMessage) violations.set(anomaly, { ...detailsOf(anomaly), atUs: timeOf(anomaly.seq) });
     }
     const inOrder = [...violations].sort(([one], [other]) => probesLast(one, other) || byEvent(one, other));
     return inOrder.map(([anomaly, violation]) => {
@@ -186,25 +183,26 @@ export class Anomalies {
 
 /**
  * Returns the group that the anomaly counts toward when the anomalies of a message are capped. The group is normally
- * the anomaly's kind. Uniformity and each ordering guarantee have their own group, because a system can claim them
- * separately.
+ * the anomaly's kind. A kind that repeats has a group for each check, so that the members of a large room cannot push
+ * out a failed read. So does each ordering guarantee, because a system can claim them separately.
  */
 function claimOf({ check }: Anomaly): string {
   const { kind } = messageChecks[check];
-  return kind === 'out-of-order' || check === 'uniformity' ? check : kind;
+  return kind === 'out-of-order' || repeatedKinds.has(kind) ? check : kind;
 }
 
 function probesLast(a: Anomaly, b: Anomaly): number {
   return Number(a.message.isProbe) - Number(b.message.isProbe);
 }
 
-function detailsOf({ check, message, related, room, seq, describe }: Anomaly): Omit<Violation, 'key' | 'atUs'> {
+function detailsOf({ check, message, related, room, seq, describe }: Anomaly): Omit<Violation, 'atUs'> {
   const { property, kind } = messageChecks[check];
   const { nodes, ...evidence } = describe();
   return {
     property,
     check,
     kind,
+    key: { name: kind },
     room,
     event: seq ?? never,
     ...evidence,

@@ -3,14 +3,13 @@
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import { describeDifference, firstDifference } from './difference.ts';
-import type { EventOf, Receipt } from './events.ts';
+import type { Receipt } from './events.ts';
 import { type MessageCheckerOptions, type MessageName, type MessageRecord, nameOfMessage, never } from './records.ts';
 
 /** The client that observed an anomaly, and the server instance that it read from if its read was pinned to one. */
 interface AnomalyObserver {
   readonly node: NodeId | undefined;
   readonly instance?: NodeId;
-  readonly extent?: EventOf<'read'>['extent'];
 }
 
 /**
@@ -91,7 +90,7 @@ export class AnomalyReporter {
   report(
     check: Anomaly['check'],
     message: MessageName,
-    { node, instance, extent, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & AnomalyObserver,
+    { node, instance, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & AnomalyObserver,
     text: (message: string, node: string) => string,
     note?: string,
   ): void {
@@ -100,16 +99,7 @@ export class AnomalyReporter {
       ...(note !== undefined && { notes: [note] }),
       nodes: [node, instance],
     });
-    const reader = instance === undefined ? 'fresh-client' : 'one-instance';
-    this.#anomalies.add({
-      check,
-      message,
-      room,
-      seq,
-      takenSeq,
-      read: extent === 'final' ? reader : undefined,
-      describe,
-    });
+    this.#anomalies.add({ check, message, room, seq, takenSeq, describe });
   }
 }
 

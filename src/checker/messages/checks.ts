@@ -81,8 +81,8 @@ export const messageChecks = {
     rule: 'a read lacks no message that was acknowledged or delivered before it began',
   },
   late: { property: 'bounded-latency', kind: 'late', rule: 'a message arrives in time, unless a fault delays it' },
-  overdue: { property: 'liveness', kind: 'stuck', rule: 'after each fault, messages flow again within heal.within' },
-  unresolved: { property: 'liveness', kind: 'stuck', rule: 'a sender learns the outcome of each message' },
+  overdue: { property: 'liveness', kind: 'late', rule: 'after each fault, messages flow again within heal.within' },
+  unresolved: { property: 'liveness', kind: 'unresolved', rule: 'a sender learns the outcome of each message' },
   'edit-missed': {
     property: 'all-or-nothing',
     kind: 'diverged',

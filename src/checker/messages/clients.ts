@@ -2,7 +2,6 @@
  * Tracks which clients are peer-to-peer nodes, and which have crashed. A client is correct unless it crashes and never
  * restarts (Cachin, Guerraoui and Rodrigues, section 2.2). Nothing is checked here.
  */
-import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { type MessageRecord, never, type Receiver } from './records.ts';
 
@@ -11,12 +10,6 @@ export class Clients {
   readonly stopped = new Set<NodeId>();
   /** For each client, the event number of its latest crash. */
   readonly crashSeqs = new Map<NodeId, number>();
-  /** For each client, the events at which it restarted, reported a disconnect, or joined a room that had messages. */
-  readonly interruptionSeqs = new Map<NodeId, number[]>();
-
-  interrupted({ node, seq }: { readonly node: NodeId; readonly seq: number }): void {
-    getOrCreate(this.interruptionSeqs, node, () => []).push(seq);
-  }
 
   isPeer(node: NodeId | undefined): boolean {
     return node !== undefined && this.peers.has(node);

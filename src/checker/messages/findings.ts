@@ -59,8 +59,8 @@ export interface MessageFindings {
    */
   violations(): readonly Violation[];
   /**
-   * The names of all checks that failed. The findings may name fewer, because a finding that merges several violations
-   * names only one check.
+   * The names of all checks that failed. The findings may name fewer, because only the first violations of each
+   * message and kind are kept.
    */
   readonly failedChecks: readonly string[];
   readonly counts: MessageCounts;

@@ -454,7 +454,7 @@ export class LossCheck {
         };
         const seq = declaredLostSeq === never ? undefined : declaredLostSeq;
         if (stage === 'finished' && isOutsideModel?.(sender, room.name))
-          anomalies.exempt('stuck', message, 'outside-model');
+          anomalies.exempt('unresolved', message, 'outside-model');
         else anomalies.add({ check: 'unresolved', message, room: room.name, seq, describe });
       }
     }

@@ -26,7 +26,6 @@ import type { MessageFindings, Pending, Persistence } from './findings.ts';
 import { HistoryLosses } from './history-losses.ts';
 import { HistoryQueries } from './history-queries.ts';
 import { IntegrityCheck } from './integrity.ts';
-import { MessageKeys } from './keys.ts';
 import { LatencyCheck } from './latency.ts';
 import { isClean, LedgerBuilder } from './ledger.ts';
 import { ListCheck } from './lists.ts';
@@ -188,7 +187,6 @@ export class MessageChecker {
         this.#stopped(event);
         break;
       case 'disconnected':
-        this.#clients.interrupted(event);
         this.#checkOverdue(event);
         break;
       case 'fault':
@@ -219,8 +217,6 @@ export class MessageChecker {
   #membershipChanged(event: MemberEvent): void {
     const { type, node, atUs } = event;
     const room = this.#store.room(event.room);
-    const isJoin = type === 'joining' || type === 'joined';
-    if (isJoin && room.messages.length > 0) this.#clients.interrupted(event);
     if (type === 'joining' || type === 'leaving') this.#membershipChangesUs.set(node, atUs);
     changeMembership(room, event, this.#options, this.#membershipChangesUs.get(node));
   }
@@ -263,7 +259,7 @@ export class MessageChecker {
     const messages = [...this.#store.messages.values()];
     const timeOf = (seq: number | undefined) => (seq === undefined ? this.#nowUs : (this.#options.timeOf(seq) ?? 0));
     return {
-      violations: () => anomalies.violations(new MessageKeys(this.#facts), timeOf),
+      violations: () => anomalies.violations(timeOf),
       failedChecks: [...anomalies.failedChecks].sort(),
       counts: {
         sent: messages.length,
@@ -319,7 +315,6 @@ export class MessageChecker {
   }
 
   #restarted(event: EventOf<'restarted'>): void {
-    this.#clients.interrupted(event);
     this.#clients.crashSeqs.set(event.node, event.seq);
     this.#versions.restarted(this.#store.rooms.values(), event);
     this.#lists.restart(event);

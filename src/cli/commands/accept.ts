@@ -9,13 +9,13 @@ import { itemAt } from '../../base/lists.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { isAllowedExit } from '../../run/allowed-exits.ts';
 import { InputError } from '../../scenario/errors.ts';
-import { acceptedFaultsOf, type KnownFinding } from '../../scenario/known.ts';
+import type { FaultSet, KnownFinding } from '../../scenario/known.ts';
 import type { Failure } from '../../search/failures/failure.ts';
 import { findScenarioFile } from '../../search/failures/file.ts';
 import { readFailure } from '../../search/failures/file-text.ts';
 import { isProtocolModule } from '../../search/load/own-protocol.ts';
 import { isUsersFile, trustProjectAround } from '../../search/load/trust.ts';
-import { type AddedKnown, addKnown, entryLines } from '../add-known.ts';
+import { type AddedKnown, addKnown, entryLine } from '../add-known.ts';
 import { entryToAccept } from '../entry-to-accept.ts';
 import { defineCommand, jsonOption, type OptionValues } from '../options.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
@@ -30,7 +30,7 @@ export const acceptCommand = defineCommand({
   options: acceptOptions,
   example: "tutti accept failures/FILE.json --reason 'ticket 123'",
   details: `Replays each failure, and adds its finding to \`known\` in its scenario, with the fault classes that preceded it.
-Comments in the scenario are kept. If the finding is already listed, only the missing fault classes are added.
+Comments in the scenario are kept. A finding that a line of \`known\` covers already gets no new line.
 If there is an error, no file is changed.
 
 Exit codes:
@@ -56,7 +56,7 @@ function acceptFailures(
     const scenarioFile = writableScenarioOf(failure, file);
     terminal.progress(`${file}  replaying`);
     const { key, faults } = entryToAccept(file);
-    const entry = { finding: key, faults: acceptedFaultsOf([faults]), reason: reason.trim() };
+    const entry = { key, faults, reason: reason.trim() };
     return { file, scenarioFile, path: realpathSync(scenarioFile), entry };
   });
   const paths = new Set(additions.map(({ path }) => path));
@@ -72,10 +72,10 @@ interface Addition {
   readonly scenarioFile: string;
   /** `scenarioFile` with symbolic links resolved. */
   readonly path: string;
-  readonly entry: KnownFinding;
+  readonly entry: KnownFinding & { readonly faults: FaultSet };
 }
 
-type Accepted = Omit<Addition, 'path'> & Pick<AddedKnown, 'change'>;
+type Accepted = Pick<Addition, 'file' | 'scenarioFile'> & Omit<AddedKnown, 'text'>;
 
 /** Adds the entries to the `known` sections of the scenario files. */
 function writeEntries(additions: readonly Addition[]): readonly Accepted[] {
@@ -163,10 +163,9 @@ function readScenario(file: string): string {
 
 const changeTexts: Readonly<Record<AddedKnown['change'], string>> = {
   added: 'has a new known finding',
-  widened: 'now accepts a known finding under more fault classes',
   none: 'accepts this finding already',
 };
 
 function changeLines({ scenarioFile, change, entry }: Accepted): readonly string[] {
-  return [`${scenarioFile} ${changeTexts[change]}:`, ...entryLines(entry).map((line) => `  ${line}`)];
+  return [`${scenarioFile} ${changeTexts[change]}:`, `  ${entryLine(entry)}`];
 }

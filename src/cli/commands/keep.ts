@@ -1,9 +1,8 @@
 /** `tutti keep`: proves a fix with the current scenario, and saves the failure as a regression test. */
 import { basename, dirname, join } from 'node:path';
 import { createFolder, writeAtomically } from '../../base/files/write.ts';
-import { isSameKey } from '../../contract/finding-key.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../../judge/exit-codes.ts';
-import { hasKey, isInDoubt, type Judgement, judgeFix } from '../../judge/index.ts';
+import { covers, isInDoubt, type Judgement, judgeFix, occursIn } from '../../judge/index.ts';
 import { findingJson } from '../../report/finding-record.ts';
 import { commandLine, keepText } from '../../report/index.ts';
 import { keepFindings, type SavedVariation } from '../../report/keep-text.ts';
@@ -77,22 +76,22 @@ async function keepFailure(given: string, { protocol, json }: KeepRequest, termi
   const { tried, isInterrupted } = isDecided
     ? { tried: [], isInterrupted: false }
     : await tryUntilInterrupt(opened, terminal);
-  const { key } = failure.violation;
+  const recorded = failure.violation;
   const variations = tried.filter(({ change }) => change === undefined);
   const harder = tried.filter(({ change }) => change !== undefined);
   // Compare with the original failure, because a regression does not record its environment.
   const changes = changesSinceRecording({ ...opened.original, edits: failure.edits }, prepared);
   const { isOnlyEnvironment } = changes;
-  const judgement = judgeFix({ key, replayed, variations, harder, isInterrupted, isOnlyEnvironment });
+  const judgement = judgeFix({ recorded, replayed, variations, harder, isInterrupted, isOnlyEnvironment });
   const files = new RerunFiles(defaultFolder, prepared, terminal);
-  const saved = saveFirstOfEachKey(tried, files);
+  const saved = saveFirstOfEachEntry(tried, files);
   const kept = judgement.verdict === 'passed' ? writeRegression(opened, protocol) : null;
   const explore = commandLine({ command: 'explore', file: ownScenarioFile(prepared.scenarioFile) ?? 'scenarios' });
   const next = kept === null ? 'nothing was kept' : `kept as ${kept}: commit it; it runs with ${explore}`;
   const repeat = commandLine({ command: 'keep', file, options: { protocol } });
   const report = { judgement, replayed, variations, harder, changes, saved, next, repeat };
   if (!json) terminal.print(keepText(report, terminal.colors));
-  const hasRecordedFinding = hasKey(judgement, key);
+  const hasRecordedFinding = occursIn(judgement, recorded);
   const exitCode = exitCodeOfReplay(
     { ...judgement, hasRecordedFinding },
     { isInterrupted, hasErrors: files.hasErrors },
@@ -120,12 +119,12 @@ async function tryUntilInterrupt(opened: PreparedFailure, terminal: Terminal) {
   }
 }
 
-function saveFirstOfEachKey(tried: readonly TriedVariation[], files: RerunFiles): readonly SavedVariation[] {
+function saveFirstOfEachEntry(tried: readonly TriedVariation[], files: RerunFiles): readonly SavedVariation[] {
   const saved: SavedVariation[] = [];
   for (const { found, change } of tried) {
     if (found === undefined) continue;
     const { violation, schedule } = found.failure;
-    if (saved.some(({ failure }) => isSameKey(failure.violation.key, violation.key))) continue;
+    if (saved.some(({ failure }) => covers(failure.violation, violation))) continue;
     const seed = describeSeed(schedule);
     saved.push({ ...found, source: change ?? `variation ${seed}`, file: files.save(found.failure, seed) });
   }

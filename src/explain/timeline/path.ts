@@ -2,6 +2,7 @@
  * Timeline rule 1 of `../README.md`: the path of a message from its sender to the step where it went wrong, and the
  * deliveries at the affected client.
  */
+
 import { groupBy, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { eventKinds, isObservation, isPacketEntry } from '../../simulator/index.ts';
@@ -14,6 +15,7 @@ import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
 import { chainTo, endsOf, inputsOf } from '../graph/routes.ts';
 import { holdersOf } from '../title/storage.ts';
 import type { MessageSubject, Subject } from '../title/subject.ts';
+import { isStall } from '../title/subject.ts';
 import type { Title } from '../title/title.ts';
 import { mentions } from '../trace/mentions.ts';
 import { promptUs } from '../trace/transfer-text.ts';
@@ -167,7 +169,7 @@ export function violatingIndexOf({ graph, finding, isMissing }: Subject): number
   const { kind, event, atUs, messageId = '', related = '' } = finding;
   const [victim = 0] = finding.nodes;
   const inEvent = graph.indicesOf(victim, graph.endOf(event - 1), graph.endOf(event));
-  if (kind === 'stuck' || inEvent.length === 0 || graph.timeOf(lastOf(inEvent)) < atUs) return undefined;
+  if (isStall(finding) || inEvent.length === 0 || graph.timeOf(lastOf(inEvent)) < atUs) return undefined;
   // A client may report many messages in one event, so look for the trace entry that has the right message id.
   const names = (id: string) => (index: number) => id !== '' && mentions(graph.at(index).detail, id);
   const reports = inEvent.filter((index) => graph.at(index).what === 'observe' && graph.at(index).name !== 'printed');

@@ -2,6 +2,7 @@
  * Builds the timeline of a finding: the trace entries that prove its explanation, the path of its message, and the
  * events around that path. `../README.md` lists the rules.
  */
+
 import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { TimelineStep } from '../../run/result.ts';
@@ -11,6 +12,7 @@ import { copiesOf, diskWritesOf } from '../graph/copies.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
 import { endsOf, inputsOf } from '../graph/routes.ts';
 import type { Subject } from '../title/subject.ts';
+import { isStall } from '../title/subject.ts';
 import { formatTime, type Title } from '../title/title.ts';
 import { describeEvent } from '../trace/describe.ts';
 import { promptUs } from '../trace/transfer-text.ts';
@@ -77,7 +79,7 @@ export function stepsOf(
 /** Returns the chain of events that led to a failure inside a protocol node, such as an exception in a handler. */
 function failureLines({ graph, finding, path, target }: Subject, violatingIndex: number | undefined): readonly Line[] {
   const isExit = graph.entries[violatingIndex ?? -1]?.what === 'exit-reason';
-  if (isExit || finding.kind === 'stuck' || (path !== undefined && graph.isClient(target))) return [];
+  if (isExit || isStall(finding) || (path !== undefined && graph.isClient(target))) return [];
   return causeLines(graph, finding.event, path === undefined ? maxPerRule : 1);
 }
 
@@ -242,6 +244,6 @@ function describeEnd({ graph, finding, path, target, isMissing, endIndex }: Subj
   if (finding.kind === 'diverged') return `${name} still shows that ${path === undefined ? 'state' : 'version'}`;
   const receivers = path?.deliveries.filter(({ index }) => index < endIndex).map(({ node }) => node) ?? [];
   if (path === undefined || !isMissing || !graph.isClient(target) || receivers.includes(target))
-    return finding.kind === 'stuck' || finding.kind === 'late' ? 'tutti stops waiting' : 'the check fails';
+    return isStall(finding) || finding.kind === 'late' ? 'tutti stops waiting' : 'the check fails';
   return receivers.length === 0 ? `no client has got ${path.id}` : `${name} still has not got ${path.id}`;
 }

@@ -2,6 +2,7 @@
  * Builds the one-sentence explanation (title) of a finding: the first step at which its message differs from one that
  * arrived.
  */
+
 import { printable } from '../../base/escape.ts';
 import { isPacketEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
@@ -11,6 +12,7 @@ import { missingTitle } from './missing.ts';
 import { orderTitle } from './order.ts';
 import { unsyncedTitle } from './storage.ts';
 import type { MessageSubject, Subject } from './subject.ts';
+import { isStall } from './subject.ts';
 import { clause, readClause, type Title } from './title.ts';
 import { alterationTitle, delayTitle, duplicateTitle, lastArrivalOf } from './wrong-output.ts';
 
@@ -87,7 +89,7 @@ function exitTitle({ graph, target, endIndex }: Subject): Title | undefined {
 function handlerTitle({ graph, finding, target }: Subject): Title | undefined {
   const index = triggerOf(graph, finding.event) ?? -1;
   const entry = graph.entries[index];
-  if (entry?.node !== target || finding.kind === 'stuck' || !isPacketEntry(entry) || isTcpPacket(entry.detail))
+  if (entry?.node !== target || isStall(finding) || !isPacketEntry(entry) || isTcpPacket(entry.detail))
     return undefined;
   const text = `${graph.nameOf(target)} was handling \`${entry.detail.kind}\` from ${graph.nameOf(entry.other)}`;
   return { node: target, peer: entry.other, hops: [], clauses: [clause(text, index)] };

@@ -18,19 +18,25 @@ export interface Subject {
 
 export type MessageSubject = Subject & { readonly path: MessagePath };
 
-const missingKinds: readonly FindingKind[] = ['lost', 'not-delivered', 'stuck', 'lost-update', 'diverged'];
+const missingKinds: readonly FindingKind[] = ['lost', 'not-delivered', 'lost-update', 'diverged'];
+
+/** Whether the run gave up waiting for a message or an answer, even if that came later. */
+export function isStall({ kind, property }: Violation): boolean {
+  return kind === 'stuck' || property === 'liveness';
+}
 
 export function subjectOf(graph: HopGraph, finding: Violation): Subject {
   const { kind, check, event, messageId, related = '' } = finding;
   const [victim = 0] = finding.nodes;
-  const isMissing = kind !== undefined && missingKinds.includes(kind) && check !== 'change-not-made';
+  const isMissingKind = kind !== undefined && missingKinds.includes(kind);
+  const isMissing = isStall(finding) || (isMissingKind && check !== 'change-not-made');
   // For a room member that misses a message, ignore the final reads, because they deliver nothing to that member.
   const isWaitingMember = isMissing && graph.isClient(victim) && !graph.isFreshClient(victim);
   const endIndex = Math.min(graph.endOf(event), isWaitingMember ? graph.finalReadsIndex : Number.POSITIVE_INFINITY);
   const subject = { graph, finding, path: undefined, target: victim, isMissing, endIndex };
   const edit = graph.paths.get(related);
   const named = edit?.isEdit && kind !== 'reverted' ? edit : graph.paths.get(messageId ?? '');
-  const path = kind === 'stuck' ? headOfLine(graph, named ?? stalledMessage(subject)) : named;
+  const path = isStall(finding) ? headOfLine(graph, named ?? stalledMessage(subject)) : named;
   if (path === undefined || check === 'state-differs') return subject;
   if (!isMissing || check === 'overwritten') return { ...subject, path };
   const extended = { ...subject, path, endIndex: Math.max(endIndex, expectedIndexOf(graph, finding, path) + 1) };

@@ -63,11 +63,14 @@ function describeRepeat({ nameOf }: HopGraph, first: Transfer, { from, to, conne
 }
 
 /** Whether the duplicate affects all clients. If it does not, the system has recognized any retry. */
-function isRepeatedForAll({ graph, finding, path, target }: MessageSubject): boolean {
-  if (!graph.isClient(target) || finding.key.at === 'fresh-client') return true;
+function isRepeatedForAll({ graph, path, target }: MessageSubject): boolean {
+  if (!graph.isClient(target)) return true;
   const isReread = ({ node, index }: Delivery) => graph.at(index).name === 'readReturned' && !graph.isFreshClient(node);
   const deliveries = path.deliveries.filter((each) => !isReread(each));
-  return groupBy(deliveries, ({ node }) => node).every(({ length }) => length > 1);
+  const byClient = groupBy(deliveries, ({ node }) => node);
+  const repeated = byClient.filter(({ length }) => length > 1);
+  const isInHistory = repeated.some(([{ node }]) => graph.isFreshClient(node));
+  return isInHistory || repeated.length === byClient.length;
 }
 
 /** Finds the first node that repeats a request: the sender with any command, or a server with the same command. */

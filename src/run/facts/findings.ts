@@ -1,10 +1,17 @@
 /**
  * Collects the findings of an execution: the checker's violations, program exits, and stalls. Violations with the same
- * test, key and cause are merged into one finding.
+ * key, check, cause, test and fault classes are merged into one finding.
  */
 
 import { itemAt } from '../../base/lists.ts';
-import { asConsequence, consequencesLast, mergeViolations, type RunFindings } from '../../checker/index.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import {
+  asConsequence,
+  byTimestamp,
+  consequencesLast,
+  mergeViolations,
+  type RunFindings,
+} from '../../checker/index.ts';
 import { isSameKey } from '../../contract/finding-key.ts';
 import type { Violation } from '../../contract/index.ts';
 import type { Finding } from '../../judge/index.ts';
@@ -12,7 +19,7 @@ import type { Execution } from '../execution.ts';
 import type { StuckReason } from '../stuck.ts';
 import { earlierFaultsOf } from './earlier-faults.ts';
 import { classesAtFinalCrash, isRevealedByFinalCrash } from './final-crash.ts';
-import { onsetFinder } from './onset.ts';
+import { onsetOf } from './onset.ts';
 import { testOf } from './test.ts';
 
 interface ExecutionFindings extends Omit<RunFindings, 'violations'> {
@@ -26,8 +33,8 @@ interface ExecutionFindings extends Omit<RunFindings, 'violations'> {
 export function findingsOf(execution: Execution): ExecutionFindings {
   const { checker, phases, scenario } = execution;
   const { violations, ...facts } = checker.findings(execution.isFinished);
-  const identify = identifierOf(execution, violations);
-  const ofChecker = violations.map((violation) => identify(violation));
+  const identify = identifierOf(execution);
+  const ofChecker = asFirstSighted(violations.map((violation) => identify(violation)));
   const allExits = exitsOf(execution, 'fatal').map((exit) => identify(exit));
   const failures = [...ofChecker, ...allExits].filter(({ property }) => property === 'contract');
   const isRecent = (failure: Finding, exit: Finding) =>
@@ -42,22 +49,31 @@ export function findingsOf(execution: Execution): ExecutionFindings {
 }
 
 /**
- * Merges a group of similar findings into the first one. The result has the fewest fault classes that preceded any of
- * them, so that a `known` entry for a later fault cannot waive the damage before that fault.
+ * Gives all findings with the same message and key the test and the fault classes of the first one:
+ *
+ * 1. c1 retries m1 after a disconnect, and the server stores m1 twice.
+ * 2. c2 gets m1 twice.
+ * 3. The server crashes, and a fresh client reads m1 twice. That is the old damage, and no effect of the crash.
  */
+function asFirstSighted(findings: readonly Finding[]): readonly Finding[] {
+  const firsts = new Map<string, Finding>();
+  const firstOf = (finding: Finding) => getOrCreate(firsts, `${finding.key.name} ${finding.messageId}`, () => finding);
+  for (const finding of findings.toSorted(byTimestamp)) firstOf(finding);
+  return findings.map((finding) => {
+    if (finding.messageId === undefined) return finding;
+    const { test, faults } = firstOf(finding);
+    return { ...finding, test, faults };
+  });
+}
+
 function asOneFinding(group: readonly Finding[]): Finding {
-  const faultSets = group.map(({ faults }) => faults).sort((one, other) => one.length - other.length);
   const first = itemAt(group, 0);
-  return {
-    ...first,
-    faults: itemAt(faultSets, 0),
-    ...(first.check === 'threw' && group.length > 1 && { exitCount: group.length }),
-  };
+  return first.check === 'threw' && group.length > 1 ? { ...first, exitCount: group.length } : first;
 }
 
 /** Returns the program exits that do not fail the run, in the form of findings. */
 export function allowedExitsOf(execution: Execution): readonly Finding[] {
-  const identify = identifierOf(execution, []);
+  const identify = identifierOf(execution);
   return exitsOf(execution, 'allowed').map((exit) => identify(exit));
 }
 
@@ -65,12 +81,11 @@ export function allowedExitsOf(execution: Execution): readonly Finding[] {
  * Returns a function that turns a violation into a finding, by adding its test and the fault classes injected before
  * it. `shown` is the time at which the run detected the violation.
  */
-function identifierOf(execution: Execution, ofChecker: readonly Violation[]) {
-  const onsetOf = onsetFinder(ofChecker, execution);
+function identifierOf(execution: Execution) {
   const tests = execution.phases.tests.results();
   const faultsBefore = earlierFaultsOf(execution);
   return (violation: Violation, shown: Pick<Violation, 'event' | 'atUs'> = violation): Finding => {
-    const times = { beganUs: onsetOf(violation) ?? shown.atUs, shownUs: shown.atUs };
+    const times = { beganUs: onsetOf(violation, execution) ?? shown.atUs, shownUs: shown.atUs };
     const test = testOf(violation, times, tests, execution);
     const earlier = faultsBefore(shown);
     const faults = isRevealedByFinalCrash(violation, times, execution) ? classesAtFinalCrash(earlier) : earlier;
@@ -82,7 +97,7 @@ function exitsOf({ diagnosis, checker }: Execution, which: 'fatal' | 'allowed'):
   const exits = diagnosis.judgeExits((program, atUs) => checker.messages.faults.allowsExit(program, atUs));
   return exits[which].map(({ origin, ...exit }) => ({
     ...exit,
-    key: checker.keyOfFailure(exit.check, itemAt(exit.nodes, 0), origin),
+    ...checker.identifyFailure(exit.check, itemAt(exit.nodes, 0), origin),
   }));
 }
 
@@ -92,7 +107,7 @@ function exitsOf({ diagnosis, checker }: Execution, which: 'fatal' | 'allowed'):
  */
 function linkedToStall(finding: Finding, stalls: readonly Finding[]): Finding {
   const isPartOf = ({ key }: Finding) =>
-    finding.check === 'threw' ? isSameKey(key, { ...finding.key, check: 'crash-loop' }) : finding.check === 'overdue';
+    finding.check === 'threw' ? isSameKey(key, { ...finding.key, name: 'crash-loop' }) : finding.check === 'overdue';
   const causes = stalls.filter(({ test, causedBy }) => test === finding.test && causedBy === undefined);
   const stall = finding.causedBy === undefined ? causes.find(isPartOf) : undefined;
   return stall === undefined ? finding : asConsequence(finding, stall, true);
@@ -108,8 +123,8 @@ function stallOf({ reason, notes, rule, details }: StuckReason, { simulator, che
     nodes: details.nodes.slice(0, maxStuckNodes).map(idOf),
     event: simulator.events,
     atUs: simulator.nowUs,
-    // The timeline follows a stalled message until the run stops waiting for it.
-    ...(details.stalledMessage && { ...details.stalledMessage, key: { check: 'overdue' } }),
+    // A stalled message has arrived in the end. Its timeline follows it until the run stops waiting for it.
+    ...(details.stalledMessage && { ...details.stalledMessage, kind: 'late', key: { name: 'late' } }),
   };
   // After a broken invariant or a fatal error, no progress is expected of a system.
   const { breakage } = checker;

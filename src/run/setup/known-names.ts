@@ -1,5 +1,5 @@
 /** The names that protocols define, for parsing scenarios and for reports. */
-import { builtInProperties, checksOfKeys } from '../../checker/index.ts';
+import { builtInProperties, namesOfKeys } from '../../checker/index.ts';
 import { faultCounterNames } from '../../scenario/fault-catalogue.ts';
 import type { KnownNames, ProtocolNames, Scenario } from '../../scenario/index.ts';
 import type { Declarations, SystemUnderTest } from '../../simulator/index.ts';
@@ -20,7 +20,7 @@ export function knownNamesOf(protocols: Iterable<Names>): KnownNames {
   return {
     protocols: new Map(known.map((protocol) => [protocol.name, protocolNamesOf(protocol)])),
     properties: [...new Set(properties.map(({ name }) => name))],
-    checks: checksOfKeys(known.flatMap((protocol) => protocol.properties ?? [])),
+    findings: namesOfKeys(known.flatMap((protocol) => protocol.properties ?? [])),
     counters: faultCounterNames,
   };
 }

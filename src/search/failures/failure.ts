@@ -29,7 +29,7 @@ import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../loa
 import type { MergeBase } from '../load/scenario-edits.ts';
 
 /** Incremented when the format changes. */
-export const failureFormat = 7;
+export const failureFormat = 8;
 
 export interface Failure {
   readonly format: number;

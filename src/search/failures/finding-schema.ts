@@ -1,7 +1,6 @@
 /** A finding as JSON: in failure files, and in reports. */
 
 import { z } from 'zod';
-import { viewpoints } from '../../contract/finding-key.ts';
 import { findingKinds } from '../../contract/index.ts';
 import { faultClasses } from '../../scenario/index.ts';
 
@@ -9,13 +8,10 @@ const countSchema = z.int().nonnegative();
 
 export const findingKeySchema = z
   .strictObject({
-    check: z.string(),
-    at: z.enum(viewpoints).optional(),
-    acknowledged: z.boolean().optional(),
+    name: z.string().describe('the kind of the finding, or else its check'),
     program: z.string().optional(),
     status: z.union([z.int(), z.string()]).optional(),
     function: z.string().optional(),
-    file: z.string().optional(),
   })
   .describe("the key that identifies a finding, as used in a scenario's `known` list");
 
@@ -81,6 +77,8 @@ export const findingSchema = z.object({
     .exactOptional()
     .describe('the affected messages are all probes, sent after the faults ended'),
   difference: differenceSchema.exactOptional(),
+  isBreach: z.boolean().exactOptional().describe('an invariant, a custom property or the API contract is broken'),
+  file: z.string().exactOptional().describe("the name of the file with the key's function"),
   where: z.string().exactOptional().describe('file:line:column in user code'),
   error: z.string().exactOptional().describe('the exception or failed assertion of user code'),
 });

@@ -6,8 +6,7 @@
 import { basename } from 'node:path';
 import { FileError } from '../../base/files/file-error.ts';
 import { readText } from '../../base/files/read.ts';
-import { isSameKey } from '../../contract/finding-key.ts';
-import { isInDoubt, type Judgement, judgementOf } from '../../judge/index.ts';
+import { covers, isInDoubt, type Judgement, judgementOf } from '../../judge/index.ts';
 import { knownWaiver } from '../../judge/known.ts';
 import { isAllowedExit } from '../../run/allowed-exits.ts';
 import { type FailureReport, SetupError } from '../../run/index.ts';
@@ -16,7 +15,7 @@ import type { ScenarioError } from '../../scenario/index.ts';
 import { sections } from '../../scenario/schema.ts';
 import { asScenarioError } from '../load/prepare.ts';
 import { withCurrentScenario } from './current-scenario.ts';
-import { type Failure, isSameOriginalRun } from './failure.ts';
+import { asFound, type Failure, isSameOriginalRun } from './failure.ts';
 import { type FailureFile, findScenarioFile, prepareFailure, setupErrorIn } from './file.ts';
 import { isOtherJson, readFailure, tryReadFailure } from './file-text.ts';
 import { folderToKeepIn, jsonFilesIn } from './regressions.ts';
@@ -73,11 +72,11 @@ function isStillFixed(replayed: Recheck): boolean {
 
 /** The key of `current` differs from the stored one if a program was renamed, before or after `tutti keep`. */
 function isKept(stored: Failure, current: FailureFile): boolean {
-  const keys = [stored.violation.key, current.failure.violation.key];
+  const findings = [stored, current.failure].map((failure) => asFound(failure).violation);
   return jsonFilesIn(folderToKeepIn(findScenarioFile(stored, current.file)))
     .flatMap((file) => tryReadFailure(file) ?? [])
     .filter((kept) => kept.expect === 'passed' && isOfScenario(kept, stored) && isSameOriginalRun(kept, stored))
-    .some(({ violation }) => keys.some((key) => isSameKey(key, violation.key)));
+    .some(({ violation }) => findings.some((finding) => covers(violation, finding)));
 }
 
 /** The scenarios of a folder share their `regressions`. A regression of a shipped scenario names no file. */

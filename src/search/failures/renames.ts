@@ -1,14 +1,15 @@
 /**
- * Updates a failure after a program or an entry file was renamed. The scenario, the schedule and the findings' keys are
+ * Updates a failure after a program was renamed. The scenario, the schedule and the findings' keys are
  * all updated, because a stale name would drop a fault or a finding, and the rename would then look like a fix.
  */
-import { existsSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+
+import { basename } from 'node:path';
 import { kindOf, readText } from '../../base/files/read.ts';
 import { itemAt } from '../../base/lists.ts';
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
 import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
 import type { ProgramPlan } from '../../scenario/index.ts';
+import { lineOfKnown } from '../../scenario/known.ts';
 import { matchPrograms, type ProgramPair, renameInScript, renamesOf } from '../../scenario/renames.ts';
 import { sections } from '../../scenario/schema.ts';
 import { isMapping } from '../../scenario/values/fields.ts';
@@ -25,7 +26,6 @@ interface ProgramChanges {
   readonly removed: readonly string[];
   /** The current compose services. */
   readonly services: Failure['services'];
-  readonly folder: string;
 }
 
 /** `current` is the content of the scenario file in `folder`. If its programs are invalid, there are no changes. */
@@ -40,7 +40,7 @@ export function programChangesOf(
   const before = now.length === 0 ? [] : programsOf(base, baseServices);
   const pairs = matchPrograms(before, now);
   const removed = before.filter((program) => !pairs.some(([from]) => from === program)).map(({ name }) => name);
-  return { renamed: renamesOf(pairs).programs, removed, services, folder };
+  return { renamed: renamesOf(pairs).programs, removed, services };
 }
 
 /** Renames and removes entries of `programs`, so that a value from `--set` follows its program. */
@@ -52,16 +52,16 @@ export function withProgramNames(data: Data, { renamed, removed }: ProgramChange
   return { ...data, programs: Object.fromEntries(entries) };
 }
 
-/** Applies `edit` to the failure's scenarios, and updates all references to their programs, nodes and entry files. */
+/** Applies `edit` to the failure's scenarios, and updates all references to their programs and nodes. */
 export function withCurrentNames(
   failure: Failure,
-  { services, folder }: ProgramChanges,
+  { services }: ProgramChanges,
   edit: (scenario: Data) => Data,
 ): Failure {
   const update = <Run extends FailureAsFound>(run: Run): Run => {
     const scenario = edit(run.scenario);
     const before = programsOf(run.scenario, failure.services);
-    return renameInRun({ ...run, scenario }, before, programsOf(scenario, services), folder);
+    return renameInRun({ ...run, scenario }, before, programsOf(scenario, services));
   };
   const { found } = failure;
   return {
@@ -90,31 +90,20 @@ function mappingOf(value: unknown): Data {
   return isMapping(value) ? { ...value } : {};
 }
 
-/**
- * Renames the program in a finding's key. If the key's file no longer exists, it is replaced by the file that now has
- * the same position in the program's command line.
- */
-function currentKeyOf(key: FindingKey, pairs: readonly ProgramPair[], folder: string): FindingKey {
-  const pair = pairs.find(([{ name }]) => name === key.program);
-  if (pair === undefined) return key;
-  const [before, now] = pair;
-  const pathsOf = ({ run, exec, args, cwd = '.' }: ProgramPlan) =>
-    run === undefined ? [...(exec ?? []), ...args].map((word) => resolve(folder, cwd, word)) : [resolve(folder, run)];
-  const index = pathsOf(before).findIndex((path) => basename(path) === key.file && !existsSync(path));
-  const file = pathsOf(now)[index];
-  return { ...key, program: now.name, ...(file !== undefined && existsSync(file) && { file: basename(file) }) };
+function currentKeyOf(key: FindingKey, pairs: readonly ProgramPair[]): FindingKey {
+  const [, now] = pairs.find(([{ name }]) => name === key.program) ?? [];
+  return now === undefined ? key : { ...key, program: now.name };
 }
 
 function renameInRun<Run extends FailureAsFound>(
   run: Run,
   before: readonly ProgramPlan[],
   now: readonly ProgramPlan[],
-  folder: string,
 ): Run {
   const { violation, otherKeys, injectedRules } = run;
   const pairs = matchPrograms(before, now);
   const { nodes } = renamesOf(pairs);
-  const renameKey = (key: FindingKey) => currentKeyOf(key, pairs, folder);
+  const renameKey = (key: FindingKey) => currentKeyOf(key, pairs);
   const scenario = renameInScript(run.scenario, pairs);
   const idsOf = ({ faults }: Data) => ruleIdsOf(sections.faults.safeParse(faults).data ?? []);
   const oldIds = idsOf(run.scenario);
@@ -193,7 +182,7 @@ function renameInSchedule(schedule: Schedule, { nodes, nodeIds, rules }: NewName
 
 /** The entries of `files` that may contain the function that threw the recorded error. */
 export function filesOfError({ files = {}, violation }: Failure): readonly (readonly [path: string, hash: string])[] {
-  return Object.entries(files).filter(([path]) => basename(path) === violation.key.file);
+  return Object.entries(files).filter(([path]) => basename(path) === violation.file);
 }
 
 /**
@@ -210,6 +199,7 @@ export function withoutKnownSuccessors(current: Data, key: FindingKey, paths: re
       .includes(name);
   const isInPlace = paths.some((path) => isTrustedPath(path) && kindOf(path) === 'file' && hasFunction(path));
   if (paths.length === 0 || isInPlace || current.known === undefined) return current;
-  const maySucceed = (other: FindingKey) => isSameKey(key, { ...other, function: key.function, file: key.file });
-  return { ...current, known: sections.known.parse(current.known).filter(({ finding }) => !maySucceed(finding)) };
+  const maySucceed = (other: FindingKey) => isSameKey(key, { ...other, function: key.function });
+  const others = sections.known.parse(current.known).filter((known) => !maySucceed(known.key));
+  return { ...current, known: others.map(lineOfKnown) };
 }

@@ -5,17 +5,17 @@
 
 import { defined } from '../../base/assert.ts';
 import { isSameExceptMasks } from '../../base/secrets.ts';
-import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
+import { isSameKey } from '../../contract/finding-key.ts';
 import { explainFinding, withExplanations } from '../../explain/index.ts';
 import { stepOf } from '../../explain/trace/event-list.ts';
 import { maskedEntries } from '../../explain/trace/masked-trace.ts';
 import {
   type Finding,
-  hasKey,
   isInDoubt,
   isUnwaived,
   type Judgement,
   judgementOf,
+  occursIn,
   withEditsNotApplied,
   withOnlyClaimsChanged,
   withOnlyEnvironmentChanged,
@@ -39,7 +39,6 @@ import {
   withStates,
 } from '../../run/index.ts';
 import type { RunOptions } from '../../run/options.ts';
-import type { KnownFinding } from '../../scenario/index.ts';
 import type { TraceEntry, Tracer } from '../../simulator/index.ts';
 import { faultName, idOf, patternOf } from '../../simulator/random/index.ts';
 import { type PreparedScenario, runOptionsOf } from '../load/prepare.ts';
@@ -60,7 +59,7 @@ import { asRecordedRun } from './variations.ts';
  * scenario, and `known` covers all other findings. A replay is one run, so it proves no fix: `tutti keep` does.
  */
 export interface Replay extends Changes, Judgement {
-  /** Whether the run has a finding with the recorded key. */
+  /** Whether the recorded finding covers a finding of the run. */
   readonly hasRecordedFinding: boolean;
   /**
    * Whether the run has the recorded finding and is identical to the recorded run. In another environment or with
@@ -68,8 +67,8 @@ export interface Replay extends Changes, Judgement {
    */
   readonly isReproduced: boolean;
   /**
-   * Whether the scenario's `known` list has an entry for the recorded finding. If the finding no longer occurs, only
-   * its key is compared. This does not affect the verdict: a replay never waives the recorded finding.
+   * Whether the scenario's `known` list covers the recorded finding. This does not affect the verdict: a replay never
+   * waives the recorded finding.
    */
   readonly isKnown: boolean;
   readonly failure: Failure;
@@ -122,7 +121,7 @@ function withRecordedEnd(options: RunOptions, failure: Failure, prepared: Prepar
   if (cutOffEvent === undefined) return options;
   const bounded = { ...options, cutOffEvent };
   const mayDiffer = expect === 'passed' || hasChange(failure, changesSinceRecording(failure, prepared));
-  return mayDiffer && !hasKey(runWithDetails(bounded, {}).result, violation.key) ? options : bounded;
+  return mayDiffer && !occursIn(runWithDetails(bounded, {}).result, violation) ? options : bounded;
 }
 
 /**
@@ -150,7 +149,6 @@ export function replay(
   );
   const { result, details } = ran;
   const judged = asRecordedRun(ran, failure, prepared);
-  const { key } = failure.violation;
   const failing = { findings: judged.findings.filter(isUnwaived) };
   const violation = findingToShow(failing, failure.violation) ?? findingToShow(judged);
   const trace = traceOf(violation === undefined ? details : withStates(options, details));
@@ -163,7 +161,7 @@ export function replay(
       ? undefined
       : divergenceRangeOf(options, failure, { events: result.events, checkpoints }, result.digest);
   const isExact = isSameRun && violation?.event === failure.violation.event;
-  const hasFinding = hasKey(judged, key);
+  const hasFinding = occursIn(judged, failure.violation);
   const isReproduced = hasFinding && (isExact || isOtherSetup(changes));
   const isRegression = failure.expect === 'passed';
   const isExplained = hasFinding ? isReproduced || changes.isChanged : hasChange(failure, changes);
@@ -176,7 +174,7 @@ export function replay(
     ...(changes.isOnlyEnvironment && !hasFinding ? withOnlyEnvironmentChanged(compared) : compared),
     hasRecordedFinding: hasFinding,
     isReproduced,
-    isKnown: isKnown(prepared.scenario.known, key, judged),
+    isKnown: knownWaiver(prepared.scenario.known, failure.violation) !== null,
     failure,
     recordedAgain:
       hasFinding && !isExact && changes.isOnlyEnvironment
@@ -208,12 +206,13 @@ function withScenarioDoubts(
   return violatesRecordedClaims(failure, prepared, onProgress) ? withOnlyClaimsChanged(judged) : judged;
 }
 
-/** Whether the recorded finding returns if the edits of the scenario's claims are undone. That takes another run. */
+/** Whether the recorded key returns if the edits of the scenario's claims are undone. That takes another run. */
 function violatesRecordedClaims(failure: Failure, prepared: PreparedScenario, onProgress: RunOptions['onProgress']) {
   const recorded = withRecordedClaims(failure, prepared);
   if (recorded === undefined) return false;
   const options = replayOptionsOf(recorded.failure, recorded.prepared, onProgress);
-  return hasKey(withRecordedExit(runWithDetails(options, {}), failure.violation).result, failure.violation.key);
+  const { result } = withRecordedExit(runWithDetails(options, {}), failure.violation);
+  return occursIn(result, { key: failure.violation.key, faults: 'any' });
 }
 
 /** Records the replay as a new failure. It keeps the unshrunk run (`found`), from which variations start. */
@@ -230,12 +229,6 @@ function recordAgain(failure: Failure, prepared: PreparedScenario, run: Finished
 
 function isOtherSetup(changes: Changes): boolean {
   return changes.otherMachine !== undefined || changes.changedBinaries.length > 0 || isOtherScenario(changes);
-}
-
-function isKnown(known: readonly KnownFinding[], key: FindingKey, { findings }: RunResult) {
-  const recorded = findings.find((finding) => isSameKey(finding.key, key));
-  if (recorded !== undefined) return knownWaiver(known, recorded) !== null;
-  return known.some(({ finding }) => isSameKey(finding, key));
 }
 
 /**

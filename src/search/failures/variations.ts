@@ -12,12 +12,12 @@ import { itemAt } from '../../base/lists.ts';
 import { withExplanations } from '../../explain/index.ts';
 import {
   type Finding,
-  hasKey,
   isUnwaived,
   type Judgement,
   judgeInvalidVariation,
   judgementOf,
   judgeRecordedRun,
+  occursIn,
 } from '../../judge/index.ts';
 import {
   type FailureReport,
@@ -62,7 +62,7 @@ export function asRecordedRun(
     lacksFaults: plannedFaults > 0 && faultRules.every(({ count }) => count === 0),
     missedFault: faultRules.find(({ label, count }) => injectedRules.includes(label) && count === 0)?.label,
     isMessageUntested: isMessageUntested(violation, { result, details }),
-    key: failure.violation.key,
+    recorded: failure.violation,
     test: violation.test,
     otherKeys,
     known: scenario.known,
@@ -178,13 +178,14 @@ export interface TriedVariation extends Judgement {
 export function* tryVariations(failure: Failure, prepared: PreparedScenario): Generator<TriedVariation, void> {
   for (const tried of allRuns(failure, prepared)) {
     yield tried;
-    if (hasKey(tried, failure.violation.key)) return;
+    if (occursIn(tried, failure.violation)) return;
   }
   const recorded = withRecordedClaims(failure, prepared);
   if (recorded === undefined) return;
-  // Only the recorded finding counts here, because the scenario has given up the other old claims.
+  // Only the recorded key counts here, because the scenario has given up the other old claims. It counts after any
+  // faults, since no other run would report it.
   for (const tried of allRuns(recorded.failure, recorded.prepared)) {
-    if (!hasKey(tried, failure.violation.key)) continue;
+    if (!occursIn(tried, { key: failure.violation.key, faults: 'any' })) continue;
     yield { ...tried, change: 'with the recorded guarantees and time limits' };
     return;
   }

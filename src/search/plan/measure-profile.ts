@@ -165,7 +165,8 @@ export function withTrial(profile: Profile, names: readonly string[], trial: Tri
 
 /** Records whether the service keeps rooms apart. If it does not, using two rooms would make every later run fail. */
 function withTriedRooms(profile: Profile, trial: RunResult | undefined): Profile {
-  const isAboutRooms = ({ kind }: RunResult['findings'][number]) => kind === 'unexpected' || kind === 'stuck';
+  const isAboutRooms = ({ kind, property }: RunResult['findings'][number]) =>
+    kind === 'unexpected' || kind === 'stuck' || property === 'liveness';
   const hasWorked = trial !== undefined && trial.deliveries > 0 && trial.verdict !== 'inconclusive';
   return { ...profile, keepsRoomsApart: hasWorked && !trial.findings.some(isAboutRooms) };
 }

@@ -62,7 +62,7 @@ async function exploreUntilPrinted(search: Search, ignoredFiles: ReadonlySet<str
       const failure: FailureFile = JSON.parse(tutti.read(file));
       if (canCause(target, failure.violation))
         return { file, failure, seconds, share: searchShare(parseRuns(ndjson), failure.violation, elapsedMs) };
-      console.error(`${target.name}: the finding of ${file} has another kind or other faults`);
+      console.error(`${target.name}: the finding of ${file} has another check or other faults`);
     }
     await tutti.finished();
     return undefined;

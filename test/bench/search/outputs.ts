@@ -3,13 +3,12 @@
  * the benchmark needs, because the outputs may come from another version.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { FindingKind } from '../../../src/contract/index.ts';
 import type { FaultClass } from '../../../src/scenario/index.ts';
 import type { Target } from './targets.ts';
 
 export interface Finding {
   readonly key: object;
-  readonly kind: FindingKind;
+  readonly check: string;
   readonly faults: readonly FaultClass[];
 }
 
@@ -29,11 +28,14 @@ export function failureFileIn(line: string): string | undefined {
   return /\breplay .*\/([^/\s]+\.json)\b/.exec(line)?.[1];
 }
 
-export function canCause({ kinds, only, needs }: Pick<Target, 'kinds' | 'only' | 'needs'>, finding: Finding): boolean {
-  const fitsKind = kinds === undefined || kinds.includes(finding.kind);
+export function canCause(
+  { checks, only, needs }: Pick<Target, 'checks' | 'only' | 'needs'>,
+  finding: Finding,
+): boolean {
+  const fitsCheck = checks === undefined || checks.includes(finding.check);
   const hasNoOtherFault = only === undefined || finding.faults.every((name) => only.includes(name));
   const hasNeededFault = needs === undefined || finding.faults.some((name) => needs.includes(name));
-  return fitsKind && hasNoOtherFault && hasNeededFault;
+  return fitsCheck && hasNoOtherFault && hasNeededFault;
 }
 
 /** Ignores a last line that is not yet complete. */

@@ -2,7 +2,7 @@
 import { type Bug, catalogue, folderOf } from '../../bugs/catalogue.ts';
 import { mutants } from '../../support/mutants.ts';
 
-export interface Target extends Pick<Bug, 'name' | 'kinds' | 'only' | 'needs'> {
+export interface Target extends Pick<Bug, 'name' | 'checks' | 'only' | 'needs'> {
   readonly scenarioFile: string;
   /** The options of tutti that turn the bug on. */
   readonly buggy: readonly string[];

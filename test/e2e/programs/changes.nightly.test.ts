@@ -3,8 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { describeKey } from '../../../src/checker/index.ts';
-import { unwaivedKeys } from '../../../src/judge/index.ts';
+import { findingsToReport } from '../../../src/judge/index.ts';
 import { reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -31,17 +30,19 @@ it.each([
 });
 
 it.each([
-  ['MISTAKE: forgets-edit', 'a fresh client misses an acknowledged edit'],
-  ['MISTAKE: forgets-delete', 'a fresh client gets a deleted message'],
-  ['MISTAKE: undoes-edit', 'a client goes back to an older version of a message'],
-  ['MISTAKE: counts-edits', 'two devices of a user end with different states'],
-  [
-    'MISTAKE: keeps-optimistic, STYLE: rejects-some',
-    'a client shows an edit or deletion that the system never applied',
-  ],
-])('%s is reported as "%s"', async (env, key) => {
+  ['MISTAKE: forgets-edit', 'edit-lost'],
+  ['MISTAKE: forgets-delete', 'deletion-lost'],
+  ['MISTAKE: undoes-edit', 'edit-reverted'],
+  ['MISTAKE: counts-edits', 'state-differs'],
+  ['MISTAKE: keeps-optimistic, STYLE: rejects-some', 'change-not-made'],
+])('%s fails the check %s', async (env, check) => {
   const { out } = await explore(['all-send-at-once+changes'], env, '--json');
-  expect(reportSchema.parse(JSON.parse(out)).scenarios.flatMap(unwaivedKeys).map(describeKey)).toContain(key);
+  expect(
+    reportSchema
+      .parse(JSON.parse(out))
+      .scenarios.flatMap(findingsToReport)
+      .map((finding) => finding.check),
+  ).toContain(check);
 });
 
 it('follows a missed edit in the timeline, and shrinks to one message and its edit', async () => {

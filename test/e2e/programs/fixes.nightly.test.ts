@@ -1,10 +1,13 @@
 /** From a finding to a proven fix and a regression, with the built command. */
+
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Judgement } from '../../../src/judge/index.ts';
+import type { KnownFinding } from '../../../src/scenario/index.ts';
 import type { Failure } from '../../../src/search/failures/failure.ts';
 import { tutti } from '../../support/command.ts';
+import { knownLineOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const client = readFileSync('test/fixtures/programs/polling-client.mjs', 'utf8');
@@ -162,8 +165,8 @@ it('a known finding exempts a new one in a replay only under its classes of faul
   writeFileSync(join(folder, packageFile), 'module.exports = 2;');
   const replay = () => tutti(folder, ['replay', `failures/${file}`, '--set', 'programs.server.env.DISK=on', '--json']);
   const { findings } = JSON.parse((await replay()).out) as Judgement;
-  const replayWith = async (faults: unknown) => {
-    const known = findings.map(({ key }) => ({ finding: key, faults, reason: 'x' }));
+  const replayWith = async (faults: KnownFinding['faults']) => {
+    const known = findings.map(({ key }) => knownLineOf(key, faults));
     writeFileSync(join(folder, 'tutti.yaml'), `${scenario}known: ${JSON.stringify(known)}`);
     return (await replay()).code;
   };

@@ -1,4 +1,5 @@
 /** A failure file and a regression still find their bug after a program, its file or a function got another name. */
+
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -7,6 +8,7 @@ import type { Failure } from '../../../src/search/failures/failure.ts';
 import { failureText } from '../../../src/search/failures/file-text.ts';
 import { asRegression } from '../../../src/search/failures/regressions.ts';
 import { tutti } from '../../support/command.ts';
+import { knownLineOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const server = `
@@ -60,7 +62,7 @@ it('a failure follows its program and its entry file, and keeps its own settings
   moveFile();
   expect(replay(file)).toMatchObject({
     hasRecordedFinding: true,
-    violation: { key: { program: 'edge', file: 'new.cjs' } },
+    violation: { key: { program: 'edge' }, file: 'new.cjs' },
   });
 });
 
@@ -83,8 +85,8 @@ it('the decisions and faults of a shrunk failure get the new names', () => {
 
 it('a renamed function is no fix, even if its error is known', () => {
   const { file, edit, moveFile } = project();
-  const finding = { ...loadFailure(file).violation.key, function: 'restore', file: 'new.cjs' };
-  edit('workload:', `known: ${JSON.stringify([{ finding, faults: 'any', reason: 'later' }])}\nworkload:`);
+  const finding = { ...loadFailure(file).violation.key, function: 'restore' };
+  edit('workload:', `known: ${JSON.stringify([knownLineOf(finding)])}\nworkload:`);
   expect(loadFailure(file).scenario.known).toHaveLength(1);
   moveFile(server.replaceAll('recover', 'restore'));
   expect(replay(file)).toMatchObject({ verdict: 'failed', violation: { key: finding } });
@@ -99,7 +101,7 @@ it('`accept` writes the new names', async () => {
   moveFile();
   const { code, err } = await tutti(folder, ['accept', file, '--reason', 'later']);
   expect(code, err).toBe(0);
-  expect(readFileSync(yaml, 'utf8')).toMatch(/known:.*program: edge.*file: new.cjs/s);
+  expect(readFileSync(yaml, 'utf8')).toMatch(/known:.*program: edge.*function: recover/s);
 });
 
 it('a regression does not fall back on its old settings if its scenario is renamed', () => {

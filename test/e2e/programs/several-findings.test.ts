@@ -1,4 +1,5 @@
 /** A run goes on after a finding, and has one finding for each test and key. */
+
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../../src/api/index.ts';
@@ -7,6 +8,7 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { runOptionsOf } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { expectSameFindings } from '../../support/exported-history.ts';
+import { knownLineOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const fixture = (name: string) => resolve(`test/fixtures/programs/${name}.mjs`);
@@ -61,7 +63,7 @@ describe('a run goes on', () => {
   it.each([
     ['repeats', 'duplicated'],
     ['drops', 'lost'],
-    ['holds', 'stuck'],
+    ['holds', 'late'],
   ])('after a server %s the last message of a test', (mistake, kind) => {
     const result = runFeed({ '^c1-s[12]-1-3 ': mistake });
     expect(findingsOf(result)).toEqual([`a: ${kind}`, `b: ${kind}`]);
@@ -90,7 +92,7 @@ describe('a run goes on', () => {
 
   it('and a control run decides whether early probes have released a message of a busy system', () => {
     const result = runFeed({ '^c1-s1-1-3 ': 'drops', '^c1-s2-1-3 ': 'holds' }, {}, { TICK_MS: '3' });
-    expect(findingsOf(result)).toEqual(['a: lost', 'b: stuck']);
+    expect(findingsOf(result)).toEqual(['a: lost', 'b: late']);
     expect(result.stuck?.stalledMessage?.messageId).toBe('c1-s2-1-3');
     expect(result.virtualUs).toBeLessThan(60_000_000);
   });
@@ -100,7 +102,7 @@ it('a flood of duplicates ends the run, which cannot pass even if duplicates are
   const mistakes = { '^c1-s1-1-1 ': 'repeats-for-ever' };
   const result = runFeed(mistakes);
   expect(result).toMatchObject({ verdict: 'failed', limit: { key: 'duplicates' }, tests: [{ name: 'a' }] });
-  const known = result.findings.map(({ key }) => ({ finding: key, faults: 'any', reason: 'x' }));
+  const known = result.findings.map(({ key }) => knownLineOf(key));
   expect(runFeed(mistakes, { known }).verdict).toBe('inconclusive');
 });
 
@@ -126,7 +128,7 @@ describe('a later test', () => {
       { in: 'b', at: '2s', crash: 'c2', restart: '100ms' },
     ]);
     expect(findingsOf(result)).toEqual(['a: not-delivered disconnects']);
-    expect(result.findings[0]?.key).toEqual({ check: 'undelivered', at: 'reconnected-client' });
+    expect(result.findings[0]?.check).toBe('undelivered');
   });
 
   it('owns a duplicate of an earlier message', () => {
@@ -156,21 +158,19 @@ it('a client that crashes with a message in hand has not dropped it', () => {
     { in: 'a', at: '2s', 'slow-handler': 'c2', for: '2s' },
     { in: 'a', at: '3500ms', crash: 'c2', restart: '1s' },
   ];
-  expect(runChat('has-no-history', faults).findings[0]?.key).toEqual({
-    check: 'undelivered',
-    at: 'reconnected-client',
-  });
+  expect(runChat('has-no-history', faults).findings[0]).toMatchObject({ check: 'undelivered', missedBy: 'c2' });
 });
 
-it('a duplicate hides no other bug that repeats the same message', () => {
+it('a duplicate that is seen again after a fault keeps the classes of its first sighting', () => {
   const { findings } = runChat('repeats-for-c1 repeats-after-restart', [{ in: 'b', at: '0s', deploy: 'server' }]);
-  expect(findings.map(({ key }) => key.at)).toEqual(expect.arrayContaining(['connected-client', 'reconnected-client']));
+  const ids = findings.flatMap(({ affectedMessageIds = [] }) => affectedMessageIds);
+  expect(ids).toEqual([...new Set(ids)]);
+  expect(findings[0]).toMatchObject({ kind: 'duplicated', test: 'a', faults: [] });
 });
 
-it('a miss hides no other bug that keeps the same message from another client', () => {
-  const faults = [{ in: 'a', at: '2s', disconnect: 'c2', for: '2s' }];
-  const { findings } = runChat('skips-second-for-c3 skips-one-in-catch-up', faults);
-  expect(findings.map(({ key }) => key.at).sort()).toEqual(['connected-client', 'reconnected-client']);
+it('damage without a fault hides no later damage of the same test', () => {
+  const { findings } = runChat('repeats-for-c1', [{ in: 'a', at: '2s', disconnect: 'c2', for: '1s' }]);
+  expect(findings.filter(({ test }) => test === 'a').map(({ faults }) => faults)).toEqual([[], ['disconnects']]);
 });
 
 it('the crash of a program that no client needs hides no deadlock', () => {
@@ -229,7 +229,7 @@ it('a crash without a supervisor ends no run of programs, with or without `known
   const server = { run: fixture('feed/mistakes'), env: { MISTAKES: JSON.stringify({ '^c1-s1-1-2 ': 'exits' }) } };
   const programs = { server, client: { run: fixture('feed/client'), role: 'client', count: 2, after: ['server'] } };
   const plain = run(programs, { guarantees: { to: 'connected' } });
-  const known = plain.findings.map(({ key }) => ({ finding: key, faults: 'any', reason: 'It exits.' }));
+  const known = plain.findings.map(({ key }) => knownLineOf(key));
   expect(findingsOf(plain)).toEqual(['a: exit']);
   expect(run(programs, { guarantees: { to: 'connected' }, known }).digest).toBe(plain.digest);
 });

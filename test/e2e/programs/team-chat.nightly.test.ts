@@ -15,10 +15,10 @@ it("finds the example's bug, and leaves the caches of clients out of the timelin
 });
 
 it.each([
-  ['deletion-not-saved', 'restarts+changes', 'keeps a deleted message'],
-  ['download-restores', 'large-messages+changes', 'a client goes back to an older version of a message'],
-])('finds %s in %s', async (variant, test, key) => {
+  ['deletion-not-saved', 'restarts+changes', 'deletion-missed'],
+  ['download-restores', 'large-messages+changes', 'edit-reverted'],
+])('finds %s in %s', async (variant, test, check) => {
   const sets = ['server', 'client'].flatMap((name) => ['--set', `programs.${name}.env.VARIANT=${variant}`]);
-  const { out } = await run('test/bugs/changes/tutti.yaml', '--test', test, ...sets);
-  expect(out).toContain(key);
+  const { out } = await run('test/bugs/changes/tutti.yaml', '--test', test, ...sets, '--json');
+  expect(out).toContain(`"${check}"`);
 });

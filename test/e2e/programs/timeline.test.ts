@@ -59,7 +59,7 @@ describe('a client that writes its messages in the wrong order', () => {
   it('is named in the explanation', () => {
     expect(causesOf(failure(files, keys).result.findings)).toMatchObject([
       {
-        key: { check: 'sender-order' },
+        key: { name: 'out-of-order' },
         explanation: { text: 'c1 was asked to send c1-s1 before c1-s2, and sent them in the other order' },
       },
     ]);

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure, shrink } from '../../../src/api/index.ts';
-import { describeKey } from '../../../src/checker/index.ts';
+import { nameOfEntry } from '../../../src/judge/index.ts';
 import { tutti } from '../../support/command.ts';
 import { tuttiHere } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -92,7 +92,7 @@ it('a fix of one bug is kept once the other is known', async () => {
   expect((await replayWith(altered, 'alters')).code).toBe(1);
   expect(await replayWith(dropped, 'alters')).toMatchObject({
     code: 4,
-    out: expect.stringContaining(`not known: ${describeKey(loadFailure(altered).violation.key)}`),
+    out: expect.stringContaining(`not known: ${nameOfEntry(loadFailure(altered).violation)}`),
   });
 
   await tuttiHere('accept', dropped, '--reason', 'ticket 1');

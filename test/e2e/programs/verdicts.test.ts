@@ -10,7 +10,7 @@ describe('reports of clients', () => {
   });
 
   it('must say that an outcome is unknown if the client gives up', () => {
-    expect(outcomeOf(runChat('no-retry', offline))).toBe('stuck');
+    expect(outcomeOf(runChat('no-retry', offline))).toBe('unresolved');
     expect(outcomeOf(runChat('give-up', offline))).toBe('passed');
   });
 
@@ -175,7 +175,7 @@ describe('a work queue', () => {
       {
         description: expect.stringMatching(/^c1-3 .* no client ever got it/),
         notes: [expect.stringContaining('10s (heal.within)')],
-        key: { check: 'lost', acknowledged: true },
+        key: { name: 'lost' },
       },
     ]);
     expect(run.timeline.at(-1)?.text).toBe('no client has got c1-3');

@@ -65,7 +65,7 @@ it.each(['key', 'token=', 'token:[', 'token:"a",', '"auth",', ' pw:a', 'cookie:'
 );
 
 it('masks a value that an excerpt has cut, but no key', () => {
-  const key = { check: 'undelivered' };
+  const key = { name: 'not-delivered' };
   expect(masked(secrets, { key, notes: ['hunter, hunter… a://b:cd…'] })).toEqual({
     key,
     notes: ['hunter, ******… a://b:**…'],

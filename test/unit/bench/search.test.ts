@@ -5,7 +5,7 @@ import { canCause, type Finding, failureFileIn, parseRuns, searchShare } from '.
 import { type Row, rowText, summaryLines } from '../../bench/search/summary.ts';
 
 describe('the benchmark of the search', () => {
-  const finding: Finding = { key: { check: 'stuck' }, kind: 'stuck', faults: ['crashes'] };
+  const finding: Finding = { key: { name: 'stuck' }, check: 'loop', faults: ['crashes'] };
   const passed = { findings: [], wallMs: 100 };
   const failed = { findings: [finding], wallMs: 150 };
 
@@ -24,8 +24,8 @@ describe('the benchmark of the search', () => {
   });
 
   it('rejects a finding of another kind, or with other faults', () => {
-    expect(canCause({ kinds: ['stuck'], only: ['crashes'], needs: ['crashes'] }, finding)).toBe(true);
-    expect(canCause({ kinds: ['lost'] }, finding)).toBe(false);
+    expect(canCause({ checks: ['loop'], only: ['crashes'], needs: ['crashes'] }, finding)).toBe(true);
+    expect(canCause({ checks: ['validity'] }, finding)).toBe(false);
     expect(canCause({ only: ['network'] }, finding)).toBe(false);
     expect(canCause({ needs: ['power-loss'] }, finding)).toBe(false);
   });

@@ -17,7 +17,7 @@ describe('Checker', () => {
       {
         property: 'persisted',
         check: 'overwritten',
-        key: { check: 'overwritten' },
+        key: { name: 'lost' },
         kind: 'lost',
         event: 3,
         atUs: 3000,

@@ -38,7 +38,7 @@ it('ends at a broken invariant, which is the likely cause of later findings', ()
   expect(checkScript(`${shared}; ${overwrite}`).isDecided).toBe(true);
   expect(checkScript(`${shared}; ${overwrite}; c3 delivers b at 2`).findings(false).violations).toMatchObject([
     { check: 'overwritten', messageId: 'a' },
-    { check: 'delivered-twice', causedBy: { key: { check: 'overwritten' }, isCertain: false } },
+    { check: 'delivered-twice', causedBy: { key: { name: 'lost' }, isCertain: false } },
   ]);
 });
 

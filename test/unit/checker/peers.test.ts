@@ -33,7 +33,7 @@ it('peers without disks violate persistence, if they claim it', () => {
 
 it('a peer that never returns violates only uniformity', () => {
   expect(runAlone('never').findings).toMatchObject([
-    { property: 'all-or-nothing', check: 'uniformity', key: { check: 'uniformity' } },
+    { property: 'all-or-nothing', check: 'uniformity', key: { name: 'not-delivered' } },
   ]);
   expect(runAlone('never', { guarantees: { uniform: false } }).findings).toEqual([]);
 });

@@ -1,19 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { addKnown } from '../../../src/cli/add-known.ts';
-import type { KnownFinding } from '../../../src/scenario/index.ts';
 
-const entry: KnownFinding = { finding: { check: 'lost' }, faults: ['crashes'], reason: 'ticket 1' };
+const entry = { key: { name: 'lost' }, faults: ['crashes'] as const, reason: 'ticket 1' };
 const start = 'protocol:   newsfeed # ours\n';
-const flow = '{ finding: { check: lost }, faults: [crashes], reason: ticket 1 }';
-const block = (indent: string) =>
-  `${indent}- finding: { check: lost }\n${indent}  faults: [crashes]\n${indent}  reason: ticket 1\n`;
-const other = '{ finding: { check: x }, faults: any, reason: y }';
+const flow = '{ finding: lost, after: crashes, reason: ticket 1 }';
+const block = (indent: string) => `${indent}- ${flow}\n`;
+const other = '{ finding: x, after: any, reason: y }';
 
 const textWith = (text: string, added = entry) => addKnown(text, 'tutti.yaml', added).text;
 
 /** `«…»` marks the inserted text, and `‹…›` the removed text. */
-function expectEdit(marked: string, added = entry): void {
+function expectEdit(marked: string): void {
   const variants = [
     (text: string) => text,
     (text: string) => text.replaceAll('\n', '\r\n'),
@@ -22,8 +20,8 @@ function expectEdit(marked: string, added = entry): void {
   const before = marked.replace(/«[^»]*»|[‹›]/g, '');
   const after = marked.replace(/‹[^›]*›|[«»]/g, '');
   for (const vary of variants) {
-    expect(textWith(vary(before), added)).toBe(vary(after));
-    expect(addKnown(vary(after), 'tutti.yaml', added)).toMatchObject({ change: 'none', text: vary(after) });
+    expect(textWith(vary(before))).toBe(vary(after));
+    expect(addKnown(vary(after), 'tutti.yaml', entry)).toMatchObject({ change: 'none', text: vary(after) });
   }
 }
 
@@ -40,34 +38,24 @@ describe('a new entry keeps all comments, and the bytes of other sections', () =
     ['a list that is not indented', `${start}known:\n«  »- ${other} # z\n«${block('  ')}»`],
     [
       'a block scalar',
-      `known:\n  - finding: { check: x }\n    faults: any\n    reason: |\n      y\n      z\n«${block('  ')}»\n${start}`,
+      `known:\n  - finding: x\n    after: any\n    reason: |\n      y\n      z\n«${block('  ')}»\n${start}`,
     ],
     ['a flow list', `${start}known: [ ${other}«, ${flow}» ] # old\n`],
   ])('with %s', (_, marked) => expectEdit(marked));
 });
 
 it('a JSON file stays JSON', () => {
-  expect(JSON.parse(textWith('{"protocol":"newsfeed"}'))).toEqual({ protocol: 'newsfeed', known: [entry] });
+  expect(JSON.parse(textWith('{"protocol":"newsfeed"}'))).toEqual({ protocol: 'newsfeed', known: [parse(flow)] });
 });
 
-describe('an entry for the same key gets the further classes', () => {
-  const known = (faults: string) =>
-    `${start}known:\n  - finding: { check: lost }\n    faults:${faults}\n    reason: old\n`;
-  const wider: KnownFinding = { ...entry, faults: ['network', 'deploys', 'crashes'] };
-
-  it.each([' [deploys«, network, crashes»] # why', '\n      - deploys # why«\n      - network\n      - crashes»'])(
-    'in %j',
-    (faults) => expectEdit(known(faults), wider),
-  );
-
-  it.each([' ‹[deploys]›«any» # why', '‹\n    - deploys›« any» # why'])('or any in place of %j', (faults) =>
-    expectEdit(known(faults), { ...entry, faults: 'any' }),
-  );
-
-  it('unless another entry has them', () => {
-    const text = `${known(' [deploys]')}  - { finding: { check: lost }, faults: any, reason: all }\n`;
-    expect(textWith(text)).toBe(text);
-  });
+it.each([
+  ['any', 'none'],
+  ['crashes', 'none'],
+  ['no-fault', 'added'],
+  ['network+crashes', 'added'],
+])('beside a line with the same key after %s, the change is: %s', (after, change) => {
+  const text = `${start}known:\n  - { finding: lost, after: ${after}, reason: old }\n`;
+  expect(addKnown(text, 'tutti.yaml', entry).change).toBe(change);
 });
 
 it.each(['a: b', 'a # b', '- a', '*a', '12', 'null', '"a" }, { b', 'a\nprograms: {}'])('quotes %j', (reason) => {
@@ -75,9 +63,8 @@ it.each(['a: b', 'a # b', '- a', '*a', '12', 'null', '"a" }, { b', 'a\nprograms:
     expect(parse(textWith(text, { ...entry, reason })).known.at(-1).reason).toBe(reason);
 });
 
-it('refuses an edit that an anchor carries to another entry', () => {
-  const entries = `  - { finding: { check: lost }, faults: &some [deploys], reason: a }\n  - { finding: { check: b }, faults: *some, reason: b }`;
-  expect(() => textWith(`${start}known:\n${entries}`)).toThrow('write the entry by hand');
+it('refuses an edit that an anchor carries to another section', () => {
+  expect(() => textWith(`${start}known: &some [${other}]\nfaults: *some`)).toThrow('add this line by hand');
 });
 
 it.each([

@@ -25,7 +25,7 @@ const texts = {
   'number.json': '5',
   'null.json': 'null',
   'object.json': '{}',
-  'cut.json': '{"format": 7, "schedule": {',
+  'cut.json': '{"format": 8, "schedule": {',
 };
 
 /** Other things than files: `links` lead there. */

@@ -30,7 +30,7 @@ describe('a failure file of the same name', () => {
 
   it('is kept if it has another run, key or format, or is a regression', () => {
     const others = [
-      { ...shrunk, violation: { ...shrunk.violation, key: { check: 'ordered/other' } } },
+      { ...shrunk, violation: { ...shrunk.violation, key: { name: 'ordered/other' } } },
       { ...shrunk, digest: 'e'.repeat(16) },
       { ...fresh, format: 99 },
       { ...fresh, expect: 'passed' as const },

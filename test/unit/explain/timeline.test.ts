@@ -32,7 +32,7 @@ function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial
   const entries = trace.flat().map((entry, at) => entryWith({ event: at + 1, cause: at, atUs: at * 10_000, ...entry }));
   const { event, atUs } = entries.at(-1)!;
   const stuck: Violation = {
-    key: { check: 'stuck' },
+    key: { name: 'stuck' },
     kind: 'stuck',
     property: 'liveness',
     check: 'cannot-receive',

@@ -260,7 +260,7 @@ describe('the list of findings', () => {
   });
 
   it('calls a known entry stale only after a whole search', () => {
-    const known = [{ finding: { check: 'gone' }, faults: 'any', reason: 'old' }] as const;
+    const known = [{ key: { name: 'gone' }, faults: 'any', reason: 'old' }] as const;
     const suites = [suiteWith({ name: 'chat', file: 'chat.yaml', known })];
     expect(textOf(calm, [], { suites })).toMatch(/k1 {2}a node violates gone\n +warning: stale/);
     expect(textOf({ ...calm, 'is-paused/db': 'not run' }, [], { suites })).not.toContain('stale');

@@ -1,16 +1,11 @@
 import { expect, it } from 'vitest';
-import type { FindingKey } from '../../../src/contract/finding-key.ts';
 import { usualFixOf } from '../../../src/report/usual-fix.ts';
 
-const loss = { key: { check: 'lost', at: 'fresh-client' }, faults: ['crashes'] } as const;
+const loss = { check: 'acknowledged-lost', faults: ['crashes'] } as const;
 
-it.each([
-  ['retried', 'retry-with-an-id'],
-  ['sent-again', 'catch-up-by-cursor'],
-])('a duplicate after a reconnect with the step %s links to %s', (step, anchor) => {
-  const key = { check: 'delivered-twice', at: 'reconnected-client' } as const;
-  const explanation = { text: '', difference: { step, program: 'server' } };
-  expect(usualFixOf({ key, explanation, faults: [] }, {})?.link).toContain(`#${anchor}`);
+it('a duplicate after a retry links to its pattern', () => {
+  const explanation = { text: '', difference: { step: 'retried', program: 'server' } };
+  expect(usualFixOf({ check: 'delivered-twice', explanation, faults: [] }, {})?.link).toContain('#retry-with-an-id');
 });
 
 it('a loss gets a hint, unless it needs no fault or replicas are in conflict', () => {
@@ -19,12 +14,6 @@ it('a loss gets a hint, unless it needs no fault or replicas are in conflict', (
   expect(usualFixOf(loss, { stateTable: { nodes: [], messages: [], fields: [], rows: [] } })).toBeUndefined();
 });
 
-it.each<FindingKey>([
-  { check: 'stuck' },
-  { check: 'never-broadcast' },
-  { check: 'lost', acknowledged: false },
-  { check: 'lost', at: 'one-instance' },
-  { check: 'undelivered', at: 'connected-client' },
-])('no pattern fits %j', (key) => {
-  expect(usualFixOf({ key, faults: ['crashes'] }, {})).toBeUndefined();
+it.each(['loop', 'never-broadcast', 'validity', 'undelivered'])('no pattern fits %s', (check) => {
+  expect(usualFixOf({ check, faults: ['crashes'] }, {})).toBeUndefined();
 });

@@ -2,7 +2,7 @@ import type { KnownNames } from '../../../src/scenario/index.ts';
 
 /** Two protocols that know different words, and programs. */
 export const names: KnownNames = {
-  checks: ['lost', 'threw'],
+  findings: ['lost', 'threw'],
   protocols: new Map([
     [
       'chat-server',

@@ -19,7 +19,7 @@ import { resultWith, violationOf } from '../../support/results.ts';
 
 function findingOf(check: string, step: string | undefined, messageId = 'm1'): Finding {
   const explanation = { text: `stopped at ${step}`, ...(step && { difference: { step, program: 'server' } }) };
-  return { ...violationOf(`rule/${check}`, `saw ${check}`), key: { check }, messageId, explanation };
+  return { ...violationOf(`rule/${check}`, `saw ${check}`), key: { name: check }, messageId, explanation };
 }
 
 function failuresOf(ran: RunRecord) {
@@ -69,7 +69,7 @@ it('a variant is the same if a shard has shrunk it as its first failure', () => 
 const chain = [findingOf('a', 'x'), findingOf('b', 'y', 'm2'), findingOf('c', 'y')];
 
 function checksOf(results: ExplorationResults) {
-  return jsonOf(results).failures?.map((entry) => [entry, ...entry.alsoViolated].map(({ key }) => key.check).join(''));
+  return jsonOf(results).failures?.map((entry) => [entry, ...entry.alsoViolated].map(({ key }) => key.name).join(''));
 }
 
 it('findings are one entry only if they concern one message in one run', () => {
@@ -106,7 +106,7 @@ function reportsOf(results: ExplorationResults): string[] {
 it('each report has the title, both sentences, the timeline, the usual fix and the command', () => {
   const finding = {
     ...findingOf('lost', 'x'),
-    key: { check: 'lost', at: 'fresh-client' },
+    key: { name: 'lost' },
     faults: ['crashes'],
   } as const;
   const ran = ranAt(0, { findings: [finding], timeline: [{ atUs: 1, event: 1, text: 'HTTP 401', mark: undefined }] });

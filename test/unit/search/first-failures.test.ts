@@ -8,15 +8,15 @@ import { resultWith, violationOf } from '../../support/results.ts';
 const lostAs = (check: string) => ({
   ...violationOf('persisted/acknowledged-lost'),
   kind: 'lost' as const,
-  key: { check },
+  key: { name: check },
 });
 const duplicated = {
   ...violationOf('exactly-once/delivered-twice'),
   kind: 'duplicated' as const,
-  key: { check: 'twice' },
+  key: { name: 'twice' },
 };
 
-const recordedChecks = (result: RunResult) => findingsToRecord(result, []).map(({ purpose }) => purpose.key.check);
+const recordedChecks = (result: RunResult) => findingsToRecord(result, []).map(({ purpose }) => purpose.key.name);
 
 it('a run has a failure for each key, also of one kind', () => {
   const result = resultWith({ findings: [lostAs('a'), duplicated, lostAs('b'), lostAs('a')] });

@@ -6,9 +6,9 @@
 import { createHash } from 'node:crypto';
 import { getOrCreate } from '../../../base/maps.ts';
 import { describeKey } from '../../../checker/index.ts';
-import { type FindingKey, includesKey } from '../../../contract/finding-key.ts';
+import { type FindingKey, includesKey, isSameKey } from '../../../contract/finding-key.ts';
 import type { MessageId } from '../../../contract/index.ts';
-import { type Finding, hasKey, judgeTrial, keysOf, unwaivedKeys } from '../../../judge/index.ts';
+import { covers, type Finding, findingsToReport, judgeTrial, keysOf, nameOfEntry } from '../../../judge/index.ts';
 import {
   decisionsOf,
   type FinishedRun,
@@ -22,7 +22,6 @@ import {
   withRecordedExit,
 } from '../../../run/index.ts';
 import type { RepetitionSupervisor } from '../../../run/options.ts';
-import { isAmong } from '../../../scenario/known.ts';
 import { faultName, idOf, type Schedule } from '../../../simulator/random/index.ts';
 import { type Deadline, unlessAborted } from '../../load/deadline.ts';
 import { type PreparedScenario, runOptionsOf } from '../../load/prepare.ts';
@@ -146,7 +145,7 @@ export class Trials {
     return unlessAborted(() => {
       const run = this.#runWith(candidate, (options) => runUnrecorded(options, stopUs));
       if (typeof run === 'string') return undefined;
-      const violation = findRecorded(run.result.findings, this.#found);
+      const violation = this.#findCovering(run.result);
       return violation !== undefined && this.#isSameFailure(candidate, run, violation)
         ? { ...run, violation }
         : undefined;
@@ -162,7 +161,7 @@ export class Trials {
     if (this.isOver || this.#verdicts.has(hash)) return undefined;
     return unlessAborted(() => {
       const run = this.#run(candidate);
-      const violation = typeof run === 'string' ? undefined : findRecorded(run.result.findings, this.#found);
+      const violation = typeof run === 'string' ? undefined : this.#findCovering(run.result);
       if (
         typeof run === 'string' ||
         violation === undefined ||
@@ -184,9 +183,8 @@ export class Trials {
   }
 
   /**
-   * Returns how a rejected candidate ended: `passed`, `inconclusive`, `cannot be run`, `runs too long`, or the key of
-   * its finding in words. A different bug with the original finding's key is returned as `another KEY`. Returns
-   * undefined if the candidate was accepted or has not run.
+   * Returns how a rejected candidate ended: `passed`, `inconclusive`, `cannot be run`, `runs too long`, or its finding in
+   * words. Returns undefined if the candidate was accepted or has not run.
    */
   verdict(candidate: Candidate): string | undefined {
     return this.#verdicts.get(hashOf(candidate));
@@ -198,18 +196,24 @@ export class Trials {
    */
   #endOf(result: RunResult): string {
     const { key } = this.#found;
-    if (hasKey(result, key)) return `another ${describeKey(key)}`;
+    const withKey = result.findings.filter((each) => isSameKey(each.key, key) && !each.causedBy?.isCertain);
+    if (this.#findCovering(result) !== undefined) return `${describeKey(key)}, but in another way`;
+    if (withKey[0] !== undefined) return `still fails, as ${nameOfEntry(withKey[0])}`;
     const judgement = judgeTrial(result, this.#otherKeys);
-    return unwaivedKeys(judgement).map(describeKey)[0] ?? judgement.verdict;
+    const [other] = findingsToReport(judgement);
+    return other === undefined ? judgement.verdict : describeKey(other.key);
   }
 
-  /** Whether `violation`, which has the original's key, shows the original bug. */
+  /** A trial's finding must cover the original, so that accepting the shrunk failure waives the original too. */
+  #findCovering({ findings }: RunResult): Finding | undefined {
+    const covering = findings.filter((finding) => covers(finding, this.#found));
+    return findRecorded(covering, this.#found);
+  }
+
+  /** Whether `violation`, which covers the original, shows the original bug. */
   #isSameFailure({ prepared }: Candidate, { result, details }: FinishedRun, violation: Finding): boolean {
     const { key } = this.#found;
     if (violation.causedBy !== undefined && this.#found.causedBy === undefined) return false;
-    // Under another fault class, the key may stand for another bug. Also, accepting the shrunk failure must waive the
-    // original finding.
-    if (!isAmong(violation.faults, this.#found.faults)) return false;
     if (this.#original === undefined) return true;
     const { prepared: original, damage, where, isAboutProbes } = this.#original;
     // Finding keys omit line numbers so that they survive code edits. The code does not change during shrinking, so a

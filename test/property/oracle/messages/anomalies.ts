@@ -84,7 +84,7 @@ export const anomalies: Readonly<Record<string, Anomaly>> = {
   },
   ignore: {
     plant: (events, { message }) => without(events, 'outcome', message),
-    kind: (guarantees) => (isReliable(guarantees) ? 'stuck' : undefined),
+    kind: (guarantees) => (isReliable(guarantees) ? 'unresolved' : undefined),
   },
 };
 

@@ -234,26 +234,6 @@ describe('a subscription that ends instead of bringing the message', () => {
   });
 });
 
-it.each([
-  [90, 'connected-client'],
-  [99.5, 'reconnected-client'],
-  [101, 'reconnected-client'],
-  [103, 'connected-client'],
-])('a client that subscribes again at %d s misses a message of 100 s as a %s', (seconds, viewpoint) => {
-  const skipped = [...acknowledged(100), ...at(100.1, 'a delivered m'), ...works(102, 'next')];
-  expect(check({}, skipped, at(seconds, 'b unsubscribed; b subscribed')).findings).toMatchObject([
-    { key: { at: viewpoint } },
-  ]);
-});
-
-it('a disconnect that the client does not report counts, whatever it has reported before', () => {
-  const skipped = [...acknowledged(100), ...at(100.1, 'a delivered m'), ...works(102, 'next')];
-  const offline = fault(99, 101, { scope: 'client', node: 'b', name: 'disconnect' });
-  expect(check({}, at(10, 'b unsubscribed; b subscribed'), offline, skipped).findings).toMatchObject([
-    { key: { at: 'reconnected-client' } },
-  ]);
-});
-
 describe('a complete log is no pass', () => {
   it('if a member joins again instead of getting a message', () => {
     expect(outcome({}, acknowledged(100), at(101, 'a delivered m; b joined'))).toBe('inconclusive rejoined');

@@ -46,7 +46,7 @@ it('keeps the miss of a lost message as a consequence, and any other miss as a c
   const history = [...broadcast('gone', [1]), ...restart, ...broadcast('missed', [1])];
   const violations = check(history.slice(0, 2), []).violations();
   expect(violations).toMatchObject([
-    { key: { check: 'lost', at: 'fresh-client' } },
+    { key: { name: 'lost' } },
     { check: 'undelivered', causedBy: { key: violations[0]?.key, isCertain: true } },
   ]);
   const others = check(history, ['missed']).violations();

@@ -1,8 +1,6 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { stringify } from 'yaml';
-import type { FaultSet } from '../../../../src/scenario/known.ts';
 import type { Failure } from '../../../../src/search/failures/failure.ts';
 import { failureText } from '../../../../src/search/failures/file-text.ts';
 import { allowedExitProperty } from '../../../../src/simulator/diagnosis.ts';
@@ -13,7 +11,7 @@ import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const scenario = '# Our chat.\nprotocol: chat-server\nchaos: everything\n';
 const found: Failure = { ...failing(powerLoss, '1', ackBeforeSync).failure, scenarioFile: 'chat.yaml' };
-const withKey = (check: string) => ({ violation: { ...found.violation, key: { check } } });
+const withKey = (check: string) => ({ violation: { ...found.violation, key: { name: check } } });
 
 function project(...changes: readonly Partial<Failure>[]) {
   const failures = changes.map((change, index) => [`failures/${index}.json`, failureText({ ...found, ...change })]);
@@ -32,17 +30,12 @@ function project(...changes: readonly Partial<Failure>[]) {
   };
 }
 
-it('writes the minimal sets of classes of all files, prints them, and changes nothing the second time', async () => {
-  const under = (...faults: FaultSet) => ({ violation: { ...found.violation, faults } });
-  const { accept, text } = project(under('network', 'power-loss'), {}, under('network', 'deploys'));
+it('writes one line for files that it covers, prints it, and changes nothing the second time', async () => {
+  const { accept, text } = project({}, {});
   const first = await accept();
-  const key = stringify(found.violation.key, { collectionStyle: 'flow' }).trim();
-  expect(first.out).toContain(`chat.yaml has a new known finding:\n  finding: ${key}\n  faults: [power-loss]\n`);
-  const written = `${scenario}known:
-  - finding: ${key}
-    faults: [power-loss, network+deploys]
-    reason: ticket 1
-`;
+  const line = '  - { finding: lost, after: power-loss, reason: ticket 1 }\n';
+  expect(first.out).toContain(`chat.yaml has a new known finding:\n${line}`);
+  const written = `${scenario}known:\n${line}`;
   expect([first.code, text()]).toEqual([0, written]);
   const second = await accept('another reason');
   expect([second.code, second.out, text()]).toEqual([0, expect.stringContaining('already'), written]);
@@ -68,7 +61,7 @@ it.each<[string, Partial<Failure>]>([
 });
 
 it('skips the file of an allowed exit, unless it is the only one', async () => {
-  const exit = { violation: { ...found.violation, key: { check: 'an exit' }, property: allowedExitProperty } };
+  const exit = { violation: { ...found.violation, key: { name: 'an exit' }, property: allowedExitProperty } };
   const { accept, text } = project({}, exit);
   expect([(await accept()).code, text().includes('an exit')]).toEqual([0, false]);
   expect(await project(exit).accept()).toMatchObject({

@@ -24,7 +24,7 @@ describe('a failure', () => {
     expect(nameOf(failure, { data: { ...prepared.data, known: [] } })).toBe(name);
     const names = [
       name,
-      nameOf({ ...failure, violation: { ...failure.violation, key: { check: 'another loss' } } }),
+      nameOf({ ...failure, violation: { ...failure.violation, key: { name: 'another loss' } } }),
       nameOf(failure, { data: { ...prepared.data, network: { loss: '3%' } } }),
       nameOf(failure, { protocolSpecifier: './a.ts' }),
       nameOf(failure, { protocolSpecifier: './b.ts' }),
@@ -77,7 +77,7 @@ describe('an invalid failure file', () => {
     ['breaks off', text.slice(0, 400), 'the file is incomplete'],
     ['is something else', '{ "a": 1 }', 'this is not a failure file'],
     ['is no JSON', 'name: x', 'the file is not valid JSON'],
-    ['is newer', changed({ format: 8 }), 'the file has format 8, but this version of tutti reads format 7'],
+    ['is newer', changed({ format: 9 }), 'the file has format 9, but this version of tutti reads format 8'],
     ['was edited: a schedule', changed({ schedule: { base: 'plian', overrides: [] } }), 'schedule.base: Invalid input'],
     ['was edited: an unknown key', changed({ more: 1 }), 'unknown key "more"'],
     ['was edited: a misspelt key', text.replace('"overrides"', '"overides"'), '"overides"; did you mean "overrides"?'],

@@ -83,7 +83,7 @@ describe('a replay', () => {
   });
 
   it('is not reproduced by a finding of the same kind with another key', () => {
-    const other = { ...failure, violation: { ...failure.violation, key: { check: 'another loss' } } };
+    const other = { ...failure, violation: { ...failure.violation, key: { name: 'another loss' } } };
     expect(replay(other, prepared)).toMatchObject({ hasRecordedFinding: false, divergence: undefined });
   });
 
@@ -215,7 +215,7 @@ describe('a regression file', () => {
 
   it('fails if the bug is back or another property is violated', () => {
     expect(replay(regression, mutant.prepared).verdict).toBe('failed');
-    const other = { ...regression, violation: { ...regression.violation, key: { check: 'no-stale-reads/stale' } } };
+    const other = { ...regression, violation: { ...regression.violation, key: { name: 'no-stale-reads/stale' } } };
     expect(replay(other, mutant.prepared).verdict).toBe('failed');
   });
 });

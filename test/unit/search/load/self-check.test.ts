@@ -38,7 +38,7 @@ describe('a self-check', () => {
     expect(
       checkDeterminism(options, {
         ...run(options),
-        findings: [{ ...timeout, key: { check: 'limit-exceeded' }, test: null, faults: [], waiver: null }],
+        findings: [{ ...timeout, key: { name: 'limit-exceeded' }, test: null, faults: [], waiver: null }],
       }),
     ).toBeUndefined();
   });
