@@ -16,7 +16,7 @@ export default {
         'src/report/play/{browser/main.tsx,worker/main.ts}',
         'src/api/fast-check.ts',
         'src/cli/{main,inspect-thread}.ts',
-        'src/search/workers/worker.ts',
+        'src/search/{workers/worker,gate/base-process}.ts',
         'test/**/*.test.ts',
         'test/support/save-coverage.ts',
         'test/bench/main.ts',

@@ -7,7 +7,12 @@ import { dts } from 'rolldown-plugin-dts';
 
 const bundleFolder = 'dist/bundle';
 /** Processes and threads start at these files. */
-const entries = ['src/cli/main.ts', 'src/cli/inspect-thread.ts', 'src/search/workers/worker.ts'];
+const entries = [
+  'src/cli/main.ts',
+  'src/cli/inspect-thread.ts',
+  'src/search/workers/worker.ts',
+  'src/search/gate/base-process.ts',
+];
 /** The example `scenarios/protocols/cluster` imports `commands.ts`. */
 const libraries = ['src/api/index.ts', 'src/api/vitest.ts', 'src/api/fast-check.ts', 'src/cli/commands.ts'];
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));

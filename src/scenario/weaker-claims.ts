@@ -1,43 +1,23 @@
 /** Finds the claims that a change has weakened. A change is judged by its own claims, so reviewers must see these. */
 import { formatOrder } from '../contract/guarantees.ts';
-import { completeGuarantees, type Guarantees, guaranteeValues, type Protocol } from '../contract/index.ts';
+import { type Guarantees, guaranteeValues } from '../contract/index.ts';
 import { modelValues } from '../contract/model.ts';
-import { allowedClasses, chaosSchema } from './chaos.ts';
-import { guaranteesSchema, withRetention } from './guarantees.ts';
-import { completeModel, type ModelPlan, modelSchema } from './model.ts';
-import type { ProgramPlan } from './programs.ts';
-import type { Renames } from './renames.ts';
+import { allowedClasses } from './chaos.ts';
+import type { ModelPlan } from './model.ts';
 import type { Scenario } from './types.ts';
 import { formatHistory } from './values/history.ts';
 
-export type Claims = Pick<Scenario, 'guarantees' | 'model' | 'chaos'>;
+type Claims = Pick<Scenario, 'guarantees' | 'model' | 'chaos'>;
 
-/** The unchecked values of these keys of a scenario file. */
-export type WrittenClaims = Readonly<Record<keyof Claims | 'retention', unknown>>;
-
-/** An invalid section counts as absent, because it may have been written for an older version of tutti. */
-export function claimsOf(
-  written: WrittenClaims,
-  own: Pick<Protocol, 'guarantees' | 'model'> | undefined,
-  programs: readonly ProgramPlan[] | undefined,
-): Claims {
-  const guarantees = completeGuarantees({ ...own?.guarantees, ...guaranteesSchema.safeParse(written.guarantees).data });
-  return {
-    guarantees: typeof written.retention === 'number' ? withRetention(guarantees, written.retention) : guarantees,
-    model: completeModel(modelSchema.safeParse(written.model).data ?? {}, own?.model, programs),
-    chaos: chaosSchema.safeParse(written.chaos).data,
-  };
-}
-
-/** Returns phrases such as `the guarantees: exactly-once to at-least-once`. `renames` leads from `now` to `old`. */
-export function weakerClaims(old: Claims, now: Claims, renames: Renames): readonly string[] {
+/** Returns phrases such as `the guarantees: exactly-once to at-least-once`. */
+export function weakerClaims(old: Claims, now: Claims): readonly string[] {
   const classes = allowedClasses(now.chaos ?? []);
   const dropped = allowedClasses(old.chaos ?? []).filter((name) => !classes.includes(name));
   const phrase = (subject: string, parts: readonly string[]) =>
     parts.length === 0 ? [] : [`${subject}: ${parts.join(', ')}`];
   return [
     ...phrase('the guarantees', weakerGuarantees(old.guarantees, now.guarantees)),
-    ...phrase('the fault model', weakerModel(old.model, now.model, renames)),
+    ...phrase('the fault model', weakerModel(old.model, now.model)),
     ...phrase(
       'chaos',
       dropped.map((name) => `no ${name}`),
@@ -57,7 +37,7 @@ function weakerGuarantees(old: Guarantees, now: Guarantees): readonly string[] {
   ].filter((text) => text !== false);
 }
 
-function weakerModel(old: ModelPlan, now: ModelPlan, renames: Renames): readonly string[] {
+function weakerModel(old: ModelPlan, now: ModelPlan): readonly string[] {
   return [
     isLater(modelValues.links, old.links, now.links) && `links ${old.links} to ${now.links}`,
     isLater(modelValues.failures, old.failures, now.failures) && `failures ${old.failures} to ${now.failures}`,
@@ -65,7 +45,7 @@ function weakerModel(old: ModelPlan, now: ModelPlan, renames: Renames): readonly
     old.failures !== 'none' &&
       isLater(modelValues.detector, old.detector, now.detector) &&
       `detector ${old.detector} to ${now.detector}`,
-    allowsFewerLosses(old.lost, now.lost, renames) && 'fewer servers may be lost',
+    allowsFewerLosses(old.lost, now.lost) && 'fewer servers may be lost',
     now.damaged < old.damaged && `damaged ${old.damaged} to ${now.damaged}`,
   ].filter((text) => text !== false);
 }
@@ -84,10 +64,9 @@ function mayBeLess(old: Amount, now: Amount): boolean {
   return now !== old;
 }
 
-function allowsFewerLosses(old: ModelPlan['lost'], now: ModelPlan['lost'], renames: Renames): boolean {
+function allowsFewerLosses(old: ModelPlan['lost'], now: ModelPlan['lost']): boolean {
   if (typeof old !== 'object') return typeof now !== 'object' && mayBeLess(old, now);
   const limits = typeof now === 'object' ? now : [];
-  const countFor = (oldName: string) =>
-    limits.find(({ nodes }) => nodes.some((name) => (renames.nodes.get(name) ?? name) === oldName))?.count ?? 0;
+  const countFor = (name: string) => limits.find(({ nodes }) => nodes.includes(name))?.count ?? 0;
   return old.some(({ count, nodes }) => nodes.some((name) => countFor(name) < count));
 }

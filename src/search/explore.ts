@@ -44,6 +44,8 @@ export interface ExplorationOptions extends PoolOptions, SeedLoopOptions, JobOpt
   readonly shard: Shard | undefined;
   /** The maximum number of runs for shrinking one failure. 0 disables shrinking. */
   readonly shrinkRuns: number;
+  /** Whether the results list the tested code. Those of a shard always do. */
+  readonly recordsCode?: boolean;
   readonly listener: SeedListener & ShrinkListener & PlanListener;
 }
 
@@ -108,7 +110,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   return {
     toolVersion: options.toolVersion,
     fingerprint: explorationFingerprint(plan, options),
-    ...(options.shard && { code: codeOf(plan, loop) }),
+    ...((options.shard || options.recordsCode) && { code: codeOf(plan, loop) }),
     suites,
     isTimeLimited: missing > 0 || options.seeds === undefined,
     plans: searches

@@ -30,6 +30,8 @@ export interface JobOptions {
   readonly firstSeed?: number | undefined;
   /** Restricts the test plan to these tests or stages. The tests of the plan's first job always run. */
   readonly tests?: readonly string[] | undefined;
+  /** Set for the base revision, which may lack a test of the change. */
+  readonly skipsUnknownTests?: boolean;
   readonly listener: PlanListener;
 }
 
@@ -213,7 +215,7 @@ export class Jobs {
     const { tests } = this.#options;
     // Only the suggestion for a wrong name needs the tests that are not selected.
     const error = tests && unknownTestError(tests, plan) && unknownTestError(tests, chaos.plan(profile));
-    if (error !== undefined && isComplete) runner.reject(error);
+    if (error !== undefined && isComplete && !this.#options.skipsUnknownTests) runner.reject(error);
     return attempts;
   }
 

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { loadBase } from '../../src/search/load/base.ts';
+import { loadBase } from '../../src/search/gate/load.ts';
 import { tutti } from '../support/command.ts';
 import { busyboxContext, imageEnvironment, imageTools, isolateImages } from '../support/images.ts';
 import { describeLinux } from './compare.ts';
@@ -18,7 +18,8 @@ function checkouts(services: string) {
   const change = busyboxContext('CMD ["echo", "new"]', files);
   const sharedImages = () => {
     const prepared = prepareScenario(join(change, 'tutti.yaml'), {});
-    const ofBase = loadBase(base, prepared).prepared.binaries();
+    const pair = { checkouts: { base, change }, file: join(base, 'tutti.yaml'), change: prepared };
+    const ofBase = loadBase(pair).prepared.binaries();
     return [...prepared.binaries()].filter(([name, { id }]) => ofBase.get(name)?.id === id).map(([name]) => name);
   };
   return { base, change, sharedImages };

@@ -95,7 +95,7 @@ function localImportsOf({ path, text }: SourceFile): { from: string; to: string 
 /** Package → where it may be imported: folders, or single files. */
 const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['seedrandom', ['simulator/random/hash.ts']],
-  ['jsonc-parser', ['search/failures/json-position.ts', 'search/load/checkouts.ts']],
+  ['jsonc-parser', ['search/failures/json-position.ts']],
   ['yaml', ['scenario', 'cli/add-known.ts', 'cli/init/project.ts']],
   [
     'zod',

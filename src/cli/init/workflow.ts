@@ -38,6 +38,9 @@ function toolchainOf(root: string, folder: string, { templates, prepare }: Workf
   return { node, managers, build, binaryRoots };
 }
 
+/** The inputs of the cache actions. `BASE` ends with a slash. */
+const baseReport = `{ path: "\${{ env.BASE }}.tutti-cache", key: "tutti-base-\${{ env.BASE_COMMIT }}" }`;
+
 /** `folder` is the folder of the scenario file. */
 export function githubWorkflow(folder: string, options: WorkflowOptions): Template {
   const root = repositoryOf(resolve(folder)) ?? resolve('.');
@@ -94,8 +97,17 @@ ${setUp}
           cd "$base"
           TAG_SUFFIX=-base bash -ec "$BUILD"
           echo "BASE=$base" >> "$GITHUB_ENV"
+          echo "BASE_COMMIT=$(git rev-parse HEAD)" >> "$GITHUB_ENV"
+      # With the base's report from an earlier push, only the change is searched.
+      - uses: actions/cache/restore@v5
+        id: base-report
+        if: env.BASE
+        with: ${baseReport}
       # Fails for a regression, and for findings that are new or worse than in the base.${hint}
       - run: tutti explore tutti.yaml${selection} \${BASE:+--base "$BASE"} --reporter html
+      - uses: actions/cache/save@v5
+        if: always() && env.BASE && steps.base-report.outputs.cache-hit != 'true'
+        with: ${baseReport}
 ${keepFailures}
   nightly:
     if: github.event_name != 'pull_request'

@@ -47,17 +47,33 @@ export function* harderScenariosOf(
   prepared: PreparedScenario,
   measure: (prepared: PreparedScenario) => ExecutedRun,
 ): Iterable<HarderScenario> {
-  // A schedule that lists its faults or operations ignores those of the scenario, so changing them has no effect.
-  if (failure.schedule.faults !== undefined || failure.schedule.operations !== undefined) return;
-  const vary = (changed: Scenario): HarderScenario['prepared'] => {
-    const parsed = parseChanged(prepared, withScript(prepared.data, changed));
-    return 'errors' in parsed ? parsed : { ...prepared, ...parsed };
-  };
+  if (ignoresScript(failure)) return;
+  yield* movedFaultsOf(failure, neededFaults, prepared, measure);
+  const { scenario } = prepared;
+  const affordable = Math.max(minFactor, Math.floor(maxEvents / Math.max(1, lastEventOf(failure))));
+  const factor = Math.min(maxFactor, affordable, maxFactorOf(scenario));
+  if (factor > 1)
+    yield {
+      change: `${factor} times the message counts and durations`,
+      prepared: vary(prepared, scale(scenario, factor)),
+    };
+  const larger = withLargerMessages(prepared);
+  if (larger !== undefined) yield { change: 'larger messages', prepared: vary(prepared, larger) };
+}
+
+/** The part of `harderScenariosOf` that scales nothing. */
+export function* movedFaultsOf(
+  failure: Failure,
+  neededFaults: readonly string[],
+  prepared: PreparedScenario,
+  measure: (prepared: PreparedScenario) => ExecutedRun,
+): Iterable<HarderScenario> {
+  if (ignoresScript(failure)) return;
   const { scenario } = prepared;
   for (const { rule, index, label } of decidingRulesOf(failure, neededFaults, scenario)) {
     const patient = withPatience(scenario, rule.test);
     const withInstead = (...rules: FaultRule[]) =>
-      vary({ ...patient, faults: patient.faults.toSpliced(index, 1, ...rules) });
+      vary(prepared, { ...patient, faults: patient.faults.toSpliced(index, 1, ...rules) });
     // With the same seed, the runs with and without the fault are identical up to the time of the fault.
     const withoutFault = withInstead();
     if ('errors' in withoutFault) {
@@ -69,12 +85,16 @@ export function* harderScenariosOf(
     for (const moved of atEachStep(scenario, rule, message))
       yield { change: `${label} during the delivery of ${message.id}`, prepared: withInstead(moved) };
   }
-  const affordable = Math.max(minFactor, Math.floor(maxEvents / Math.max(1, lastEventOf(failure))));
-  const factor = Math.min(maxFactor, affordable, maxFactorOf(scenario));
-  if (factor > 1)
-    yield { change: `${factor} times the message counts and durations`, prepared: vary(scale(scenario, factor)) };
-  const larger = withLargerMessages(prepared);
-  if (larger !== undefined) yield { change: 'larger messages', prepared: vary(larger) };
+}
+
+/** A schedule that lists its faults or operations ignores those of the scenario, so changing them has no effect. */
+function ignoresScript({ schedule }: Failure): boolean {
+  return schedule.faults !== undefined || schedule.operations !== undefined;
+}
+
+function vary(prepared: PreparedScenario, changed: Scenario): HarderScenario['prepared'] {
+  const parsed = parseChanged(prepared, withScript(prepared.data, changed));
+  return 'errors' in parsed ? parsed : { ...prepared, ...parsed };
 }
 
 /**

@@ -91,6 +91,15 @@ export function variationSeed(failure: Failure, nth: number): string {
   return `${seed.replace(seedSuffix, '')}-v${nth}`;
 }
 
+/** The faults of `varied`, with the failure's nth variation seed for all other decisions. */
+export function variationSchedule(failure: Failure, nth: number, varied = failure): Schedule {
+  return {
+    ...varied.schedule,
+    base: { seed: variationSeed(failure, nth) },
+    overrides: varied.schedule.overrides.filter(({ decision }) => isOfFault(decision)),
+  };
+}
+
 interface VariationRun extends ExecutedRun {
   readonly schedule: Schedule;
 }
@@ -103,11 +112,7 @@ export function runVariation(
   extra: ExtraRunOptions = {},
 ): VariationRun {
   const [varied, own] = toVary(failure, prepared);
-  const schedule: Schedule = {
-    ...varied.schedule,
-    base: { seed: variationSeed(failure, nth) },
-    overrides: varied.schedule.overrides.filter(({ decision }) => isOfFault(decision)),
-  };
+  const schedule = variationSchedule(failure, nth, varied);
   const ran = executePrepared(own, schedule, extra);
   const result = asRecordedRun(ran, failure, own, varied);
   return { ...ran, result, schedule };
@@ -133,22 +138,29 @@ const maxAttacks = 1_000;
 const maxAttackEvents = 3_000_000;
 
 /**
- * Lets the adversary attack the failure's scenario with new seeds, until a run fails. The recorded faults have fixed
- * times, so they miss a bug whose timeouts have changed. @throws SetupError
+ * Lets the adversary attack the failure's scenario with new seeds. The recorded faults have fixed times, so they miss a
+ * bug whose timeouts have changed.
  */
+export function* attackRuns(failure: Failure, run: (schedule: Schedule) => ExecutedRun): Iterable<VariationRun> {
+  let events = 0;
+  for (let nth = 1; nth <= maxAttacks && events < maxAttackEvents; nth++) {
+    const schedule = scheduleOfSeed(variationSeed(failure, variationCount + nth));
+    const ran = run(schedule);
+    yield { ...ran, schedule };
+    events += ran.result.events;
+  }
+}
+
+/** Ends when a run fails. @throws SetupError */
 function* newAttacks(failure: Failure, prepared: PreparedScenario): Generator<TriedVariation, void> {
   const [varied, own] = toVary(failure, prepared);
   // Another attack need not send the recorded message, or inject the recorded faults.
   const { messageId: _, ...violation } = varied.violation;
   const expected = { ...varied, violation, injectedRules: [] };
-  let events = 0;
-  for (let nth = 1; nth <= maxAttacks && events < maxAttackEvents; nth++) {
-    const schedule = scheduleOfSeed(variationSeed(failure, variationCount + nth));
-    const ran = executePrepared(own, schedule);
+  for (const ran of attackRuns(failure, (schedule) => executePrepared(own, schedule))) {
     const result = asRecordedRun(ran, failure, own, expected);
-    yield asTried({ ...ran, result, schedule }, failure, 'a new attack of the adversary');
+    yield asTried({ ...ran, result }, failure, 'a new attack of the adversary');
     if (result.verdict === 'failed') return;
-    events += result.events;
   }
 }
 

@@ -28,6 +28,8 @@ export interface EvaluatedProtocol {
   readonly reloadProtocol: () => Protocol;
   /** A hash of the module and its imports, without packages: 16 hex digits. */
   readonly fingerprint: string;
+  /** The paths of the loaded modules. It lacks the CommonJS modules and packages that Node had loaded before. */
+  readonly files: readonly string[];
   /** The calls of banned APIs, such as `Date.now`, that top-level module code made, even if it caught the exception. */
   readonly contractViolations: readonly ContractViolation[];
 }
@@ -46,6 +48,7 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
   const fileName = displayPath(path);
   const source = readSource(path, fileName);
   const { evaluate, sources } = createModuleEvaluator(path, source);
+  const loadedBefore = new Set(Object.keys(requireModule.cache));
 
   const reloadProtocol = () => defaultExport(evaluate(), fileName) as Protocol;
   const load = () => validateProtocol(reloadProtocol(), fileName, source);
@@ -59,7 +62,8 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
   }
   if (ended === 'threw' && contractViolations.length === 0) throw loadError(thrown, path);
   const fingerprint = fingerprintOf([...sources].map(([file, text]) => [relative(dirname(path), file), text]));
-  return { protocol: value, reloadProtocol, fingerprint, contractViolations };
+  const files = [...sources.keys(), ...Object.keys(requireModule.cache).filter((each) => !loadedBefore.has(each))];
+  return { protocol: value, reloadProtocol, fingerprint, files, contractViolations };
 }
 
 const requireModule = createRequire(import.meta.url);

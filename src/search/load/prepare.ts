@@ -67,6 +67,8 @@ export interface ChosenProtocol {
    * A hash of the protocol's code. Undefined for a built-in protocol, and empty if the source code is not available.
    */
   readonly fingerprint?: string;
+  /** The modules of a protocol that was loaded from a file. */
+  readonly files?: readonly string[];
 }
 
 export interface ScenarioInput {
@@ -128,11 +130,11 @@ export function chooseProtocol(protocolSpecifier: string, origin = '--protocol')
   const known = registry.get(protocolSpecifier);
   if (known !== undefined) return { protocolSpecifier, protocol: known, contractViolations: [] };
   if (!isProtocolFile(protocolSpecifier)) throw new InputError([unknownProtocolError(protocolSpecifier, origin)]);
-  const { protocol, reloadProtocol, fingerprint, contractViolations } = loadProtocol(protocolSpecifier);
+  const { protocol, reloadProtocol, fingerprint, files, contractViolations } = loadProtocol(protocolSpecifier);
   trustFile(protocolSpecifier);
   return protocol === undefined
-    ? { protocolSpecifier, protocol: placeholderProtocol(protocolSpecifier), fingerprint, contractViolations }
-    : { protocolSpecifier, protocol, reloadProtocol, fingerprint, contractViolations };
+    ? { protocolSpecifier, protocol: placeholderProtocol(protocolSpecifier), fingerprint, files, contractViolations }
+    : { protocolSpecifier, protocol, reloadProtocol, fingerprint, files, contractViolations };
 }
 
 /** Whether a protocol is given by its file, not by its name. */

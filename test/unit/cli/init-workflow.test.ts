@@ -52,6 +52,13 @@ describe.skipIf(process.platform === 'win32')('the steps', () => {
     expect(callsOf('pull-request', 'README.md', false).at(-1)).toBe('tutti explore tutti.yaml --reporter html');
   });
 
+  it("saves the base's report under its commit, also if the gate fails", () => {
+    const { steps } = parse(githubWorkflow(temporaryFolder({}), options).text).jobs['pull-request'];
+    const [restore, save] = steps.filter(({ uses = '' }) => uses.startsWith('actions/cache'));
+    expect(restore.with.key).toContain('env.BASE_COMMIT');
+    expect(save).toMatchObject({ if: expect.stringContaining('always()'), with: restore.with });
+  });
+
   it('searches for longer at night', () => {
     expect(callsOf('nightly', 'chat').at(-1)).toBe('tutti explore tutti.yaml --for 1h --reporter html');
   });

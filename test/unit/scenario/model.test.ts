@@ -1,8 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { knownNamesOf } from '../../../src/run/index.ts';
 import { formatError, parseScenario } from '../../../src/scenario/index.ts';
-import { renamesOf } from '../../../src/scenario/renames.ts';
-import { claimsOf, weakerClaims } from '../../../src/scenario/weaker-claims.ts';
 import { registry } from '../../../src/search/load/built-in-protocols.ts';
 import { validateProtocol } from '../../../src/search/load/validate-protocol.ts';
 
@@ -18,15 +16,6 @@ describe('the model of a scenario', () => {
       guarantees: { order: ['per-sender'], persisted: false },
     });
     expect(parse('rooms', 'model: { failures: none }')).toMatchObject({ model: { lost: 0, damaged: 1 } });
-  });
-
-  it('is weaker with a failure detector', () => {
-    const claims = (detector: string) =>
-      claimsOf({ model: { detector }, guarantees: {}, chaos: [], retention: 'all' }, registry.get('causal'), []);
-    expect(weakerClaims(claims('none'), claims('perfect'), renamesOf([]))).toEqual([
-      'the fault model: detector none to perfect',
-    ]);
-    expect(weakerClaims(claims('perfect'), claims('none'), renamesOf([]))).toEqual([]);
   });
 
   it('sets the defaults of faults', () => {

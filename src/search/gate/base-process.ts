@@ -1,0 +1,43 @@
+/** A process of the base. It answers one request, and then its parent ends it. */
+import { FileError } from '../../base/files/file-error.ts';
+import { InputError, type ScenarioError } from '../../scenario/errors.ts';
+import type { BaseSearch, BaseTrial } from '../base-revision.ts';
+import { ignoreSandboxRejections } from '../load/rejections.ts';
+import { type SearchRequest, searchBase } from './search.ts';
+import { type TrialRequest, tryOnBase } from './trial.ts';
+
+export type Request = SearchRequest | TrialRequest;
+
+export type Reply =
+  | { readonly kind: 'searched'; readonly search: BaseSearch }
+  | { readonly kind: 'tried'; readonly trial: BaseTrial }
+  | { readonly kind: 'invalid'; readonly errors: readonly ScenarioError[] }
+  | { readonly kind: 'bug'; readonly error: unknown };
+
+/** `ran`: the search has finished another run. */
+export type Message = Reply | 'ran';
+
+const parentId = Number(process.argv[2]);
+
+/** A trial blocks the event loop, so it misses the event `disconnect`. */
+function exitIfOrphaned(): void {
+  if (process.ppid !== parentId) process.exit();
+}
+
+function send(message: Message): void {
+  process.send?.(message);
+}
+
+async function answer(request: Request): Promise<Reply> {
+  try {
+    if (request.kind === 'trial') return { kind: 'tried', trial: tryOnBase(request, exitIfOrphaned) };
+    return { kind: 'searched', search: await searchBase(request, () => send('ran')) };
+  } catch (thrown) {
+    const error = thrown instanceof FileError ? InputError.of(thrown.path, thrown.description) : thrown;
+    return error instanceof InputError ? { kind: 'invalid', errors: error.errors } : { kind: 'bug', error };
+  }
+}
+
+ignoreSandboxRejections();
+process.on('disconnect', () => process.exit());
+process.on('message', async (request: Request) => send(await answer(request)));

@@ -1,0 +1,65 @@
+/** The base's own search. It only counts findings, so it has no regression tests, shrinking or self-check. */
+import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
+import { InputError } from '../../scenario/errors.ts';
+import { weakerClaims } from '../../scenario/weaker-claims.ts';
+import type { BaseSearch, SharedOptions } from '../base-revision.ts';
+import { defaultOptions, type ExploredScenario, explore } from '../explore.ts';
+import { Deadline } from '../load/deadline.ts';
+import { type Report, reportOf } from '../report.ts';
+import { setV8Flags } from '../workers/engine-options.ts';
+import { ReportCache } from './cache.ts';
+import { checkIsolation } from './checkouts.ts';
+import { loadBase, pathsOfCode, type ScenarioPair } from './load.ts';
+
+export interface SearchRequest {
+  readonly kind: 'search';
+  readonly pairs: readonly ScenarioPair[];
+  readonly options: SharedOptions;
+  readonly workers: number;
+  readonly finishesIfHealed: boolean;
+  /** The time until the deadline. Each process has its own clock. */
+  readonly leftMs: number;
+}
+
+export async function searchBase(request: SearchRequest, onRun: () => void): Promise<BaseSearch> {
+  const loaded = request.pairs.map(loadBase);
+  const prepared = loaded.map((each) => each.prepared);
+  const cache = new ReportCache(prepared, request.options);
+  const cached = cache.read();
+  const searched = cached ?? (await search(loaded, request, onRun));
+  const scenarios = request.pairs.map(({ checkouts, change }, index) => {
+    const base = itemAt(prepared, index);
+    const report = itemAt(searched.scenarios, index);
+    checkIsolation(pathsOfCode(defined(report.code, 'the tested code'), base), checkouts);
+    return { report, weakerClaims: weakerClaims(base.scenario, change.scenario) };
+  });
+  if (cached === undefined) cache.write(searched);
+  return { isCached: cached !== undefined, scenarios };
+}
+
+async function search(
+  scenarios: readonly ExploredScenario[],
+  { options, workers, finishesIfHealed, leftMs }: SearchRequest,
+  onRun: () => void,
+): Promise<Report> {
+  if (scenarios.every(({ prepared }) => !prepared.system.cost.needsCodeCache)) setV8Flags();
+  const report = await explore(
+    { regressions: [], scenarios },
+    {
+      ...defaultOptions,
+      ...options,
+      workers,
+      finishesIfHealed,
+      deadline: new Deadline().within(leftMs),
+      skipsUnknownTests: true,
+      recordsCode: true,
+      selfCheckPpm: 0,
+      shrinkRuns: 0,
+      listener: { onRun },
+    },
+  );
+  if (report.errors.length > 0) throw new InputError(report.errors);
+  if (report.bug) throw Object.assign(new Error(report.bug.message), report.bug);
+  return reportOf(report);
+}
