@@ -535,27 +535,18 @@ export interface ScenarioKeys {
         | 'disk-errors'
         | 'clocks'
       )[];
-  /** Accepted findings: { finding, faults, reason }. They do not fail a run. tutti accept writes them. */
+  /** Accepted findings: { finding, after, reason }. They do not fail a run. tutti accept writes them. */
   readonly known?: readonly {
-    /** The fields that identify the finding, as `tutti accept` writes them. All fields must match. */
-    readonly finding: {
-      /** The check that fails, such as undelivered, lost or threw. */
-      readonly check: string;
-      /** The kind of client at which the violation is observed. */
-      readonly at?: 'sender' | 'connected-client' | 'reconnected-client' | 'fresh-client' | 'one-instance';
-      /** For a message that no client got: whether it was acknowledged. */
-      readonly acknowledged?: boolean;
-      /** The program that fails. */
-      readonly program?: string;
-      /** The exit code of the program, or the signal that ends it. */
-      readonly status?: number | string;
-      /** The innermost function of your code on the stack of the error. */
-      readonly function?: string;
-      /** The name of the file that contains the innermost function of your code, without its folder. */
-      readonly file?: string;
-    };
-    /** The fault classes under which the finding is accepted, or any. network+crashes requires both classes. */
-    readonly faults: 'any' | readonly string[];
+    /** The kind of the finding, such as lost, or a check without a kind, such as threw. */
+    readonly finding: string;
+    /** The program that fails. */
+    readonly program?: string;
+    /** The exit code of the program, or the signal that ends it. */
+    readonly status?: number | string;
+    /** The innermost function of your code on the stack of the error. */
+    readonly function?: string;
+    /** The fault class that precedes the finding, no-fault, or any. network+crashes requires both classes. */
+    readonly after: string;
     /** Why the finding is acceptable, or its ticket. */
     readonly reason: string;
   }[];
@@ -608,6 +599,7 @@ export interface ScenarioKeys {
     | 'unexpected'
     | 'not-durable'
     | 'late'
+    | 'unresolved'
     | 'stuck'
     | 'lost-update'
     | 'diverged'

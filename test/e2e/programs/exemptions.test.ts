@@ -20,7 +20,7 @@ function runFeed(env: object, keys: object = {}) {
 it.each([
   ['drops', 'lost'],
   ['fails', 'lost'],
-  ['rejects-listeners', 'stuck'],
+  ['rejects-listeners', 'late'],
 ])('a server that %s after a restart must recover within heal.within', (MISTAKE, kind) => {
   const faults = [{ at: '3s', crash: 'server', restart: '100ms' }];
   expect(outcomeOf(runFeed({ MISTAKE, OUTAGE_S: '20' }, { faults }))).toBe(kind);

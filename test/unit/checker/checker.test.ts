@@ -18,6 +18,7 @@ describe('Checker', () => {
         property: 'persisted',
         check: 'overwritten',
         key: { name: 'lost' },
+        isBreach: true,
         kind: 'lost',
         event: 3,
         atUs: 3000,

@@ -168,28 +168,28 @@ describe('under a history of an hour, a step of a clock', () => {
 describe('a message is overdue', () => {
   it('even if it comes later', () => {
     expect(outcome({}, fault(90, 110), acknowledged(100), arrives(170))).toBe('passed');
-    expect(outcome({}, fault(90, 110), acknowledged(100), arrives(171))).toBe('stuck');
+    expect(outcome({}, fault(90, 110), acknowledged(100), arrives(171))).toBe('late');
   });
 
   it('even if a second fault follows', () => {
     expect(outcome({}, acknowledged(100), fault(150, 300), arrives(301))).toBe('passed');
-    expect(outcome({}, acknowledged(100), fault(170, 300), arrives(301))).toBe('stuck');
+    expect(outcome({}, acknowledged(100), fault(170, 300), arrives(301))).toBe('late');
   });
 
   it('even if the client then leaves', () => {
     const missed = [...acknowledged(100), ...at(101, 'a delivered m')];
     expect(outcome({}, missed, at(150, 'b left'))).toBe('passed left');
-    expect(outcome({}, missed, at(170, 'b left'))).toBe('stuck');
+    expect(outcome({}, missed, at(170, 'b left'))).toBe('late');
   });
 
   it('even if a restarted client gets it behind a duplicate', () => {
     const missed = [...acknowledged(100), ...at(101, 'a delivered m')];
-    expect(outcome({}, missed, at(300, 'b restarted; b delivered first; b delivered m'))).toBe('stuck');
+    expect(outcome({}, missed, at(300, 'b restarted; b delivered first; b delivered m'))).toBe('late');
   });
 
   it('even at its sender, where it may be a local echo', () => {
     const deliveries = [...at(101, 'b delivered m'), ...at(300, 'a delivered m')];
-    expect(outcome({ guarantees: { order: 'none' } }, acknowledged(100), deliveries)).toBe('stuck');
+    expect(outcome({ guarantees: { order: 'none' } }, acknowledged(100), deliveries)).toBe('late');
   });
 
   it('unless the backlog before it shrinks', () => {
@@ -401,7 +401,7 @@ describe('among peers', () => {
   it('a fault of a third peer exempts a delay, but its end for good does not', () => {
     const slow = [...peers, ...acknowledged(100), ...arrives(300)];
     expect(outcome({}, slow, outageOf('c', 290))).toBe('passed');
-    expect(outcome({}, slow, outageOf('c').slice(0, 1), at(101, 'c stopped'))).toBe('stuck');
+    expect(outcome({}, slow, outageOf('c').slice(0, 1), at(101, 'c stopped'))).toBe('late');
   });
 
   it('only persistence is violated if each peer with the message has restarted', () => {
