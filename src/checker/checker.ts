@@ -1,7 +1,6 @@
 /**
  * Checks one simulated run. Each event goes to the invariants, to the message checker, to the cluster state, and then
- * to the protocol's custom property checks and any observers. A broken invariant ends the run. A violation that the
- * message checker finds does not, because only the rest of the run shows how many messages it affects.
+ * to the protocol's custom property checks and any observers.
  */
 
 import { defined } from '../base/assert.ts';

@@ -5,13 +5,13 @@ import { expect, it } from 'vitest';
 import { replay, type SimulateOptions, shrink, simulate } from '../../src/api/index.ts';
 import { protocolTemplate } from '../../src/cli/commands/init.ts';
 import { withoutCoverageGaps } from '../../src/judge/index.ts';
-import { ruleOf } from '../../src/run/index.ts';
 import { ruleName } from '../../src/simulator/random/index.ts';
+import { ruleOf } from '../support/results.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 function firstViolation(scenario: Parameters<typeof simulate>[0], property: string, options: SimulateOptions = {}) {
   for (let seed = 1; seed <= 20; seed++) {
-    const run = simulate(scenario, { ...options, seed, keepGoing: false });
+    const run = simulate(scenario, { ...options, seed });
     if (ruleOf(run)?.startsWith(property)) return run;
   }
   throw new Error(`20 seeds do not violate ${property}`);

@@ -42,7 +42,6 @@ function outcomeOf(laziness: Laziness = {}, text = scenario) {
     scenario: parsed.scenario,
     system: protocolSystem(protocol),
     schedule: scheduleOfSeed('1'),
-    keepGoing: true,
     tracer: { record },
   });
   return { ...result, reports };

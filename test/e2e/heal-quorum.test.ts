@@ -1,8 +1,9 @@
 /** With `heal.mode: quorum`, a replica that stays broken may still be the leader. */
 import { expect, it } from 'vitest';
 import { rooms } from '../../src/protocols/rooms/index.ts';
-import { protocolSystem, ruleOf, run } from '../../src/run/index.ts';
+import { protocolSystem, run } from '../../src/run/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { ruleOf } from '../support/results.ts';
 import { shipped } from '../support/shipped.ts';
 
 /** The faults hit the first leader, last beyond heal, and stay with it. */

@@ -31,7 +31,6 @@ function outcomeOf(laziness: Laziness) {
     scenario: parsed.scenario,
     system: protocolSystem(protocol),
     schedule: scheduleOfSeed('1'),
-    keepGoing: true,
   });
 }
 

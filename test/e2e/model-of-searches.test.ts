@@ -73,7 +73,7 @@ describe.each(searches)('$search of five peers', ({ runsOf, maySkipFaults }) => 
   ])('has all the faults of %j, and no others', (model, mostDown, kinds) => {
     const seen = new SeenFaults();
     for (const [prepared, schedule] of runsOf(model)) {
-      const execution = execute({ ...runOptionsOf(prepared, schedule), keepGoing: true }, { keepsTrace: true });
+      const execution = execute(runOptionsOf(prepared, schedule), { keepsTrace: true });
       seen.add(traceOf(execution).entries);
       if (!maySkipFaults) expect(execution.nemesis.rulesOutsideModel).toEqual(new Set());
     }

@@ -95,7 +95,7 @@ describe('tutti replay', () => {
   });
 
   it('does not call a shrunk failure fixed if its fault waits for an event that never comes', async () => {
-    const schedule = materialize({ ...found.prepared, schedule: failure.schedule, keepGoing: false });
+    const schedule = materialize({ ...found.prepared, schedule: failure.schedule });
     const faults = schedule.faults!.map(({ fault }) => ({ fault, when: { after: 'c1 sends nothing #1', delayUs: 0 } }));
     const waiting = { ...failure, schedule: { ...schedule, faults } };
     expect(await replayed(waiting, { set: ['summary=Fixed.'] })).toMatchObject({ code: 3 });
@@ -190,7 +190,7 @@ describe('tutti replay', () => {
     const { code, printed } = await replayed({ ...failure, fingerprint: '0'.repeat(16), violation });
     expect([code, printed]).toEqual([
       4,
-      expect.stringMatching(/but another one does.*tutti accept.*may still be there/s),
+      expect.stringMatching(/but another one does.*tutti accept.*now there is another violation/s),
     ]);
   });
 
@@ -327,7 +327,7 @@ describe('tutti replay', () => {
   });
 
   it('names a fault or an operation of the schedule that does not fit the scenario', async () => {
-    const schedule = materialize({ ...found.prepared, schedule: failure.schedule, keepGoing: false });
+    const schedule = materialize({ ...found.prepared, schedule: failure.schedule });
     const told = failureText({ ...failure, schedule });
     expect((await replayed(told)).code).toBe(1);
     expect(

@@ -22,7 +22,12 @@ it('a shrunk failure has a few clients even if the original has a hundred thousa
     faults: ['network', 'crashes'],
   } as const;
   const violation = { ...overwritten, ...kind, event: 5_000_000 };
-  const small = shrink(prepared, { ...failure, schedule: scheduleOfSeed('1'), violation }) as Failure;
+  const small = shrink(prepared, {
+    ...failure,
+    schedule: scheduleOfSeed('1'),
+    violation,
+    events: violation.event,
+  }) as Failure;
   expect(small.violation.key).toEqual(violation.key);
   expect(prepareWith(prepared, small.scenario)?.scenario.topology.clients).toBeLessThanOrEqual(3);
   expect(small.counterexample?.isMinimal).toBe(true);

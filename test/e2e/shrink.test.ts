@@ -91,7 +91,7 @@ describe('a shrunk failure', () => {
   it('has a few clients if the original has many, and fails late', () => {
     const prepared = preparedOf(forgets, { set: ['topology.clients=50'] });
     const { failure } = failing(forgets, '1');
-    const small = shrink(prepared, { ...failure, violation: { ...failure.violation, event: 5_000_000 } }) as Failure;
+    const small = shrink(prepared, { ...failure, events: 5_000_000 }) as Failure;
     expect(prepareWith(prepared, small.scenario)?.scenario.topology.clients).toBeLessThanOrEqual(3);
     expect(small.counterexample?.isMinimal).toBe(true);
   });

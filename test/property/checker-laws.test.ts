@@ -36,7 +36,7 @@ function resultOf({ system: { protocol, mutant }, seed }: BrokenRun, guarantees 
   const prepared = prepareScenario({ protocol, chaos: 'everything' }, {});
   const options = runOptionsOf({ ...prepared, mutant }, scheduleOfSeed(String(seed)));
   const scenario = { ...options.scenario, guarantees: completeGuarantees(guarantees) };
-  return runWithDetails({ ...options, scenario, keepGoing: false, ...extra }, {}).result;
+  return runWithDetails({ ...options, scenario, ...extra }, {}).result;
 }
 
 describe('findings and counts are the same with and without the compressed storage', () => {

@@ -49,7 +49,7 @@ describe('a materialized schedule', () => {
     const text = `{ name: together, summary: s, protocol: rooms, topology: { replicas: 3, clients: 4, rooms: 2 },
       workload: { broadcasts: 30, every: 2ms..8ms }, faults: [${faults}] }`;
     const { scenario, system } = prepareText({ file: 'together.yaml', text }).prepared;
-    return { scenario, system, schedule: scheduleOfSeed('5'), keepGoing: true };
+    return { scenario, system, schedule: scheduleOfSeed('5') };
   }
 
   it.each([

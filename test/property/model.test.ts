@@ -37,7 +37,7 @@ function traceWith(model: Partial<Model>, set: readonly string[], seed: number):
     operations: [{ at: '10s', client: 'c1', broadcast: 'general' }],
   } as const;
   const options = runOptionsOf(prepareScenario(scenario, { set }), scheduleOfSeed(String(seed)));
-  return traceOf(execute({ ...options, keepGoing: true }, { keepsTrace: true })).entries;
+  return traceOf(execute(options, { keepsTrace: true })).entries;
 }
 
 const peer = fc.constantFrom('c1', 'c2', 'c3');

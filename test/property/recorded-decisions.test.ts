@@ -26,7 +26,7 @@ const scenarios = [
 function optionsFor(scenario: RunOptions['scenario'], schedule: Schedule): RunOptions {
   const protocol = registry.get(scenario.protocol);
   if (protocol === undefined) throw new Error(`no protocol ${scenario.protocol}`);
-  return { scenario, system: protocolSystem(protocol), schedule, keepGoing: true };
+  return { scenario, system: protocolSystem(protocol), schedule };
 }
 
 const cases = fc.record({ scenario: fc.constantFrom(...scenarios), seed: fc.nat(10_000).map(String) });

@@ -1,6 +1,7 @@
 /** Results of explorations, for tests of summaries and reports. */
 
 import type { RunResult } from '../../src/api/index.ts';
+import { failureReportOf } from '../../src/run/index.ts';
 import type { ExplorationResults, RecordedFailure, RunRecord, Suite } from '../../src/search/results.ts';
 import { faultOf } from './decisions.ts';
 import { resultWith, violationOf } from './results.ts';
@@ -99,7 +100,7 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     jobIndex,
     seed: result.seed,
     planned: result.planned,
-    report: result,
+    report: failureReportOf(result, result.findings[0] ?? violationOf(rule)),
     purpose: { key, faults },
     failure: {
       format: 8,

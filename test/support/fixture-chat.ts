@@ -2,7 +2,7 @@
 
 import { join, resolve } from 'node:path';
 import { simulate } from '../../src/api/index.ts';
-import type { RunResult } from '../../src/run/result.ts';
+import type { RunReport, RunResult } from '../../src/run/result.ts';
 import { causesOf } from './results.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
@@ -24,7 +24,7 @@ export function chaosChat(traits: string, keys: object = {}, serverKeys: object 
 }
 
 /** Runs the chat of the fixtures with these traits. `keys` replace those of the scenario. */
-export function runChat(traits: string, keys: object = {}): RunResult {
+export function runChat(traits: string, keys: object = {}): RunResult & RunReport {
   const scenario = {
     programs: {
       server: chatProgram('server', traits),

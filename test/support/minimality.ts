@@ -5,8 +5,8 @@ import { covers } from '../../src/judge/index.ts';
 import { run } from '../../src/run/index.ts';
 import type { Failure } from '../../src/search/failures/failure.ts';
 import { failureText, readFailure } from '../../src/search/failures/file-text.ts';
+import { replayOptionsOf } from '../../src/search/failures/replay.ts';
 import { shrink } from '../../src/search/failures/shrink/index.ts';
-import { runOptionsOf } from '../../src/search/load/prepare.ts';
 import { faultName, isOfFault } from '../../src/simulator/random/index.ts';
 import { failing, prepareText } from './failures.ts';
 
@@ -27,7 +27,7 @@ export function expectMinimal(name: string, mutant: string | undefined, seed: st
   expect(failureText(read)).toBe(failureText(small));
   const { prepared: again } = prepareText({ file: 'failure.json', text: JSON.stringify(read.scenario) }, tried);
   const runOf = (schedule: Schedule) => {
-    const { findings, digest } = run({ ...runOptionsOf(again, schedule), keepGoing: false });
+    const { findings, digest } = run({ ...replayOptionsOf(read, again), schedule });
     return {
       digest,
       hasFinding: findings.some((each) => !each.causedBy?.isCertain && covers(each, failure.violation)),

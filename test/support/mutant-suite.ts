@@ -21,7 +21,7 @@ export function testMutants(chosen: typeof mutants): void {
     const { by, without } = aimOf(protocol, name);
     expect(mutant.breaks).toContain(by);
     const { seed, options } = catchMutant(protocol, name);
-    expectSameFindings({ ...options, mutant: name, keepGoing: false });
+    expectSameFindings({ ...options, mutant: name });
     expect(violatedPropertiesOf(run(options)), `seed ${seed} without the bug`).toEqual([]);
     if (without === undefined) return;
     const withoutFault = run({ ...options, scenario: without(options.scenario), mutant: name });

@@ -2,7 +2,7 @@ import { type LedgerEntry, type MessageFindings, mergeViolations } from '../../s
 import { completeGuarantees, type Violation } from '../../src/contract/index.ts';
 import { defaultModel } from '../../src/contract/model.ts';
 import { type Finding, judgeRun } from '../../src/judge/index.ts';
-import type { RunResult } from '../../src/run/result.ts';
+import { findingToShow, type RunResult } from '../../src/run/result.ts';
 import { type KnownFinding, lineOfKnown } from '../../src/scenario/known.ts';
 import type { Scenario } from '../../src/scenario/types.ts';
 
@@ -71,7 +71,6 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     backlogs: [],
     warnings: [],
     notes: [],
-    timeline: [],
     crashes: [],
     ...given,
   };
@@ -209,4 +208,10 @@ const link = { latency: 'zone', ...chances, bandwidth: undefined };
 /** The result of the message checker, with the `causesOf` its violations. */
 export function withCauses({ violations, ...rest }: MessageFindings) {
   return { ...rest, findings: causesOf(mergeViolations(violations())) };
+}
+
+/** The property and check of the finding that a report shows, such as `persisted/acknowledged-lost`. */
+export function ruleOf(result: Pick<RunResult, 'findings'>): string | undefined {
+  const finding = findingToShow(result);
+  return finding && `${finding.property}/${finding.check}`;
 }

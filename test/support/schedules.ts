@@ -11,5 +11,5 @@ export function materialize(options: RunOptions): Schedule {
 
 /** The decisions of a run that differ from their defaults, in order. */
 export function recordedDecisions(options: RunOptions): readonly RecordedDecision[] {
-  return execute({ ...options, keepGoing: true }, { recordDecisions: true }).simulator.decisions.recorded ?? [];
+  return execute(options, { recordDecisions: true }).simulator.decisions.recorded ?? [];
 }

@@ -11,8 +11,8 @@ import type { RunFacts } from '../run-facts.ts';
 
 export interface InvariantCheck extends Check {
   /**
-   * Set for a check that usually fails as a side effect of a lost, duplicated or reordered message. Its violation does
-   * not end the run, and counts as a root cause only if the run has no other violation.
+   * Set for a check that usually fails as a side effect of a lost, duplicated or reordered message. Its violation
+   * counts as a root cause only if the run has no other violation.
    */
   readonly isSymptom?: true;
 }

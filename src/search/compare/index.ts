@@ -1,8 +1,8 @@
 /**
  * Runs protocols side by side, and measures which guarantees (claims) each one keeps under each fault model.
  *
- * The first round checks all claims. A violated claim may hide other violations, because it ends a run or explains
- * later findings. So if a round leaves a claim undecided, the next round repeats the same seeds without the violated
+ * The first round checks all claims. A violated claim may hide other violations, because it explains later
+ * findings. So if a round leaves a claim undecided, the next round repeats the same seeds without the violated
  * claims.
  */
 

@@ -77,7 +77,7 @@ export const messageDelay = '10ms';
 
 /**
  * The scenario that measures costs has no faults, and its messages are so far apart that none waits for another. It
- * checks only the weakest guarantees, so that no violation ends the run early.
+ * checks only the weakest guarantees, so that the run passes with every protocol.
  */
 export function scenarioForCosts(candidate: Candidate, set: readonly string[]): ExploredScenario {
   const latency = { min: messageDelay, p50: messageDelay, p90: messageDelay, p99: messageDelay, max: messageDelay };

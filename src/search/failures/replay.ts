@@ -121,7 +121,9 @@ function withRecordedEnd(options: RunOptions, failure: Failure, prepared: Prepar
   if (cutOffEvent === undefined) return options;
   const bounded = { ...options, cutOffEvent };
   const mayDiffer = expect === 'passed' || hasChange(failure, changesSinceRecording(failure, prepared));
-  return mayDiffer && !occursIn(runWithDetails(bounded, {}).result, violation) ? options : bounded;
+  if (!mayDiffer) return bounded;
+  const { result } = withRecordedExit(runWithDetails(bounded, {}), violation);
+  return occursIn(result, violation) ? bounded : options;
 }
 
 /**

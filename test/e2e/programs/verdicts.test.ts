@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { batchOf } from '../../../src/run/batch.ts';
-import { ruleOf } from '../../../src/run/result.ts';
 import { chatProgram, lateCrash, offline, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
-import { causesOf, reasonOf } from '../../support/results.ts';
+import { causesOf, reasonOf, ruleOf } from '../../support/results.ts';
 
 describe('reports of clients', () => {
   it('may have ids with holes, as strings', () => {

@@ -65,9 +65,9 @@ describe('a wrong use of tutti/user', () => {
     expect(causesOf(runChat('misuse-offline', lateCrash).findings)).toMatchObject([{ check: 'misused' }]);
   });
 
-  it('is an error before the first fault, also if the run goes on', () => {
+  it('is an error before the first fault', () => {
     const file = queueFile({ workerRole: 'server', last: 'faults: [{ at: 1s, crash: server, restart: 1s }]' });
-    expect(() => simulate(file, { keepGoing: true })).toThrow('add `role: client`');
+    expect(() => simulate(file)).toThrow('add `role: client`');
   });
 });
 

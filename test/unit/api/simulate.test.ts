@@ -39,7 +39,7 @@ describe('simulate()', () => {
   it('gives the same result as run()', () => {
     const protocol = registry.get('chat-server');
     if (protocol === undefined) throw new Error('there is a chat server');
-    const { wallMs, timeline, notes, ...result } = run({
+    const { wallMs, notes, ...result } = run({
       scenario: preparedOf(twoPeople, small).scenario,
       system: protocolSystem(protocol),
       schedule: scheduleOfSeed('7'),
@@ -141,7 +141,7 @@ describe('errors name the place of a wrong input', () => {
     [() => simulate(twoPeople, { seed: '' }), /^seed: expected a seed: any text of one line/],
     [
       () => simulate(twoPeople, misspelt({ sead: 7 })),
-      'simulate: there is no option "sead"; did you mean "seed"?\n  options are keepGoing, mutant, protocol, schedule, seed, set',
+      'simulate: there is no option "sead"; did you mean "seed"?\n  options are mutant, protocol, schedule, seed, set',
     ],
     [() => loadScenario(twoPeople, misspelt({ sett: [] })), /^loadScenario: .*did you mean "set"/],
     [() => replay('none.json', misspelt({ protocoll: relay })), /^replay: .*did you mean "protocol"/],

@@ -24,8 +24,7 @@ it.each([
   ['out-of-order', `${skipped}; c2 delivers a at 1`],
   ['duplicated', `${shared}; c2 delivers a at 1; c2 delivers a at 2`],
   ['altered', `${shared}; c2 delivers a! at 1`],
-])('goes on after a message that is %s', (kind, history) => {
-  expect(checkScript(history)).toMatchObject({ isDecided: false });
+])('reports a message that is %s', (kind, history) => {
   expect(new Set(findingsOf(history).map((each) => `${each.kind} ${each.messageId}`))).toEqual(new Set([`${kind} a`]));
 });
 
@@ -34,17 +33,15 @@ it('has a finding for each kind', () => {
   expect(findingsOf(`${stale}; c3 delivers a at 1`)).toMatchObject([{ check: 'stale' }, { check: 'delivered-twice' }]);
 });
 
-it('ends at a broken invariant, which is the likely cause of later findings', () => {
-  expect(checkScript(`${shared}; ${overwrite}`).isDecided).toBe(true);
+it('names a broken invariant as the likely cause of later findings', () => {
   expect(checkScript(`${shared}; ${overwrite}; c3 delivers b at 2`).findings(false).violations).toMatchObject([
     { check: 'overwritten', messageId: 'a' },
     { check: 'delivered-twice', causedBy: { key: { name: 'lost' }, isCertain: false } },
   ]);
 });
 
-it('ends at an exception, which is a finding of its own', () => {
+it('reports an exception as a finding of its own', () => {
   const history = `${skipped}; s1 breaks threw`;
-  expect(checkScript(history).isDecided).toBe(true);
   expect(findingsOf(history)).toMatchObject([{ check: 'undelivered' }, { check: 'threw' }]);
 });
 

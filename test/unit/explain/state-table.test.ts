@@ -3,18 +3,18 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { lazySecrets } from '../../../src/base/secrets.ts';
 import { defineProtocol, type Message } from '../../../src/contract/index.ts';
 import { fieldsOf } from '../../../src/explain/conflict/excerpt.ts';
-import { withTimeline } from '../../../src/explain/index.ts';
+import { explainFinding } from '../../../src/explain/index.ts';
 import { colorsAt } from '../../../src/report/format.ts';
 import { stateTableOf } from '../../../src/report/pictures/state-table.ts';
 import { stateTableLines } from '../../../src/report/state-table.ts';
 import { findingLines } from '../../../src/report/violation.ts';
-import { type RunResult, runWithDetails, traceOf, withStates } from '../../../src/run/index.ts';
+import { type RunReport, runWithDetails, traceOf, withStates } from '../../../src/run/index.ts';
 import { stateTableSchema } from '../../../src/search/failures/finding-schema.ts';
 import { runOptionsOf, runPrepared } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 
 const noColors = colorsAt(0);
-const textOf = (result: RunResult) => findingLines(result, noColors).join('\n');
+const textOf = (report: RunReport) => findingLines({ ...report, finding: report.finding! }, noColors).join('\n');
 
 function prepareViewstamped(name: string, mutant: string) {
   const file = new URL(`../../fixtures/scenarios/${name}.yaml`, import.meta.url);
@@ -60,7 +60,7 @@ faults: [{ at: 0ms, partition: { from: c1, to: c5 }, for: 30ms }]`;
     () => [],
   );
   expect(result.verdict).toBe('failed');
-  return withTimeline({ ...traceOf(withStates(options, details)), secrets }, result);
+  return explainFinding({ ...traceOf(withStates(options, details)), secrets }, result, result.findings[0]!);
 }
 
 it('shows the packet after which a replica drops a committed message, the election, and both rivals', () => {
@@ -85,7 +85,7 @@ it('shows a lost message without a rival, but only if a replica has dropped it',
   const trace = traceOf(withStates(options, details));
   const tableAt = (us: number) => {
     const { event, atUs } = trace.entries.find((entry) => entry.atUs > us)!;
-    return withTimeline(trace, { ...result, findings: [{ ...result.findings[0]!, event, atUs }] }).stateTable;
+    return explainFinding(trace, result, { ...result.findings[0]!, event, atUs }).stateTable;
   };
   expect(tableAt(1_000_000)).toBeUndefined();
   const table = tableAt(1_900_000);

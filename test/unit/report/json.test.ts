@@ -19,7 +19,6 @@ describe('the JSON report', () => {
   it('fits its schema for every kind of result', () => {
     const failed = resultWith({
       findings: [violationOf('ordered/gap'), { ...violationOf('no-stale-reads/stale'), nodes: [] }],
-      timeline: [{ atUs: 1, event: 2, text: 'c1 boots', mark: undefined }],
       wallMs: 0.4,
     });
     const stuck = resultWith(stuckFor('no leader'));

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { failureReportOf } from '../../../src/run/index.ts';
 import type { Job, JobRunner } from '../../../src/search/job.ts';
 import { Deadline } from '../../../src/search/load/deadline.ts';
 import type { RunRecord } from '../../../src/search/results.ts';
@@ -194,7 +195,13 @@ describe('a seed loop', () => {
         runs: 1,
         isMinimal: failure.violation.event === 80,
       };
-      return { kind: 'shrunk', shrunk: { failure: { ...failure, counterexample }, report: ranAt(0).result } };
+      return {
+        kind: 'shrunk',
+        shrunk: {
+          failure: { ...failure, counterexample },
+          report: failureReportOf(ranAt(0).result, failure.violation),
+        },
+      };
     };
     while (pool.open.length > 0) await pool.answer(0, reply);
     await done;

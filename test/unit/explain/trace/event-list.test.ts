@@ -1,17 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import { eventListOf } from '../../../../src/explain/trace/event-list.ts';
+import { run } from '../../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
 
-const options = { ...inlineScenario(forgetfulServer), schedule: scheduleOfSeed('1'), keepGoing: false };
+const options = { ...inlineScenario(forgetfulServer), schedule: scheduleOfSeed('1') };
 /** The server gives the place of c1-7, which it has lost, to c1-13. */
 const violationAt = 151;
 const all = eventListOf(options, violationAt, {});
 
 describe('the event list', () => {
-  it('has everything up to the violation, and marks faults', () => {
+  it('has every event, and marks faults and the violation', () => {
     expect(all.nodes.slice(0, 2)).toEqual(['chat1', 'c1']);
-    expect([all.steps[0]?.event, all.steps.at(-1)?.event]).toEqual([1, violationAt]);
+    expect([all.steps[0]?.event, all.steps.at(-1)?.event]).toEqual([1, run(options).events]);
     expect(all.isCutShort).toBe(false);
     expect(all.steps.filter(({ mark }) => mark === 'fault').map(({ text }) => text)).toContain('chat1 loses power');
     expect(all.steps.filter(({ mark }) => mark === 'violation').every(({ event }) => event === violationAt)).toBe(true);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { reportPages } from '../../../../src/cli/pictures.ts';
 import type { Terminal } from '../../../../src/cli/terminal.ts';
-import { firstKeyOf, run } from '../../../../src/run/index.ts';
+import { run } from '../../../../src/run/index.ts';
 import { Deadline } from '../../../../src/search/load/deadline.ts';
 import { runOptionsOf } from '../../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
@@ -13,7 +13,8 @@ it.each([
 ])('a report draws %s', (_, leftMs, count) => {
   const options = runOptionsOf(inlineScenario(forgetfulServer), scheduleOfSeed('1'));
   const result = run(options);
-  const found = { options, result, key: firstKeyOf(result), folder: '.', command: 'tutti run' };
+  const [finding] = result.findings;
+  const found = { options, result: { ...result, finding, timeline: [] }, finding, folder: '.', command: 'tutti run' };
   const terminal = { progress(_text: string) {} } as Terminal;
   const request = { folder: '.', terminal, deadline: new Deadline().within(leftMs) };
   const versions = [...reportPages([found, { ...found }], { batches: [], known: [], notes: [] }, request)];

@@ -31,7 +31,7 @@ function play(base: SavedRun, ...edits: Edit[]) {
 /** Reads the file as the command does. */
 function repeat(saved: SavedRun) {
   const opened = openSavedRun(JSON.stringify(saved), 'saved.json', {})!;
-  const options = { ...runOptionsOf(opened.prepared, opened.schedule), keepGoing: saved.keepGoing };
+  const options = runOptionsOf(opened.prepared, opened.schedule);
   const details = runUnjudged(options, { checkpoints: { every: 1 }, keepsTrace: true });
   return { ...details, healUs: traceOf(details).entries.find(({ what }) => what === 'heal')?.atUs };
 }

@@ -109,7 +109,7 @@ describe('a stuck run without any failure', () => {
        workload: { broadcasts: 0 }, operations: [${sends.join(', ')}]`,
     );
     const system = protocolSystem(timesOut as Protocol);
-    const result = run({ scenario, system, schedule: scheduleOfSeed('1'), keepGoing: true });
+    const result = run({ scenario, system, schedule: scheduleOfSeed('1') });
     expect(result.stuck).toMatchObject({ cause: 'not-acknowledged', nodes: ['c2'] });
   });
 

@@ -28,7 +28,6 @@ function violationsWith(
     scenario,
     system: protocolSystem(protocol),
     schedule: scheduleOfSeed('1'),
-    keepGoing: true,
   });
   return findings.map(({ property, check, description }) => `${property}/${check}: ${description}`);
 }

@@ -41,7 +41,7 @@ describe('a failure', () => {
   it('survives writing and reading, and fails in the same way again', () => {
     const prepared = preparedOf(forgets);
     const fresh = failing(forgets, '1').failure;
-    const schedule = materialize({ ...prepared, schedule: fresh.schedule, keepGoing: false });
+    const schedule = materialize({ ...prepared, schedule: fresh.schedule });
     const told = failureOf(prepared, schedule, 'tutti 0') as Failure;
     expect(told.digest).toBe(fresh.digest);
     for (const failure of [fresh, told]) {
@@ -58,10 +58,10 @@ describe('a failure', () => {
   });
 
   it('has a checkpoint for every event of a short run', () => {
-    const { checkpoints } = failing(forgets, '1').failure;
+    const { checkpoints, events } = failing(forgets, '1').failure;
     const { checkpoints: other } = failing(forgets, '2').failure;
     if (checkpoints === undefined || other === undefined) throw new Error('both have checkpoints');
-    expect([checkpoints.every, eventCount(checkpoints)]).toEqual([1, 42]);
+    expect([checkpoints.every, eventCount(checkpoints)]).toEqual([1, events]);
     expect(firstDifference(checkpoints, checkpoints)).toBeUndefined();
     const divergence = firstDifference(checkpoints, other);
     expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);

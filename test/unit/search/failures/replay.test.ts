@@ -3,8 +3,9 @@ import type { AnyPacket, Protocol } from '../../../../src/contract/index.ts';
 import { protocolSystem } from '../../../../src/run/index.ts';
 import { type Failure, failureOf } from '../../../../src/search/failures/failure.ts';
 import { replay, replayOptionsOf } from '../../../../src/search/failures/replay.ts';
+import { shrink } from '../../../../src/search/failures/shrink/index.ts';
 import { loadProtocol } from '../../../../src/search/load/load-protocol.ts';
-import { prepare } from '../../../../src/search/load/prepare.ts';
+import { prepare, prepareWith } from '../../../../src/search/load/prepare.ts';
 import { faultOf, overrideOf } from '../../../support/decisions.ts';
 import { ackBeforeSync, failing, mutantAsProtocol, powerLoss, preparedOf } from '../../../support/failures.ts';
 import { materialize, recordedDecisions } from '../../../support/schedules.ts';
@@ -37,9 +38,9 @@ describe('a replay', () => {
   it('reproduces the violation, the run and the events that led to it', () => {
     const replayed = replay(failure, prepared);
     expect(replayed).toMatchObject({ isReproduced: true, divergence: undefined, isChanged: false });
-    expect(replayed.result).toMatchObject({ digest: failure.digest, events: failure.violation.event });
+    expect(replayed.result).toMatchObject({ digest: failure.digest, events: failure.events });
     expect(replayed.violation).toMatchObject(failure.violation);
-    expect(replayed.result.timeline.some(({ mark }) => mark === 'violation')).toBe(true);
+    expect(replayed.report?.timeline.some(({ mark }) => mark === 'violation')).toBe(true);
   });
 
   it('reports a run that differs although the violation is the same, and the first different event', () => {
@@ -87,10 +88,21 @@ describe('a replay', () => {
     expect(replay(other, prepared)).toMatchObject({ hasRecordedFinding: false, divergence: undefined });
   });
 
+  it('reproduces each intermediate result of shrinking, whose run ends at the finding', () => {
+    const saved: Failure[] = [];
+    shrink(found.prepared, failure, { runs: 20, progress: (smaller) => saved.push(smaller.failure()) });
+    expect(saved.length).toBeGreaterThan(1);
+    for (const each of saved) {
+      const replayed = replay(each, prepareWith(found.prepared, each.scenario)!);
+      expect(replayed).toMatchObject({ isReproduced: true, result: { digest: each.digest, endedEarly: true } });
+    }
+  });
+
   it('says where the run continues if the recorded one had ended', () => {
-    // The violation has ended the recorded run. Here the same run goes on.
-    const replayed = replay({ ...failure, keepGoing: true }, prepared);
-    const { event } = failure.violation;
+    // The shrinker has ended the recorded run. Here the same run goes on.
+    const { stoppedAt: _, ...stopped } = shrink(prepared, failure, { runs: 1 })!;
+    const replayed = replay(stopped, prepared);
+    const { event } = stopped.violation;
     expect(replayed.divergence).toMatchObject({ after: event, by: event + 1, hadEnded: true });
     expect(new Set(replayed.divergence?.steps.map((step) => step.event))).toEqual(new Set([event + 1]));
   });
@@ -152,7 +164,7 @@ describe('a replay', () => {
     );
     expect(replay({ ...failure, checkpoints: { every, digests: '' } }, changed).divergence).toMatchObject({
       after: 0,
-      by: 42,
+      by: failure.events,
     });
   });
 

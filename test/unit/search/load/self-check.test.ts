@@ -55,7 +55,6 @@ describe('a self-check', () => {
     const options = {
       ...inlineScenario(`protocol: ${name}, ${harsh}`),
       schedule: scheduleOfSeed('3'),
-      keepGoing: true,
     };
     const found = run(options);
     expect(found.faults.get('restart')).toBeGreaterThan(0);
