@@ -47,6 +47,7 @@ const exemptions: readonly Exemption[] = [
   ...['tabs', 'simulation'].map((name) =>
     exempt(`src/clients/browser/${name}.ts`, 'prints or exits: console.log', 'runs in a client program, as above'),
   ),
+  exempt('src/search/gate/base-process.ts', 'prints or exits: process.exit', 'is a process that ends with its parent'),
   exempt('src/api/vitest.ts', 'prints or exits: console.log', 'a matcher has no other way to report a pass'),
   exempt('src/contract/bytes/format.ts', 'Object.entries', 'writes fields in the order of their table'),
   exempt('src/contract/bytes/format.ts', 'Object.keys', 'numbers kinds in the order of their table'),

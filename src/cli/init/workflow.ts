@@ -41,6 +41,22 @@ function toolchainOf(root: string, folder: string, { templates, prepare }: Workf
 /** The inputs of the cache actions. `BASE` ends with a slash. */
 const baseReport = `{ path: "\${{ env.BASE }}.tutti-cache", key: "tutti-base-\${{ env.BASE_COMMIT }}" }`;
 
+const setUpBase = `      - name: Check out and build the base
+        run: |
+          git worktree add --detach "$RUNNER_TEMP/base" HEAD^1
+          base="$RUNNER_TEMP/base/$(git rev-parse --show-prefix)"
+          # The pull request that adds tutti has no base, so each finding counts.
+          test -f "$base/tutti.yaml" || exit 0
+          cd "$base"
+          TAG_SUFFIX=-base bash -ec "$BUILD"
+          echo "BASE=$base" >> "$GITHUB_ENV"
+          echo "BASE_COMMIT=$(git rev-parse HEAD)" >> "$GITHUB_ENV"
+      # With the base's report from an earlier push, only the change is searched.
+      - uses: actions/cache/restore@v5
+        id: base-report
+        if: env.BASE
+        with: ${baseReport}`;
+
 /** `folder` is the folder of the scenario file. */
 export function githubWorkflow(folder: string, options: WorkflowOptions): Template {
   const root = repositoryOf(resolve(folder)) ?? resolve('.');
@@ -88,21 +104,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { fetch-depth: 2 }
 ${setUp}
-      - name: Check out and build the base
-        run: |
-          git worktree add --detach "$RUNNER_TEMP/base" HEAD^1
-          base="$RUNNER_TEMP/base/$(git rev-parse --show-prefix)"
-          # The pull request that adds tutti has no base, so each finding counts.
-          test -f "$base/tutti.yaml" || exit 0
-          cd "$base"
-          TAG_SUFFIX=-base bash -ec "$BUILD"
-          echo "BASE=$base" >> "$GITHUB_ENV"
-          echo "BASE_COMMIT=$(git rev-parse HEAD)" >> "$GITHUB_ENV"
-      # With the base's report from an earlier push, only the change is searched.
-      - uses: actions/cache/restore@v5
-        id: base-report
-        if: env.BASE
-        with: ${baseReport}
+${setUpBase}
       # Fails for a regression, and for findings that are new or worse than in the base.${hint}
       - run: tutti explore tutti.yaml${selection} \${BASE:+--base "$BASE"} --reporter html
       - uses: actions/cache/save@v5
