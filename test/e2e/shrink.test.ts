@@ -17,7 +17,8 @@ import { expectMinimal } from '../support/minimality.ts';
 const cases = [
   [forgets, undefined, '1', 4],
   [resends, undefined, '1', 2],
-  ['newsfeed', undefined, '1', 2],
+  // Two messages, and a needless fault: a run without a fault would belong to another entry.
+  ['newsfeed', undefined, '1', 3],
   ['lying-sync', undefined, '1', 2],
   ['rot-of-last-batch', undefined, '7', 4],
 ] as const;

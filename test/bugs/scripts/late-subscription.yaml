@@ -11,4 +11,4 @@ faults:
   # TCP retransmits the reply after 200 ms, so the notification on another connection overtakes it.
   - { from: 1s, after: { sent: syn, from: c2 }, partition: { from: db, to: server }, for: 20ms }
 operations: [{ at: 1200ms, client: c1, broadcast: general }]
-expect: stuck
+expect: late

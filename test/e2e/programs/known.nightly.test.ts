@@ -54,10 +54,7 @@ it('a bug has one entry and a file for each class, costs no further run of the p
   expect(third.failures?.flatMap((failure) => failure.tests)).toContain('is-away-with-a-backlog/client');
 
   const scenario = join(folder, 'tutti.yaml');
-  writeFileSync(
-    scenario,
-    readFileSync(scenario, 'utf8').replace(/\[(deploys, crashes|crashes, deploys)\]/, '[crashes]'),
-  );
+  writeFileSync(scenario, readFileSync(scenario, 'utf8').replace(/.*after: deploys.*\n/, ''));
   const { code, out } = await tutti(folder, ['explore', 'tutti.yaml', ...search, '--workers', '1']);
   expect([code, out]).toEqual([1, expect.stringMatching(/under deploys\n.*k1 accepts it only under other faults/s)]);
   expect(out).toMatch(/crashes +k1\n/);

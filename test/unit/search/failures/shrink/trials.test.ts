@@ -36,3 +36,13 @@ it('says that a candidate runs too long if the event limit of the shrinker ends 
   expect(trials.reproduce(busy)).toBeUndefined();
   expect(trials.verdict(busy)).toBe('runs too long');
 });
+
+it('rejects a candidate that has lost its last fault, and says that it still fails', () => {
+  const { prepared, failure } = failing('newsfeed', '1');
+  const trials = new Trials(failure, {});
+  const { schedule } = trials.reproduce({ prepared, schedule: failure.schedule })!;
+  const overrides = schedule.overrides.filter(({ decision }) => 'what' in decision && decision.what === 'latency');
+  const faultFree = { prepared, schedule: { ...schedule, overrides, faults: [] } };
+  expect(trials.reproduce(faultFree)).toBeUndefined();
+  expect(trials.verdict(faultFree)).toBe('still fails, as out of order without a fault');
+});
