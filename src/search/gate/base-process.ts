@@ -21,7 +21,12 @@ const parentId = Number(process.argv[2]);
 
 /** A trial blocks the event loop, so it misses the event `disconnect`. */
 function exitIfOrphaned(): void {
-  if (process.ppid !== parentId) process.exit();
+  try {
+    // Signal 0 only tests whether the process exists.
+    process.kill(parentId, 0);
+  } catch {
+    process.exit();
+  }
 }
 
 function send(message: Message): void {
