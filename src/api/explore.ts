@@ -1,13 +1,13 @@
 /** `explore()` is the library form of the command `tutti explore`. It writes no files and prints nothing. */
 
+import { failsSearch } from '../judge/gate.ts';
 import { incomplete, type Judgement, judgementOf, merge } from '../judge/index.ts';
-import type { Batch } from '../run/index.ts';
 import type { ExploredScenario } from '../search/explore.ts';
 import type { Failure } from '../search/failures/failure.ts';
 import { loadRegression, type Regression, regressionFilesOf } from '../search/failures/regressions.ts';
+import type { PlannedRun } from '../search/job.ts';
 import { Deadline } from '../search/load/deadline.ts';
-import type { PlannedRun } from '../search/results.ts';
-import type { ExplorationSummary } from '../search/summary.ts';
+import type { JudgedReport } from '../search/verdicts.ts';
 import {
   InputError,
   type LoadOptions,
@@ -62,25 +62,19 @@ const optionNames: Readonly<Record<keyof ExploreOptions, true>> = {
 export interface Exploration extends Judgement {
   /** Whether the signal, or the timeout of the vitest test, ended the exploration before all runs were made. */
   readonly isInterrupted: boolean;
-  /** The runs and the verdict of each scenario with at least one run, in the given order. */
-  readonly batches: readonly Batch[];
-  /**
-   * One failure for each entry that `tutti explore` lists: the worst finding about a message, unless the scenario
-   * accepts it with `known` or `expect`. You can pass each to `replay`.
-   */
+  /** The regression tests, and then the scenarios in the given order. */
+  readonly scenarios: readonly ScenarioResult[];
+  /** The failure of each entry that fails the search. You can pass each to `replay`. */
   readonly failures: readonly Failure[];
-  /** The test plan of each scenario that has the key `chaos`. Empty if the option `seeds` is a list. */
-  readonly plans: readonly ExploredPlan[];
-  /** The runs that have no result because they timed out or their worker thread died. */
-  readonly runsWithoutResult: readonly { readonly scenario: string; readonly seed: string; readonly why: string }[];
   /** @internal */
-  readonly summary: ExplorationSummary;
+  readonly report: JudgedReport;
 }
 
-/** The test plan of a scenario, with the verdict of each test. */
-export interface ExploredPlan {
-  readonly scenario: string;
-  /** Each test's verdict and name, such as `crashes/server`. */
+export interface ScenarioResult extends Judgement {
+  readonly name: string;
+  /** The number of runs that have finished. */
+  readonly runs: number;
+  /** The verdict and name of each test of the plan, such as `crashes/server`. Empty if the option `seeds` is a list. */
   readonly tests: readonly (Judgement & { readonly name: string })[];
 }
 
@@ -108,22 +102,30 @@ export async function explore(
   const regressions = regressionsOf(planned, { mutant, chosen: protocol });
   // These modules are imported lazily, so that callers who only use `simulate()` do not load them.
   const driver = await import('../search/explore.ts');
-  const { summarize } = await import('../search/summary.ts');
+  const { judgeReport } = await import('../search/verdicts.ts');
+  const { openBase } = await import('../search/gate/base.ts');
+  const base =
+    options.base === undefined
+      ? undefined
+      : openBase(
+          options.base,
+          planned.map(({ prepared }) => prepared),
+        );
   const seeds = options.seeds === undefined ? driver.defaultOptions.seeds : seedsOf(options.seeds);
-  const deadline = new Deadline();
+  const deadline = new Deadline().within(timeLimit && base && timeToExploreMs(timeLimit));
   const interrupt = () => deadline.interrupt();
   if (signal?.aborted) interrupt();
   signal?.addEventListener('abort', interrupt);
   try {
-    const forMs = timeLimit && timeToExploreMs(timeLimit);
+    // The base's search gets the same time as the change's.
+    const forMs = timeLimit && timeToExploreMs(timeLimit) / (base ? 2 : 1);
     // Runs must not continue past the time limit, because vitest would end the test without a report. Aborting a run
     // sets `isInterrupted`, so a failure that the run would have found cannot turn into a pass.
     const settings = { ...driver.defaultOptions, seeds, tests, workers, forMs, deadline, finishesIfHealed: false };
-    const plan = { regressions, scenarios: planned };
-    const results = await driver.explore(plan, settings);
-    if (results.errors.length > 0) throw new InputError(results.errors);
-    if (results.bug !== undefined) throw Object.assign(new Error(results.bug.message), results.bug);
-    return explorationOf(summarize(results));
+    const report = await driver.explore({ regressions, scenarios: planned, base }, settings);
+    if (report.errors.length > 0) throw new InputError(report.errors);
+    if (report.bug !== null) throw Object.assign(new Error(report.bug.message), report.bug);
+    return explorationOf(judgeReport(report));
   } finally {
     signal?.removeEventListener('abort', interrupt);
   }
@@ -148,25 +150,21 @@ function regressionsOf(
   });
 }
 
-function explorationOf(summary: ExplorationSummary): Exploration {
-  const { suites, ended, runsWithoutResult, runsCutOff, runsNotStarted } = summary.results;
-  const batches = summary.batches.map(({ batch }) => batch);
-  const isInterrupted = ended === 'interrupted' || runsCutOff.length + runsNotStarted > 0;
+function explorationOf(report: JudgedReport): Exploration {
+  const { ended, isTimeLimited, scenarios } = report;
   return {
     // A search that uses up `--for` counts as complete, because the user chose that budget. A search that is stopped by
     // vitest's test timeout counts as incomplete.
-    ...merge(summary, { questions: ended === 'done' && isInterrupted ? [incomplete] : [] }),
-    isInterrupted,
-    batches,
-    failures: summary.failures.map(({ file }) => file.recorded.failure),
-    plans: summary.tables.map(({ suite, tests }) => ({
-      scenario: suite.name,
-      tests: tests.map((test) => ({ name: test.name, ...judgementOf(test) })),
+    ...merge(report, { questions: ended === 'done' && isTimeLimited ? [incomplete] : [] }),
+    isInterrupted: ended === 'interrupted' || isTimeLimited,
+    scenarios: scenarios.map((scenario) => ({
+      name: scenario.suite.name,
+      ...judgementOf(scenario),
+      runs: scenario.counters.runs,
+      tests: scenario.tests.map((test) => ({ name: test.name, ...judgementOf(test) })),
     })),
-    runsWithoutResult: runsWithoutResult.map(({ suite, seed, why }) => {
-      return { scenario: suites[suite]?.name ?? '', seed, why };
-    }),
-    summary,
+    failures: scenarios.flatMap(({ entries }) => entries.filter(failsSearch)).map(({ failure }) => failure),
+    report,
   };
 }
 

@@ -7,7 +7,7 @@ import { describeKey } from '../checker/index.ts';
 import { withCurrentScenario } from '../search/failures/current-scenario.ts';
 import type { Failure } from '../search/failures/failure.ts';
 import { findProgramsFolder, withRenameHint } from '../search/failures/file.ts';
-import { availableFileName } from '../search/failures/file-names.ts';
+import { holdsAnotherRun, keepPreviousRun, previousPathOf } from '../search/failures/file-names.ts';
 import { failureText, readFailure } from '../search/failures/file-text.ts';
 import { type Replay, replay as replayOf } from '../search/failures/replay.ts';
 import { type ShrinkOptions, shrink as shrinkFailure } from '../search/failures/shrink/index.ts';
@@ -83,16 +83,21 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
 }
 
 /**
- * Writes a failure file and returns its path. Creates the folder if necessary. If `preferredName` is taken by a
- * regression test or by a different run, a number is added to the name.
+ * Writes a failure file and returns its path. Creates the folder if necessary. A file of another run moves to
+ * `previous/` first.
  *
  * @throws FileError
  */
-export function writeFailureFile(failure: Failure, folder: string, preferredName: string): string {
-  const file = join(folder, availableFileName(folder, preferredName, failure));
+export function writeFailureFile(failure: Failure, folder: string, name: string): string {
+  const file = join(folder, name);
   // `failure.folder` is set only for failures of real programs. Their project is taken to be the test runner's working
   // directory.
-  if (failure.folder !== undefined) markOutputPath(file, [process.cwd()]);
+  const projects = failure.folder === undefined ? [] : [process.cwd()];
+  markOutputPath(file, projects);
+  if (holdsAnotherRun(file, failure)) {
+    markOutputPath(previousPathOf(file), projects);
+    keepPreviousRun(file);
+  }
   createFolder(folder);
   writeAtomically(file, [failureText(failure)]);
   return file.replaceAll('\\', '/');

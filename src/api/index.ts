@@ -8,7 +8,6 @@ export type { AnomalyCounts, ExemptedCount, MessageCounts, Persistence } from '.
 export type { Ledger, LedgerEntry } from '../checker/messages/ledger.ts';
 export type { Outage } from '../checker/messages/outages.ts';
 export type { Unchecked } from '../checker/messages/size-limit.ts';
-export type { BatchDimension } from '../judge/batch.ts';
 export type { UnmetExpectation } from '../judge/expectations.ts';
 export type { ReachedLimit } from '../judge/run.ts';
 export type {
@@ -22,8 +21,6 @@ export type {
 } from '../judge/verdict.ts';
 export type { Colors } from '../report/format.ts';
 export type { CounterexampleTextOptions } from '../report/run-text.ts';
-export type { Batch } from '../run/batch.ts';
-export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from '../run/non-determinism.ts';
 export type {
   Backlog,
   BacklogSample,
@@ -35,7 +32,6 @@ export type {
   PacketCounts,
   Percentiles,
   ReportedFacts,
-  RunIdentity,
   RunReport,
   RunResult,
   StateRow,
@@ -84,7 +80,7 @@ export type {
   WorkloadDecision,
 } from '../simulator/random/index.ts';
 export type { SparedVolume } from '../simulator/system.ts';
-export { type Exploration, type ExploredPlan, type ExploreOptions, explore } from './explore.ts';
+export { type Exploration, type ExploreOptions, explore, type ScenarioResult } from './explore.ts';
 export { type FailureOptions, loadFailure, replay, shrink } from './failures.ts';
 export {
   InputError,

@@ -4,16 +4,15 @@
  * and the matcher stop before the timeout of the test, and print what they have found.
  */
 
-import { basename } from 'node:path';
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { escapeOutput } from '../base/escape.ts';
-import { withoutCoverageGaps } from '../judge/index.ts';
-import { colorsAt, explorationText, foundTexts, passText } from '../report/index.ts';
-import type { RunResult } from '../run/index.ts';
-import type { Failure } from '../search/failures/failure.ts';
-import { failureFileName, fileNamePartsOf } from '../search/failures/file-names.ts';
+import { judgementOf, withoutCoverageGaps } from '../judge/index.ts';
+import { entriesOf, weakerClaimLines } from '../report/entries.ts';
+import { Announcements, colorsAt, explorationText, passText } from '../report/index.ts';
+import type { Pass } from '../report/run-text.ts';
+import { countersOf } from '../run/index.ts';
+import { failureFileName, fileStemOf } from '../search/failures/file-names.ts';
 import { Deadline } from '../search/load/deadline.ts';
-import { summarize } from '../search/summary.ts';
 import type { Exploration } from './explore.ts';
 import { replay, shrink, writeFailureFile } from './failures.ts';
 import { rejectUnknownOptions } from './inputs.ts';
@@ -58,8 +57,7 @@ expect.extend({
       throw new TypeError('toPass() needs the result of simulate(), or the awaited result of explore()');
     }
     const { verdict } = allowCoverageGaps ? withoutCoverageGaps(received) : received;
-    const runs = isRun(received) ? [received] : received.batches.flatMap((batch) => batch.runs);
-    if (verdict === 'passed' && !this.isNot) reportPass(runs);
+    if (verdict === 'passed' && !this.isNot) reportPass(passesOf(received));
     const expectation = `expected ${this.isNot ? 'not ' : ''}to pass, but the verdict is ${verdict}`;
     return {
       // With `.not`, vitest fails the test if `pass` is true. So an inconclusive verdict fails in both forms.
@@ -72,10 +70,16 @@ expect.extend({
   },
 });
 
-const passesOfTests = new WeakMap<RunnerTestCase, (readonly RunResult[])[]>();
+function passesOf(received: RunOrExploration): readonly Pass[] {
+  if (isRun(received))
+    return [{ scenario: received.scenario, counters: countersOf(received), ...judgementOf(received) }];
+  return received.report.scenarios.map((each) => ({ scenario: each.suite.name, ...each }));
+}
+
+const passesOfTests = new WeakMap<RunnerTestCase, (readonly Pass[])[]>();
 
 /** Prints one summary at the end of the test, because a loop or fast-check may call the matcher hundreds of times. */
-function reportPass(runs: readonly RunResult[]): void {
+function reportPass(runs: readonly Pass[]): void {
   const test = TestRunner.getCurrentTest<RunnerTestCase | undefined>();
   // vitest does not know which concurrent test is the current one.
   if (test === undefined || test.concurrent) {
@@ -111,7 +115,7 @@ function timeoutNote(received: RunOrExploration): string {
   if (limit === undefined) return '';
   const isOutOfTime = isRun(received)
     ? limit.deadline.hasPassed
-    : timeToExploreMs(limit) === 0 || (received.isInterrupted && received.summary.results.ended === 'done');
+    : timeToExploreMs(limit) === 0 || (received.isInterrupted && received.report.ended === 'done');
   if (!isOutOfTime) return '';
   const moreMs = Math.max(60_000, 2 * limit.timeoutMs);
   return `
@@ -122,7 +126,7 @@ for more time, write it(name, test, ${moreMs}), or set testTimeout in the vitest
 
 function isRunOrExploration(received: unknown): received is RunOrExploration {
   if (typeof received !== 'object' || received === null) return false;
-  return 'questions' in received && ('failure' in received || 'batches' in received);
+  return 'questions' in received && ('failure' in received || 'scenarios' in received);
 }
 
 function isRun(received: RunOrExploration): received is Run {
@@ -140,21 +144,22 @@ function failuresText(received: RunOrExploration, options: FailureTextOptions): 
 }
 
 /** Writes the failure files, and returns what `tutti explore` prints. */
-function reportText({ summary: { results } }: Exploration, folder: string | false): string {
-  const unwritten = new Set<string>();
-  const notes = new Set(results.ended === 'interrupted' ? ['interrupted before all seeds were run'] : []);
-  const save = (name: string, failure: Failure) => {
+function reportText({ report }: Exploration, folder: string | false): string {
+  const entries = entriesOf(report);
+  const unwritten = new Set(entries.flatMap(({ file }) => file ?? []));
+  const notes = new Set(report.ended === 'interrupted' ? ['interrupted before all seeds were run'] : []);
+  for (const { file, failure } of entries) {
+    if (file === null || folder === false) continue;
     try {
-      if (folder !== false) return basename(writeFailureFile(failure, folder, name));
+      writeFailureFile(failure, folder, file);
+      unwritten.delete(file);
     } catch (error) {
       notes.add(`no file was written: ${(error as Error).message}`);
     }
-    unwritten.add(name);
-    return name;
-  };
-  const summary = summarize(results, save);
+  }
   const options = { colors: colorsAt(0), out: folder || '.', unwritten };
-  const text = [...foundTexts(summary, options), explorationText(summary, options)].join('\n');
+  const found = new Announcements(options).textsOf(entries);
+  const text = [...weakerClaimLines(report.scenarios), ...found, explorationText(report, options)].join('\n');
   return escapeOutput([text, ...notes].join('\n\n'));
 }
 
@@ -171,7 +176,11 @@ function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions
   const replayed = shouldShrink ? replay(failure, { protocol: loadedProtocol }) : { failure, result: run, report };
   if (failureFolder === false) return counterexampleText(replayed);
   try {
-    const file = writeFailureFile(failure, failureFolder, failureFileName(failure, fileNamePartsOf(run.prepared)));
+    const file = writeFailureFile(
+      failure,
+      failureFolder,
+      failureFileName(fileStemOf(run.prepared), failureFound.violation),
+    );
     return counterexampleText(replayed, { file });
   } catch (error) {
     // Return the report even though the failure file could not be written.

@@ -1,7 +1,7 @@
 import type { CommanderError } from 'commander';
 import { FileError } from '../base/files/file-error.ts';
 import { ExitCode } from '../judge/exit-codes.ts';
-import type { ErrorJson } from '../report/index.ts';
+import type { ErrorJson, ReportJson } from '../report/index.ts';
 import { errorAt, formatError, InputError, type ScenarioError } from '../scenario/errors.ts';
 import { didYouMean } from '../scenario/values/wording.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
@@ -65,13 +65,19 @@ export async function reportBug(error: Error, json: boolean, terminal: Terminal)
 }
 
 /**
- * With `--json`, errors are printed inside the usual report object. Its `batches` are empty, because nothing has run.
+ * With `--json`, errors are printed inside the usual report object. Its `scenarios` are empty, because nothing has run.
  */
 async function printErrorJson(errors: readonly ScenarioError[], exitCode: ExitCode, terminal: Terminal): Promise<void> {
-  const { reportOf } = await import('../report/index.ts');
   const { incomplete, merge } = await import('../judge/index.ts');
-  const outcome = { judgement: merge({ questions: [incomplete] }), exitCode, interrupted: false };
-  const report = reportOf({ toolVersion, ...outcome, errors: errors.map(errorJson), batches: [] });
+  const { verdict, questions } = merge({ questions: [incomplete] });
+  const report: ReportJson = {
+    toolVersion,
+    verdict,
+    questions,
+    exitCode,
+    errors: errors.map(errorJson),
+    scenarios: [],
+  };
   terminal.print(JSON.stringify(report, undefined, 2));
 }
 

@@ -1,6 +1,8 @@
-import { realpathSync } from 'node:fs';
-import { basename, dirname, join, resolve, sep } from 'node:path';
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { InputError, withInputErrors } from '../api/inputs.ts';
+import { unlessFileError } from '../base/files/file-error.ts';
+import { ancestorsOf, withForwardSlashes } from '../base/files/folders.ts';
 import { kindOf, readFolder, readText } from '../base/files/read.ts';
 import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../base/installation/shipped-scenarios.ts';
 import { judgeRun } from '../judge/index.ts';
@@ -15,7 +17,7 @@ import {
   regressionFolderName,
   setupErrorIn,
 } from '../search/failures/file.ts';
-import { failureFileName, fileNamePartsOf } from '../search/failures/file-names.ts';
+import { failureFileName, fileStemOf } from '../search/failures/file-names.ts';
 import { failureText, isFailureText, readFailure } from '../search/failures/file-text.ts';
 import { loadRegression, type Regression, regressionFilesOf } from '../search/failures/regressions.ts';
 import { openSavedRun, requireSavedDigest } from '../search/failures/saved-run.ts';
@@ -30,7 +32,7 @@ import {
 import { scheduleOfSeed } from '../simulator/random/index.ts';
 import { fileProblem, usageError } from './errors.ts';
 import { defaultFolder, type OptionValues, type scenarioOptions } from './options.ts';
-import { OutputFolder, saveFailure } from './output-folder.ts';
+import { OutputFolder } from './output-folder.ts';
 import { scenariosByName, shortPath } from './scenario-names.ts';
 import { toolVersion as nameAndVersion } from './terminal.ts';
 
@@ -97,14 +99,38 @@ function findByName(name: string): string | ScenarioError {
   return usageError(name, 'there is no such file, folder or scenario', suggestPath(name) ?? remedy);
 }
 
-/** The given paths, or the default ones if the command line has none. */
-export function orDefaultScenarios(given: readonly string[]): readonly string[] {
+/**
+ * The given paths, or else the user's scenarios in this folder. The scenarios that come with tutti run only by name.
+ *
+ * @throws InputError if there are none.
+ */
+export function orOwnScenarios(given: readonly string[]): readonly string[] {
   if (given.length > 0) return given;
-  const own = ownScenarioPaths();
-  return own.length > 0 ? own : [shippedFolder];
+  const own = ownScenarioPaths().filter((path) => realpathSync(path) !== shippedFolder);
+  if (own.length > 0) return own;
+  const nearby = nearbyScenario();
+  const remedy =
+    nearby === undefined
+      ? 'write one with `tutti init`, or name one of `tutti list scenarios`'
+      : `did you mean ${withForwardSlashes(nearby)}? Give it as an argument`;
+  throw InputError.of('tutti.yaml', 'there is no scenario in this folder', remedy);
 }
 
-function ownScenarioPaths(): readonly string[] {
+/** Looks for a scenario with another name in this folder, and then for a `tutti.yaml` just below it, or above it. */
+function nearbyScenario(): string | undefined {
+  const entries = readFolder('.').filter(({ name }) => !name.startsWith('.'));
+  const here = entries.filter((entry) => entry.isFile() && isScenario(entry.name));
+  const below = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+  const above = ancestorsOf(resolve('..')).map((folder) => relative('.', folder));
+  const folders = ['tutti', ...below, ...above.flatMap((folder) => [folder, join(folder, 'tutti')])];
+  const namesSystem = (file: string) =>
+    /^(protocol|programs|compose):/m.test(unlessFileError(() => readText(file)) ?? '');
+  return (
+    here.map(({ name }) => name).find(namesSystem) ?? folders.map((each) => join(each, 'tutti.yaml')).find(existsSync)
+  );
+}
+
+export function ownScenarioPaths(): readonly string[] {
   const hasFile = kindOf('tutti.yaml') === 'file';
   // If tutti.yaml exists, `scenarios/` may be unrelated to tutti. Then use it only if it has scenarios or regressions.
   const hasFolder =
@@ -321,8 +347,9 @@ function writeFailure(failure: Failure, prepared: PreparedScenario, seed: string
   const output = new OutputFolder(defaultFolder, (problem) => {
     throw new InputError([problem]);
   });
-  const name = failureFileName(failure, { ...fileNamePartsOf(prepared), run: seed });
-  return output.pathOf(saveFailure(output, name, failure));
+  const name = failureFileName(fileStemOf(prepared), failure.violation, seed);
+  output.saveFailure(name, failure);
+  return output.pathOf(name);
 }
 
 /**

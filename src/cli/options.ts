@@ -180,7 +180,7 @@ export const folderOption = {
   help: `folder for failure files and reports (default: ${defaultFolder})`,
 } as const;
 
-export const defaultScenariosHelp = './tutti.yaml and ./scenarios, or else the scenarios that come with tutti';
+export const defaultScenariosHelp = './tutti.yaml and ./scenarios';
 
 /** The argument of both `run` and `explore`. */
 export const scenariosArgument = {

@@ -7,17 +7,11 @@ import { join } from 'node:path';
 import { InputError } from '../api/inputs.ts';
 import { FileError } from '../base/files/file-error.ts';
 import { markOutputPath } from '../base/files/output-marker.ts';
-import {
-  appendText,
-  createFolder,
-  removeIfPossible,
-  requireWritableFolder,
-  writeAtomically,
-} from '../base/files/write.ts';
+import { createFolder, removeIfPossible, requireWritableFolder, writeAtomically } from '../base/files/write.ts';
 import { pathInFolder } from '../report/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import { type Failure, isSameOriginalRun } from '../search/failures/failure.ts';
-import { availableFileName } from '../search/failures/file-names.ts';
+import type { Failure } from '../search/failures/failure.ts';
+import { holdsAnotherRun, keepPreviousRun, previousPathOf } from '../search/failures/file-names.ts';
 import { failureText, readFailure, tryReadFailure } from '../search/failures/file-text.ts';
 import { fileProblem, usageError } from './errors.ts';
 
@@ -25,11 +19,10 @@ import { fileProblem, usageError } from './errors.ts';
 export class OutputFolder {
   readonly path: string;
   readonly failedFiles = new Set<string>();
-  /** Files that this command has written, with their texts. */
-  readonly #written = new Map<string, string>();
-  /** The written files that did not exist before this command. */
+  /** The failure files that this command has written, with their texts. */
+  readonly #failures = new Map<string, string>();
+  /** The names of those that have not replaced a file of the same run. */
   readonly #created = new Set<string>();
-  readonly #appended = new Set<string>();
   readonly #problems = new Map<string, ScenarioError>();
   readonly #onProblem: (problem: ScenarioError) => void;
   readonly #projects: readonly string[];
@@ -48,10 +41,6 @@ export class OutputFolder {
     return [...this.#problems.values()];
   }
 
-  get created(): ReadonlySet<string> {
-    return this.#created;
-  }
-
   /** The path of a file for use in a command line. */
   pathOf(name: string): string {
     return pathInFolder(this.path, name);
@@ -68,16 +57,7 @@ export class OutputFolder {
 
   /** Writes the complete file or nothing. */
   write(name: string, text: string): void {
-    if (this.#written.get(name) === text) return;
-    const isNew = !existsSync(join(this.path, name));
-    if (!this.#attempt(name, (path) => writeAtomically(path, [text]))) return;
-    this.#written.set(name, text);
-    if (isNew) this.#created.add(name);
-  }
-
-  /** Writes the complete file or nothing. Adds a line end to each chunk. */
-  writeChunks(name: string, chunks: Iterable<string>): void {
-    this.#attempt(name, (path) => writeAtomically(path, withLineEnds(chunks)));
+    this.#attempt(name, (path) => writeAtomically(path, [text]));
   }
 
   /** Writes the complete file or nothing. */
@@ -85,33 +65,43 @@ export class OutputFolder {
     this.#attempt(name, (path) => writeAtomically(path, [bytes]));
   }
 
-  append(name: string, line: string): void {
-    if (this.failedFiles.has(name)) return;
+  /**
+   * Writes a failure file. An earlier command's file of another run moves to `previous/` first. Its file of the same run
+   * stays if it is of the same code, and shrunk further.
+   */
+  saveFailure(name: string, failure: Failure): void {
+    const text = failureText(failure);
+    if (this.#failures.get(name) === text) return;
     this.#attempt(name, (path) => {
-      if (!this.#appended.has(name)) writeAtomically(path, []);
-      this.#appended.add(name);
-      appendText(path, `${line}\n`);
+      const existing = this.#created.has(name) ? undefined : tryReadFailure(path);
+      const isAnotherRun = !this.#created.has(name) && holdsAnotherRun(path, failure);
+      if (isAnotherRun) {
+        markOutputPath(previousPathOf(path), this.#projects);
+        keepPreviousRun(path);
+      } else if (existing !== undefined && isSmaller(existing, failure)) return;
+      writeAtomically(path, [text]);
+      this.#failures.set(name, text);
+      if (isAnotherRun || existing === undefined) this.#created.add(name);
     });
   }
 
-  /** Removes the files that this command has created, except those in `names`. */
-  removeCreatedExcept(names: ReadonlySet<string>): void {
+  /** Removes the failure files that this command has created, except those in `names`. */
+  removeFailuresExcept(names: ReadonlySet<string>): void {
     for (const name of this.#created) {
       if (names.has(name)) continue;
       removeIfPossible(join(this.path, name));
       this.#created.delete(name);
-      this.#written.delete(name);
+      this.#failures.delete(name);
     }
   }
 
-  /** Calls `write` with the file's path, and handles a FileError. Returns whether the file was written. */
-  #attempt(name: string, write: (path: string) => void): boolean {
+  /** Calls `write` with the file's path, and handles a FileError. */
+  #attempt(name: string, write: (path: string) => void): void {
     try {
       markOutputPath(join(this.path, name), this.#projects);
       createFolder(this.path);
       write(join(this.path, name));
       this.failedFiles.delete(name);
-      return true;
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
       this.failedFiles.add(name);
@@ -120,17 +110,12 @@ export class OutputFolder {
         this.#problems.set(error.reason, problem);
         this.#onProblem(problem);
       }
-      return false;
     }
   }
 }
 
 function folderProblem(folder: string, name: string, { reason }: FileError): ScenarioError {
   return usageError(folder, `cannot write ${name} there: ${reason}`, 'give another folder: --out DIR');
-}
-
-function* withLineEnds(lines: Iterable<string>): Generator<string> {
-  for (const line of lines) yield `${line}\n`;
 }
 
 /**
@@ -154,25 +139,12 @@ export function fileWithSameFailure(given: Failure, file: string): string | unde
 }
 
 /**
- * Writes a failure file, and returns its name. The name gets a number if an earlier command has saved another run as
- * `preferredName`. A file of the same run is replaced, unless it is of the same code and shrunk further.
- */
-export function saveFailure(output: OutputFolder, preferredName: string, failure: Failure): string {
-  const name = availableFileName(output.path, preferredName, failure, output.created);
-  const existing = tryReadFailure(join(output.path, name));
-  const hasSmaller = existing !== undefined && isSmaller(existing, failure);
-  if (!hasSmaller) output.write(name, failureText(failure));
-  return name;
-}
-
-/**
- * Whether `existing` is the same run as `failure`, but shrunk further. Only a shrunk failure has a `counterexample`.
+ * Whether `existing`, which has the run of `failure`, is shrunk further. Only a shrunk failure has a `counterexample`.
  */
 function isSmaller(existing: Failure, failure: Failure): boolean {
   const { counterexample, fingerprint, files = {} } = failure;
   if (Object.entries(files).some(([path, hash]) => (existing.files?.[path] ?? hash) !== hash)) return false;
   if (existing.fingerprint !== fingerprint) return false;
-  if (!isSameOriginalRun(existing, failure)) return false;
   if (counterexample === undefined) return existing.counterexample !== undefined;
   if (existing.counterexample === undefined || counterexample.isMinimal) return false;
   return existing.counterexample.isMinimal || existing.counterexample.elements.length < counterexample.elements.length;

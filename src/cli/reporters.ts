@@ -3,47 +3,37 @@
  * as files in the folder of the failure files. Also finds out which shard of the seeds this machine runs.
  */
 
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { InputError } from '../api/inputs.ts';
 import { appendText } from '../base/files/write.ts';
+import { groupBy } from '../base/lists.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
-import { merge, outOfTime } from '../judge/index.ts';
-import { pathsOf, screensFileOf } from '../report/entries.ts';
 import {
-  annotations,
-  commandLine,
-  type ErrorJson,
-  explorationReport,
-  explorationText,
-  foundTexts,
-  jobSummary,
-  joinLines,
-  junitText,
-  pathInFolder,
-  reportChunks,
-  resultTable,
-  runLine,
-} from '../report/index.ts';
+  commandOf,
+  entriesOf,
+  numberedEntriesOf,
+  pathOf,
+  screensFileOf,
+  shownScenarios,
+  weakerClaimLines,
+} from '../report/entries.ts';
+import { annotations, type ErrorJson, explorationText, jobSummary, junitText, reportJson } from '../report/index.ts';
 import type { Markup } from '../report/pictures/markup.ts';
-import { questionLines } from '../report/verdict.ts';
+import type { RunResult } from '../run/index.ts';
 import { nameOfRun } from '../run/index.ts';
-import { formatError } from '../scenario/index.ts';
-import type { FoundFailure } from '../search/entries.ts';
+import { formatError, type ScenarioError } from '../scenario/index.ts';
 import { prepareFailure } from '../search/failures/file.ts';
 import { failureText } from '../search/failures/file-text.ts';
 import type { Deadline } from '../search/load/deadline.ts';
 import { isTrustedPath } from '../search/load/trust.ts';
-import { type ExplorationResults, type Shard, unsharded } from '../search/results.ts';
-import { blobLines, blobName } from '../search/shards.ts';
-import { type ExplorationSummary, isOutOfTime, savedFileNames, summarize } from '../search/summary.ts';
+import type { Shard } from '../search/report.ts';
+import { type JudgedEntry, type JudgedReport, joinedByCause } from '../search/verdicts.ts';
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from './errors.ts';
-import { type OutputFolder, saveFailure } from './output-folder.ts';
+import type { OutputFolder } from './output-folder.ts';
 import { failureToDraw, type ReportedRun, reportPages } from './pictures.ts';
-import { withSavedScreenshot } from './screens.ts';
 import type { Terminal } from './terminal.ts';
 
-/** `blob` is the file of one shard, for `tutti merge`. `ndjson` has one line for each run. */
-const reporters = ['text', 'json', 'html', 'junit', 'github', 'blob', 'ndjson'] as const;
+const reporters = ['text', 'json', 'html', 'junit', 'github'] as const;
 
 export const reporterOption = {
   short: 'r',
@@ -71,172 +61,120 @@ export interface ReportRequest {
   readonly output: OutputFolder;
   readonly terminal: Terminal;
   readonly environment: Environment;
-  /** Errors that have already been printed, and that the JSON report must list too. */
-  readonly knownErrors?: readonly ErrorJson[];
-  /** The other entries are printed with their timelines before the summary. */
-  readonly wasPrinted?: (entry: FoundFailure) => boolean;
+  /** The scenario that `chaos` has generated, if the command makes only one run. */
+  readonly generatedScenario?: RunResult['generatedScenario'] | undefined;
   /** Says how far an interrupted command got. */
   readonly interruption?: string;
   /** The screenshots of browser clients that were written, by file name. */
   readonly screens?: ReadonlyMap<string, Markup> | undefined;
-  /** Runs that the HTML report shows after the findings, such as those with an expected finding. */
-  readonly otherRuns?: readonly ReportedRun[];
+  /** The command's only run. The HTML report shows it if it has no entry to show. */
+  readonly onlyRun?: ReportedRun | undefined;
   /** The time at which the limit of `--for` expires. If it is interrupted, no pictures are drawn. */
   readonly deadline?: Deadline;
   /** Called when all reports are saved and only pictures are missing. From then on, a signal may end the process. */
   readonly beforeDrawing?: () => void;
 }
 
-/** Writes the failure files and the screenshots of errors, and removes the files that are no longer needed. */
-export function saveExploration(results: ExplorationResults, output: OutputFolder): ExplorationSummary {
-  const errors = results.errors.map((error) => withSavedScreenshot(error, output));
-  const exploration = summarize({ ...results, errors }, (name, failure) => saveFailure(output, name, failure));
-  output.removeCreatedExcept(new Set(savedFileNames(exploration)));
-  return exploration;
-}
-
-function printExploration(
-  exploration: ExplorationSummary,
-  {
-    terminal,
-    output,
-    wasPrinted,
-    screens,
-    isVerbose,
-    interruption = 'while running seeds or shrinking failures',
-  }: ReportRequest,
-): void {
-  const { results, batches } = exploration;
-  const { colors } = terminal;
-  // Print the summary even if nothing ran, unless an error already explains why nothing ran.
-  if (batches.length > 0 || (results.errors.length === 0 && results.bug === undefined)) {
-    const options = { colors, out: output.path, unwritten: output.failedFiles, screens, isVerbose };
-    const failures = exploration.failures.filter((entry) => !wasPrinted?.(entry));
-    for (const text of foundTexts({ failures }, options)) terminal.print(text);
-    const text = explorationText(exploration, options);
-    if (text !== '') terminal.print(text);
-  }
-  if (isOutOfTime(results)) terminal.print(questionLines(merge({ questions: [outOfTime] }), colors).join('\n'));
-  if (results.ended === 'interrupted') terminal.print(`interrupted ${interruption}`);
-  for (const error of results.errors) terminal.log(formatError(error));
-}
-
 /** Writes the reports. Returns the exit code. */
-export function reportExploration(exploration: ExplorationSummary, request: ReportRequest): ExitCode {
-  const { output, terminal, json, knownErrors = [], environment } = request;
-  const { results } = exploration;
-  const bug = results.bug === undefined ? [] : [usageError('tutti', bugReport(results.bug))];
-  const errors = () => [...knownErrors, ...[...results.errors, ...output.problems, ...bug].map(errorJson)];
-  const report = () =>
-    explorationReport(exploration, {
+export function writeReports(report: JudgedReport, request: ReportRequest): ExitCode {
+  const { reporters: wanted, output, terminal, json, environment } = request;
+  const files = reportFiles(report.shard);
+  const bug = report.bug === null ? [] : [usageError('tutti', bugReport(report.bug))];
+  const errors = () => distinctErrors([...report.errors, ...output.problems, ...bug]).map(errorJson);
+  const mishaps = { isInterrupted: report.ended === 'interrupted', hasBug: report.bug !== null };
+  const exitCode = () => exitCodeOf(report, { ...mishaps, hasErrors: errors().length > 0 });
+  const jsonText = (isSaved: boolean) => {
+    const options = {
       exitCode: exitCode(),
       errors: errors(),
       out: output.path,
       unwritten: output.failedFiles,
-      isVerbose: request.isVerbose,
-    });
-  const exitCode = () =>
-    exitCodeOf(exploration, {
-      isInterrupted: results.ended === 'interrupted',
-      hasBug: results.bug !== undefined,
-      hasErrors: knownErrors.length + results.errors.length + output.problems.length > 0,
-    });
-  writeFiles(exploration, request, () => reportChunks(report()), errors);
-
-  const annotationLines = request.reporters.has('github') ? annotations(exploration, errors(), output.path) : [];
-  if (json) {
-    for (const line of annotationLines) terminal.annotate('stderr', line);
-    for (const piece of reportChunks(report())) terminal.print(piece);
-  } else {
-    printExploration(exploration, request);
-    for (const line of annotationLines) terminal.annotate('stdout', line);
-    if (results.bug !== undefined) terminal.log(bugReport(results.bug));
-  }
-  const summary = environment.GITHUB_STEP_SUMMARY ?? '';
-  if (request.reporters.has('github') && summary !== '') {
-    appendSummary(summary, jobSummary(exploration, errors(), output.path), terminal);
+      isSaved,
+    };
+    return JSON.stringify(reportJson(report, options), undefined, 2);
+  };
+  if (wanted.has('junit')) output.write(files.junit, junitText(report, errors(), output.path));
+  // The JSON report comes later, because it lists the files that could not be written.
+  if (wanted.has('json')) output.write(files.json, `${jsonText(true)}\n`);
+  if (json) terminal.print(jsonText(false));
+  else printReport(report, request);
+  if (wanted.has('github')) {
+    for (const line of annotations(report, errors(), output.path)) terminal.annotate(json ? 'stderr' : 'stdout', line);
+    const summary = environment.GITHUB_STEP_SUMMARY;
+    if (summary) appendSummary(summary, jobSummary(report, errors(), output.path), terminal);
   }
   // The HTML report comes last, because drawing its pictures repeats the failing runs, which is slow.
-  if (request.reporters.has('html')) {
-    const page = reportFiles(results.shard).html;
-    const errorTexts = errors().map(({ file, message }) => `${file}: ${message}`);
-    const notes = results.ended === 'interrupted' ? ['The command was interrupted.', ...errorTexts] : errorTexts;
-    for (const version of htmlPages(exploration, notes, request)) {
-      output.write(page, version);
-      if (output.failedFiles.has(page)) break;
+  if (wanted.has('html')) {
+    for (const version of htmlPages(report, errors(), request)) {
+      output.write(files.html, version);
+      if (output.failedFiles.has(files.html)) break;
       request.beforeDrawing?.();
     }
-    if (!output.failedFiles.has(page)) terminal.log(`wrote ${output.pathOf(page)}`);
+    if (!output.failedFiles.has(files.html)) terminal.log(`wrote ${output.pathOf(files.html)}`);
   }
   return exitCode();
 }
 
-function writeFiles(
-  exploration: ExplorationSummary,
-  { reporters: wanted, output }: ReportRequest,
-  json: () => Iterable<string>,
-  errors: () => readonly ErrorJson[],
-): void {
-  const { results } = exploration;
-  const files = reportFiles(results.shard);
-  if (wanted.has('blob')) output.writeChunks(files.blob, joinLines(blobLines(results)));
-  if (wanted.has('ndjson')) output.writeChunks(files.ndjson, joinLines(runLines(exploration)));
-  if (wanted.has('junit')) output.write(files.junit, junitText(exploration, errors(), output.path));
-  // Write the JSON report after the reports above, because it lists the files that could not be written.
-  if (wanted.has('json')) output.writeChunks(files.json, json());
+/** Several shards may report the same error. */
+function distinctErrors(errors: readonly ScenarioError[]): readonly ScenarioError[] {
+  return groupBy(errors, formatError).map(([first]) => first);
+}
+
+function printReport(report: JudgedReport, request: ReportRequest): void {
+  const { terminal, output, interruption = 'while running seeds or shrinking failures' } = request;
+  const hasErrors = report.errors.length > 0 || report.bug !== null;
+  // Print the summary even if nothing ran, unless an error already explains why nothing ran.
+  if (shownScenarios(report).length > 0 || !hasErrors) {
+    const options = { ...request, colors: terminal.colors, out: output.path, unwritten: output.failedFiles };
+    const text = explorationText(report, options);
+    if (text !== '') terminal.print(text);
+  }
+  if (report.ended === 'interrupted') terminal.print(`interrupted ${interruption}`);
+  for (const error of distinctErrors(report.errors)) terminal.log(formatError(error));
+  if (report.bug !== null) terminal.log(bugReport(report.bug));
 }
 
 /** Returns successive versions of the HTML report, each with one more picture. */
-function htmlPages(
-  exploration: ExplorationSummary,
-  errors: readonly string[],
-  { output: { path: out }, terminal, screens, otherRuns = [], deadline }: ReportRequest,
-): Iterable<string> {
-  const { batches, failures, known, results, tables: planTables } = exploration;
-  const notes = [...errors, ...results.runsWithoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`)];
-  const runs = failures.map((entry): ReportedRun => {
-    const { file: saved, suite } = entry;
-    const { name, protocol, mutant } = suite;
-    const { failure, report, seed, planned } = saved.recorded;
-    const file = pathInFolder(out, saved.name);
-    const command = commandLine({ command: 'replay', file });
-    const result = { ...report, scenario: name, protocol, mutant, seed, planned };
-    const furtherFiles = pathsOf(entry.furtherFiles, { out });
-    const run = { result, entry, file, furtherFiles, command, screens: screens?.get(screensFileOf(saved.name)) };
-    const prepared = prepareFailure({ file, failure, text: failureText(failure) });
-    if ('errors' in prepared) return { ...run, warning: `Not drawn: ${prepared.errors.map(formatError).join(' ')}` };
-    return { ...failureToDraw(failure, prepared, command), ...run };
-  });
-  const tables = new Map(
-    batches.flatMap(({ batch, suite }) =>
-      planTables.filter((one) => one.suite === suite).map((one) => [batch, resultTable(one, out)] as const),
-    ),
-  );
-  const overview = { batches: batches.map(({ batch }) => batch), notes, tables, known, search: { exploration, out } };
-  // This path may come from an untrusted shard file, so it is checked below.
-  const folder = dirname(results.suites.at(-1)?.file ?? '.');
-  return reportPages([...runs, ...otherRuns], overview, {
-    folder: isTrustedPath(folder) ? folder : '.',
-    terminal,
-    deadline,
-  });
+function htmlPages(report: JudgedReport, errors: readonly ErrorJson[], request: ReportRequest): Iterable<string> {
+  const { output, terminal, onlyRun, deadline } = request;
+  const withoutResult = report.scenarios.flatMap(({ unfinished }) => unfinished).filter((run) => !run.isAtDeadline);
+  const notes = [
+    ...weakerClaimLines(report.scenarios),
+    ...(report.ended === 'interrupted' ? ['The command was interrupted.'] : []),
+    ...errors.map(({ file, message }) => `${file}: ${message}`),
+    ...withoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`),
+  ];
+  const expected = entriesOf(report).filter(({ status }) => status === 'expected');
+  const runs = [
+    ...numberedEntriesOf(report).map((numbered) => ({ ...reportedRunOf(numbered.entries[0], request), numbered })),
+    ...joinedByCause(expected).map(([entry]) => reportedRunOf(entry, request)),
+  ];
+  // This path may come from a stranger's report, so it is checked below.
+  const folder = dirname(report.scenarios.at(-1)?.suite.file ?? '.');
+  const options = { folder: isTrustedPath(folder) ? folder : '.', terminal, deadline };
+  return reportPages(runs.length === 0 && onlyRun ? [onlyRun] : runs, { report, out: output.path, notes }, options);
 }
 
-function* runLines({ results }: ExplorationSummary): Generator<string> {
-  for (const { result } of results.runs) yield runLine(result);
+function reportedRunOf(entry: JudgedEntry, { output: { path: out }, screens }: ReportRequest): ReportedRun {
+  const { suite, failure, report, run } = entry;
+  const file = pathOf(entry, { out });
+  const command = commandOf(entry, { out });
+  const result = { ...report, ...run, scenario: suite.name, protocol: suite.protocol, mutant: suite.mutant };
+  const reported = { result, file, command, screens: screens?.get(screensFileOf(entry.file ?? '')) };
+  const prepared = prepareFailure({ file: file ?? join(out, reportFiles().json), failure, text: failureText(failure) });
+  if ('errors' in prepared) return { ...reported, warning: `Not drawn: ${prepared.errors.map(formatError).join(' ')}` };
+  return { ...failureToDraw(failure, prepared, command), ...reported };
 }
 
 /** The file of each reporter. Shards may share a folder, so their files have different names. */
-export function reportFiles(shard?: Shard) {
-  const suffix = shard === undefined ? '' : `-${shard.index}-of-${shard.of}`;
+export function reportFiles(shard: Shard | null = null) {
+  const suffix = shard === null ? '' : `-${shard.index}-of-${shard.of}`;
   return {
     text: undefined,
     github: undefined,
     json: `report${suffix}.json`,
     html: `report${suffix}.html`,
     junit: `junit${suffix}.xml`,
-    ndjson: `runs${suffix}.ndjson`,
-    blob: blobName(shard ?? unsharded),
   };
 }
 

@@ -2,9 +2,9 @@
 
 import { formatError } from '../scenario/index.ts';
 import type { Failure } from '../search/failures/failure.ts';
-import { failureFileName, fileNamePartsOf } from '../search/failures/file-names.ts';
+import { failureFileName, fileStemOf } from '../search/failures/file-names.ts';
 import type { PreparedScenario } from '../search/load/prepare.ts';
-import { OutputFolder, saveFailure } from './output-folder.ts';
+import { OutputFolder } from './output-folder.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
 
 export class RerunFiles {
@@ -22,7 +22,8 @@ export class RerunFiles {
 
   /** Returns the path of the file. `run` becomes part of its name. */
   save(failure: Failure, run: string): string {
-    const name = failureFileName(failure, { ...fileNamePartsOf(this.#prepared), run });
-    return this.#output.pathOf(saveFailure(this.#output, name, { ...failure, toolVersion }));
+    const name = failureFileName(fileStemOf(this.#prepared), failure.violation, run);
+    this.#output.saveFailure(name, { ...failure, toolVersion });
+    return this.#output.pathOf(name);
   }
 }

@@ -6,7 +6,7 @@ import { type OptionValues, optionGroup, runAndExploreOptions } from './options.
 import type { OutputFolder } from './output-folder.ts';
 import { inputFilesOf, pictureFiles, pictureOptions, requireDistinctFiles } from './pictures.ts';
 import { type Reporter, reporterOption, reportFiles } from './reporters.ts';
-import type { ScenarioRuns } from './run-plan.ts';
+import type { RunPlan } from './run-plan.ts';
 import { traceFiles, traceOptions } from './trace-file.ts';
 
 export const runOptions = {
@@ -28,13 +28,11 @@ export type RunRequest = OptionValues<typeof runOptions>;
  * would overwrite another file.
  */
 export function checkOutputs(
-  planned: readonly ScenarioRuns[],
-  runs: number,
+  { regressions, scenarios, runCount: runs }: RunPlan,
   options: RunRequest,
   reporters: ReadonlySet<Reporter>,
   output: OutputFolder,
 ): void {
-  if (options.out !== undefined) output.requireWritable();
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
   const [option] = outputs[0] ?? [];
   if (option !== undefined && runs !== 1) {
@@ -48,6 +46,6 @@ export function checkOutputs(
   const reports = [...reporters].flatMap((reporter) => reportFiles()[reporter] ?? []);
   requireDistinctFiles(
     [...outputs, ...reports.map((name) => ['reporter', output.pathOf(name)] as const)],
-    planned.flatMap(({ prepared }) => inputFilesOf(prepared)),
+    [...regressions, ...scenarios].flatMap(({ prepared }) => inputFilesOf(prepared)),
   );
 }

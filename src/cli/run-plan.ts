@@ -3,13 +3,11 @@
 import { SetupError } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { seedError } from '../scenario/index.ts';
-import type { ExplorePlan } from '../search/explore.ts';
-import type { Regression } from '../search/failures/regressions.ts';
-import { variationCount, variationSeed } from '../search/failures/variations.ts';
+import type { ExploredScenario, ExplorePlan } from '../search/explore.ts';
+import { variationCount } from '../search/failures/variations.ts';
+import type { PlannedRun } from '../search/job.ts';
 import { type ProfilingHooks, planOf, type TestPlan, testsMeant } from '../search/load/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../search/load/prepare.ts';
-import type { PlannedRun } from '../search/results.ts';
-import { describeSeed } from '../simulator/random/index.ts';
 import type { Plan } from './inputs.ts';
 import { maxSeeds, parseCount } from './options.ts';
 
@@ -19,38 +17,25 @@ interface RunSelection {
   readonly test?: readonly string[];
 }
 
-/**
- * The runs to make for one scenario or regression test. For a regression test, these are the recorded run and its
- * variations with other timing.
- */
-export interface ScenarioRuns {
-  readonly prepared: PreparedScenario;
-  /** The name under which the results are reported. */
-  readonly name: string;
+/** A scenario with the runs to make. */
+export interface ScenarioRuns extends ExploredScenario {
   readonly runs: readonly PlannedRun[];
-  readonly regression?: Regression;
-  /** The input for `explore`, with only this scenario or regression. */
-  readonly plan: ExplorePlan;
+}
+
+export interface RunPlan extends ExplorePlan {
+  readonly scenarios: readonly ScenarioRuns[];
+  /** Includes the variations of regression tests. */
+  readonly runCount: number;
 }
 
 /** @throws InputError for a wrong seed. */
-export function planRuns({ regressions, scenarios }: Plan, options: RunSelection): readonly ScenarioRuns[] {
-  return [
-    ...regressions.map((regression) => {
-      const { failure } = regression.failureFile;
-      const variations = Array.from({ length: variationCount }, (_, index) => variationSeed(failure, index + 1));
-      const runs = [describeSeed(failure.schedule), ...variations].map((seed) => ({ seed }));
-      const { name, prepared } = regression;
-      return { name, prepared, runs, regression, plan: { regressions: [regression], scenarios: [] } };
-    }),
-    ...scenarios.map((planned) => {
-      const { prepared } = planned;
-      const { scenario } = prepared;
-      const seeds = batchSeeds(scenario.seed, options.seed, options.seeds);
-      const runs = seeds.flatMap((seed) => runsOf(prepared, seed, options));
-      return { prepared, name: scenario.name, runs, plan: { regressions: [], scenarios: [planned] } };
-    }),
-  ];
+export function planRuns({ regressions, scenarios: given }: Plan, options: RunSelection): RunPlan {
+  const scenarios = given.map(({ input, prepared }) => {
+    const seeds = batchSeeds(prepared.scenario.seed, options.seed, options.seeds);
+    return { input, prepared, runs: seeds.flatMap((seed) => runsOf(prepared, seed, options)) };
+  });
+  const ofScenarios = scenarios.reduce((total, { runs }) => total + runs.length, 0);
+  return { regressions, scenarios, runCount: ofScenarios + regressions.length * (1 + variationCount) };
 }
 
 function runsOf(prepared: PreparedScenario, seed: string, { test }: RunSelection): readonly PlannedRun[] {

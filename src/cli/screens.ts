@@ -1,17 +1,17 @@
 /** Writes screenshots of browser clients: one beside each failure file, and one for an error in a page. */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { screensFileOf } from '../report/entries.ts';
+import { numberedEntriesOf, screensFileOf } from '../report/entries.ts';
 import { findingTitle } from '../report/finding.ts';
 import type { Markup } from '../report/pictures/markup.ts';
 import { screensSvg } from '../report/pictures/screens.ts';
 import type { RunOptions, RunReport } from '../run/index.ts';
 import { screensAt, stopPointOfFinding } from '../run/screens.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import type { FoundFailure } from '../search/entries.ts';
 import { prepareFailure } from '../search/failures/file.ts';
 import { failureText } from '../search/failures/file-text.ts';
 import { replayOptionsOf } from '../search/failures/replay.ts';
+import type { JudgedReport } from '../search/verdicts.ts';
 import type { InterruptibleRuns } from './interruptible-runs.ts';
 import type { OutputFolder } from './output-folder.ts';
 import type { Terminal } from './terminal.ts';
@@ -36,23 +36,23 @@ export function drawScreens(
  * needs a slow replay, so the worst findings come first. The deadline is ignored until one screenshot has been written.
  */
 export function writeScreensOfFailures(
-  failures: readonly FoundFailure[],
+  searched: JudgedReport,
   output: OutputFolder,
   { withInterrupts, deadline }: Pick<InterruptibleRuns, 'withInterrupts' | 'deadline'>,
   terminal: Terminal,
 ): ReadonlyMap<string, Markup> {
   const written = new Map<string, Markup>();
-  for (const { file: saved } of failures) {
+  for (const { entries } of numberedEntriesOf(searched)) {
     if (written.size === 0 ? deadline.isInterrupted : deadline.hasPassed) break;
-    const { failure, report } = saved.recorded;
-    if (!failure.hasPages || output.failedFiles.has(saved.name)) continue;
-    const prepared = prepareFailure({ file: join(output.path, saved.name), failure, text: failureText(failure) });
+    const { failure, report, file } = entries[0];
+    if (!failure.hasPages || file === null || output.failedFiles.has(file)) continue;
+    const prepared = prepareFailure({ file: join(output.path, file), failure, text: failureText(failure) });
     if ('errors' in prepared) continue;
-    terminal.progress(`taking screenshots of ${saved.name}; Ctrl-C skips the remaining screenshots`);
+    terminal.progress(`taking screenshots of ${file}; Ctrl-C skips the remaining screenshots`);
     const picture = withInterrupts(() => drawScreens(replayOptionsOf(failure, prepared), report));
     if (picture === undefined) continue;
-    const name = screensFileOf(saved.name);
-    output.writeChunks(name, [picture.text]);
+    const name = screensFileOf(file);
+    output.write(name, `${picture.text}\n`);
     if (!output.failedFiles.has(name)) written.set(name, picture);
   }
   return written;

@@ -1,11 +1,12 @@
 /** Wraps the tasks of `tutti run`, which run in the main thread: writes the trace, and shows the progress in a run. */
 
 import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
 import { RunProgress } from '../report/index.ts';
 import { nameOfRun } from '../run/index.ts';
 import { scenarioOfRun, type TaskWrapper } from '../search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
-import type { ScenarioRuns } from './run-plan.ts';
+import type { RunPlan, ScenarioRuns } from './run-plan.ts';
 import type { Terminal } from './terminal.ts';
 import type { TraceFile } from './trace-file.ts';
 
@@ -16,17 +17,19 @@ interface WatchContext {
   readonly onReached: (virtualUs: number) => void;
 }
 
-export function watchRuns(planned: ScenarioRuns, context: WatchContext): TaskWrapper {
-  const { name, runs } = planned;
+export function watchRuns({ regressions, scenarios, runCount }: RunPlan, context: WatchContext): TaskWrapper {
+  const names = [...regressions, ...scenarios.map(({ prepared }) => prepared.scenario)].map(({ name }) => name);
+  let started = 0;
   const { terminal, trace, onReached } = context;
   return (task, perform) => {
+    const name = itemAt(names, task.suite);
     const isRun = task.kind === 'run';
-    const status = isRun ? `${task.jobIndex + 1} of ${runs.length}` : `${nameOfRun(task)} again`;
+    const status = isRun ? `${++started} of ${runCount}` : `${nameOfRun(task)} again`;
     const progress = new RunProgress(
       () => performance.now(),
       (text) => terminal.progress(`${name}  ${status}  ${text}`),
     );
-    const tracer = isRun && trace !== undefined ? beginTrace(trace, planned) : undefined;
+    const tracer = isRun && trace !== undefined ? beginTrace(trace, itemAt(scenarios, 0)) : undefined;
     terminal.progress(`${name}  ${status}`);
     const reply = perform({
       tracer,

@@ -1,11 +1,12 @@
 /** Gives a separate verdict for each claimed property, such as causal order, for the table of `tutti compare`. */
+
 import { itemAt } from '../base/lists.ts';
+import type { Persistence } from '../checker/index.ts';
 import { describeKey } from '../checker/index.ts';
 import { messageChecks } from '../checker/messages/checks.ts';
 import type { Guarantees, Violation } from '../contract/index.ts';
-import type { BatchRun } from './batch.ts';
 import { unmet, untestedAgreement } from './expectations.ts';
-import { doubtsOf, isHalted } from './run.ts';
+import { doubtsOf, isHalted, type RunFacts } from './run.ts';
 import { type Finding, type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
 /** The four guarantees, each with the individual properties that a system can claim. */
@@ -61,7 +62,8 @@ export function isClaimed(claim: Claim, { delivery, order, uniform, persisted }:
   }
 }
 
-export interface ClaimRun extends Omit<BatchRun, 'label'> {
+export interface ClaimRun extends Judgement, RunFacts {
+  readonly persistence: Persistence;
   readonly guarantees: Guarantees;
   readonly broadcasts: number;
   readonly deliveries: number;

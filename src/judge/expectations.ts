@@ -7,6 +7,20 @@ import type { OpenQuestion } from './verdict.ts';
 export const allRunsPpm = 1_000_000;
 export const anyRunPpm = 0;
 
+export const unmetKinds = [
+  'deliveries',
+  'echoes',
+  'agreement',
+  'persistence',
+  'rejected',
+  'change',
+  'sometimes',
+  'fault-rule',
+  'outside-model',
+  'fault-setting',
+  'at-least',
+] as const;
+
 /**
  * Something that the scenario requires and this run did not show.
  *
@@ -26,18 +40,7 @@ export const anyRunPpm = 0;
  * by itself must meet an expectation only if `ofPpm` is one million.
  */
 export interface UnmetExpectation {
-  readonly kind:
-    | 'deliveries'
-    | 'echoes'
-    | 'agreement'
-    | 'persistence'
-    | 'rejected'
-    | 'change'
-    | 'sometimes'
-    | 'fault-rule'
-    | 'outside-model'
-    | 'fault-setting'
-    | 'at-least';
+  readonly kind: (typeof unmetKinds)[number];
   readonly name: string;
   readonly found: number;
   readonly wanted: number;

@@ -1,10 +1,9 @@
 /** Turns the facts of runs, tests, searches, fixes and logs into verdicts. No other folder computes one. */
 
-export { type BatchDimension, judgeBatch } from './batch.ts';
+export { questionsOfBatch, questionsOfRegression } from './batch.ts';
 export { covers, type EntryId, findingsToReport, findingsWithEntry, nameOfEntry, occursIn } from './entry.ts';
-export { allRunsPpm, anyRunPpm, type UnmetExpectation } from './expectations.ts';
+export { allRunsPpm, anyRunPpm, type UnmetExpectation, unmetKinds } from './expectations.ts';
 export {
-  conclusiveRuns,
   isInDoubt,
   judgeFix,
   judgeInvalidVariation,
@@ -27,16 +26,14 @@ export {
 export {
   divergence,
   incomplete,
-  judgeSearch,
   noResult,
   outOfTime,
   questionsOfPlan,
   questionsOfSelection,
   questionsOfSmokeTests,
-  type SmokeFacts,
   unreadAfterFinalCrash,
 } from './search.ts';
-export { judgeTest, notRun, notStarted } from './test.ts';
+export { notRun, notStarted, questionsOfTest, spoiledByFinding } from './test.ts';
 export {
   type Finding,
   isUnwaived,

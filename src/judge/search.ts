@@ -1,6 +1,6 @@
-/** Judges a search: the runs of each scenario with its tests, and then all scenarios together. */
+/** The reasons for which a search or its test plan is inconclusive. */
 
-import { isCoverageGap, type Judgement, merge, type OpenQuestion } from './verdict.ts';
+import { isCoverageGap, type Judgement, type OpenQuestion } from './verdict.ts';
 
 /** The reason for an inconclusive verdict if a run has timed out, or its worker has died. */
 export function noResult(reason: string): OpenQuestion {
@@ -40,7 +40,7 @@ export function questionsOfSelection(selected: readonly Judgement[]): readonly O
   return gap === undefined ? [] : [{ ...gap, reason: `all selected runs are inconclusive: ${gap.reason}` }];
 }
 
-export interface SmokeFacts {
+interface SmokeFacts {
   readonly ran: number;
   readonly total: number;
   /** The names of further smoke tests that cannot run within the scenario's limits. */
@@ -66,24 +66,6 @@ export function questionsOfSmokeTests({
   if (ran >= total) return [];
   const reason = `only ${ran} of the ${total} smoke tests have run`;
   return [{ kind: 'no-smoke-tests', reason, remedy: 'raise --for or --seeds, or choose fewer with --test' }];
-}
-
-export interface SearchFacts {
-  /** The judgement of each scenario or regression test that has a result. */
-  readonly batches: readonly Judgement[];
-  /** For the remaining scenarios: one reason for each run that gave no result, such as a timeout. */
-  readonly runsWithoutResult: readonly OpenQuestion[];
-  /** Whether the time budget ran out before every scenario had a run. */
-  readonly isOutOfTime: boolean;
-  /** Whether requested runs are missing because of an interrupt, an error or a missing CI shard. */
-  readonly isIncomplete: boolean;
-}
-
-export function judgeSearch({ batches, runsWithoutResult, isOutOfTime, isIncomplete }: SearchFacts): Judgement {
-  const questions = [...runsWithoutResult];
-  if (isOutOfTime) questions.push(outOfTime);
-  if (isIncomplete) questions.push(incomplete);
-  return merge(...batches, { questions });
 }
 
 /** The reason why tests are inconclusive if their run ended during its final reads of the history. */

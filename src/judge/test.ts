@@ -1,5 +1,5 @@
 /** Computes the verdict of one test of the test plan. A test can pass only if its script ran to the end. */
-import { type Judgement, merge, type OpenQuestion } from './verdict.ts';
+import type { OpenQuestion } from './verdict.ts';
 
 export interface TestFacts {
   readonly name: string;
@@ -17,12 +17,11 @@ export function questionsOfScript({ name, waitedFor }: TestFacts): readonly Open
   ];
 }
 
-/** `run` is the judgement of the run that executed the test, reduced to the findings that belong to this test. */
-export function judgeTest(run: Omit<Judgement, 'verdict'>, name: string): Judgement {
+/** Selects the questions of a run that concern one of its tests. */
+export function questionsOfTest(ofRun: readonly OpenQuestion[], name: string): readonly OpenQuestion[] {
   // The scenario's own faults and coverage points need not occur in every run. They are checked for the search as a
   // whole.
-  const questions = run.questions.filter(({ kind, test = name }) => kind !== 'expectation' && test === name);
-  return merge({ findings: run.findings, questions });
+  return ofRun.filter(({ kind, test = name }) => kind !== 'expectation' && test === name);
 }
 
 /**
@@ -35,7 +34,15 @@ export const notStarted: OpenQuestion = {
   remedy: 'fix the startup failure first',
 };
 
-/** The judgement of a test that the search did not get to. */
-export const notRun: Judgement = merge({
-  questions: [{ kind: 'no-result', reason: 'not run', remedy: 'search for longer, or name it with --test' }],
-});
+export const notRun: OpenQuestion = {
+  kind: 'no-result',
+  reason: 'not run',
+  remedy: 'search for longer, or name it with --test',
+};
+
+/** The reason why a test is inconclusive if it has only the consequences of a finding in another test. */
+export const spoiledByFinding: OpenQuestion = {
+  kind: 'no-effect',
+  reason: 'a finding in another test of its run has affected it',
+  remedy: 'fix that finding first',
+};

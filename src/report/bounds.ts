@@ -1,5 +1,5 @@
 /** Describes the most extreme values that the runs tested, such as the largest message and the longest fault. */
-import type { Bounds, RunResult } from '../run/index.ts';
+import type { Counters } from '../run/index.ts';
 import { pluralize } from './format.ts';
 
 const sizeUnits = { MB: 1e6, kB: 1e3, bytes: 1 };
@@ -11,22 +11,15 @@ function amount(value: number, units: Record<string, number>): string {
   return `${Math.floor((10 * value) / size) / 10} ${unit}`;
 }
 
-export function triedLines(runs: readonly RunResult[]): string[] {
-  if (runs.length === 0) return [];
-  const most = (of: (run: RunResult) => number) => runs.reduce((max, run) => Math.max(max, of(run)), 0);
-  const bound = (key: keyof Bounds, units: Record<string, number>, words: (amount: string) => string) => {
-    const value = most(({ bounds }) => Number(bounds[key]));
-    return value === 0 ? [] : words(amount(value, units));
-  };
-  const has = (key: keyof Bounds, what: string) => `${runs.some(({ bounds }) => bounds[key]) ? '' : 'no '}${what}`;
-  const messages = most(({ broadcasts }) => broadcasts);
+export function triedLines({ verdicts, bounds }: Counters): string[] {
+  if (!verdicts.passed) return [];
+  const bound = (key: keyof typeof bounds, units: Record<string, number>, words: (amount: string) => string) =>
+    bounds[key] === 0 ? [] : words(amount(bounds[key], units));
+  const has = (runs: number, what: string) => (runs > 0 ? what : `no ${what}`);
   const texts = [
-    `up to ${pluralize(
-      most(({ bounds }) => bounds.clients),
-      'client',
-    )} and ${pluralize(messages, 'message')}`,
+    `up to ${pluralize(bounds.clients, 'client')} and ${pluralize(bounds.broadcasts, 'message')}`,
     bound('messageBytes', sizeUnits, (size) => `the largest ${size}`),
-    `with ${has('hasQuotes', 'quotes')} and ${has('hasLineBreaks', 'line breaks')}`,
+    `with ${has(bounds.runsWithQuotes, 'quotes')} and ${has(bounds.runsWithLineBreaks, 'line breaks')}`,
   ];
   const times = [
     bound('offlineUs', timeUnits, (time) => `clients offline for ${time}`),

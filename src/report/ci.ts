@@ -1,42 +1,43 @@
 /**
- * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. Each scenario is
- * one JUnit test case, with a batch of runs, and so is each test of a plan.
+ * Reports of a search for CI: annotations and a job summary for GitHub Actions, and JUnit XML. Each scenario is
+ * one JUnit test case, and so is each test of a plan.
  */
 
-import { includesKey } from '../contract/finding-key.ts';
-import { findingsToReport, incomplete, type OpenQuestion, outOfTime, withoutCoverageGaps } from '../judge/index.ts';
-import { failureReportOf } from '../run/index.ts';
-import type { FoundFailure } from '../search/entries.ts';
-import { entriesOf, type PlanTable, type TriedTest } from '../search/plan-table.ts';
-import type { Suite } from '../search/results.ts';
-import { type ExplorationSummary, isOutOfTime, questionOfUnfinished } from '../search/summary.ts';
-import { checkedText, uncheckedEntryLines } from './checked-lines.ts';
-import { commandLine } from './command.ts';
+import { failsSearch } from '../judge/gate.ts';
+import { type OpenQuestion, withoutCoverageGaps } from '../judge/index.ts';
+import type { Suite } from '../search/report.ts';
 import {
-  allowedExitLines,
+  type JudgedEntry,
+  type JudgedReport,
+  type JudgedScenario,
+  type JudgedTest,
+  joinedByCause,
+} from '../search/verdicts.ts';
+import { checkedText, uncheckedEntryLines } from './checked-lines.ts';
+import {
+  alsoLine,
+  comparisonText,
   type EntryOptions,
-  entryLabel,
   entryLines,
   entryRecordOf,
-  occurrenceText,
-  rerunCall,
+  entryTitle,
+  extentText,
+  shownScenarios,
+  waivedEntryLines,
+  weakerClaimLines,
 } from './entries.ts';
 import { findingTitle } from './finding.ts';
 import { colorsAt, pluralize } from './format.ts';
-import { gapsOfPass, inconclusiveCounts } from './gaps.ts';
+import { gapsOfPass } from './gaps.ts';
 import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
-import { extentText, type ResultTable, resultTable } from './table.ts';
-import { findingLabel, questionText, verdictInWords, verdictStyles } from './verdict.ts';
-import { counterexampleSection, findingLines, recordLines } from './violation.ts';
+import { planExtentText, type ResultTable, resultTable } from './table.ts';
+import { questionText, verdictInWords, verdictStyles } from './verdict.ts';
+import { counterexampleSection, recordLines } from './violation.ts';
 
 /** One GitHub Actions workflow command for each problem. `out` is the folder of failure files. */
-export function annotations(
-  exploration: ExplorationSummary,
-  errors: readonly ErrorJson[],
-  out: string,
-): readonly string[] {
-  const problemCommands = problemsOf(exploration, out).map(({ suite, title, description, details }) => {
+export function annotations(report: JudgedReport, errors: readonly ErrorJson[], out: string): readonly string[] {
+  const problemCommands = problemsOf(report, out).map(({ suite, title, description, details }) => {
     return workflowCommand(
       { file: suite.file, title: `${suite.name}: ${title}` },
       [description, ...details].join('\n'),
@@ -52,45 +53,41 @@ export function annotations(
 }
 
 /** Markdown for `$GITHUB_STEP_SUMMARY`. */
-export function jobSummary(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
-  const { batches, results } = exploration;
-  const problems = problemsOf(exploration, out);
-  const rows = batches.map(({ suite, batch }) => {
-    const mark = cellMarks[verdictStyles[batch.verdict].color];
-    const table = exploration.tables.find((each) => each.suite === suite);
+export function jobSummary(report: JudgedReport, errors: readonly ErrorJson[], out: string): string {
+  const scenarios = shownScenarios(report);
+  const problems = problemsOf(report, out);
+  const rows = scenarios.map((scenario) => {
+    const { suite, verdict, plan, counters } = scenario;
     const cells = [
-      mark,
+      cellMarks[verdictStyles[verdict].color],
       suite.name,
       protocolLabel(suite),
-      [verdictInWords(batch), ...gapsOfPass(batch, table && inconclusiveCounts(table))].join(', '),
-      table ? extentText(table) : pluralize(batch.runs.length, 'seed'),
-      checkedText(batch.runs),
+      [verdictInWords(scenario), ...gapsOfPass(scenario)].join(', '),
+      plan ? planExtentText(scenario) : pluralize(counters.runs, 'seed'),
+      checkedText(counters),
     ];
     return `| ${cells.map(tableCell).join(' | ')} |`;
   });
-  const { shard } = results;
-  const title = shard === undefined ? '## tutti' : `## tutti, shard ${shard.index} of ${shard.of}`;
+  const { shard } = report;
+  const title = shard === null ? '## tutti' : `## tutti, shard ${shard.index} of ${shard.of}`;
   return [
     title,
     '',
-    ...entriesMarkdown(exploration, out),
+    ...weakerClaimLines(report.scenarios).flatMap((line) => [`${cellMarks.warn} ${escapeMarkdown(line)}`, '']),
+    ...entriesMarkdown(report, out),
     '| | scenario | protocol | verdict | | checked |',
     '|---|---|---|---|---|---|',
     ...rows,
     '',
-    ...exploration.tables.flatMap((table) => tableMarkdown(resultTable(table, out))),
+    ...scenarios.flatMap((scenario) => (scenario.plan ? tableMarkdown(resultTable(scenario, report, out)) : [])),
     ...errors.map(({ file, message }) => `- ${escapeMarkdown(`${file}: ${message}`)}`),
     ...problems.flatMap(problemMarkdown),
     '',
   ].join('\n');
 }
 
-function entriesMarkdown(exploration: ExplorationSummary, out: string): string[] {
-  const { failures, known, batches } = exploration;
-  const lines = [
-    ...entryLines(failures, known, batches.length > 1, plainOptions(out)),
-    ...allowedExitLines(exploration, plainOptions(out)),
-  ];
+function entriesMarkdown(report: JudgedReport, out: string): string[] {
+  const lines = [...entryLines(report, plainOptions(out)), ...waivedEntryLines(report, plainOptions(out))];
   return lines.length === 0 ? [] : ['```text', ...lines.map(escapeFence), '```', ''];
 }
 
@@ -173,51 +170,47 @@ interface JUnitCase {
  * because its scenario says whether that matters. A test that passed with waived findings is also `skipped`. `out` is
  * the folder of failure files.
  */
-export function junitText(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
-  const { batches, results } = exploration;
-  const problems = problemsOf(exploration, out);
-  const of = (suite: Suite) => problems.filter((one) => one.suite === suite);
-  const cases: JUnitCase[] = batches.map(({ suite, batch }) => ({
-    name: suite.name,
-    classname: protocolLabel(suite),
-    wallMs: batch.runs.reduce((total, { wallMs }) => total + wallMs, 0),
-    problems: of(suite),
-  }));
-  cases.push(...exploration.tables.flatMap((table) => junitCasesOfTests(table, results.shard !== undefined, out)));
-  const ran = new Set(batches.map(({ suite }) => suite));
-  for (const suite of results.suites) {
-    const all = ran.has(suite) ? [] : of(suite);
-    if (all.length > 0) cases.push({ name: suite.name, classname: protocolLabel(suite), wallMs: 0, problems: all });
-  }
+export function junitText(report: JudgedReport, errors: readonly ErrorJson[], out: string): string {
+  const shown = shownScenarios(report);
+  const cases = report.scenarios.flatMap((scenario): JUnitCase[] => {
+    const { suite, counters } = scenario;
+    const problems = problemsOfScenario(scenario, out);
+    if (problems.length === 0 && !shown.includes(scenario)) return [];
+    return [{ name: suite.name, classname: protocolLabel(suite), wallMs: counters.measured.wallMs, problems }];
+  });
+  cases.push(...shown.flatMap((scenario) => junitCasesOfTests(scenario, report.shard !== null, out)));
   for (const { file, message } of errors) {
     const problem = { kind: 'error', title: 'inconclusive', description: message, details: [] } as const;
     cases.push({ name: file, classname: 'tutti', wallMs: 0, problems: [problem] });
   }
-  const notes = [...allowedExitLines(exploration, plainOptions(out)), ...gapLines(exploration)];
-  return documentOf(cases, notes, results.timing.wallMs);
+  const notes = [
+    ...weakerClaimLines(report.scenarios),
+    ...waivedEntryLines(report, plainOptions(out)),
+    ...gapLines(report),
+  ];
+  return documentOf(cases, notes, report.measured.wallMs);
 }
 
 /** The gaps in coverage that have no test case. */
-function gapLines({ batches, tables }: ExplorationSummary): readonly string[] {
-  return batches.flatMap(({ suite, batch }) => {
-    const { omissions = [] } = tables.find((table) => table.suite === suite) ?? {};
-    const lines = [...omissions.map((omission) => `reduced: ${omission}`), ...uncheckedEntryLines(batch.runs)];
+function gapLines({ scenarios }: JudgedReport): readonly string[] {
+  return scenarios.flatMap(({ suite, plan, counters }) => {
+    const { omissions = [] } = plan ?? {};
+    const lines = [...omissions.map((omission) => `reduced: ${omission}`), ...uncheckedEntryLines(counters)];
     return lines.map((line) => `${suite.name}: ${line}`);
   });
 }
 
 /** A shard leaves out the tests that it has not run, because they are those of other shards. */
-function junitCasesOfTests(table: PlanTable, isShard: boolean, out: string): readonly JUnitCase[] {
-  const { suite, tests } = table;
-  const caseOf = (test: TriedTest): JUnitCase => {
+function junitCasesOfTests({ suite, tests }: JudgedScenario, isShard: boolean, out: string): readonly JUnitCase[] {
+  const caseOf = (test: JudgedTest): JUnitCase => {
     const { name, verdict, findings, questions, wallMs } = test;
     const own = { name, classname: suite.name, wallMs, problems: [] };
-    const labels = (verdict === 'failed' ? findingsToReport(test) : findings).map(findingLabel);
-    const title = [...new Set(labels)].join(', ');
+    const entries = verdict === 'failed' ? test.entries.filter(failsSearch) : test.entries;
+    const title = entries.map(entryTitle).join(', ');
     if (verdict === 'inconclusive')
       return { ...own, skipped: `inconclusive: ${questions.map(questionText).join('. ')}` };
     if (verdict === 'passed') return findings.length === 0 ? own : { ...own, skipped: title };
-    const details = entriesOf(table, test).flatMap((found) => problemOfEntry(found, out).details);
+    const details = joinedByCause(entries).flatMap((joined) => problemOfEntries(joined, out).details);
     return { ...own, problems: [{ kind: 'failure', title, description: `${name} fails: ${title}`, details }] };
   };
   return tests.filter(({ hasRun }) => hasRun || !isShard).map(caseOf);
@@ -294,52 +287,32 @@ function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
 
 const noColors = colorsAt(0);
 
-function problemOfEntry(found: FoundFailure, out: string): Problem {
-  const record = entryRecordOf(found, { out });
+function problemOfEntries([entry, ...others]: readonly [JudgedEntry, ...JudgedEntry[]], out: string): Problem {
+  const record = entryRecordOf(entry, { out });
   return {
     kind: 'failure',
     title: findingTitle(record.finding),
     description: record.finding.description,
     details: [
-      `${entryLabel(found)} ${record.title}`,
-      occurrenceText(found),
+      `${entryTitle(entry)}, ${extentText(entry)}`,
+      ...[comparisonText(entry)].filter(Boolean),
       ...recordLines(record, noColors),
-      ...counterexampleSection(found.file.recorded.failure, noColors),
+      ...counterexampleSection(entry.failure, noColors),
+      ...others.map((other) => alsoLine(other, { out })),
     ],
   };
 }
 
-/** Returns the problems of all scenarios, in scenario order. */
-function problemsOf(exploration: ExplorationSummary, out: string): readonly SuiteProblem[] {
-  const { batches, failures, results } = exploration;
-  const problems: SuiteProblem[] = [];
-  for (const { suite, batch } of batches) {
-    const own = failures.filter((failure) => failure.suite === suite);
-    for (const found of own) problems.push({ suite, ...problemOfEntry(found, out) });
-    // A failing regression test writes no new failure file, so take its findings from the scenario's combined result.
-    for (const finding of own.length === 0 ? findingsToReport(batch) : []) {
-      const { description, key } = finding;
-      const run = batch.runs.find((each) =>
-        includesKey(
-          findingsToReport(each).map((one) => one.key),
-          key,
-        ),
-      );
-      const details = run
-        ? findingLines(failureReportOf(run, finding), noColors, commandLine(rerunCall(suite, run)))
-        : [];
-      problems.push({ suite, kind: 'failure', title: findingLabel(finding), description, details });
-    }
-    // A finding can end its run early and so cause coverage gaps. Do not report those gaps for a scenario that failed.
-    const { questions } = batch.verdict === 'failed' ? withoutCoverageGaps(batch) : batch;
-    for (const question of questions) problems.push({ suite, ...problemOfQuestion(question) });
-  }
-  for (const [index, suite] of results.suites.entries()) {
-    if (batches.some((each) => each.suite === suite)) continue;
-    const unfinished = results.runsWithoutResult.filter((run) => run.suite === index).map(questionOfUnfinished);
-    const questions = unfinished.length === 0 && isOutOfTime(results) ? [outOfTime] : unfinished;
-    for (const question of questions) problems.push({ suite, ...problemOfQuestion(question) });
-    if (results.ended === 'interrupted') problems.push({ suite, ...problemOfQuestion(incomplete) });
-  }
-  return problems;
+function problemsOf({ scenarios }: JudgedReport, out: string): readonly SuiteProblem[] {
+  return scenarios.flatMap((scenario) => problemsOfScenario(scenario, out));
+}
+
+function problemsOfScenario(scenario: JudgedScenario, out: string): readonly SuiteProblem[] {
+  const { suite, entries, verdict, isAborted } = scenario;
+  const ofEntries = joinedByCause(entries.filter(failsSearch)).map((joined) => problemOfEntries(joined, out));
+  // A finding can end its run early and so cause coverage gaps. Do not report those gaps for a scenario that failed.
+  const { questions } = verdict === 'failed' ? withoutCoverageGaps(scenario) : scenario;
+  // The error of an aborted scenario is reported by itself.
+  const ofQuestions = isAborted ? [] : questions.map(problemOfQuestion);
+  return [...ofEntries, ...ofQuestions].map((problem) => ({ suite, ...problem }));
 }

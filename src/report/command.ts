@@ -1,7 +1,7 @@
 /** Command lines that users can paste into a shell, such as the one that repeats a run. */
 
 import type { RunIdentity } from '../run/index.ts';
-import type { Suite } from '../search/results.ts';
+import type { Suite } from '../search/report.ts';
 
 /** A browser has no `process`. */
 const isWindows = Reflect.get(globalThis, 'process')?.platform === 'win32';

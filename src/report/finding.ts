@@ -12,7 +12,7 @@ import {
   isAtomicBroadcast,
 } from '../contract/index.ts';
 import type { Finding } from '../judge/index.ts';
-import type { RunResult } from '../run/index.ts';
+import type { Counters, RunResult } from '../run/index.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 
 type Counts = RunResult['counts'];
@@ -78,7 +78,7 @@ export function countsLines(counts: Counts, sentRemark = ''): string[] {
   const anomalies = kinds.length === 0 ? '' : `: ${listCounts(kinds, violated)}`;
   return [
     `${formatCount(sent)} sent${sentRemark}, ${formatCount(acknowledged)} acknowledged${anomalies}`,
-    ledgerText([ledger]),
+    ledgerText(ledger),
     ...exemptedLines(exempted),
     ...limit,
   ];
@@ -92,13 +92,12 @@ const ledgerStates: readonly (readonly [LedgerState, string])[] = [
   ['undecided', 'undecided'],
 ];
 
-/** Adds up the delivery counts of several runs: `40 possible deliveries: 36 delivered, 4 tolerated`. */
-export function ledgerText(ledgers: readonly Ledger[]): string {
-  const sumOf = (rule: LedgerState | 'total') => ledgers.reduce((sum, ledger) => sum + ledger[rule], 0);
+/** The delivery counts: `40 possible deliveries: 36 delivered, 4 tolerated`. */
+export function ledgerText(ledger: Pick<Ledger, LedgerState | 'total'>): string {
   const states = ledgerStates
-    .filter(([state]) => state === 'delivered' || sumOf(state) > 0)
-    .map(([state, text]) => `${formatCount(sumOf(state))} ${text}`);
-  return `${pluralize(sumOf('total'), 'possible delivery', 'possible deliveries')}: ${states.join(', ')}`;
+    .filter(([state]) => state === 'delivered' || ledger[state] > 0)
+    .map(([state, text]) => `${formatCount(ledger[state])} ${text}`);
+  return `${pluralize(ledger.total, 'possible delivery', 'possible deliveries')}: ${states.join(', ')}`;
 }
 
 /**
@@ -168,13 +167,13 @@ function historyTexts({ history, ...others }: Guarantees): string[] {
 }
 
 /** Says whether the runs tested persistence. Returns an empty string if the guarantees do not include persistence. */
-export function persistenceText(all: readonly RunResult['persistence'][]): string {
-  const tested = all.filter((each) => each === 'tested').length;
-  const inRuns = tested === all.length ? '' : ` in ${formatCount(tested)} of ${formatCount(all.length)} runs`;
+export function persistenceText({ runs, checked: { persistence } }: Counters): string {
+  const { tested = 0 } = persistence;
+  const inRuns = tested === runs ? '' : ` in ${formatCount(tested)} of ${formatCount(runs)} runs`;
   if (tested > 0) return `persistence was tested${inRuns}`;
-  if (all.includes('untestable'))
+  if (persistence.untestable)
     return 'persistence could not be tested: no read after a restart could show whether messages survived';
-  return all.includes('not-exercised')
+  return persistence['not-exercised']
     ? 'persistence was not exercised: no server restarted while it had to keep a message'
     : '';
 }

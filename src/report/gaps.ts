@@ -1,34 +1,31 @@
 /** The gaps that a pass states in its first line, because many readers stop there. */
 
-import { distinctKeys } from '../contract/finding-key.ts';
-import type { Judgement } from '../judge/index.ts';
-import type { Batch } from '../run/index.ts';
-import type { PlanTable } from '../search/plan-table.ts';
+import { type JudgedScenario, unitOf } from '../search/verdicts.ts';
 import { formatCount, pluralize } from './format.ts';
 
-/**
- * Returns texts such as `3 of 20 seeds inconclusive` and `1 known finding`, or none if the batch has not passed. For a
- * scenario with a test plan, `ofPlan` replaces the count of runs.
- */
-export function gapsOfPass({ verdict, findings, runs, unit }: Batch, ofPlan?: readonly string[]): string[] {
+/** Returns texts such as `3 of 20 seeds inconclusive` and `1 known finding`, or none if the scenario has not passed. */
+export function gapsOfPass(scenario: JudgedScenario): string[] {
+  const { verdict, entries, base } = scenario;
   if (verdict !== 'passed') return [];
-  const waivedCount = (by: 'known' | 'base', noun: string) => {
-    const keys = distinctKeys(findings.filter(({ waiver, causedBy }) => waiver?.by === by && !causedBy?.isCertain));
-    return keys.length === 0 ? [] : [pluralize(keys.length, noun)];
-  };
+  const waived = ['known', 'old'].flatMap((wanted) => {
+    const { length } = entries.filter(({ status }) => status === wanted);
+    return length === 0 ? [] : pluralize(length, `${wanted} finding`);
+  });
+  const compared = base && `compared with ${pluralize(base.runs, base.isCached ? 'cached run' : 'run')} of the base`;
+  return [...inconclusiveCounts(scenario), ...waived, ...(compared ? [compared] : [])];
+}
+
+function inconclusiveCounts(scenario: JudgedScenario): string[] {
+  const { plan, tests, counters } = scenario;
+  if (plan === null) return inconclusiveCount(counters.verdicts.inconclusive ?? 0, counters.runs, unitOf(scenario));
+  const ran = tests.filter(({ hasRun }) => hasRun);
+  const { count, inconclusive } = counters.randomRuns;
   return [
-    ...(ofPlan ?? inconclusiveCount(runs, unit)),
-    ...waivedCount('known', 'known finding'),
-    ...waivedCount('base', 'existing finding'),
+    ...inconclusiveCount(ran.filter(({ verdict }) => verdict === 'inconclusive').length, ran.length, 'test'),
+    ...inconclusiveCount(inconclusive.count, count, 'random run'),
   ];
 }
 
-export function inconclusiveCounts({ tests, randomRuns }: PlanTable): string[] {
-  const ran = tests.filter(({ hasRun }) => hasRun);
-  return [...inconclusiveCount(ran, 'test'), ...inconclusiveCount(randomRuns, 'random run')];
-}
-
-function inconclusiveCount(results: readonly Judgement[], noun: string): string[] {
-  const count = results.filter(({ verdict }) => verdict === 'inconclusive').length;
-  return count === 0 ? [] : [`${formatCount(count)} of ${pluralize(results.length, noun)} inconclusive`];
+function inconclusiveCount(count: number, total: number, noun: string): string[] {
+  return count === 0 ? [] : [`${formatCount(count)} of ${pluralize(total, noun)} inconclusive`];
 }

@@ -3,6 +3,7 @@
 import { describeKeyUnder } from '../checker/index.ts';
 import type { EntryId } from '../judge/index.ts';
 import { type Judgement, occursIn } from '../judge/index.ts';
+import { countersOf } from '../run/index.ts';
 import type { Changes } from '../search/failures/changes.ts';
 import type { ExplainedFailure } from '../search/failures/failure.ts';
 import type { Replay } from '../search/failures/replay.ts';
@@ -55,7 +56,7 @@ export function keepText(report: KeepReport, colors: Colors): string {
     ...section('harder', variationLines(harder, failure.violation), colors.strong),
     ...section('also', otherFindingLines(judgement, replayed), colors.warn),
     ...section('known', replayed.isKnown ? knownLines(judgement) : [], colors.warn),
-    ...section('checked', checkedLines([result], false), colors.strong),
+    ...section('checked', checkedLines(countersOf(result), false), colors.strong),
     ...section('changed', environmentLines(changes), colors.warn),
     ...section('restore', changes.isOnlyEnvironment ? restoreCommands(changes, repeat) : [], colors.strong),
     ...section('next', [next], colors.good),

@@ -1,9 +1,5 @@
-/** Progress lines for the terminal, for an exploration and for a single run. */
-
-import { idOfKey } from '../contract/finding-key.ts';
-import { findingsToReport } from '../judge/index.ts';
 import { nameOfRun, type Progress, type RunResult } from '../run/index.ts';
-import type { PlanResults } from '../search/results.ts';
+import type { PlanResults } from '../search/report.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
 
 /**
@@ -29,14 +25,15 @@ export class ExplorationProgress {
   readonly #total: number | undefined;
   readonly #forMs: number | undefined;
   readonly #nowMs: () => number;
-  readonly #startMs: number;
+  #startMs: number;
   /** The planned tests that this machine must run, keyed by suite index. */
   readonly #plans = new Map<number, PlanProgress>();
   #runs = 0;
   #last = '';
   #shrunk: string | undefined;
   #shrinkRuns = 0;
-  /** The distinct findings so far, by scenario and key. */
+  #ofBase: string | undefined;
+  /** The failure files so far. */
   readonly #findings = new Set<string>();
   /** The runs in progress by name, oldest first, with their start times. */
   readonly #startsMs = new Map<string, number>();
@@ -66,7 +63,7 @@ export class ExplorationProgress {
     this.#startsMs.delete(name);
   }
 
-  setPlan({ suite, entries, outcomes }: Pick<PlanResults, 'suite' | 'entries' | 'outcomes'>): void {
+  setPlan(suite: number, { entries, outcomes }: Pick<PlanResults, 'entries' | 'outcomes'>): void {
     const decided = new Set(outcomes.map(({ name }) => name));
     const done = entries.filter(({ name }) => decided.has(name));
     const costOf = (tests: typeof entries) => tests.reduce((sum, { costUs }) => sum + costUs, 0);
@@ -81,8 +78,11 @@ export class ExplorationProgress {
   addResult(result: RunResult): void {
     const { scenario } = result;
     this.#runs++;
-    for (const { key } of findingsToReport(result)) this.#findings.add(`${scenario} ${idOfKey(key)}`);
     this.#last = `${scenario} ${nameOfRun(result)}`;
+  }
+
+  addFailure(file: string): void {
+    this.#findings.add(file);
   }
 
   /** Records that `done` of `total` failures have been shrunk. */
@@ -95,6 +95,16 @@ export class ExplorationProgress {
     this.#shrinkRuns++;
   }
 
+  /** Shows what the base revision is doing, in place of the search. */
+  setBase(activity: string): void {
+    this.#ofBase = `the base ${activity}`;
+  }
+
+  startAfterBase(): void {
+    this.#ofBase = undefined;
+    this.#startMs = this.#nowMs();
+  }
+
   text(): string {
     const found = this.#findings.size === 0 ? [] : [pluralize(this.#findings.size, 'finding')];
     const elapsedMs = this.#nowMs() - this.#startMs;
@@ -103,6 +113,7 @@ export class ExplorationProgress {
       const shrinking = `shrinking: ${this.#shrunk}, ${pluralize(this.#shrinkRuns, 'run')}`;
       return [shrinking, ...left, 'Ctrl-C skips the rest and prints the report'].join('  ');
     }
+    if (this.#ofBase !== undefined) return this.#ofBase;
     const longRun = this.#longRun();
     const plan = this.#planParts(elapsedMs);
     if (plan !== undefined) return [...plan, ...found, longRun ?? this.#last].join('  ');

@@ -3,6 +3,7 @@
 import { describeKeyUnder } from '../checker/index.ts';
 import { isInDoubt, type Judgement } from '../judge/index.ts';
 import type { FailureReport, RunResult, TimelineStep } from '../run/index.ts';
+import { countersOf } from '../run/index.ts';
 import { isOtherScenario } from '../search/failures/changes.ts';
 import type { ExplainedFailure } from '../search/failures/failure.ts';
 import type { Replay } from '../search/failures/replay.ts';
@@ -66,8 +67,8 @@ export function replayText(
     ),
     ...section('also', otherFindingLines(replay, replay), colors.warn),
     ...section('known', replay.isKnown ? knownLines(replay) : [], colors.warn),
-    ...section('checked', checkedLines([result], isVerbose), colors.strong),
-    ...section('crashed', crashLines([result]), colors.warn),
+    ...section('checked', checkedLines(countersOf(result), isVerbose), colors.strong),
+    ...section('crashed', crashLines(countersOf(result)), colors.warn),
     ...section('recorded', recordedLines(replay), colors.strong),
     ...section('differs', divergenceLines(replay), colors.bad),
     ...divergenceSteps(replay, colors),

@@ -1,11 +1,19 @@
 /** Formats single runs for the API and for tests, and the names of runs for all reports. */
 
 import { type Finding, isUnwaived, type Judgement, mergeAll, withoutCoverageGaps } from '../judge/index.ts';
-import { findingToShow, type RunReport, type RunResult } from '../run/index.ts';
+import {
+  type Counters,
+  countersOf,
+  findingToShow,
+  type RunReport,
+  type RunResult,
+  sumOfCounters,
+} from '../run/index.ts';
 import type { Replay } from '../search/failures/replay.ts';
 import { checkedLines } from './checked-lines.ts';
 import { commandLine } from './command.ts';
 import { type Colors, colorsAt, pluralize } from './format.ts';
+import { generatedLines } from './generated-text.ts';
 import { exercisedSections, faultsSection } from './run-sections.ts';
 import { section } from './sections.ts';
 import { findingLabel, findingTexts, questionLines, verdictInWords, verdictStyles } from './verdict.ts';
@@ -53,24 +61,32 @@ export function runText(run: RunResult & Partial<RunReport>, colors: Colors = no
     ...waivedLabels(run, colors),
     '',
     ...violationLines({ finding: findingToShow(run), timeline: [], ...run }, colors),
-    ...exercisedSections([run], colors, false),
+    ...exercisedSections(countersOf(run), colors, false),
+    ...section('generated', generatedLines(run.generatedScenario ?? {}), colors.strong),
     ...section('digest', [run.digest], colors.strong),
   ].join('\n');
 }
 
+/** A run, or the search of a scenario. */
+export interface Pass extends Judgement {
+  readonly scenario: string;
+  readonly counters: Counters;
+}
+
 /** Formats the runs of a passed test: what was checked, and under which faults. There is no trailing newline. */
-export function passText(runs: readonly RunResult[]): string {
-  const scenarios = [...new Set(runs.map(({ scenario }) => scenario))];
-  const deliveries = runs.reduce((total, run) => total + run.deliveries, 0);
-  const judgement = withoutCoverageGaps(mergeAll(runs));
+export function passText(passes: readonly Pass[]): string {
+  const scenarios = [...new Set(passes.map(({ scenario }) => scenario))];
+  const counters = sumOfCounters(passes.map((pass) => pass.counters));
+  const { runs, deliveries, warnings } = counters;
+  const judgement = withoutCoverageGaps(mergeAll(passes));
   const verdict = verdictInWords(judgement);
   const title = scenarios.length > 3 ? pluralize(scenarios.length, 'scenario') : scenarios.join(', ');
   return [
-    [verdict, title, pluralize(runs.length, 'run'), pluralize(deliveries, 'delivery', 'deliveries')].join('  '),
+    [verdict, title, pluralize(runs, 'run'), pluralize(deliveries, 'delivery', 'deliveries')].join('  '),
     ...waivedLines(judgement, noColors),
-    ...section('checked', checkedLines(runs, false), noColors.strong),
-    ...faultsSection(runs, noColors),
-    ...section('warning', [...new Set(runs.flatMap(({ warnings }) => warnings))], noColors.warn),
+    ...section('checked', checkedLines(counters, false), noColors.strong),
+    ...faultsSection(counters, noColors),
+    ...section('warning', warnings, noColors.warn),
   ].join('\n');
 }
 

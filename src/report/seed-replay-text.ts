@@ -1,6 +1,7 @@
 /** Formats the replay of a run that was selected by scenario and seed or test, instead of by a failure file. */
+
 import { escapeLineBreaks } from '../base/escape.ts';
-import { hasFinding, type RunReport, type RunResult, type TimelineStep } from '../run/index.ts';
+import { countersOf, hasFinding, type RunReport, type RunResult, type TimelineStep } from '../run/index.ts';
 import { checkedLines } from './checked-lines.ts';
 import type { Colors } from './format.ts';
 import { timelineStepLines } from './replay-text.ts';
@@ -31,8 +32,8 @@ export function seedReplayText(
     ...(hasFinding(shown) ? findingLines(shown, colors) : timelineLines(shown, colors).map(escapeLineBreaks)),
     ...timelineStepLines(listing ?? [], colors),
     '',
-    ...section('checked', checkedLines([result], isVerbose), colors.strong),
-    ...section('crashed', crashLines([result]), colors.warn),
+    ...section('checked', checkedLines(countersOf(result), isVerbose), colors.strong),
+    ...section('crashed', crashLines(countersOf(result)), colors.warn),
     ...section('digest', [result.digest], colors.strong),
     ...section('repeat', [command], colors.strong),
   ].join('\n');

@@ -2,7 +2,7 @@
  * Explains why runs of programs are slow: timers that cause most of the events, and the CPU time of tutti and of each
  * program.
  */
-import type { RunUsage } from '../run/index.ts';
+import type { Counters, RunUsage } from '../run/index.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
 
 const slowRunMs = 5_000;
@@ -12,27 +12,28 @@ const minTimerEvents = 10_000;
 
 const maxPrograms = 3;
 
-/** Returns at most two lines: one about the run with the most timer events, and one about the slowest run. */
-export function slownessLines(runs: readonly RunUsage[]): string[] {
-  return [timerLine(runs), wallTimeLine(runs)].filter((line) => line !== undefined);
+export function slowestRunLines({ runs, measured: { slowest } }: Counters): string[] {
+  return slowest === null ? [] : slownessLines(slowest, runs === 1 ? 'the run' : 'the slowest run');
 }
 
-function timerLine(runs: readonly RunUsage[]): string | undefined {
-  const [busiest] = runs
-    .map(({ usage, events }) => ({ programs: usage?.programs ?? [], events }))
-    .filter(({ programs, events }) => programs.reduce((sum, { timers }) => sum + timers.events, 0) > events / 2)
-    .flatMap(({ programs, events }) => programs.map(({ program, timers }) => ({ program, timers, events })))
-    .sort((one, other) => other.timers.events - one.timers.events);
+/** Returns at most two lines: one about the run's timers, and one about its wall time. */
+export function slownessLines(run: RunUsage, subject = 'the run'): string[] {
+  return [timerLine(run), wallTimeLine(run, subject)].filter((line) => line !== undefined);
+}
+
+function timerLine({ usage, events }: RunUsage): string | undefined {
+  const programs = usage?.programs ?? [];
+  if (programs.reduce((sum, { timers }) => sum + timers.events, 0) <= events / 2) return undefined;
+  const [busiest] = programs.toSorted((one, other) => other.timers.events - one.timers.events);
   if (busiest === undefined || busiest.timers.events < minTimerEvents) return undefined;
-  const { program, timers, events } = busiest;
+  const { program, timers } = busiest;
   const share = `${percent(timers.events, events)} of a run's ${formatCount(events)} events`;
   return `timers of ${program} cause ${share}${timers.place === undefined ? '' : `; the busiest is set at ${timers.place}`}`;
 }
 
-function wallTimeLine(runs: readonly RunUsage[]): string | undefined {
-  const [slowest] = runs.filter(({ usage }) => usage !== undefined).sort((one, other) => other.wallMs - one.wallMs);
-  if (slowest?.usage === undefined || slowest.wallMs < slowRunMs) return undefined;
-  const { simulatorMs, programs } = slowest.usage;
+function wallTimeLine({ usage, wallMs }: RunUsage, subject: string): string | undefined {
+  if (usage === undefined || wallMs < slowRunMs) return undefined;
+  const { simulatorMs, programs } = usage;
   const measured = programs.filter(({ cpuMs }) => cpuMs > 0);
   const times = measured
     .sort((one, other) => other.cpuMs - one.cpuMs)
@@ -40,10 +41,10 @@ function wallTimeLine(runs: readonly RunUsage[]): string | undefined {
     .map(({ program, cpuMs }) => `${program} ${seconds(cpuMs)}`);
   const bootCount = programs.reduce((sum, { boots }) => sum + boots.count, 0);
   const bootMs = programs.reduce((sum, { boots }) => sum + boots.wallMs, 0);
-  const duration = shortDuration(Math.round(slowest.wallMs / 1_000) * 1_000_000);
+  const duration = shortDuration(Math.round(wallMs / 1_000) * 1_000_000);
   return (
-    `${runs.length === 1 ? 'the run' : 'the slowest run'} took ${duration} of wall time: ` +
-    `${percent(bootMs, slowest.wallMs)} in ${pluralize(bootCount, 'boot')}; ` +
+    `${subject} took ${duration} of wall time: ` +
+    `${percent(bootMs, wallMs)} in ${pluralize(bootCount, 'boot')}; ` +
     `CPU time: ${[`tutti ${seconds(simulatorMs)}`, ...times].join(', ')}`
   );
 }

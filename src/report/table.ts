@@ -8,24 +8,29 @@ import { escapeLineBreaks } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { formatOrder } from '../contract/guarantees.ts';
-import { type Judgement, mergeAll, type Verdict } from '../judge/index.ts';
-import type { RunResult } from '../run/index.ts';
-import { entriesOf, type PlanTable, roomsRow, type Stage, stages, type TriedTest } from '../search/plan-table.ts';
+import type { Verdict } from '../judge/index.ts';
+import { finalCrashName } from '../run/index.ts';
+import { roomsRow, rowNames, type Stage, stages } from '../search/report.ts';
+import {
+  entriesOfTest,
+  type JudgedEntry,
+  type JudgedReport,
+  type JudgedScenario,
+  type JudgedTest,
+} from '../search/verdicts.ts';
+import { weakerGuarantees } from '../search/weaker-guarantees.ts';
 import { triedLines } from './bounds.ts';
 import { checkedLines } from './checked-lines.ts';
-import { type CommandCall, commandLine, pathInFolder, scenarioOptionsOf } from './command.ts';
-import { entryLabel, knownLabel } from './entries.ts';
+import { type CommandCall, commandLine, scenarioOptionsOf } from './command.ts';
+import { type NumberedEntries, numberedEntriesOf, pathOf } from './entries.ts';
 import { kindInWords } from './finding.ts';
 import { type Colors, columnWidths, formatCount, pluralize, roughTime, shortDuration } from './format.ts';
-import { inconclusiveCounts } from './gaps.ts';
 import { crashLines, slowestLines } from './run-sections.ts';
 import { section } from './sections.ts';
-import { slownessLines } from './slowness.ts';
+import { slowestRunLines } from './slowness.ts';
 
 export interface ResultTable {
   readonly title: string;
-  /** Such as `83 of 155 tests inconclusive`, for the first line of a pass. */
-  readonly inconclusive: readonly string[];
   /** `all` for tests of the whole system, and then the programs. */
   readonly columns: readonly string[];
   /** Rows in which no test has run are omitted. */
@@ -76,45 +81,49 @@ const maxAdvice = 5;
 const maxReasons = 4;
 
 /** Builds the result table of a test plan. `out` is the folder of failure files. */
-export function resultTable(table: PlanTable, out: string, isVerbose = true): ResultTable {
-  const { suite, runs, tests } = table;
+export function resultTable(
+  scenario: JudgedScenario,
+  report: JudgedReport,
+  out: string,
+  isVerbose = true,
+): ResultTable {
+  const { suite, counters, tests, plan } = scenario;
+  const numbered = numberedEntriesOf(report);
   const programs = [null, ...new Set(tests.flatMap(({ program }) => program ?? []))];
-  const rows = table.rows.flatMap((row) => {
+  const rows = rowNames.flatMap((row) => {
     const own = tests.filter((test) => test.row === row);
-    const cells = programs.map((program) =>
-      cellOf(
-        own.filter((test) => test.program === program),
-        table,
-        out,
-      ),
-    );
-    return own.every(({ hasRun }) => !hasRun) ? [] : { name: kindInWords(row), cells };
+    const results = programs.map((program) => resultsOfTests(own.filter((test) => test.program === program)));
+    if (own.every(({ hasRun }) => !hasRun)) return [];
+    return { name: kindInWords(row), cells: results.map((each) => cellOf(each, numbered, out)) };
   });
-  const rowOfRuns = (name: string, results: readonly Judgement[]): readonly TableRow[] => {
-    if (results.length === 0) return [];
-    const emptyCells = programs.slice(1).map(() => cellOf([], table, out));
-    return [{ name, cells: [cellOfResults(results, table, out), ...emptyCells] }];
+  const rowOfRuns = (name: string, results: CellResults): readonly TableRow[] => {
+    const cell = cellOf(results, numbered, out);
+    const emptyCells = programs.slice(1).map(() => otherCellOf('', 'faint'));
+    return cell.text === '' ? [] : [{ name, cells: [cell, ...emptyCells] }];
   };
   return {
     title: `What ${suite.name} survives`,
-    inconclusive: inconclusiveCounts(table),
     columns: programs.map((program) => program ?? wholeSystem),
-    rows: [...rows, ...rowOfRuns(finalCrashRow, table.finalCrashes), ...rowOfRuns(randomRow, table.randomRuns)],
-    facts: [
-      { label: 'plan', lines: planLines(table) },
-      { label: 'inconclusive', lines: inconclusiveLines(tests) },
-      { label: 'rejected', lines: rejectedLines(table) },
-      { label: 'crashed', lines: crashLines(runs) },
-      { label: 'checked', lines: checkedLines(runs, isVerbose) },
-      { label: 'waits', lines: isVerbose ? [...slowestLines(runs), ...slowestWithoutFaults(tests)] : [] },
-      { label: 'tried', lines: isVerbose ? triedLines(runs.filter(({ verdict }) => verdict === 'passed')) : [] },
-      { label: 'reduced', lines: table.omissions },
+    rows: [
+      ...rows,
+      ...rowOfRuns(finalCrashRow, resultsOfFinalCrashes(scenario)),
+      ...rowOfRuns(randomRow, resultsOfRandomRuns(scenario)),
     ],
-    advice: adviceOf(table),
+    facts: [
+      { label: 'plan', lines: planLines(scenario) },
+      { label: 'inconclusive', lines: inconclusiveLines(tests) },
+      { label: 'rejected', lines: rejectedLines(scenario) },
+      { label: 'crashed', lines: crashLines(counters) },
+      { label: 'checked', lines: checkedLines(counters, isVerbose) },
+      { label: 'waits', lines: isVerbose ? [...slowestLines(counters), ...slowestWithoutFaults(tests)] : [] },
+      { label: 'tried', lines: isVerbose ? triedLines(counters) : [] },
+      { label: 'reduced', lines: plan?.omissions ?? [] },
+    ],
+    advice: adviceOf(scenario),
   };
 }
 
-function withVerdict(tests: readonly TriedTest[], verdict: Verdict): readonly TriedTest[] {
+function withVerdict(tests: readonly JudgedTest[], verdict: Verdict): readonly JudgedTest[] {
   return tests.filter((test) => test.hasRun && test.verdict === verdict);
 }
 
@@ -126,42 +135,49 @@ function otherCellOf(text: string, mark: TableCell['mark'], files: readonly stri
   return { text, runs: 0, inconclusive: 0, mark, files };
 }
 
-function cellOf(tests: readonly TriedTest[], table: PlanTable, out: string): TableCell {
-  const ran = tests.filter(({ hasRun }) => hasRun);
-  if (ran.length === 0) return otherCellOf(tests.length === 0 ? '' : 'not run', 'faint');
-  return cellOfResults(ran, table, out);
+/** The tests or runs of one cell. */
+interface CellResults {
+  readonly conclusive: number;
+  readonly inconclusive: number;
+  readonly notRun?: number;
+  readonly entries: readonly JudgedEntry[];
 }
 
-/**
- * Returns the table cell for some test results, such as `✓ 3`, `#1 #2` or `k1 (2 inconclusive)`. If all results are
- * inconclusive, the cell just says `inconclusive`.
- */
-function cellOfResults(results: readonly Judgement[], table: PlanTable, out: string): TableCell {
-  const decided = results.filter(({ verdict }) => verdict !== 'inconclusive');
-  if (decided.length === 0) return otherCellOf('inconclusive', 'warn');
-  const cell = cellOfFindings(mergeAll(results), table, out) ?? tickOf(decided.length);
-  const inconclusive = results.length - decided.length;
+function resultsOfTests(tests: readonly JudgedTest[]): CellResults {
+  const ran = tests.filter(({ hasRun }) => hasRun).length;
+  const inconclusive = withVerdict(tests, 'inconclusive').length;
+  const entries = tests.flatMap((test) => test.entries);
+  return { conclusive: ran - inconclusive, inconclusive, notRun: tests.length - ran, entries };
+}
+
+function resultsOfFinalCrashes({ counters, entries }: JudgedScenario): CellResults {
+  const { passed = 0, inconclusive = 0 } = counters.finalReads.finalCrashes;
+  return { conclusive: passed, inconclusive, entries: entriesOfTest(entries, finalCrashName) };
+}
+
+function resultsOfRandomRuns({ counters: { randomRuns }, entries }: JudgedScenario): CellResults {
+  const inconclusive = randomRuns.inconclusive.count;
+  const own = entries.filter(({ status, seeds }) => status !== 'allowed' && seeds.length > 0);
+  return { conclusive: randomRuns.count - inconclusive, inconclusive, entries: own };
+}
+
+/** Returns a cell such as `✓ 3`, `#1 #2`, `known (2 inconclusive)` or `inconclusive`. */
+function cellOf(results: CellResults, numbered: readonly NumberedEntries[], out: string): TableCell {
+  const { conclusive, inconclusive, notRun, entries } = results;
+  if (conclusive === 0 && entries.length === 0)
+    return inconclusive > 0 ? otherCellOf('inconclusive', 'warn') : otherCellOf(notRun ? 'not run' : '', 'faint');
+  const cell = entries.length > 0 ? cellOfEntries(entries, numbered, out) : tickOf(conclusive);
   if (inconclusive === 0) return cell;
   const text = `${cell.text} (${formatCount(inconclusive)} inconclusive)`;
   return { ...cell, text, inconclusive, mark: cell.mark === 'bad' ? 'bad' : 'warn' };
 }
 
-/**
- * Returns a cell with the labels of the findings, or undefined if there are none. Waived findings are shown only if
- * there are no new ones.
- */
-function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCell | undefined {
-  if (cell.verdict === 'failed') {
-    const entries = entriesOf(table, cell);
-    const files = entries.map(({ file }) => pathInFolder(out, file.name));
-    // The consequences of a mutant's finding have no entry.
-    return otherCellOf(entries.map(entryLabel).join(' ') || 'failed', 'bad', files);
-  }
-  const labels = cell.findings.flatMap(({ waiver }) => {
-    if (waiver?.by === 'base') return 'old';
-    return waiver?.by === 'known' ? knownLabel(waiver.entry + 1) : 'expected';
-  });
-  return labels.length === 0 ? undefined : otherCellOf([...new Set(labels)].sort().join(' '), 'warn');
+/** Waived entries are shown only if there are no others. */
+function cellOfEntries(entries: readonly JudgedEntry[], numbered: readonly NumberedEntries[], out: string): TableCell {
+  const own = numbered.filter((each) => each.entries.some((entry) => entries.includes(entry)));
+  if (own.length === 0) return otherCellOf([...new Set(entries.map(({ status }) => status))].sort().join(' '), 'warn');
+  const files = own.flatMap(({ entries: [first] }) => pathOf(first, { out }) ?? []);
+  return otherCellOf(own.map(({ label }) => label).join(' '), 'bad', files);
 }
 
 /**
@@ -169,14 +185,16 @@ function cellOfFindings(cell: Judgement, table: PlanTable, out: string): TableCe
  * rest of the plan would take about 12 minutes`. A test that had no effect counts as run; the report's `plan` line
  * counts it as inconclusive.
  */
-export function extentText(table: PlanTable): string {
-  const { tests, totals, randomRuns, selection } = table;
+export function planExtentText(scenario: JudgedScenario): string {
+  const { tests, plan, counters } = scenario;
+  const { totals, selection } = plan ?? {};
+  const { randomRuns } = counters;
   const ranOf = (stage: Stage) => tests.filter((each) => each.hasRun && each.stage === stage).length;
   const ofPlan = totals
     ? stages.map((stage) => `${stage} ${ranOf(stage)}${totals[stage] ? ` of ${totals[stage].count}` : ''}`)
     : ['no plan'];
-  const parts = [...ofPlan, ...(randomRuns.length === 0 ? [] : [pluralize(randomRuns.length, 'random run')])];
-  const seconds = restSecondsOf(table);
+  const parts = [...ofPlan, ...(randomRuns.count === 0 ? [] : [pluralize(randomRuns.count, 'random run')])];
+  const seconds = restSecondsOf(scenario);
   const rest = seconds === 0 ? '' : `; the rest of the plan would take about ${roughTime(seconds)}`;
   return `${selection === undefined ? '' : 'a selection: '}${parts.join(', ')}${rest}`;
 }
@@ -185,15 +203,16 @@ export function extentText(table: PlanTable): string {
  * Estimates the seconds that the remaining tests would take, from the speed of those that have run. Returns 0 if a run
  * has failed.
  */
-function restSecondsOf({ tests, totals, runs }: PlanTable): number {
-  if (totals === undefined || runs.some(({ verdict }) => verdict === 'failed')) return 0;
+function restSecondsOf({ tests, plan, verdict }: JudgedScenario): number {
+  const totals = plan?.totals;
+  if (totals === undefined || verdict === 'failed') return 0;
   const doneUs = tests.reduce((sum, { hasRun, costUs }) => sum + (hasRun ? costUs : 0), 0);
   const leftUs = stages.reduce((sum, stage) => sum + (totals[stage]?.costUs ?? 0), 0) - doneUs;
-  const spentMs = runs.reduce((sum, { planned, wallMs }) => sum + (planned.length > 0 ? wallMs : 0), 0);
+  const spentMs = tests.reduce((sum, { wallMs }) => sum + wallMs, 0);
   return Math.ceil((leftUs * spentMs) / Math.max(1, doneUs) / 1_000);
 }
 
-function planLines({ tests, runs }: PlanTable): string[] {
+function planLines({ tests, counters }: JudgedScenario): string[] {
   const passed = withVerdict(tests, 'passed');
   const notRun = tests.filter(({ hasRun }) => !hasRun);
   const waived = passed.filter(({ findings }) => findings.length > 0);
@@ -204,21 +223,21 @@ function planLines({ tests, runs }: PlanTable): string[] {
     [notRun.length, 'not run'],
   ] as const;
   const states = counts.flatMap(([count, words]) => (count === 0 ? [] : `${count} ${words}`));
-  const planRuns = runs.filter(({ planned }) => planned.length > 0);
-  return [`${states.join(', ')}, in ${pluralize(planRuns.length, 'run')}`];
+  const planRuns = counters.runs - counters.randomRuns.count;
+  return [`${states.join(', ')}, in ${pluralize(planRuns, 'run')}`];
 }
 
 /** Returns the first test's name and the number of others, such as `hard-texts and 2 more`. */
-function nameTests([first, ...others]: readonly TriedTest[]): string {
+function nameTests([first, ...others]: readonly JudgedTest[]): string {
   return others.length === 0 ? `${first?.name}` : `${first?.name} and ${others.length} more`;
 }
 
 /** Lists each reason for an inconclusive verdict with the tests that it affects, followed by its remedy. */
-function inconclusiveLines(tests: readonly TriedTest[]): string[] {
-  const byReason = new Map<string, { readonly remedy: string; readonly own: TriedTest[] }>();
+function inconclusiveLines(tests: readonly JudgedTest[]): string[] {
+  const byReason = new Map<string, { readonly remedy: string; readonly own: JudgedTest[] }>();
   for (const test of withVerdict(tests, 'inconclusive')) {
     const { reason, remedy } = itemAt(test.questions, 0);
-    getOrCreate(byReason, reason, () => ({ remedy, own: [] as TriedTest[] })).own.push(test);
+    getOrCreate(byReason, reason, () => ({ remedy, own: [] as JudgedTest[] })).own.push(test);
   }
   const lines = Array.from(byReason, ([reason, { remedy, own }]) => [`${nameTests(own)}: ${reason}`, `  ${remedy}`]);
   const rest =
@@ -226,16 +245,16 @@ function inconclusiveLines(tests: readonly TriedTest[]): string[] {
   return [...lines.slice(0, maxReasons).flat(), ...rest];
 }
 
-function rejectedLines({ tests, runs }: PlanTable): string[] {
-  const rejected = runs.reduce((sum, { outcomes }) => sum + outcomes.rejected, 0);
+function rejectedLines({ tests, counters }: JudgedScenario): string[] {
+  const { rejected } = counters.outcomes;
   if (rejected === 0) return [];
-  const sent = runs.reduce((sum, { broadcasts }) => sum + broadcasts, 0);
+  const sent = counters.broadcasts;
   const own = tests.filter((test) => test.rejected > 0).sort((one, other) => other.rejected - one.rejected);
   const where = own.length === 0 ? '' : `, in ${nameTests(own)}`;
   return [`${formatCount(rejected)} of ${pluralize(sent, 'message')}${where}`];
 }
 
-function slowestWithoutFaults(tests: readonly TriedTest[]): string[] {
+function slowestWithoutFaults(tests: readonly JudgedTest[]): string[] {
   const [slowest] = tests
     .filter(({ hasFaults, slowestDeliveryUs }) => !hasFaults && slowestDeliveryUs > 0)
     .sort((one, other) => other.slowestDeliveryUs - one.slowestDeliveryUs);
@@ -244,40 +263,44 @@ function slowestWithoutFaults(tests: readonly TriedTest[]): string[] {
     : [`without faults, slowest delivery ${shortDuration(slowest.slowestDeliveryUs)} (${slowest.name})`];
 }
 
-export function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarantees }: PlanTable): Advice[] {
+export function adviceOf({ suite, counters, tests, plan, verdict }: JudgedScenario): Advice[] {
   const withCommand = (text: string, command: CommandCall['command'], options: CommandCall['options']) => ({
     text,
     command: commandLine({ command, file: suite.file, options: { ...options, ...scenarioOptionsOf(suite) } }),
   });
   const inconclusive = withVerdict(tests, 'inconclusive').find(({ stage }) => stage === 'smoke');
-  const inconclusiveRuns = randomRuns.filter(({ verdict }) => verdict === 'inconclusive');
-  const claims = Object.entries(weakerGuarantees ?? {}).map(
+  const inconclusiveRuns = counters.randomRuns.inconclusive;
+  const claims = Object.entries(weakerGuarantees(counters) ?? {}).map(
     ([key, value]) => `\`${key}: ${Array.isArray(value) ? formatOrder(value) : value}\``,
   );
-  const slowness = slownessLines(runs);
-  const isGreen = runs.every(({ verdict }) => verdict !== 'failed');
+  const slowness = slowestRunLines(counters);
+  const isGreen = verdict !== 'failed';
   const hasSmokeTests =
-    tests.filter(({ hasRun, stage }) => hasRun && stage === 'smoke').length === totals?.smoke?.count;
-  const hasPrograms = runs.some(({ protocol }) => protocol === 'programs');
+    tests.filter(({ hasRun, stage }) => hasRun && stage === 'smoke').length === plan?.totals?.smoke?.count;
+  const hasPrograms = suite.protocol === 'programs';
+  const isPowerLossHarmless = counters.powerLosses.runs > 0 && counters.powerLosses.harmful === 0;
   const failsWithRooms = withVerdict(tests, 'failed').some(({ row }) => row === roomsRow);
   const advice = [
-    claims.length > 0 && { text: `If these findings are by design, claim ${claims.join(' and ')} in \`guarantees\`.` },
+    !isGreen &&
+      claims.length > 0 && {
+        text: `If these findings are by design, claim ${claims.join(' and ')} in \`guarantees\`.`,
+      },
     failsWithRooms && {
       text: 'If the service has only certain rooms, or ignores rooms, list the rooms to test in `topology.rooms`.',
     },
     isGreen &&
       inconclusive !== undefined &&
       withCommand('To see an inconclusive test:', 'run', { test: inconclusive.name }),
-    inconclusiveRuns[0] !== undefined &&
+    inconclusiveRuns.examples[0] !== undefined &&
       withCommand(
-        `${pluralize(inconclusiveRuns.length, 'random run is', 'random runs are')} inconclusive. See why:`,
+        `${pluralize(inconclusiveRuns.count, 'random run is', 'random runs are')} inconclusive. See why:`,
         'run',
         {
-          seed: inconclusiveRuns[0].seed,
+          seed: inconclusiveRuns.examples[0].seed,
         },
       ),
     isGreen && slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
-    isPowerLossHarmless(runs) && { text: 'Not tested: recovery from lost writes (no power loss hit unsynced data).' },
+    isPowerLossHarmless && { text: 'Not tested: recovery from lost writes (no power loss hit unsynced data).' },
     isGreen &&
       hasSmokeTests &&
       hasPrograms &&
@@ -287,24 +310,11 @@ export function adviceOf({ suite, runs, tests, totals, randomRuns, weakerGuarant
     isGreen &&
       tests.some(({ hasVirtualUsers }) => hasVirtualUsers) &&
       hasPrograms &&
-      runs.every(({ backlogs }) => backlogs.length === 0) && {
+      counters.busiest === null && {
         text: 'Not tested: overload. Simulated servers are infinitely fast unless you give them a `capacity`.',
       },
   ];
   return advice.filter((each) => each !== false).slice(0, maxAdvice);
-}
-
-/**
- * Whether some runs had a power loss, and none of them has a finding or lost or tore unsynced data. Inconclusive runs
- * are ignored.
- */
-function isPowerLossHarmless(runs: readonly RunResult[]): boolean {
-  const hasPowerLoss = ({ faults }: RunResult) => faults.has('power-loss') || faults.has('posix-power-loss');
-  const own = runs.filter((run) => hasPowerLoss(run) && run.verdict !== 'inconclusive');
-  const damage = ['lost-sector', 'torn-sector', 'lost-directory-entry'];
-  const isHarmless = ({ faults, findings }: RunResult) =>
-    findings.length === 0 && !damage.some((name) => faults.has(name));
-  return own.length > 0 && own.every(isHarmless);
 }
 
 /** In a table with more rows than this, similar rows are merged. */

@@ -1,7 +1,6 @@
-/** Runs a scenario, and has the judge decide the verdict of a run or a batch. */
+/** Runs a scenario, and has the judge decide its verdict. */
 
 export { withRecordedExit } from './allowed-exits.ts';
-export { type Batch, batchOf } from './batch.ts';
 export {
   decisionsOf,
   nodeNamerOf,
@@ -29,7 +28,6 @@ export {
   labelOfRun,
   nameOfRun,
   type Percentiles,
-  packetsPerBroadcast,
   type RecordedFinding,
   type RunIdentity,
   type RunReport,
@@ -44,5 +42,7 @@ export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts
 export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { topologyOf } from './setup/simulator-config.ts';
+export { addCounters, type Counters, noCounters, type RunId, sumOfCounters } from './totals/counters.ts';
+export { countersOf, countersOfRepetition } from './totals/of-run.ts';
 export { type NameOf, type Trace, traceAround } from './trace.ts';
 export { bodyCycleOf, usualBodyBytes } from './workload/body.ts';

@@ -54,7 +54,7 @@ export interface StateRow {
 /** The part of a result that reports need. */
 export type ReportedFacts = Pick<
   RunResult,
-  'verdict' | 'questions' | 'stuck' | 'backlogs' | 'findings' | 'counts' | 'guarantees' | 'faults'
+  'verdict' | 'questions' | 'stuck' | 'backlogs' | 'findings' | 'counts' | 'guarantees'
 >;
 
 /** A run, described around one of its findings. */
@@ -77,8 +77,8 @@ export function hasFinding(report: RunReport): report is FailureReport {
 
 /** The report has no timeline yet. */
 export function failureReportOf(result: ReportedFacts, finding: Finding): FailureReport {
-  const { verdict, questions, stuck, backlogs, findings, counts, guarantees, faults } = result;
-  return { verdict, questions, stuck, backlogs, findings, counts, guarantees, faults, finding, timeline: [] };
+  const { verdict, questions, stuck, backlogs, findings, counts, guarantees } = result;
+  return { verdict, questions, stuck, backlogs, findings, counts, guarantees, finding, timeline: [] };
 }
 
 /** Identifies a finding in a repetition of its run. If several have the key, its other fields select one. */
@@ -343,13 +343,6 @@ export interface PacketCounts {
   readonly broadcasts: number;
 }
 
-/** The average over one or more runs, without heartbeats. Undefined without a broadcast. */
-export function packetsPerBroadcast(runs: readonly Pick<RunResult, 'packets'>[]): number | undefined {
-  const sent = runs.reduce((total, { packets }) => total + packets.sent, 0);
-  const broadcasts = runs.reduce((total, { packets }) => total + packets.broadcasts, 0);
-  return broadcasts === 0 ? undefined : sent / broadcasts;
-}
-
 /** The largest values in a run. */
 export interface Bounds {
   /** The number of clients, excluding the fresh clients of the final reads. */
@@ -367,7 +360,7 @@ export interface Bounds {
 }
 
 /** The figures that show why a run is slow. An unfinished run has them too. */
-export type RunUsage = Pick<RunResult, 'wallMs' | 'events' | 'usage'>;
+export type RunUsage = Pick<RunResult, 'wallMs' | 'events'> & Partial<Pick<RunResult, 'usage'>>;
 
 /** Zeros if nothing was measured. */
 export interface Percentiles {

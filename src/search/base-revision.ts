@@ -1,23 +1,24 @@
 /** The questions that a search with `--base` asks of the base revision. `gate/` answers them. */
 
+import type { Trial } from '../judge/gate.ts';
 import type { Failure } from './failures/failure.ts';
 import type { JobOptions } from './jobs.ts';
 import type { Deadline } from './load/deadline.ts';
-import type { ScenarioReport, Shard } from './report.ts';
+import type { BaseResults, Shard } from './report.ts';
 
 export interface Base {
   /**
-   * Lets the base search its own scenarios. After an interrupt, no scenario has a report.
+   * Lets the base search its own scenarios. A scenario that it lacks has no runs, and after an interrupt none has.
    *
    * @throws InputError if the base is invalid, is not installed, or uses a file of the change.
    */
-  search(options: BaseSearchOptions): Promise<BaseSearch>;
+  search(options: BaseSearchOptions): Promise<readonly BaseResults[]>;
   /**
    * Looks for the failure's finding in the base, with the `workers` and `timeoutMs` of the last search.
    *
    * @throws InputError like `search`.
    */
-  tryFailure(scenario: number, failure: Failure, deadline: Deadline): Promise<BaseTrial>;
+  tryFailure(scenario: number, failure: Failure, deadline: Deadline): Promise<Trial>;
   /** Ends all processes of the base. */
   close(): Promise<void>;
 }
@@ -34,19 +35,4 @@ export interface BaseSearchOptions extends SharedOptions {
   readonly finishesIfHealed?: boolean | undefined;
   readonly deadline: Deadline;
   onProgress?(runs: number): void;
-}
-
-export interface BaseSearch {
-  readonly isCached: boolean;
-  /** In the order of the change's scenarios. One that the base lacks has no report. */
-  readonly scenarios: readonly {
-    readonly report: ScenarioReport | undefined;
-    readonly weakerClaims: readonly string[];
-  }[];
-}
-
-export interface BaseTrial {
-  readonly outcome: 'shown' | 'not-shown' | 'cannot-run' | 'unfinished';
-  /** Set for the last two outcomes. */
-  readonly reason?: string;
 }

@@ -1,95 +1,137 @@
 /**
- * The entries of a search report: its failures, the items of the scenario's `known` list, and the findings that the
- * base version waives. `failure-entries.ts` builds the first kind.
+ * An entry is a key with a minimal set of fault classes, and the first failure with both. The entries of a search do not
+ * depend on the order in which its runs end, so workers and shards add theirs in the same way.
  */
 
-import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
-import { type Finding, isUnwaived, type Judgement } from '../judge/index.ts';
-import { finalCrashName, labelOfRun } from '../run/index.ts';
-import type { KnownFinding } from '../scenario/index.ts';
-import type { ExplorationResults, RecordedFailure, Suite } from './results.ts';
+import { groupBy } from '../base/lists.ts';
+import { idOfKey } from '../contract/finding-key.ts';
+import type { FindingCount, Trial, WaivableEntry } from '../judge/gate.ts';
+import { covers, type Finding, findingsWithEntry } from '../judge/index.ts';
+import type { FailureReport, FinishedRun, RunId } from '../run/index.ts';
+import { byName, sum, texts } from '../run/totals/aggregates.ts';
+import type { Failure } from './failures/failure.ts';
 
-/** Where the findings of an entry have occurred. */
-export interface Extent {
-  /** The names of the tests of the test plan. */
-  readonly tests: readonly string[];
-  /** The labels of the runs that are not part of the test plan. */
-  readonly seeds: readonly string[];
+export interface Entry extends WaivableEntry {
+  /** The first run in the order of the jobs. The failed test is the first of its `planned`. */
+  readonly run: RunId;
+  /** That run's explanation, without its numbers and ids. Only the layout of reports depends on it. */
+  readonly cause: string;
+  /** Shrinking replaces the failure and its report, and keeps the entry's fault classes. */
+  failure: Failure;
+  report: FailureReport;
+  /** Set once the base revision has tried the failure. */
+  trial?: Trial | undefined;
 }
 
-export interface SavedFailure {
-  /** The name of the failure file. */
-  readonly name: string;
-  readonly recorded: RecordedFailure;
+/** The part of an entry that decides whether another finding needs one. */
+export type EntryHead = Pick<Entry, 'key' | 'faults' | 'waiver' | 'run'>;
+
+export function includes(entry: WaivableEntry, other: WaivableEntry): boolean {
+  return entry.waiver === other.waiver && covers(entry, other);
 }
 
-/**
- * A report entry: the unwaived findings about one message, and their recurrences in other runs. Also used for an allowed
- * program exit.
- */
-export interface FoundFailure extends Extent {
-  readonly suite: Suite;
-  /** The entry's position in the report, from 1. 0 for a program exit that the scenario allows. */
-  readonly number: number;
-  /** The key of the worst finding. */
-  readonly key: FindingKey;
-  /** The minimal sets of fault classes that preceded the findings. `any` if one of them occurs without faults. */
-  readonly faults: 'any' | readonly string[];
-  /** The failure that the entry shows. */
-  readonly file: SavedFailure;
-  /** The failures for the entry's other keys and fault classes. Accepting the entry needs them too. */
-  readonly furtherFiles: readonly SavedFailure[];
-  /** Whether a finding of the suite counts toward this entry. */
-  includes(finding: Finding): boolean;
+/** Adds an entry, unless one with fewer classes or from an earlier job covers it. Drops the entries that it covers. */
+export function withEntry<Head extends EntryHead>(entries: readonly Head[], added: Head): readonly Head[] {
+  const isPreferred = (old: Head) => old.run.job <= added.run.job || !includes(added, old);
+  if (entries.some((old) => includes(old, added) && isPreferred(old))) return entries;
+  return [...entries.filter((old) => !includes(added, old)), added];
 }
 
-export interface KnownEntry extends KnownFinding, Extent {
-  readonly suite: Suite;
-  /** The entry's position in the scenario's `known` list, from 1. */
-  readonly number: number;
-  /** Whether the search was complete and no finding matched this entry. */
-  readonly isStale: boolean;
+/** A finding, with the entry that it would have if it were the only one. */
+interface CountedFinding extends WaivableEntry {
+  readonly finding: Finding;
 }
 
-type Searched = Pick<ExplorationResults, 'runs' | 'plans'>;
-
-export function extentOf({ runs, plans }: Searched, suite: number, isOfEntry: (finding: Finding) => boolean): Extent {
-  const hasOccurred = ({ findings }: Judgement) => findings.some(isOfEntry);
-  const plan = plans.find((each) => each.suite === suite);
-  const others = runs.filter((ran) => ran.suite === suite && (!plan || ran.result.planned.length === 0));
-  const names = plan?.outcomes.filter(hasOccurred).map(({ name }) => name) ?? [];
-  const isAtFinalCrash = runs
-    .filter((ran) => ran.suite === suite && plan !== undefined && ran.result.planned.length > 0)
-    .some(({ result }) => result.findings.some((each) => each.test === finalCrashName && isOfEntry(each)));
-  return {
-    tests: isAtFinalCrash ? [...names, finalCrashName] : names,
-    seeds: others.filter(({ result }) => hasOccurred(result)).map(({ result }) => labelOfRun(result)),
+/** The findings of a run that count toward entries. */
+export function findingsToCount({
+  result,
+  allowedExits,
+}: Pick<FinishedRun, 'result' | 'allowedExits'>): CountedFinding[] {
+  const counted = (finding: Finding, waiver: WaivableEntry['waiver']) => {
+    return { key: finding.key, faults: finding.faults, waiver, finding };
   };
+  const waiverOf = ({ waiver }: Finding) => waiver && (waiver.by === 'known' ? 'known' : 'expected');
+  return [
+    ...findingsWithEntry(result.findings).map((finding) => counted(finding, waiverOf(finding))),
+    ...allowedExits.map((exit) => counted(exit, 'allowed')),
+  ];
 }
 
-export function isNewWith(key: FindingKey): (finding: Finding) => boolean {
-  return (finding) => isSameKey(finding.key, key) && isUnwaived(finding) && !finding.causedBy?.isCertain;
+/** Selects the findings of a run that make an entry, given the entries so far. */
+export function findingsToRecord(findings: readonly CountedFinding[], run: RunId, seen: readonly EntryHead[]) {
+  const heads = findings.map((counted) => ({ run, ...counted }));
+  const entries = heads.reduce(withEntry<EntryHead>, seen);
+  return heads.filter((head) => entries.includes(head));
 }
 
-export function knownEntriesOf(results: ExplorationResults, suite: Suite): readonly KnownEntry[] {
-  // A regression test repeats a single run, so it cannot show whether an entry of `known` is still needed.
-  if (suite.isRegression) return [];
-  const index = results.suites.indexOf(suite);
-  const isComplete = isSearchComplete(results, index);
-  return suite.known.flatMap((known, entry) => {
-    const isAccepted = ({ waiver }: Finding) => waiver?.by === 'known' && waiver.entry === entry;
-    const extent = extentOf(results, index, isAccepted);
-    const isUsed = extent.tests.length + extent.seeds.length > 0;
-    return { ...known, ...extent, suite, number: entry + 1, isStale: isComplete && !isUsed };
+export function entryOf({ key, faults, waiver, run }: EntryHead, failure: Failure, report: FailureReport): Entry {
+  const { test, check, explanation } = report.finding;
+  const planned = run.planned.toSorted((one, other) => Number(other === test) - Number(one === test));
+  const cause = explanation?.text.replace(/\d[\w-]*/g, '') ?? check;
+  return { key, faults, waiver, run: { ...run, planned }, cause, failure, report };
+}
+
+export function textOfId({ key, faults, waiver }: WaivableEntry): string {
+  return `${idOfKey(key)} ${faults.join('+')} ${waiver}`;
+}
+
+/** Counts the findings of one run. Its messages count for its tests if it is part of a plan, and else for its seed. */
+export function findingCountsOf(findings: readonly CountedFinding[], run: RunId, hasPlan: boolean): FindingCount[] {
+  const [firstTest] = run.planned;
+  return groupBy(findings, (counted) => `${textOfId(counted)} ${counted.finding.test}`).map((group) => {
+    const checks = group.map(({ finding }) => finding.check);
+    const messages = Math.max(1, new Set(group.flatMap(({ finding }) => finding.affectedMessageIds ?? [])).size);
+    const count = { ...emptyCountOf(group[0]), checks };
+    const messagesBySeed = { [run.seed]: messages };
+    if (firstTest === undefined) return { ...count, messagesBySeed };
+    const test = group[0].finding.test ?? firstTest;
+    // The final crash is no test of the plan.
+    const messagesByTest = { [run.planned.includes(test) ? test : firstTest]: messages };
+    return { ...count, tests: { [test]: checks }, ...(hasPlan ? { messagesByTest } : { messagesBySeed }) };
   });
 }
 
-function isSearchComplete({ ended, shard, plans, runsWithoutResult }: ExplorationResults, suite: number): boolean {
-  const plan = plans.find((each) => each.suite === suite);
-  // Running the entire test plan takes hours, so a search with the default budget counts as complete.
-  const hasWholePlan =
-    plan === undefined ||
-    (plan.selection === undefined && plan.outcomes.length >= (plan.defaultSize ?? Number.POSITIVE_INFINITY));
-  const hasAllResults = runsWithoutResult.every((run) => run.suite !== suite);
-  return ended === 'done' && shard === undefined && hasWholePlan && hasAllResults;
+/** Adds to `counts` in place, because a search may have a million failing seeds. */
+export function addFindingCount(counts: FindingCount[], added: FindingCount): void {
+  const id = textOfId(added);
+  const existing = counts.find((count) => textOfId(count) === id);
+  const total = existing ?? emptyCountOf(added);
+  addTo(total, added);
+  if (existing !== undefined) return;
+  counts.push(total);
+  counts.sort((one, other) => (textOfId(one) < textOfId(other) ? -1 : 1));
+}
+
+/** Where the findings of an entry have occurred. */
+export interface Extent {
+  readonly checks: readonly string[];
+  readonly tests: readonly { readonly name: string; readonly checks: readonly string[] }[];
+  /** The seeds of the runs that are not part of the test plan. */
+  readonly seeds: readonly string[];
+}
+
+export function extentOf(counts: readonly FindingCount[]): Extent {
+  const tests = counts.map((count) => count.tests).reduce(checksByTest.add, {});
+  const seeds = new Set(counts.flatMap(({ messagesBySeed }) => Object.keys(messagesBySeed)));
+  return {
+    checks: counts.map(({ checks }) => checks).reduce(texts.add, []),
+    tests: Object.entries(tests).map(([name, checks]) => ({ name, checks })),
+    seeds: [...seeds].sort((one, other) => one.length - other.length || (one < other ? -1 : 1)),
+  };
+}
+
+const checksByTest = byName(texts);
+const sumsByTest = byName(sum);
+
+function emptyCountOf({ key, faults, waiver }: WaivableEntry): FindingCount {
+  // A seed may be any text, also `constructor`.
+  return { key, faults, waiver, checks: [], tests: {}, messagesByTest: {}, messagesBySeed: Object.create(null) };
+}
+
+function addTo(total: FindingCount, added: FindingCount): void {
+  total.checks = texts.add(total.checks, added.checks);
+  total.tests = checksByTest.add(total.tests, added.tests);
+  total.messagesByTest = sumsByTest.add(total.messagesByTest, added.messagesByTest);
+  for (const [seed, messages] of Object.entries(added.messagesBySeed))
+    total.messagesBySeed[seed] = (total.messagesBySeed[seed] ?? 0) + messages;
 }

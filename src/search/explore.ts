@@ -1,52 +1,71 @@
 /**
  * The driver of `tutti run`, `tutti explore` and `explore()`: runs scenarios with many seeds on all workers.
  *
- * Regression tests run first. Then every scenario runs its first job, then its second, and so on. Failures are saved
- * and printed as they are found. After the search, the printed failures are executed again, to shrink them or to check
- * that they are deterministic. With a fixed number of jobs, the runs and their failures do not depend on the number of
- * workers.
+ * A base revision makes its search first, and then the regression tests run. Then every scenario runs its first job, then
+ * its second, and so on. Afterwards, the base tries the entries that its report does not cover. The remaining entries are
+ * shrunk, or repeated to check that they are deterministic. With a fixed number of jobs, the report does not depend on
+ * the number of workers.
  */
 
 import { toolVersion } from '../base/installation/version.ts';
+import { itemAt } from '../base/lists.ts';
+import { describeSeed } from '../simulator/random/index.ts';
+import type { Base } from './base-revision.ts';
 import type { Failure } from './failures/failure.ts';
+import { fileStemOf } from './failures/file-names.ts';
 import { type Regression, regressionExpectation } from './failures/regressions.ts';
-import { variationCount } from './failures/variations.ts';
-import { isSameJob, type Job, type JobRunner } from './job.ts';
+import { variationCount, variationSeed } from './failures/variations.ts';
+import type { Job, JobRunner, PlannedRun } from './job.ts';
 import { type JobOptions, Jobs, type PlanListener } from './jobs.ts';
 import { type Deadline, nowMs } from './load/deadline.ts';
 import { fingerprintOf } from './load/fingerprint.ts';
 import type { PreparedScenario, ScenarioInput } from './load/prepare.ts';
-import { type ExplorationResults, isInShard, type Shard, type Suite, suiteOf, unsharded } from './results.ts';
-import { type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
+import { emptyReportOf, type Report, type Suite, unsharded } from './report.ts';
+import { type SeedListener, SeedLoop, type SeedLoopOptions, type SuiteSearch } from './seed-loop.ts';
 import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
-import { type TestedCode, testedCodeOf } from './tested-code.ts';
+import { testedCodeOf } from './tested-code.ts';
 import { openPool, type PoolOptions } from './workers/pool.ts';
 import type { SuiteSource } from './workers/tasks.ts';
 
 export interface ExploredScenario {
   readonly input: ScenarioInput;
   readonly prepared: PreparedScenario;
+  /** Replaces the option `seeds` for this scenario. */
+  readonly runs?: readonly PlannedRun[];
 }
 
 export interface ExplorePlan {
   readonly regressions: readonly Regression[];
   readonly scenarios: readonly ExploredScenario[];
+  /** With a base revision, only new or worse entries fail a scenario. Regression tests are not compared with it. */
+  readonly base?: Base | undefined;
+}
+
+interface GateListener {
+  /** Called during the search of the base, with the number of its runs so far. */
+  onBaseProgress?(runs: number): void;
+  /** Called when the search of the base has ended, before the first run of the change. */
+  onBaseSearched?(scenarios: Report['scenarios']): void;
+  onBaseTrials?(count: number): void;
 }
 
 export interface ExplorationOptions extends PoolOptions, SeedLoopOptions, JobOptions {
-  /** The wall-time budget (`--for`), including shrinking. When it ends, runs that still inject faults are aborted. */
+  /**
+   * The wall-time budget (`--for`), including shrinking. When it ends, runs that still inject faults are cut off. The
+   * search of a base revision gets the same time again.
+   */
   readonly forMs: number | undefined;
   /** Whether a run whose faults have ended may finish after `forMs` has passed. */
   readonly finishesIfHealed: boolean;
   /** Whether the caller will replay this failure for screenshots or diagrams. The search reserves time for that. */
   readonly isDrawn?: (failure: Failure) => boolean;
-  /** The part of the jobs that this machine runs. Undefined: all. */
-  readonly shard: Shard | undefined;
   /** The maximum number of runs for shrinking one failure. 0 disables shrinking. */
   readonly shrinkRuns: number;
-  /** Whether the results list the tested code. Those of a shard always do. */
-  readonly recordsCode?: boolean;
-  readonly listener: SeedListener & ShrinkListener & PlanListener;
+  /** Whether the report gets the hashes of the tested code, which a saved report needs. */
+  readonly hashesCode?: boolean;
+  /** Set for the search of a base revision, which needs no determinism check. */
+  readonly onlyCounts?: boolean;
+  readonly listener: SeedListener & ShrinkListener & PlanListener & GateListener;
 }
 
 export const defaultOptions = {
@@ -57,7 +76,6 @@ export const defaultOptions = {
   shard: undefined,
   selfCheckPpm: 20_000,
   stopOnFirst: false,
-  buildsTimelines: false,
   shrinkRuns: 2_000,
   workers: 0,
   heartbeatTimeoutMs: 120_000,
@@ -75,67 +93,76 @@ const minShrinkMs = 10_000;
 const shrinkMs = 60_000;
 const minDrawingMs = 2_000;
 
-/** Errors in scenarios and protocols are returned in the results, not thrown. */
-export async function explore(plan: ExplorePlan, given: ExplorationOptions): Promise<ExplorationResults> {
+/**
+ * Errors in scenarios and protocols are returned in the report.
+ *
+ * @throws InputError if the base revision cannot be searched.
+ */
+export async function explore(plan: ExplorePlan, given: ExplorationOptions): Promise<Report> {
   const startedMs = nowMs();
-  const options = { ...given, deadline: given.deadline.within(given.forMs) };
-  const { shard = unsharded } = options;
-  const suites = suitesOf(plan);
-  const isFirstShard = shard.index === 1;
-  const pool = openPool(sourcesOf(plan, options.workers), options);
-  const loop = new SeedLoop(suites, pool, options);
-  // The time budget `forMs` does not apply to regression tests.
-  const untimed = given.deadline;
-  const searches = plan.scenarios.map(
-    ({ prepared }, nth) => new Jobs(plan.regressions.length + nth, prepared, options),
+  const { regressions, scenarios, base } = plan;
+  const jobs = scenarios.map(
+    ({ prepared, runs }, nth) => new Jobs(regressions.length + nth, prepared, { ...given, seeds: runs ?? given.seeds }),
   );
+  const searches = searchesOf(plan, jobs);
+  const pool = openPool(sourcesOf(plan, given.workers), given);
   try {
-    const regressions = plan.regressions.flatMap((_, suite) => regressionJobs(suite, untimed));
-    if (isFirstShard) await loop.run(regressions.values());
-    await loop.run(jobsOf(searches, loop, options));
-    const budgetMs = Math.max(minShrinkMs, shrinkShare * (nowMs() - startedMs));
+    if (base !== undefined) await searchBase(base, searches.slice(regressions.length), given);
+    const searchStartMs = nowMs();
+    const options = { ...given, deadline: given.deadline.within(given.forMs) };
+    const loop = new SeedLoop(searches, pool, options);
+    // The time budget `forMs` applies neither to regression tests nor to the trials of the base.
+    if ((given.shard ?? unsharded).index === 1) await loop.run(regressionJobs(regressions, given.deadline).values());
+    await loop.run(jobsOf(jobs, loop, options));
+    const budgetMs = Math.max(minShrinkMs, shrinkShare * (nowMs() - searchStartMs));
+    if (base !== undefined) await tryOnBase(base, loop, regressions.length, given);
     if (options.shrinkRuns > 0) {
       const deadline = options.deadline.within(options.deadline.leftMs - drawingMs(loop, options));
       await shrinkFailures(loop, pool, { ...options, deadline: deadline.within(budgetMs) });
     }
-    await loop.selfCheck(runsToRepeat(loop, searches, options));
+    if (!options.onlyCounts) await loop.checkDeterminism();
+    return {
+      ...reportOf(plan, jobs, loop, options),
+      measured: { wallMs: nowMs() - startedMs, workers: given.workers },
+    };
   } finally {
-    await pool.close();
+    await Promise.all([pool.close(), base?.close()]);
   }
-  const { runs, runsWithoutResult, runsCutOff, setupErrors } = loop.log;
-  const { bug } = loop;
-  const missing = missingJobs(searches, options, loop);
-  const ended = loop.isInterrupted ? 'interrupted' : loop.order.isStoppedByFailure ? 'first-failure' : 'done';
-  const hasError = bug !== undefined || setupErrors.size > 0;
-  return {
-    toolVersion: options.toolVersion,
-    fingerprint: explorationFingerprint(plan, options),
-    ...((options.shard || options.recordsCode) && { code: codeOf(plan, loop) }),
-    suites,
-    isTimeLimited: missing > 0 || options.seeds === undefined,
-    plans: searches
-      .flatMap((jobs) => jobs.results() ?? [])
-      .map((each) => ({ ...each, outcomes: loop.order.counted(each.outcomes) })),
-    shard: options.shard,
-    runs,
-    runsWithoutResult,
-    runsCutOff,
-    runsNotStarted: missing > 0 && ended === 'done' && !hasError ? Math.max(0, missing - runsCutOff.length) : 0,
-    recorded: loop.failures.recorded,
-    errors: [...setupErrors].sort(([one], [other]) => one - other).map(([, error]) => error),
-    suitesEndedByError: [...setupErrors.keys()].sort((one, other) => one - other),
-    bug,
-    ended,
-    timing: { wallMs: nowMs() - startedMs, workers: options.workers },
-  };
 }
 
-/** The jobs of a regression test: its recorded run, and then its variations. */
-function regressionJobs(suite: number, deadline: Deadline): readonly Job[] {
-  return Array.from({ length: 1 + variationCount }, (_, jobIndex) => {
-    const request = { suite, jobIndex, seed: '', deadline };
-    return { ...request, run: (runner: JobRunner) => runner.attempt(request) };
-  });
+function searchesOf({ regressions, scenarios }: ExplorePlan, jobs: readonly Jobs[]): readonly SuiteSearch[] {
+  const stems = new Set<string>();
+  const searchOf = (prepared: PreparedScenario, own: Partial<Suite>, hasPlan: boolean): SuiteSearch => {
+    const suite = { ...suiteOf(prepared), ...own };
+    let { fileStem } = suite;
+    for (let nth = 2; stems.has(fileStem); nth++) fileStem = `${suite.fileStem}-${nth}`;
+    stems.add(fileStem);
+    return { prepared, report: emptyReportOf({ ...suite, fileStem }), hasPlan, filesRead: new Set() };
+  };
+  const ofScenarios = scenarios.map(({ prepared }, nth) => searchOf(prepared, {}, itemAt(jobs, nth).hasPlan));
+  const ofRegressions = regressions.map(({ prepared, name, failureFile: { file } }) =>
+    searchOf(prepared, { file, name, isRegression: true, ...regressionExpectation }, false),
+  );
+  return [...ofRegressions, ...ofScenarios];
+}
+
+export function suiteOf(prepared: PreparedScenario): Suite {
+  const { file, scenario, system, mutant, sets, protocolSpecifier } = prepared;
+  return {
+    isRegression: false,
+    file,
+    name: scenario.name,
+    fileStem: fileStemOf(prepared),
+    protocol: system.name,
+    mutant: mutant ?? null,
+    protocolSpecifier: protocolSpecifier ?? null,
+    sets,
+    seed: scenario.seed,
+    expect: scenario.expect,
+    known: scenario.known,
+    sometimes: scenario.sometimes,
+    to: scenario.guarantees.to,
+  };
 }
 
 /** Returns one source per suite, in order. Worker threads get only text, and load the suites themselves. */
@@ -150,111 +177,111 @@ function sourcesOf({ regressions, scenarios }: ExplorePlan, workers: number): re
   ];
 }
 
-/**
- * Chooses the runs to repeat as a determinism check:
- * - the runs of printed failures that were not shrunk;
- * - the first run of a test plan, if none of the plan's other runs gets this check.
- */
-function runsToRepeat({ log, failures }: SeedLoop, searches: readonly Jobs[], { selfCheckPpm }: ExplorationOptions) {
-  const { runs } = log;
-  const unshrunk = failures.shown.filter(({ failure }) => failure.counterexample === undefined);
-  const failed = unshrunk.flatMap(
-    (found) =>
-      runs.find((ran) => isSameJob(ran, found) && ran.result.digest === (found.failure.digest ?? ran.result.digest)) ??
-      [],
-  );
-  const firsts = searches.flatMap(({ suite, sharesFirstJob }) => {
-    const own = runs.filter((ran) => ran.suite === suite);
-    const isUnchecked = own.every((ran) => ran.selfCheck === undefined && !failed.includes(ran));
-    return sharesFirstJob && selfCheckPpm > 0 && isUnchecked ? own.slice(0, 1) : [];
+async function searchBase(base: Base, searches: readonly SuiteSearch[], options: ExplorationOptions): Promise<void> {
+  const { listener } = options;
+  const results = await base.search({ ...options, onProgress: (runs) => listener.onBaseProgress?.(runs) });
+  for (const [index, { report }] of searches.entries()) report.base = itemAt(results, index);
+  listener.onBaseSearched?.(searches.map(({ report }) => report));
+}
+
+async function tryOnBase(base: Base, loop: SeedLoop, firstSuite: number, options: ExplorationOptions): Promise<void> {
+  const { openEntries } = loop;
+  options.listener.onBaseTrials?.(openEntries.length);
+  const trials = openEntries.map(async ({ suite, entry }) => {
+    entry.trial = await base.tryFailure(suite - firstSuite, entry.failure, options.deadline);
   });
-  return [...failed, ...firsts];
+  await Promise.all(trials);
 }
 
-/** With `forMs`, the number of requested jobs that were cut off or never started. */
-function missingJobs(searches: readonly Jobs[], options: ExplorationOptions, loop: SeedLoop): number {
-  const { forMs, seeds, shard = unsharded } = options;
-  if (seeds === undefined || forMs === undefined) return 0;
-  const made = [...loop.log.runs, ...loop.log.runsWithoutResult];
-  const missing = searches.map((jobs) => {
-    const done = new Set(made.filter(({ suite }) => suite === jobs.suite).map(({ jobIndex }) => jobIndex));
-    const shared = jobs.sharesFirstJob && !isInShard(0, shard) ? 1 : 0;
-    return Math.ceil((jobs.count - shard.index + 1) / shard.of) + shared - done.size;
-  });
-  return missing.reduce((sum, count) => sum + count, 0);
+/** The jobs of each regression test: its recorded run, and then its variations. */
+function regressionJobs(regressions: readonly Regression[], deadline: Deadline): readonly Job[] {
+  const jobsAt = (_: unknown, jobIndex: number) =>
+    regressions.map(({ failureFile: { failure } }, suite) => {
+      const seed = jobIndex === 0 ? describeSeed(failure.schedule) : variationSeed(failure, jobIndex);
+      const request = { suite, jobIndex, seed, deadline };
+      return { ...request, isOwn: true, run: (runner: JobRunner) => runner.attempt(request) };
+    });
+  return Array.from({ length: 1 + variationCount }, jobsAt).flat();
 }
 
-function codeOf({ regressions, scenarios }: ExplorePlan, { log }: SeedLoop): readonly TestedCode[] {
-  const suites = [...regressions, ...scenarios];
-  return suites.map(({ prepared }, suite) => testedCodeOf(prepared, log.filesRead.get(suite) ?? new Set()));
-}
-
-/** A hash of scenarios and options. Shards with the same hash belong together. */
-function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options: ExplorationOptions): string {
-  const { seeds, firstSeed, tests, forMs, selfCheckPpm, shrinkRuns, stopOnFirst } = options;
-  const optionsText = JSON.stringify({ seeds, firstSeed, tests, forMs, selfCheckPpm, shrinkRuns, stopOnFirst });
-  const texts = [
-    ...regressions.map(({ failureFile }) => failureFile.text),
-    ...scenarios.map(({ input, prepared }) => [input.text, input.set, prepared.mutant, prepared.protocolSpecifier]),
-  ];
-  return fingerprintOf([['', optionsText], ...texts.map((text, index) => [`${index}`, JSON.stringify(text)] as const)]);
-}
-
-function suitesOf({ regressions, scenarios }: ExplorePlan): readonly Suite[] {
-  return [
-    ...regressions.map(({ failureFile, prepared, name }) => {
-      return {
-        ...suiteOf(prepared),
-        file: failureFile.file,
-        name,
-        isRegression: true,
-        ...regressionExpectation,
-      };
-    }),
-    ...scenarios.map(({ prepared }) => ({
-      ...suiteOf(prepared),
-    })),
-  ];
+function* jobsOf(
+  all: readonly Jobs[],
+  loop: SeedLoop,
+  options: ExplorationOptions,
+): Generator<Job | Promise<unknown>, undefined> {
+  const { shard = unsharded, deadline, finishesIfHealed } = options;
+  const open = new Set(all);
+  for (let jobIndex = 0; open.size > 0; jobIndex++) {
+    for (const jobs of open) {
+      // Wait until profiling has finished. This needs a loop, because every idle worker resumes this generator.
+      while (jobs.profiling !== undefined) yield jobs.profiling;
+      if (!jobs.has(jobIndex) || itemAt(loop.searches, jobs.suite).setupError !== undefined) {
+        open.delete(jobs);
+        continue;
+      }
+      const leftMs = deadline.leftMs - drawingMs(loop, options) - shrinkingMs(loop, options);
+      const allowedMs = jobIndex < shard.of ? Math.max(leftMs, firstRunMs) : leftMs;
+      if (allowedMs <= 0) return;
+      const job = jobs.take(jobIndex, { finishesIfHealed, deadline: deadline.endingIn(allowedMs) });
+      if (job.isOwn || job.measuresProfile) yield job;
+    }
+  }
 }
 
 /**
  * The time to reserve for pictures. A failure's screenshots and its diagram each take one run, which is rarely longer
  * than the longest run of the search.
  */
-function drawingMs({ log, failures }: SeedLoop, { forMs = 0, isDrawn }: ExplorationOptions): number {
+function drawingMs(loop: SeedLoop, { forMs = 0, isDrawn }: ExplorationOptions): number {
   if (forMs === 0) return 0;
-  const count = failures.shown.filter(({ failure }) => isDrawn?.(failure)).length;
-  return Math.min(forMs / 4, 2 * count * Math.max(log.longestRunMs, minDrawingMs));
+  const count = loop.openEntries.filter(({ entry }) => isDrawn?.(entry.failure)).length;
+  return Math.min(forMs / 4, 2 * count * Math.max(loop.longestRunMs, minDrawingMs));
 }
 
 /** The part of `--for` to reserve for shrinking. The search always keeps two thirds. */
-function shrinkingMs({ failures }: SeedLoop, { forMs, shrinkRuns }: ExplorationOptions): number {
+function shrinkingMs(loop: SeedLoop, { forMs, shrinkRuns }: ExplorationOptions): number {
   if (forMs === undefined || shrinkRuns === 0) return 0;
   const searchMs = forMs / (1 + shrinkShare);
   const budgetMs = Math.max(minShrinkMs, shrinkShare * searchMs);
-  return Math.min(budgetMs, forMs / 3, failures.shown.length * shrinkMs);
+  return Math.min(budgetMs, forMs / 3, loop.openEntries.length * shrinkMs);
 }
 
-function* jobsOf(
-  searches: readonly Jobs[],
-  loop: SeedLoop,
-  options: ExplorationOptions,
-): Generator<Job | Promise<unknown>> {
-  const { shard = unsharded, deadline, finishesIfHealed } = options;
-  // Reserves time for shrinking and drawing the failures found so far.
-  const leftMs = () => deadline.leftMs - drawingMs(loop, options) - shrinkingMs(loop, options);
-  let open = searches;
-  for (let jobIndex = 0; open.length > 0; jobIndex++) {
-    for (const jobs of open) {
-      // Wait until profiling has finished. This needs a loop, because every idle worker resumes this generator.
-      while (jobs.profiling !== undefined) yield jobs.profiling;
-      const isOwn = isInShard(jobIndex, shard) || (jobIndex === 0 && jobs.sharesFirstJob);
-      if (!jobs.has(jobIndex) || loop.log.setupErrors.has(jobs.suite)) open = open.filter((other) => other !== jobs);
-      else if (isOwn) {
-        const allowedMs = jobIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
-        if (allowedMs <= 0) return;
-        yield jobs.jobAt(jobIndex, { finishesIfHealed, deadline: deadline.endingIn(allowedMs) });
-      }
-    }
-  }
+function reportOf(plan: ExplorePlan, all: readonly Jobs[], loop: SeedLoop, options: ExplorationOptions) {
+  const { searches, order, bug } = loop;
+  const stop = order.isStoppedByFailure ? 'first-failure' : 'done';
+  const ended: Report['ended'] = options.deadline.isInterrupted ? 'interrupted' : stop;
+  const scenarios = searches.map(({ prepared, report, filesRead, setupError }, suite) => {
+    const jobs = all.find((each) => each.suite === suite);
+    const isOnlyLimitedByTime = ended === 'done' && bug === null && setupError === undefined;
+    return {
+      ...report,
+      plan: jobs?.results(order.lastJobOf(suite)) ?? null,
+      notStarted: jobs && isOnlyLimitedByTime ? jobs.notTaken : 0,
+      nextSeed: jobs?.nextSeed ?? null,
+      isAborted: setupError !== undefined,
+      code: options.hashesCode ? testedCodeOf(prepared, filesRead) : null,
+    };
+  });
+  const lacksTime = scenarios.some((each) => each.notStarted > 0 || each.unfinished.some((run) => run.isAtDeadline));
+  return {
+    toolVersion: options.toolVersion,
+    fingerprint: fingerprintOfSearch(plan, options),
+    shard: options.shard ?? null,
+    ended,
+    isTimeLimited: lacksTime || options.seeds === undefined,
+    scenarios,
+    errors: searches.flatMap(({ setupError }) => setupError?.error ?? []),
+    bug,
+  };
+}
+
+/** A hash of scenarios and options. Shards with the same hash belong together. */
+function fingerprintOfSearch({ regressions, scenarios, base }: ExplorePlan, options: ExplorationOptions): string {
+  const { seeds, firstSeed, tests, forMs, selfCheckPpm, shrinkRuns, stopOnFirst } = options;
+  const parts = [
+    { seeds, firstSeed, tests, forMs, selfCheckPpm, shrinkRuns, stopOnFirst, hasBase: base !== undefined },
+    ...regressions.map(({ failureFile }) => failureFile.text),
+    ...scenarios.map(({ input, prepared }) => [input.text, input.set, prepared.mutant, prepared.protocolSpecifier]),
+  ];
+  return fingerprintOf(parts.map((part, index) => [`${index}`, JSON.stringify(part)] as const));
 }

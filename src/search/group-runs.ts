@@ -15,19 +15,18 @@ import {
   type Finding,
   isCutShort,
   isHalted,
-  type Judgement,
-  judgeTest,
-  merge,
   noResult,
   notRun,
   notStarted,
+  type OpenQuestion,
+  questionsOfTest,
   unreadAfterFinalCrash,
 } from '../judge/index.ts';
 import { finalCrashName, type RunResult } from '../run/index.ts';
 import type { Attempt } from './job.ts';
-import type { JobId, TestOutcome } from './results.ts';
+import type { TestOutcome } from './report.ts';
 
-export type Outcome = Omit<TestOutcome, keyof JobId>;
+export type Outcome = Omit<TestOutcome, 'job'>;
 
 export interface GroupContext {
   /** Whether the test injects a fault while the system first starts up. */
@@ -45,15 +44,14 @@ export async function decideGroup(
   context: GroupContext,
 ): Promise<void> {
   // A test that runs again keeps what its earlier runs have found.
-  const found = new Map<string, readonly Finding[]>();
+  const found = new Set<string>();
   let open = names;
   let attempt = first;
   while (attempt !== undefined) {
     const { outcomes, again } = outcomesOf(open, attempt, context);
     for (const outcome of outcomes) {
-      const judgement = merge({ findings: found.get(outcome.name) ?? [] }, outcome);
-      found.set(outcome.name, judgement.findings);
-      context.settle({ ...outcome, ...judgement });
+      if (outcome.hasFindings) found.add(outcome.name);
+      context.settle({ ...outcome, hasFindings: found.has(outcome.name) });
     }
     assert(again.length < open.length, 'each run decides a test');
     open = again;
@@ -69,20 +67,23 @@ interface Outcomes {
 
 function outcomesOf(names: readonly string[], { result, why }: Attempt, context: GroupContext): Outcomes {
   if (result === undefined) {
-    const judgement = merge({ questions: [noResult(`its run has no result: ${why}`)] });
-    return { outcomes: names.map((name) => withoutFigures(name, judgement)), again: [] };
+    const questions = [noResult(`its run has no result: ${why}`)];
+    return { outcomes: names.map((name) => withoutFigures(name, [], questions)), again: [] };
   }
   const begun = result.tests.map(({ name }) => name);
   if (begun.length === 0 && isCutShort(result) && !context.isInStartup(itemAt(names, 0))) {
     // The system failed during startup. It would fail again in every further run, so do not rerun the other tests.
-    return { outcomes: [withoutFigures(itemAt(names, 0), merge(result, { questions: [notStarted] }))], again: [] };
+    return {
+      outcomes: [withoutFigures(itemAt(names, 0), result.findings, [...result.questions, notStarted])],
+      again: [],
+    };
   }
   const ran = begun.length === 0 ? names.slice(0, 1) : begun;
   const decided = decidedBy(result, ran);
   const outcomes = ran.flatMap((name) => {
     const findings = findingsOf(name, result, ran);
     if (decided.includes(name)) return outcomeOf(name, result, findings);
-    return findings.length === 0 ? [] : withoutFigures(name, merge(notRun, { findings }));
+    return findings.length === 0 ? [] : withoutFigures(name, findings, [notRun]);
   });
   return { outcomes, again: names.filter((name) => !decided.includes(name)) };
 }
@@ -119,13 +120,14 @@ function outcomeOf(name: string, result: RunResult, findings: readonly Finding[]
   const { rejected = 0, slowestDeliveryUs = 0 } = tests.find((each) => each.name === name) ?? {};
   return {
     name,
-    ...judgeTest({ findings, questions }, name),
+    hasFindings: findings.length > 0,
+    questions: questionsOfTest(questions, name),
     rejected,
     slowestDeliveryUs,
     wallMs: result.wallMs / Math.max(1, tests.length),
   };
 }
 
-export function withoutFigures(name: string, judgement: Judgement): Outcome {
-  return { name, ...judgement, rejected: 0, slowestDeliveryUs: 0, wallMs: 0 };
+function withoutFigures(name: string, findings: readonly Finding[], questions: readonly OpenQuestion[]): Outcome {
+  return { name, hasFindings: findings.length > 0, questions, rejected: 0, slowestDeliveryUs: 0, wallMs: 0 };
 }

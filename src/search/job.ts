@@ -1,19 +1,23 @@
-/** A job is the unit of work of a search: one or more runs, made in sequence on one worker. */
+/** A job is the unit of work of a search: one seed, or one group of tests. Its runs are made in sequence on one worker. */
 
-import type { RunResult } from '../run/index.ts';
+import type { RunId, RunIdentity, RunResult } from '../run/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import type { Deadline } from './load/deadline.ts';
-import type { Profile } from './plan/index.ts';
-import type { JobId } from './results.ts';
-import type { RunRequest } from './workers/seed-tasks.ts';
+import type { TimeLimits } from './load/deadline.ts';
+import type { GeneratedScenario, Profile } from './plan/index.ts';
 
-export interface Attempt {
-  readonly request: RunRequest;
-  /** Undefined if the run has reached its timeout, or its worker has died. */
-  readonly result: RunResult | undefined;
-  /** The reason why `result` is undefined. */
-  readonly why?: string;
-  readonly profile?: Profile | undefined;
+export interface JobId {
+  /** An index into the scenarios of the report. */
+  readonly suite: number;
+  /** Orders the jobs of a suite. */
+  readonly jobIndex: number;
+}
+
+export interface Job extends JobId, TimeLimits {
+  /** Set for the first job of a test plan, which measures the system profile. Every shard needs to run it. */
+  readonly measuresProfile?: boolean;
+  /** False for the job of another shard, whose runs do not count here. */
+  readonly isOwn: boolean;
+  run(runner: JobRunner): Promise<unknown>;
 }
 
 /** Makes the runs of one job on its worker. */
@@ -24,13 +28,28 @@ export interface JobRunner {
   reject(error: ScenarioError): void;
 }
 
-export interface Job extends JobId {
-  readonly deadline: Deadline;
-  /** Set for the first job of a test plan, which measures the system profile. */
-  readonly measuresProfile?: boolean;
-  run(runner: JobRunner): Promise<unknown>;
+export interface PlannedRun extends RunIdentity {
+  /** The scenario that `chaos` generated for this run. By default, it is generated at random from the seed. */
+  readonly generated?: GeneratedScenario | undefined;
 }
 
-export function isSameJob(one: JobId, other: JobId): boolean {
-  return one.suite === other.suite && one.jobIndex === other.jobIndex;
+/** The first job of a regression test is its recorded run, and the others are its variations. */
+export interface RunRequest extends PlannedRun, JobId, TimeLimits {
+  /** Whether the run belongs to the first job of a test plan, which measures the system profile. */
+  readonly measuresProfile?: boolean;
+  /** Whether this is the first run of a test plan. */
+  readonly beginsPlan?: boolean;
+}
+
+export function runIdOf({ jobIndex, seed, planned = [] }: RunRequest): RunId {
+  return { job: jobIndex, seed, planned };
+}
+
+export interface Attempt {
+  readonly request: RunRequest;
+  /** Undefined if the run has reached its timeout, or its worker has died. */
+  readonly result: RunResult | undefined;
+  /** The reason why `result` is undefined. */
+  readonly why?: string;
+  readonly profile?: Profile | undefined;
 }

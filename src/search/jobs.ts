@@ -2,16 +2,17 @@
  * Lists the jobs of one scenario in order: those of its test plan if it has the key `chaos`, or else one job per seed.
  * A smaller budget only shortens this list, and never changes its jobs.
  */
+
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import { SetupError } from '../run/index.ts';
 import { decideGroup, type GroupContext } from './group-runs.ts';
-import type { Attempt, Job, JobRunner } from './job.ts';
+import type { Attempt, Job, JobRunner, PlannedRun, RunRequest } from './job.ts';
+import type { TimeLimits } from './load/deadline.ts';
 import { chaosOf, unknownTestError } from './load/generated.ts';
 import { asScenarioError, type PreparedScenario } from './load/prepare.ts';
 import { type Chaos, type Plan, type PlanEntry, type Profile, type Stage, stages, withTrial } from './plan/index.ts';
-import type { PlannedRun, PlanResults, TestOutcome } from './results.ts';
-import type { RunRequest } from './workers/seed-tasks.ts';
+import { isInShard, type PlanResults, type Shard, type TestOutcome, unsharded } from './report.ts';
 
 /**
  * The number of jobs for each scenario, or an exact list of runs. `default` is the test plan's own budget, or 100 seeds
@@ -32,12 +33,14 @@ export interface JobOptions {
   readonly tests?: readonly string[] | undefined;
   /** Set for the base revision, which may lack a test of the change. */
   readonly skipsUnknownTests?: boolean;
+  /** The part of the jobs that this machine runs. Undefined: all. */
+  readonly shard: Shard | undefined;
   readonly listener: PlanListener;
 }
 
 export interface PlanListener {
   /** Called when the test plan has been built, and whenever one of its tests gets a verdict. */
-  onPlan?(results: PlanResults): void;
+  onPlan?(suite: number, results: PlanResults): void;
 }
 
 type Overview = Pick<PlanResults, 'totals' | 'omissions'>;
@@ -56,6 +59,8 @@ export class Jobs {
   #ofWholePlan: Overview | undefined;
   /** Whether the system failed before its first test, or the first run has no result. No further jobs run then. */
   #isHopeless = false;
+  #takenJobs = 0;
+  #takenRandomRuns = 0;
   #onProfiled = () => {};
   #profiling: Promise<void> | undefined;
 
@@ -72,9 +77,21 @@ export class Jobs {
     return this.#profiling;
   }
 
-  /** Whether every CI shard runs the first job. With a test plan each must, because it needs the system profile. */
-  get sharesFirstJob(): boolean {
+  get hasPlan(): boolean {
     return this.#chaos !== undefined;
+  }
+
+  /** The seed of the next random run. Null if the caller has listed the runs. */
+  get nextSeed(): number | null {
+    const { seeds, firstSeed = 1 } = this.#options;
+    return typeof seeds === 'object' ? null : firstSeed + this.#takenRandomRuns;
+  }
+
+  /** This shard's part of the requested jobs that are left. 0 if the budget has no limit. */
+  get notTaken(): number {
+    const { seeds, shard = unsharded } = this.#options;
+    if (seeds === undefined || !this.has(this.#takenJobs)) return 0;
+    return Math.ceil((this.count - this.#takenJobs) / shard.of);
   }
 
   /** Whether the budget includes this job. The first question about a job after the smoke tests builds the whole plan. */
@@ -110,9 +127,10 @@ export class Jobs {
     const entries = ofWholePlan ? plan.entries : plan.smokeEntries;
     const isCountOpen = seeds === 'default' && ofWholePlan === undefined && !this.#isHopeless;
     return {
-      suite: this.suite,
       entries,
-      outcomes: entries.flatMap(({ name }) => this.#outcomes.get(name) ?? []),
+      outcomes: entries
+        .flatMap(({ name }) => this.#outcomes.get(name) ?? [])
+        .filter(({ job }) => job <= lastJobIndex && this.#isOwn(job)),
       smokeBeyondLimits: plan.smokeBeyondLimits,
       ...(ofWholePlan ?? this.#ofSmokeStage),
       selection,
@@ -121,11 +139,14 @@ export class Jobs {
     };
   }
 
-  jobAt(jobIndex: number, limits: Pick<RunRequest, 'deadline' | 'finishesIfHealed'>): Job {
+  /** Call this for each job in order, also for those of other shards. */
+  take(jobIndex: number, limits: TimeLimits): Job {
     const { seeds, firstSeed = 1 } = this.#options;
     const id = { suite: this.suite, jobIndex, ...limits };
+    const isOwn = this.#isOwn(jobIndex);
+    this.#takenJobs++;
     if (typeof seeds === 'object')
-      return { ...id, run: (runner) => runner.attempt({ ...itemAt(seeds, jobIndex), ...id }) };
+      return { ...id, isOwn, run: (runner) => runner.attempt({ ...itemAt(seeds, jobIndex), ...id }) };
     if (this.#chaos !== undefined && jobIndex === 0) return this.#firstJob(id, this.#chaos);
     const job = this.#plan?.jobAt(jobIndex) ?? { randomRun: jobIndex };
     if ('names' in job) {
@@ -134,12 +155,19 @@ export class Jobs {
         const context = this.#contextOf(runner, { ...id, seed });
         await decideGroup(job.names, await context.attempt(job.names), context);
       };
-      return { ...id, run };
+      return { ...id, isOwn, run };
     }
     const seed = String(firstSeed + job.randomRun);
+    this.#takenRandomRuns++;
     // A worker generates the random runs of a protocol, because generating each one requires a profiling run.
-    const generated = this.#prepared.scenario.programs && this.#chaos?.randomRun(seed, this.#profile);
-    return { ...id, run: (runner) => runner.attempt({ ...id, seed, generated }) };
+    const generate = () => this.#prepared.scenario.programs && this.#chaos?.randomRun(seed, this.#profile);
+    const run = (runner: JobRunner) => runner.attempt({ ...id, seed, generated: generate() });
+    // Random runs are divided by seed, so that a shard has the same ones as its base, whose plan may be longer.
+    return { ...id, isOwn: this.#isOwn(job.randomRun), run };
+  }
+
+  #isOwn(nth: number): boolean {
+    return isInShard(nth, this.#options.shard ?? unsharded);
   }
 
   /** Each run of the test plan gets its own seed, so that the runs do not all start with the same leader and timing. */
@@ -166,7 +194,7 @@ export class Jobs {
         await decideGroup(group, isOfGroup ? attempt : await context.attempt(group), context);
       }
     };
-    return { ...id, measuresProfile: true, run };
+    return { ...id, isOwn: this.#isOwn(0), measuresProfile: true, run };
   }
 
   /** Makes the runs that measure the system profile, one per group of tests. Returns fewer if the search ends early. */
@@ -242,7 +270,7 @@ export class Jobs {
       isInStartup: (name) => plan.isInStartup(name),
       attempt: (planned) => runner.attempt(this.#requestOf(planned, id)),
       settle: (outcome) => {
-        this.#outcomes.set(outcome.name, { suite: id.suite, jobIndex: id.jobIndex, ...outcome });
+        this.#outcomes.set(outcome.name, { job: id.jobIndex, ...outcome });
         this.#report();
       },
     };
@@ -250,7 +278,7 @@ export class Jobs {
 
   #report(): void {
     const results = this.results();
-    if (results !== undefined) this.#options.listener.onPlan?.(results);
+    if (results !== undefined) this.#options.listener.onPlan?.(this.suite, results);
   }
 }
 

@@ -1,21 +1,173 @@
-/** The part of a search's results that the base revision reports. */
-import { z } from 'zod';
-import type { ExplorationResults } from './results.ts';
+/**
+ * The report of a search: its entries, and counters for all runs. It holds no verdict. `verdicts.ts` derives those, so
+ * the report of one machine and the union of several shards are judged in the same way.
+ */
+
+import type { Guarantees } from '../contract/index.ts';
+import type { FindingCount, SearchedFindings } from '../judge/gate.ts';
+import type { OpenQuestion } from '../judge/index.ts';
+import { type Counters, noCounters, type RunId, type RunUsage, type Stuck } from '../run/index.ts';
+import type { Expectation, KnownFinding, ScenarioError } from '../scenario/index.ts';
+import type { Entry } from './entries.ts';
+import type { PlanEntry, Stage } from './plan/index.ts';
 import type { TestedCode } from './tested-code.ts';
 
-export type { Shard } from './results.ts';
+export { roomsRow, rowNames, type Stage, stages } from './plan/index.ts';
 
-export interface ScenarioReport {
-  readonly code: TestedCode | null;
-  readonly unfinished: readonly unknown[];
-}
-
-export interface Report extends Pick<ExplorationResults, 'ended' | 'isTimeLimited'> {
+export interface Report {
+  /** The name and version of tutti. */
+  readonly toolVersion: string;
+  /** A hash of scenarios and options, equal for all shards of a search. */
+  readonly fingerprint: string;
+  /** Null unless this is the report of a single shard. */
+  readonly shard: Shard | null;
+  /** Why runs may be missing: an interrupt, `--stop-on-first`, or missing shards. */
+  readonly ended: (typeof endings)[number];
+  /** Whether a time limit decided the number of runs. */
+  readonly isTimeLimited: boolean;
   readonly scenarios: readonly ScenarioReport[];
+  readonly errors: readonly ScenarioError[];
+  readonly bug: { readonly message: string; readonly stack: string } | null;
+  readonly measured: { readonly wallMs: number; readonly workers: number };
 }
 
-export const reportSchema = z.custom<Report>();
+/** A merged report has the first of its shards' endings in this list. */
+export const endings = ['interrupted', 'first-failure', 'partial', 'done'] as const;
 
-export function reportOf({ ended, isTimeLimited, code = [], runsWithoutResult }: ExplorationResults): Report {
-  return { ended, isTimeLimited, scenarios: code.map((each) => ({ code: each, unfinished: runsWithoutResult })) };
+/** The search of one scenario or regression test. The driver fills it in as runs end. */
+export interface ScenarioReport {
+  readonly suite: Suite;
+  /** Invariant: each of `findingCounts` is covered by an entry, and no entry by another. */
+  entries: readonly Entry[];
+  readonly findingCounts: FindingCount[];
+  /** Covers the runs that have finished. */
+  counters: Counters;
+  /** Null without a test plan. */
+  plan: PlanResults | null;
+  unfinished: readonly UnfinishedRun[];
+  /** The number of requested jobs for which `--for` left no time. */
+  notStarted: number;
+  /** The first seed of a random run that the search has not reached. Null if the caller has listed the runs. */
+  nextSeed: number | null;
+  /** Whether one of the report's errors has ended this scenario's search. */
+  isAborted: boolean;
+  /** Null unless the report is going to be saved. */
+  code: TestedCode | null;
+  /** Null without `--base`. */
+  base: BaseResults | null;
+}
+
+export function emptyReportOf(suite: Suite): ScenarioReport {
+  return {
+    suite,
+    entries: [],
+    findingCounts: [],
+    counters: noCounters,
+    plan: null,
+    unfinished: [],
+    notStarted: 0,
+    nextSeed: null,
+    isAborted: false,
+    code: null,
+    base: null,
+  };
+}
+
+/** A scenario or a regression test. */
+export interface Suite {
+  readonly isRegression: boolean;
+  readonly file: string;
+  /** The name of the scenario, or of the regression's file. */
+  readonly name: string;
+  /** The start of the names of its failure files. Unique within a search. */
+  readonly fileStem: string;
+  readonly protocol: string;
+  readonly mutant: string | null;
+  /** The value of `--protocol`. */
+  readonly protocolSpecifier: string | null;
+  /** The values of `--set`. */
+  readonly sets: readonly string[];
+  /** The scenario's own seed. */
+  readonly seed: string;
+  readonly expect: Expectation;
+  readonly known: readonly KnownFinding[];
+  /** The coverage points that the scenario expects some seed to reach. */
+  readonly sometimes: readonly string[];
+  readonly to: Guarantees['to'];
+}
+
+/** A run that wall time has cut off, or whose worker has died. Its findings count all the same. */
+export interface UnfinishedRun extends RunId {
+  /** If the end of the whole search has cut the run off, it counts as not run. Otherwise the search cannot pass. */
+  readonly isAtDeadline: boolean;
+  /** Such as `out of memory`. */
+  readonly why: string;
+  /** The last lines that its programs printed. */
+  readonly output?: Stuck['output'] | undefined;
+  /** Report lines that describe the run's most frequent network traffic. */
+  readonly traffic?: readonly string[] | undefined;
+  readonly spent?: RunUsage | undefined;
+}
+
+export interface PlanResults {
+  readonly entries: readonly PlanEntry[];
+  /** A test without an outcome has not run. */
+  readonly outcomes: readonly TestOutcome[];
+  /** The smoke tests that do not fit within the scenario's `limits`. */
+  readonly smokeBeyondLimits: readonly string[];
+  /** The test count and cost of each stage that was planned, even if `entries` is only a selection. */
+  readonly totals?: Readonly<Partial<Record<Stage, { readonly count: number; readonly costUs: number }>>> | undefined;
+  /** Describes each part of the test plan that was shortened or left out. */
+  readonly omissions: readonly string[];
+  /** The tests or stages that the user selected with `--test`. The search needs to cover only those. */
+  readonly selection?: readonly string[] | undefined;
+  /** The number of tests within the default budget. Undefined until all stages are planned. */
+  readonly defaultSize?: number | undefined;
+  /** The number of jobs that the budget asks for. Undefined: no limit. */
+  readonly jobCount?: number | undefined;
+}
+
+export interface TestOutcome {
+  readonly name: string;
+  readonly job: number;
+  /** Also set for a finding that has no entry, or whose entry lists another test of the run. */
+  readonly hasFindings: boolean;
+  readonly questions: readonly OpenQuestion[];
+  /** The number of this test's messages that the system rejected. */
+  readonly rejected: number;
+  readonly slowestDeliveryUs: number;
+  /** The test's share of the wall time of its last run. */
+  readonly wallMs: number;
+}
+
+/** The part of the base revision's report that the gate needs. */
+export interface BaseResults extends SearchedFindings {
+  readonly runs: number;
+  readonly isCached: boolean;
+  /** Describes each kind of claim that the change weakens. */
+  readonly weakerClaims: readonly string[];
+  readonly code: TestedCode | null;
+}
+
+export function searchedFindingsOf({ findingCounts, plan, nextSeed, unfinished }: ScenarioReport): SearchedFindings {
+  const finished = plan?.outcomes.filter(({ questions }) => questions.every(({ kind }) => kind !== 'no-result')) ?? [];
+  return {
+    findingCounts,
+    finishedTests: finished.map(({ name }) => name).sort(),
+    nextSeed,
+    unfinishedSeeds: unfinished.filter(({ planned }) => planned.length === 0).map(({ seed }) => seed),
+  };
+}
+
+/** The part of a search that one machine runs: every `of`-th job, starting with number `index`. */
+export interface Shard {
+  /** From 1. */
+  readonly index: number;
+  readonly of: number;
+}
+
+export const unsharded: Shard = { index: 1, of: 1 };
+
+export function isInShard(nth: number, { index, of }: Shard): boolean {
+  return nth % of === index - 1;
 }

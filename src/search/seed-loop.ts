@@ -1,26 +1,29 @@
 /**
- * The way of a job, from top to bottom: a free worker takes it and makes its runs. Each run is logged, and its new
- * findings are saved and printed. Some runs are repeated, to check that they are deterministic. Only the order of
- * printing depends on the speed of the workers.
+ * The way of a job, from top to bottom: a free worker takes it and makes its runs. Each run is added to the report, and
+ * its new entries are announced. Some runs are repeated, to check that they are deterministic. Only the order of the
+ * announcements depends on the speed of the workers.
  */
 
 import { itemAt } from '../base/lists.ts';
-import { byMessage } from './failure-entries.ts';
-import { type FailureListener, FailureLog, recordOf } from './failure-log.ts';
-import { keyOfFailure } from './first-failures.ts';
-import type { Attempt, Job, JobRunner } from './job.ts';
+import { isUncovered } from '../judge/gate.ts';
+import { addCounters, countersOf, countersOfRepetition, type RunResult } from '../run/index.ts';
+import type { ScenarioError } from '../scenario/index.ts';
+import { addFindingCount, type Entry, findingCountsOf, findingsToCount, withEntry } from './entries.ts';
+import { type Attempt, type Job, type JobId, type JobRunner, type RunRequest, runIdOf } from './job.ts';
 import { JobOrder } from './job-order.ts';
 import type { Deadline } from './load/deadline.ts';
-import type { ExplorationResults, RecordedFailure, RunRecord, RunWithoutResult, Suite } from './results.ts';
-import { RunLog } from './run-log.ts';
+import type { PreparedScenario } from './load/prepare.ts';
+import type { CheckedResult } from './load/self-check.ts';
+import type { Report, ScenarioReport, Suite, UnfinishedRun } from './report.ts';
+import { type JudgedEntry, judgedEntryOf, worstFirst } from './verdicts.ts';
 import { onEachWorker, type Pool } from './workers/pool.ts';
-import type { RanReply, RunRequest } from './workers/seed-tasks.ts';
+import type { RanReply } from './workers/seed-tasks.ts';
 import type { TaskResult } from './workers/tasks.ts';
 
 /** The default timeout of a run is multiplied by its number of tests divided by this value, rounded up. */
 const testsPerTimeout = 7;
 
-export interface SeedListener extends FailureListener {
+export interface SeedListener {
   onRunStart?(request: RunRequest, suite: Suite): void;
   /**
    * Called during a run with a notice for the user, e.g. that a program failed to start or a client keeps failing. The
@@ -29,16 +32,15 @@ export interface SeedListener extends FailureListener {
   onNotice?(text: string, suite: Suite): void;
   /** Called even if the run has no result. */
   onRunEnd?(request: RunRequest, suite: Suite): void;
-  onRun?(ran: RunRecord): void;
-  /** Called to print the failures of one message, worst first, after `onFailure` and `onRun`. A key leads only once. */
-  onShow?(group: readonly RecordedFailure[], suite: Suite): void;
+  /** Called for each run that has finished. The search does not keep the result. */
+  onRun?(result: RunResult, job: JobId): void;
+  /** Called for each new entry, and again whenever an earlier job or shrinking replaces its failure. */
+  onEntry?(entry: JudgedEntry): void;
 }
 
 export interface SeedLoopOptions {
   /** Name and version, for failure files. */
   readonly toolVersion: string;
-  /** Whether every run keeps its trace, and every failed result gets its timeline. Regressions always do. */
-  readonly buildsTimelines: boolean;
   /** The wall-time limit of one run. The default depends on the kind of system under test. */
   readonly timeoutMs?: number | undefined;
   /** The fraction of runs to repeat and compare, in parts per million. Any fraction above 0 includes the first run. */
@@ -49,167 +51,217 @@ export interface SeedLoopOptions {
   readonly listener: SeedListener;
 }
 
+/** The search of one scenario or regression test, while it goes on. */
+export interface SuiteSearch {
+  readonly prepared: PreparedScenario;
+  readonly report: ScenarioReport;
+  readonly hasPlan: boolean;
+  /** The real paths of the files and folders that its runs have read. */
+  readonly filesRead: Set<string>;
+  /** The error of its earliest job. A suite with an error gets no more runs. */
+  setupError?: { readonly jobIndex: number; readonly error: ScenarioError };
+  /** The last run of its profiling job. */
+  profilingRun?: RepeatableRun | undefined;
+}
+
+export interface OpenEntry {
+  readonly suite: number;
+  readonly entry: Entry;
+}
+
+/** All that the determinism check needs of a run. */
+type RepeatableRun = RunRequest & CheckedResult;
+
 export class SeedLoop {
   readonly order: JobOrder;
-  readonly log: RunLog;
-  readonly failures: FailureLog;
+  readonly searches: readonly SuiteSearch[];
   /** A bug in tutti that a worker has reported. It ends the search. */
-  bug: ExplorationResults['bug'];
-  readonly #suites: readonly Suite[];
+  bug: Report['bug'] = null;
+  longestRunMs = 0;
   readonly #pool: Pool;
   readonly #options: SeedLoopOptions;
   readonly #notices = new Set<string>();
-  readonly #shownKeys = new Set<string>();
+  readonly #runsOfEntries = new WeakMap<Entry, RepeatableRun>();
+  readonly #repeated = new WeakSet<RepeatableRun>();
 
-  constructor(suites: readonly Suite[], pool: Pool, options: SeedLoopOptions) {
-    this.order = new JobOrder(suites.length, options.stopOnFirst);
-    this.log = new RunLog(this.order);
-    this.failures = new FailureLog(suites, this.order, options.listener);
-    this.#suites = suites;
+  constructor(searches: readonly SuiteSearch[], pool: Pool, options: SeedLoopOptions) {
+    this.order = new JobOrder(searches.length, options.stopOnFirst);
+    this.searches = searches;
     this.#pool = pool;
     this.#options = options;
   }
 
-  get isInterrupted(): boolean {
-    return this.#options.deadline.isInterrupted;
+  /** The entries of scenarios that neither a waiver nor the base revision covers so far, worst first. */
+  get openEntries(): readonly OpenEntry[] {
+    return this.searches.flatMap(({ report }, suite) => {
+      const open = report.suite.isRegression ? [] : report.entries.filter((entry) => isUncovered(entry, report.base));
+      return open.sort(worstFirst).map((entry) => ({ suite, entry }));
+    });
   }
 
   /**
    * Runs the jobs on all workers. If the iterator yields a promise, the worker awaits it and then takes the next item.
    */
-  async run(jobs: Iterator<Job | Promise<unknown>>): Promise<void> {
+  async run(jobs: Iterator<Job | Promise<unknown>, undefined>): Promise<void> {
     await onEachWorker(this.#pool.size, (worker) => {
-      const job = this.isInterrupted || this.bug !== undefined ? undefined : this.#nextOf(jobs);
-      return job === undefined || job instanceof Promise ? job : this.#runAndCheck(worker, job);
+      const hasEnded = this.#options.deadline.isInterrupted || this.bug !== null || this.order.isStoppedByFailure;
+      const job = hasEnded ? undefined : jobs.next().value;
+      return job === undefined || job instanceof Promise ? job : this.#runJob(worker, job);
     });
-    this.#showNewFailures();
   }
 
-  #nextOf(jobs: Iterator<Job | Promise<unknown>>): Job | Promise<unknown> | undefined {
-    while (!this.order.isStoppedByFailure) {
-      const step = jobs.next();
-      if (step.done === true) break;
-      if (step.value instanceof Promise || !this.log.setupErrors.has(step.value.suite)) return step.value;
-    }
-    return undefined;
+  announce(suite: number, entry: Entry): void {
+    this.#options.listener.onEntry?.(judgedEntryOf(entry, itemAt(this.searches, suite).report));
   }
 
-  async #runAndCheck(worker: number, job: Job): Promise<void> {
-    await job.run(this.#runnerOf(worker, job));
-    if (itemAt(this.#suites, job.suite).isRegression || !isSelfChecked(job.jobIndex, this.#options.selfCheckPpm))
-      return;
-    const ran = this.log.lastRunOf(job);
-    // Postpone the determinism check of a test plan's first job until the search ends, to report findings sooner.
-    if (ran === undefined || job.measuresProfile) return;
-    await this.#selfCheck(worker, ran, job.deadline);
+  async #runJob(worker: number, job: Job): Promise<void> {
+    const search = itemAt(this.searches, job.suite);
+    if (search.setupError !== undefined) return;
+    const finished: RepeatableRun[] = [];
+    this.order.start(job);
+    await job.run(this.#runnerOf(worker, job, finished));
+    const last = finished.at(-1);
+    const isChecked = !search.report.suite.isRegression && isSelfChecked(job.jobIndex, this.#options.selfCheckPpm);
+    // The check of the profiling job waits until the search ends, to report findings sooner.
+    if (isChecked && job.measuresProfile) search.profilingRun = last;
+    else if (isChecked && last !== undefined) await this.#repeat(worker, last, job.deadline);
+    this.order.end(job);
   }
 
-  #runnerOf(worker: number, job: Job): JobRunner {
+  #runnerOf(worker: number, job: Job, finished: RepeatableRun[]): JobRunner {
+    const search = itemAt(this.searches, job.suite);
     let runs = 0;
-    const hasEnded = ({ deadline }: RunRequest) =>
-      deadline.hasPassed || this.bug !== undefined || this.log.setupErrors.has(job.suite) || this.order.hasStopped(job);
+    const hasEnded = () =>
+      job.deadline.hasPassed || this.bug !== null || search.setupError !== undefined || this.order.hasStopped(job);
     return {
-      attempt: async (request) => (runs++ > 0 && hasEnded(request) ? undefined : this.#attempt(worker, request)),
-      reject: (error) => this.log.addSetupError(job, error),
+      attempt: async (request) =>
+        runs++ > 0 && hasEnded() ? undefined : this.#attempt(worker, job, request, finished),
+      reject: (error) => this.#reject(job, error),
     };
   }
 
-  async #attempt(worker: number, request: RunRequest): Promise<Attempt | undefined> {
-    const { suite, jobIndex, seed, planned } = request;
-    const reply = await this.#send(worker, request);
-    if (reply.kind === 'ran' && reply.cutOff) return this.#addCutOff(request, reply, reply.cutOff);
-    if (reply.kind === 'ran') return this.#addRun(request, reply);
-    if (reply.kind === 'no-result')
-      return this.#addRunWithoutResult(request, { suite, jobIndex, seed, planned, why: reply.why });
-    if (reply.kind === 'setup-error') this.log.addSetupError(request, reply.error);
-    return undefined;
+  async #attempt(
+    worker: number,
+    job: Job,
+    request: RunRequest,
+    finished: RepeatableRun[],
+  ): Promise<Attempt | undefined> {
+    const { reply, ran } = await this.#send(worker, job, request);
+    if (ran !== undefined && job.isOwn) finished.push(this.#addRun(request, ran));
+    if (reply.kind === 'bug') this.bug = reply;
+    if (reply.kind === 'setup-error') this.#reject(job, reply.error);
+    const unfinished = unfinishedRunOf(request, reply, ran);
+    if (unfinished === undefined) return ran && { request, result: ran.result, profile: ran.profile };
+    const { report } = itemAt(this.searches, job.suite);
+    if (!unfinished.isAtDeadline) this.order.stopAt(job);
+    this.order.whenCounted(job, () => {
+      report.unfinished = [...report.unfinished, unfinished].sort((one, other) => one.job - other.job);
+    });
+    return unfinished.isAtDeadline ? undefined : { request, result: undefined, why: unfinished.why };
   }
 
-  async #send(worker: number, request: RunRequest): Promise<TaskResult> {
-    const suite = itemAt(this.#suites, request.suite);
-    const { toolVersion, buildsTimelines, listener } = this.#options;
+  /** `ran` is set if the run has ended, even if the task was lost during a further run, such as one for a timeline. */
+  async #send(
+    worker: number,
+    job: Job,
+    request: RunRequest,
+  ): Promise<{ reply: TaskResult; ran: RanReply | undefined }> {
+    const search = itemAt(this.searches, request.suite);
+    const { suite, entries, base } = search.report;
+    const { toolVersion, stopOnFirst, listener } = this.#options;
     // The first runs of later scenarios overlap other runs, so their milestones would be mixed up.
-    const isFirstScenario = suite === this.#suites.find(({ isRegression }) => !isRegression);
+    const isFirstScenario = search === this.searches.find(({ report }) => !report.suite.isRegression);
     const task = {
       ...request,
       toolVersion,
-      buildsTimeline: buildsTimelines,
       timeoutMs: this.#timeoutMsOf(request),
-      seen: this.failures.purposesUpTo(request),
-      reportsMilestones: suite.hasPrograms && isFirstScenario && request.beginsPlan === true,
+      seen: entries.map(({ key, faults, waiver, run }) => ({ key, faults, waiver, run })),
+      reportsMilestones: isFirstScenario && request.beginsPlan === true,
+      isLastIfFailed: stopOnFirst && job.isOwn && base === null,
     };
     listener.onRunStart?.(request, suite);
     let provisional: RanReply | undefined;
     const reply = await this.#pool.run({ kind: 'run', ...task }, worker, (status) => {
       if (status.kind === 'notice') this.#notify(status.text, suite);
       if (status.kind === 'provisional') provisional = status.reply;
+      if (status.kind === 'found' && job.isOwn) this.#addEntries(job, status.entries);
     });
     listener.onRunEnd?.(request, suite);
-    if (reply.kind === 'bug') this.bug = reply;
-    return reply.kind === 'given-up' ? (provisional ?? reply) : reply;
+    return { reply, ran: reply.kind === 'ran' ? reply : provisional };
   }
 
-  #addRun(request: RunRequest, reply: RanReply): Attempt {
-    const ran = this.log.addRun(request, reply);
-    const { result } = ran;
-    for (const found of reply.failures) this.failures.add(recordOf(found, request));
-    this.#options.listener.onRun?.(ran);
-    if (result.verdict === 'failed') this.order.stopAt(request);
-    // A search that stops reports only its earliest failed job, which is known once the other workers are idle.
-    if (reply.failures.length > 0 && !this.order.isStoppedByFailure) this.#showNewFailures();
-    return { request, result, profile: reply.profile };
-  }
-
-  #showNewFailures(): void {
-    for (const group of byMessage(this.failures.shown, (found) => found)) {
-      const [worst] = group;
-      if (this.#shownKeys.has(keyOfFailure(worst))) continue;
-      this.#shownKeys.add(keyOfFailure(worst));
-      this.#options.listener.onShow?.(group, itemAt(this.#suites, worst.suite));
-    }
-  }
-
-  #addRunWithoutResult(request: RunRequest, run: RunWithoutResult): Attempt {
-    this.log.addRunWithoutResult(run);
-    this.order.stopAt(run);
-    return { request, result: undefined, why: run.why };
-  }
-
-  #addCutOff(request: RunRequest, reply: RanReply, cutOff: NonNullable<RanReply['cutOff']>): Attempt | undefined {
-    const { suite, jobIndex, seed, planned } = request;
-    const { by, why, output, traffic } = cutOff;
-    const { wallMs, events, usage, verdict } = reply.result;
-    if (verdict === 'failed') return this.#addRun(request, reply);
-    const run = { suite, jobIndex, seed, planned, why, spent: { wallMs, events, usage } };
-    if (by === 'timeout') return this.#addRunWithoutResult(request, { ...run, output, traffic });
-    this.log.addRunCutOff(run);
-    return undefined;
-  }
-
-  /** Repeats each of these runs to check that it is deterministic, unless it was already checked. */
-  async selfCheck(runs: readonly RunRecord[]): Promise<void> {
-    const { deadline } = this.#options;
-    const queue = [...new Set(runs)].filter((ran) => ran.selfCheck === undefined);
-    await onEachWorker(this.#pool.size, (worker) => {
-      const ran = deadline.hasPassed || this.bug !== undefined ? undefined : queue.shift();
-      return ran && this.#selfCheck(worker, ran, deadline);
+  #addEntries(job: JobId, entries: readonly Entry[]): void {
+    const { report } = itemAt(this.searches, job.suite);
+    if (entries.some((entry) => isUncovered(entry, report.base))) this.order.stopAt(job);
+    this.order.whenCounted(job, () => {
+      for (const entry of entries.toSorted(worstFirst)) {
+        if (report.entries.includes(entry)) continue;
+        report.entries = withEntry(report.entries, entry);
+        if (report.entries.includes(entry)) this.announce(job.suite, entry);
+      }
     });
   }
 
-  async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
-    const { suite, jobIndex } = ran;
-    const { seed, planned, digest, findings, limit, endedEarly } = ran.result;
-    const run = { suite, jobIndex, seed, planned, generated: this.log.generatedOf(ran) };
-    const task = { ...run, digest, findings, limit, endedEarly, deadline, timeoutMs: this.#timeoutMsOf(run) };
-    const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);
-    if (reply.kind === 'bug') this.bug = reply;
-    if (reply.kind !== 'checked') return;
-    this.log.addSelfCheck(ran, reply.selfCheck);
-    if (reply.selfCheck?.divergence !== undefined) this.order.stopAt(ran);
+  /** A run that was cut off adds its findings, but not its counters. */
+  #addRun(request: RunRequest, reply: RanReply): RepeatableRun {
+    const { report, hasPlan, filesRead } = itemAt(this.searches, request.suite);
+    const { result } = reply;
+    const { digest, findings, limit, endedEarly } = result;
+    const repeatable = { ...request, digest, findings, limit, endedEarly };
+    this.longestRunMs = Math.max(this.longestRunMs, result.wallMs);
+    for (const path of reply.filesRead) filesRead.add(path);
+    this.#addEntries(request, reply.entries);
+    this.order.whenCounted(request, () => {
+      for (const entry of report.entries)
+        if (entry.failure.digest === digest) this.#runsOfEntries.set(entry, repeatable);
+      for (const count of findingCountsOf(findingsToCount(reply), runIdOf(request), hasPlan))
+        addFindingCount(report.findingCounts, count);
+      if (reply.cutOff !== undefined) return;
+      report.counters = addCounters(report.counters, countersOf(result, request.jobIndex, report.suite.seed));
+      this.#options.listener.onRun?.(result, request);
+    });
+    return repeatable;
   }
 
-  #timeoutMsOf({ suite, planned = [] }: Pick<RunRequest, 'suite' | 'planned'>): number | undefined {
-    const usualMs = itemAt(this.#suites, suite).cost.timeoutMs;
+  #reject({ suite, jobIndex }: JobId, error: ScenarioError): void {
+    const search = itemAt(this.searches, suite);
+    if (jobIndex <= (search.setupError?.jobIndex ?? jobIndex)) search.setupError = { jobIndex, error };
+  }
+
+  /** Repeats the run of each open entry that was not shrunk, and the profiling run of a plan with no other check. */
+  async checkDeterminism(): Promise<void> {
+    const { deadline } = this.#options;
+    const ofEntries = this.openEntries
+      .filter(({ entry }) => entry.failure.counterexample === undefined)
+      .flatMap(({ entry }) => this.#runsOfEntries.get(entry) ?? []);
+    const ofPlans = this.searches
+      .filter(({ report }) => report.counters.measured.repeatedRuns === 0)
+      .flatMap(({ profilingRun }) => profilingRun ?? [])
+      .filter(({ suite }) => ofEntries.every((run) => run.suite !== suite));
+    const queue = [...ofEntries, ...ofPlans];
+    await onEachWorker(this.#pool.size, (worker) => {
+      const run = deadline.hasPassed || this.bug !== null ? undefined : queue.shift();
+      return run && this.#repeat(worker, run, deadline);
+    });
+  }
+
+  async #repeat(worker: number, run: RepeatableRun, deadline: Deadline): Promise<void> {
+    if (this.#repeated.has(run)) return;
+    this.#repeated.add(run);
+    const limits = { deadline, timeoutMs: this.#timeoutMsOf(run), finishesIfHealed: false };
+    const reply = await this.#pool.run({ kind: 'self-check', ...run, ...limits }, worker);
+    if (reply.kind === 'bug') this.bug = reply;
+    if (reply.kind !== 'checked' || reply.selfCheck === undefined) return;
+    const { report } = itemAt(this.searches, run.suite);
+    const counters = countersOfRepetition(runIdOf(run), reply.selfCheck);
+    if (reply.selfCheck.divergence !== undefined) this.order.stopAt(run);
+    this.order.whenCounted(run, () => {
+      report.counters = addCounters(report.counters, counters);
+    });
+  }
+
+  #timeoutMsOf({ suite, planned = [] }: RunRequest): number | undefined {
+    const usualMs = itemAt(this.searches, suite).prepared.system.cost.timeoutMs;
     const factor = Math.max(1, Math.ceil(planned.length / testsPerTimeout));
     return this.#options.timeoutMs ?? (usualMs === undefined ? undefined : factor * usualMs);
   }
@@ -219,6 +271,17 @@ export class SeedLoop {
     if (!this.#notices.has(key)) this.#options.listener.onNotice?.(text, suite);
     this.#notices.add(key);
   }
+}
+
+function unfinishedRunOf(request: RunRequest, reply: TaskResult, ran: RanReply | undefined): UnfinishedRun | undefined {
+  const run = runIdOf(request);
+  if (reply.kind === 'no-result') return { ...run, isAtDeadline: false, why: reply.why };
+  if (reply.kind === 'given-up' && ran === undefined) return { ...run, isAtDeadline: true, why: 'unfinished' };
+  if (ran?.cutOff === undefined) return undefined;
+  const { by, why, output, traffic } = ran.cutOff;
+  const { wallMs, events, usage } = ran.result;
+  const spent = { wallMs, events, usage };
+  return { ...run, isAtDeadline: by === 'deadline', why, spent, ...(by === 'timeout' && { output, traffic }) };
 }
 
 /** Whether a job gets a determinism check: always the first job, then the given fraction of jobs, spread evenly. */

@@ -1,8 +1,10 @@
-/** Shrinks the failures that a search has printed, on the search's workers. */
+/** Shrinks the failures of a search's entries, on the search's workers. */
 
+import { groupBy } from '../base/lists.ts';
+import { idOfKey } from '../contract/finding-key.ts';
+import type { ExplainedFailure } from './failures/failure.ts';
 import type { Deadline } from './load/deadline.ts';
-import type { RecordedFailure } from './results.ts';
-import type { SeedLoop } from './seed-loop.ts';
+import type { OpenEntry, SeedLoop } from './seed-loop.ts';
 import { onEachWorker, type Pool } from './workers/pool.ts';
 
 export interface ShrinkListener {
@@ -20,13 +22,19 @@ interface ShrinkLimits {
 const fewElements = 5;
 
 /**
- * Shrinks the printed failures until the deadline. Most runs are spent on removing the last few elements and proving
- * that the rest are needed. So a first round shrinks every failure to `fewElements`, and a second round finishes them.
+ * Shrinks the failures until the deadline. Most runs are spent on removing the last few elements and proving that the
+ * rest are needed. So a first round shrinks every failure to `fewElements`, and a second round finishes them. The report
+ * shows only the first entry of each cause, so the other entries get the time that is left.
  */
 export async function shrinkFailures(loop: SeedLoop, pool: Pool, limits: ShrinkLimits): Promise<void> {
-  await shrinkEach(loop.failures.shown, fewElements, loop, pool, limits);
-  const unfinished = loop.failures.shown.filter(({ failure }) => failure.counterexample?.isMinimal === false);
-  await shrinkEach(unfinished, undefined, loop, pool, limits);
+  const byCause = groupBy(loop.openEntries, ({ suite, entry }) => `${suite} ${idOfKey(entry.key)} ${entry.cause}`);
+  const shown = byCause.map(([first]) => first);
+  const others = byCause.flatMap((group) => group.slice(1));
+  for (const entries of [shown, others]) {
+    await shrinkEach(entries, fewElements, loop, pool, limits);
+    const unfinished = entries.filter(({ entry }) => entry.failure.counterexample?.isMinimal === false);
+    await shrinkEach(unfinished, undefined, loop, pool, limits);
+  }
 }
 
 /**
@@ -34,30 +42,33 @@ export async function shrinkFailures(loop: SeedLoop, pool: Pool, limits: ShrinkL
  * time that the others leave unused.
  */
 async function shrinkEach(
-  failures: readonly RecordedFailure[],
+  entries: readonly OpenEntry[],
   enoughElements: number | undefined,
   loop: SeedLoop,
   pool: Pool,
   { shrinkRuns: runs, deadline, listener }: ShrinkLimits,
 ): Promise<void> {
-  const queue = failures.toSorted((one, other) => one.failure.violation.event - other.failure.violation.event);
+  const queue = entries.toSorted(
+    (one, other) => one.entry.failure.violation.event - other.entry.failure.violation.event,
+  );
   const total = queue.length;
   let done = 0;
-  const shrink = async (recorded: RecordedFailure, worker: number) => {
-    const { suite, failure } = recorded;
+  const shrink = async ({ suite, entry }: OpenEntry, worker: number) => {
+    const { failure } = entry;
+    const replace = (smaller: Partial<ExplainedFailure>) => loop.announce(suite, Object.assign(entry, smaller));
     listener.onShrinkProgress?.(done, total);
     const shareMs = deadline.leftMs * Math.min(1, pool.size / (queue.length + 1));
     const task = { suite, failure, runs, enoughElements, shareMs, deadline };
     const reply = await pool.run({ kind: 'shrink', ...task }, worker, (status) => {
       if (status.kind === 'shrink-run') listener.onShrinkRun?.();
-      if (status.kind === 'smaller') loop.failures.replace({ ...recorded, failure: status.failure });
+      if (status.kind === 'smaller') replace({ failure: status.failure });
     });
     listener.onShrinkProgress?.(++done, total);
     if (reply.kind === 'bug') loop.bug = reply;
-    if (reply.kind === 'shrunk' && reply.shrunk !== undefined) loop.failures.replace({ ...recorded, ...reply.shrunk });
+    if (reply.kind === 'shrunk' && reply.shrunk !== undefined) replace(reply.shrunk);
   };
   await onEachWorker(pool.size, (worker) => {
-    const recorded = deadline.hasPassed || loop.bug !== undefined ? undefined : queue.shift();
-    return recorded && shrink(recorded, worker);
+    const open = deadline.hasPassed || loop.bug !== null ? undefined : queue.shift();
+    return open && shrink(open, worker);
   });
 }

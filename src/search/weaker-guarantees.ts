@@ -1,7 +1,7 @@
 /** Finds the guarantees that a system could claim, so that its failed runs would pass. */
 import { itemAt } from '../base/lists.ts';
 import type { Guarantees, OrderClaim } from '../contract/index.ts';
-import type { RunResult } from '../run/index.ts';
+import type { Counters } from '../run/index.ts';
 
 /** For each ordering check, the ordering guarantees that its failure refutes. */
 const refutedClaims = new Map<string, readonly OrderClaim[]>([
@@ -17,19 +17,12 @@ const refutedClaims = new Map<string, readonly OrderClaim[]>([
  */
 const optionalChecks = new Set([...refutedClaims.keys(), 'delivered-twice', 'uniformity']);
 
-/** The changes to the guarantees with which all these failed runs pass. Undefined if none are known. */
-export function weakerGuarantees(
-  failed: readonly Pick<RunResult, 'guarantees' | 'findings' | 'failedChecks' | 'counts'>[],
-): Partial<Guarantees> | undefined {
-  const causes = failed.flatMap(({ findings }) => findings.filter(({ causedBy }) => causedBy === undefined));
-  const checks = new Set([...failed.flatMap(({ failedChecks }) => failedChecks), ...causes.map(({ check }) => check)]);
-  // A run that is stuck, or ends while messages are in flight, may hide a message loss.
-  const isExplained = failed.every(
-    ({ findings, counts }) =>
-      findings.length > 0 && !counts.exempted.some(({ reason }) => reason === 'unfinished' || reason === 'stuck'),
-  );
-  if (checks.size === 0 || !isExplained || [...checks].some((check) => !optionalChecks.has(check))) return undefined;
-  const { delivery, order } = itemAt(failed, 0).guarantees;
+/** The changes to the guarantees with which all failed runs pass. Undefined if none are known. */
+export function weakerGuarantees({ failures, checked }: Counters): Partial<Guarantees> | undefined {
+  const checks = new Set(failures.checks);
+  const areOptional = failures.checks.every((check) => optionalChecks.has(check));
+  if (checks.size === 0 || failures.mayHideLoss > 0 || !areOptional) return undefined;
+  const { delivery, order } = itemAt(checked.guarantees, 0);
   // Switching to at-least-once would allow the duplicates, but forbid the losses that at-most-once allows.
   if (checks.has('delivered-twice') && delivery === 'at-most-once') return undefined;
   const refuted = [...checks].flatMap((check) => refutedClaims.get(check) ?? []);

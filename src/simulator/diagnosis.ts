@@ -96,7 +96,7 @@ export interface ProgramUsage {
   /** `wallMs` includes the system calls. */
   readonly boots: { readonly count: number; readonly wallMs: number };
   /** The events in which a timer or timeout woke it, and the `file:line:column` that has set many of these. */
-  readonly timers: { readonly events: number; readonly place: string | undefined };
+  readonly timers: { readonly events: number; readonly place?: string | undefined };
 }
 
 /** Facts for the report of a run, whatever its verdict is. */

@@ -5,21 +5,22 @@
 
 import { availableParallelism } from 'node:os';
 import type { ExitCode } from '../../judge/exit-codes.ts';
-import { ExplorationProgress, runLine } from '../../report/index.ts';
+import { entriesOf } from '../../report/entries.ts';
+import { ExplorationProgress, pluralize } from '../../report/index.ts';
 import type { Markup } from '../../report/pictures/markup.ts';
 import { nameOfRun } from '../../run/index.ts';
-import { formatError } from '../../scenario/index.ts';
 import { fraction } from '../../scenario/values/units.ts';
-import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
+import { defaultOptions, type ExplorationOptions } from '../../search/explore.ts';
+import { openBase } from '../../search/gate/base.ts';
+import type { RunRequest } from '../../search/job.ts';
 import { defaultSeeds } from '../../search/jobs.ts';
-import { isInShard, type Suite, unsharded } from '../../search/results.ts';
-import type { ExplorationSummary } from '../../search/summary.ts';
+import { isInShard, type Suite, unsharded } from '../../search/report.ts';
+import type { JudgedReport } from '../../search/verdicts.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
-import type { RunRequest } from '../../search/workers/seed-tasks.ts';
-import { orDefaultScenarios, planScenarios, withOwnRegressions } from '../inputs.ts';
+import type { Plan } from '../inputs.ts';
+import { orOwnScenarios, planScenarios, withOwnRegressions } from '../inputs.ts';
 import { type InterruptibleRuns, watchInterruptsDuringRuns, watchInterruptsOfSearch } from '../interruptible-runs.ts';
 import {
-  defaultFolder,
   defineCommand,
   maxSeeds,
   maxWorkers,
@@ -32,22 +33,19 @@ import {
   scenariosArgument,
   workersOption,
 } from '../options.ts';
-import { OutputFolder } from '../output-folder.ts';
+import type { OutputFolder } from '../output-folder.ts';
 import {
   type Environment,
   missingShardVariable,
   readShardOption,
-  reportExploration,
   reporterOption,
-  reportersOf,
-  reportFiles,
   type ShardOption,
-  saveExploration,
+  writeReports,
 } from '../reporters.ts';
 import { requireChaos } from '../run-plan.ts';
 import { writeScreensOfFailures } from '../screens.ts';
+import { projectsOf, SearchOutput } from '../search.ts';
 import type { Terminal } from '../terminal.ts';
-import { watchFailures } from '../watch-failures.ts';
 
 const exploreOptions = {
   ...runAndExploreOptions,
@@ -57,7 +55,10 @@ const exploreOptions = {
       help: 'search and shrink for this time, such as 10m',
     },
     stopOnFirst: { help: 'stop at the first failure' },
-    shard: { value: 'i/n', help: 'run only the i-th of n parts of the tests and seeds (default: TUTTI_SHARD)' },
+    shard: {
+      value: 'i/n',
+      help: 'run only the i-th of n parts of the tests and seeds, and write its report for tutti merge (default: TUTTI_SHARD)',
+    },
     selfCheck: { value: 'fraction', help: 'fraction of the runs to repeat as a determinism check (default: 2%)' },
     shrink: { isNegated: true, help: 'do not shrink failures' },
   }),
@@ -103,79 +104,82 @@ export async function exploreScenarios(
   terminal: Terminal,
   environment: Environment = process.env,
 ): Promise<ExitCode> {
-  const startedMs = performance.now();
-  const given = orDefaultScenarios(files);
   const { shardOption, ...settings } = readExploreOptions(request, environment);
-  const reporters = reportersOf(request.reporter ?? [], environment);
-  const plan = planScenarios(withOwnRegressions(given), request);
-  if (request.test !== undefined) for (const { prepared } of plan.scenarios) requireChaos(prepared, '--test');
+  const plan = planScenarios(withOwnRegressions(orOwnScenarios(files)), request);
+  const scenarios = plan.scenarios.map(({ prepared }) => prepared);
+  if (request.test !== undefined) for (const prepared of scenarios) requireChaos(prepared, '--test');
+  const base = request.base === undefined ? undefined : openBase(request.base, scenarios);
+  const reporter = [...(request.reporter ?? []), ...(shardOption ? ['json'] : [])];
+  const searchOutput = new SearchOutput({ ...request, reporter }, terminal, environment, projectsOf(plan));
   if (plan.skippedNote !== undefined) terminal.log(plan.skippedNote);
-  const { json = false, verbose: isVerbose, out = defaultFolder } = request;
   logShard(shardOption, environment, terminal);
 
-  const projects = plan.scenarios.flatMap(({ prepared }) => prepared.system.projects ?? []);
-  const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)), projects);
-  // Check the output folder now, so that the command does not fail after hours of searching.
-  if (request.out !== undefined) output.requireWritable();
   let interrupts = await watchInterruptsOfSearch(settings.workers);
   // Changed flags invalidate Node's code cache, so the thread that watches for signals starts first.
-  if (plan.scenarios.every(({ prepared }) => !prepared.system.cost.needsCodeCache)) setV8Flags();
+  if (scenarios.every(({ system }) => !system.cost.needsCodeCache)) setV8Flags();
   const deadline = interrupts.deadline.within(settings.forMs);
-  const shard = shardOption?.shard ?? unsharded;
-  const hasChaos = plan.scenarios.some(({ prepared }) => prepared.scenario.chaos !== undefined);
-  const total = settings.seeds === 'default' ? (hasChaos ? undefined : defaultSeeds) : settings.seeds;
-  const seeds = total && Math.ceil((total - shard.index + 1) / shard.of);
-  const progress = new ExplorationProgress({ ...settings, seeds }, plan.scenarios.length, () => performance.now());
-  const show = () => terminal.progress(progress.text());
+  const { listener, show } = watchProgress(plan, settings, terminal);
   // Also update the progress line on a timer, because a single run may take minutes.
   const progressTimer = setInterval(show, 1_000);
-  const { wasPrinted, ...watcher } = watchFailures(output, terminal, json);
   try {
-    const results = await explore(plan, {
-      ...settings,
-      shard: shardOption?.shard,
-      deadline: interrupts.deadline,
-      isDrawn: ({ hasPages }) => hasPages === true || reporters.has('html'),
-      withInterrupts: interrupts.withInterrupts,
-      onOutput: (text) => terminal.log(text.trimEnd()),
-      listener: {
-        ...watcher,
-        onPlan: (results) => {
-          const { entries, jobCount } = results;
-          // With only a time limit, the number of runs is open, so the progress bar counts only the smoke tests.
-          const due = entries.filter(({ job, stage }) => (jobCount === undefined ? stage === 'smoke' : job < jobCount));
-          progress.setPlan({ ...results, entries: due.filter(({ job }) => job === 0 || isInShard(job, shard)) });
-        },
-        onShrinkProgress: (done, total) => progress.setShrunk(done, total),
-        onShrinkRun: () => {
-          progress.addShrinkRun();
-          show();
-        },
-        onRunStart: (run, suite) => progress.startRun(runName(run, suite)),
-        onRunEnd: (run, suite) => progress.endRun(runName(run, suite)),
-        onRun: ({ result }) => {
-          if (reporters.has('ndjson')) output.append(reportFiles(shardOption?.shard).ndjson, runLine(result));
-          progress.addResult(result);
-          show();
-        },
+    const report = await searchOutput.search(
+      { ...plan, base },
+      {
+        ...settings,
+        deadline: interrupts.deadline,
+        isDrawn: ({ hasPages }) => hasPages === true || searchOutput.reporters.has('html'),
+        withInterrupts: interrupts.withInterrupts,
+        onOutput: (text) => terminal.log(text.trimEnd()),
+        listener,
       },
-    });
-    const timing = { ...results.timing, wallMs: performance.now() - startedMs };
-    const summary = saveExploration({ ...results, timing }, output);
+    );
     let screens: ReadonlyMap<string, Markup> | undefined;
-    if (!deadline.isInterrupted && summary.failures.some(({ file }) => file.recorded.failure.hasPages)) {
+    if (!deadline.isInterrupted && entriesOf(report).some(({ failure }) => failure.hasPages)) {
       // The replays for screenshots block this thread, so they need a watcher that can interrupt synchronous code.
       interrupts.stop();
       const duringReplays = await watchInterruptsDuringRuns(deadline);
       interrupts = duringReplays;
-      screens = takeScreens(summary, output, duringReplays, terminal);
+      screens = takeScreens(report, searchOutput.output, duringReplays, terminal);
     }
-    const shown = { wasPrinted, screens, deadline, beforeDrawing: interrupts.stop };
-    return reportExploration(summary, { reporters, json, isVerbose, output, terminal, environment, ...shown });
+    return writeReports(report, { ...searchOutput, screens, deadline, beforeDrawing: interrupts.stop });
   } finally {
     clearInterval(progressTimer);
     interrupts.stop();
   }
+}
+
+function watchProgress({ scenarios }: Plan, settings: Omit<ExploreSettings, 'shardOption'>, terminal: Terminal) {
+  const { shard = unsharded } = settings;
+  const hasChaos = scenarios.some(({ prepared }) => prepared.scenario.chaos !== undefined);
+  const total = settings.seeds === 'default' ? (hasChaos ? undefined : defaultSeeds) : settings.seeds;
+  const seeds = total && Math.ceil((total - shard.index + 1) / shard.of);
+  const progress = new ExplorationProgress({ ...settings, seeds }, scenarios.length, () => performance.now());
+  const show = () => terminal.progress(progress.text());
+  const listener: ExplorationOptions['listener'] = {
+    onBaseProgress: (runs) => progress.setBase(`has made ${pluralize(runs, 'run')}`),
+    onBaseSearched: () => progress.startAfterBase(),
+    onBaseTrials: (count) => progress.setBase(`tries ${pluralize(count, 'failure')}`),
+    onPlan: (suite, { entries, outcomes, jobCount }) => {
+      // With only a time limit, the number of runs is open, so the progress bar counts only the smoke tests.
+      const due = entries.filter(({ job, stage }) => (jobCount === undefined ? stage === 'smoke' : job < jobCount));
+      progress.setPlan(suite, { entries: due.filter(({ job }) => isInShard(job, shard)), outcomes });
+    },
+    onEntry: ({ file, status }) => {
+      if (file !== null && status !== 'allowed') progress.addFailure(file);
+    },
+    onShrinkProgress: (done, total) => progress.setShrunk(done, total),
+    onShrinkRun: () => {
+      progress.addShrinkRun();
+      show();
+    },
+    onRunStart: (run, suite) => progress.startRun(runName(run, suite)),
+    onRunEnd: (run, suite) => progress.endRun(runName(run, suite)),
+    onRun: (result) => {
+      progress.addResult(result);
+      show();
+    },
+  };
+  return { listener, show };
 }
 
 function logShard(option: ShardOption | undefined, environment: Environment, terminal: Terminal): void {
@@ -193,13 +197,13 @@ const screensBudget = { minMs: 60_000, shareOfSearch: 0.1 };
 
 /** Replays the failures that have browser clients, to take screenshots. */
 function takeScreens(
-  { failures, results }: ExplorationSummary,
+  report: JudgedReport,
   output: OutputFolder,
   { withInterrupts, deadline }: InterruptibleRuns,
   terminal: Terminal,
 ): ReadonlyMap<string, Markup> {
-  const limitMs = Math.max(screensBudget.minMs, screensBudget.shareOfSearch * results.timing.wallMs);
-  return writeScreensOfFailures(failures, output, { withInterrupts, deadline: deadline.within(limitMs) }, terminal);
+  const limitMs = Math.max(screensBudget.minMs, screensBudget.shareOfSearch * report.measured.wallMs);
+  return writeScreensOfFailures(report, output, { withInterrupts, deadline: deadline.within(limitMs) }, terminal);
 }
 
 function runName(run: RunRequest, { name, isRegression }: Suite): string {
@@ -220,6 +224,7 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
   return {
     ...defaultOptions,
     shardOption,
+    shard: shardOption?.shard,
     forMs,
     firstSeed: request.seed === undefined ? undefined : parseCount('--seed', request.seed, 1, 1e12),
     seeds: request.seeds === undefined ? unstatedSeeds : parseCount('--seeds', request.seeds, 1, maxSeeds),

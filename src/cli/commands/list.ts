@@ -5,6 +5,7 @@
 import { dirname, resolve } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
 import { readText } from '../../base/files/read.ts';
+import { shippedFolder } from '../../base/installation/shipped-scenarios.ts';
 import { builtInProperties } from '../../checker/index.ts';
 import { commandName, completeGuarantees, type Protocol } from '../../contract/index.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
@@ -19,7 +20,7 @@ import { type SystemKind, systemKinds } from '../../scenario/values/system-kind.
 import { registry } from '../../search/load/built-in-protocols.ts';
 import { readCompose } from '../../search/load/compose.ts';
 import { pickOne } from '../errors.ts';
-import { findScenarioFiles, orDefaultScenarios } from '../inputs.ts';
+import { findScenarioFiles, ownScenarioPaths } from '../inputs.ts';
 import { defaultScenariosHelp, defineCommand, jsonOption, type OptionValues } from '../options.ts';
 import { toolVersion as nameAndVersion, type Terminal } from '../terminal.ts';
 
@@ -45,7 +46,7 @@ export const listCommand = defineCommand({
     { syntax: '<kind>', help: listKinds.join(' | ') },
     {
       syntax: '[scope...]',
-      help: `after "keys": either programs or protocols; after "scenarios": the folders to search (default: ${defaultScenariosHelp})`,
+      help: `after "keys": either programs or protocols; after "scenarios": the folders to search (default: ${defaultScenariosHelp}, or else the scenarios that come with tutti)`,
     },
   ],
   options: listOptions,
@@ -126,7 +127,8 @@ const limitTexts = {
 } as const;
 
 function scenarioItems(folders: readonly string[]): readonly Item[] {
-  const { files, errors } = findScenarioFiles(orDefaultScenarios(folders));
+  const paths = folders.length > 0 ? folders : ownScenarioPaths();
+  const { files, errors } = findScenarioFiles(paths.length > 0 ? paths : [shippedFolder]);
   if (errors.length > 0) throw new InputError(errors);
   const namesAllowedInScenario = knownNamesOf(registry.values());
   return files.map((file) => {

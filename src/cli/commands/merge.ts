@@ -1,126 +1,77 @@
-/** `tutti merge`: combines the result files (`--reporter blob`) of a search that was sharded across machines. */
+/** `tutti merge`: combines the reports of a search that was sharded across machines. */
 import { InputError } from '../../api/inputs.ts';
-import { readLines } from '../../base/files/read.ts';
+import { FileError } from '../../base/files/file-error.ts';
+import { readText } from '../../base/files/read.ts';
+import { itemAt } from '../../base/lists.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
-import {
-  annotations,
-  colorsAt,
-  explorationReport,
-  explorationText,
-  foundTexts,
-  jobSummary,
-  junitText,
-  reportSchema,
-} from '../../report/index.ts';
-import { formatError, type ScenarioError } from '../../scenario/index.ts';
-import type { ExplorationResults } from '../../search/results.ts';
-import { damagedShard, mergeShards, readBlob, type ShardFile } from '../../search/shards.ts';
-import { summarize } from '../../search/summary.ts';
-import { errorJson, fileProblem, toError, usageError } from '../errors.ts';
+import type { ScenarioError } from '../../scenario/index.ts';
+import { mergeReports, type ReportFile } from '../../search/merge.ts';
+import type { Report } from '../../search/report.ts';
+import { savedReportSchema } from '../../search/report-schema.ts';
+import { judgeReport } from '../../search/verdicts.ts';
+import { fileProblem, toError, usageError } from '../errors.ts';
 import { filesIn } from '../inputs.ts';
-import {
-  defaultFolder,
-  defineCommand,
-  folderOption,
-  jsonOption,
-  type OptionValues,
-  verboseOption,
-} from '../options.ts';
-import { OutputFolder } from '../output-folder.ts';
-import { type Environment, reportExploration, reporterOption, reportersOf, saveExploration } from '../reporters.ts';
-import type { Terminal } from '../terminal.ts';
+import { defineCommand, folderOption, jsonOption, type OptionValues, verboseOption } from '../options.ts';
+import { type Environment, reporterOption, writeReports } from '../reporters.ts';
+import { SearchOutput } from '../search.ts';
+import { type Terminal, toolVersion } from '../terminal.ts';
 
 const mergeOptions = { reporter: reporterOption, out: folderOption, json: jsonOption, verbose: verboseOption } as const;
 
 export const mergeCommand = defineCommand({
-  arguments: [{ syntax: '<folder>', help: 'folder with the files that explore --shard i/n --reporter blob wrote' }],
+  arguments: [{ syntax: '<folder>', help: 'folder with the reports that explore --shard i/n wrote' }],
   options: mergeOptions,
   example: 'tutti merge shards --reporter junit',
   details: `Exit codes: those of explore, and 2 if a shard is missing or unreadable. The other shards are
 reported even then. If the shards ran different code, the exit code is 2 and nothing is reported.`,
-  action: mergeReports,
+  action: mergeShards,
 });
 
-export async function mergeReports(
+export async function mergeShards(
   folder: string,
   request: OptionValues<typeof mergeOptions>,
   terminal: Terminal,
   environment: Environment = process.env,
 ): Promise<ExitCode> {
-  const { json = false, out = defaultFolder, reporter = [] } = request;
-  const reporters = reportersOf(reporter, environment);
-  const { shards, errors } = readShards(folder);
-  const [first, ...others] = shards;
-  if (first === undefined) throw new InputError(errors);
-  const { results, problems } = mergeShards([first, ...others]);
-  const mistake = whyNotReportable(results);
-  if (mistake !== undefined)
-    throw InputError.of(folder, `the shards do not fit together: ${mistake}`, 'run them again');
-  const knownErrors = [...errors, ...problems.map(({ file = folder, description }) => usageError(file, description))];
-  for (const error of knownErrors) if (!json) terminal.log(formatError(error));
-  const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
-  const reportRequest = { reporters, json, output, terminal, environment, knownErrors: knownErrors.map(errorJson) };
-  return reportExploration(saveExploration(results, output), {
-    ...reportRequest,
-    isVerbose: request.verbose,
-  });
+  const output = new SearchOutput(request, terminal, environment);
+  const read = findShards(folder).map(readShard);
+  const shards = read.filter((each) => 'report' in each);
+  const errors = read.filter((each) => 'message' in each);
+  if (shards.length === 0) throw new InputError(errors);
+  const merged = mergeReports(shards, folder);
+  output.announceWeakerClaims(merged.scenarios);
+  return writeReports(output.save({ ...merged, errors: [...errors, ...merged.errors] }), output);
 }
 
-interface ShardFiles {
-  readonly shards: readonly ShardFile[];
-  readonly errors: readonly ScenarioError[];
-}
-
-/** @throws InputError if the folder has no shard file. */
-function readShards(folder: string): ShardFiles {
-  const shards: ShardFile[] = [];
-  const errors: ScenarioError[] = [];
-  for (const file of findBlobs(folder)) {
-    try {
-      const resultsOrError = readShard(file);
-      if ('suites' in resultsOrError) shards.push({ file, results: resultsOrError });
-      else errors.push(resultsOrError);
-    } catch (error) {
-      errors.push(fileProblem(error));
-    }
-  }
-  return { shards, errors };
-}
-
-/** @throws FileError */
-function readShard(file: string): ExplorationResults | ScenarioError {
-  const results = readBlob(readLines(file), file);
-  const mistake = 'suites' in results ? whyNotReportable(results) : undefined;
-  return mistake === undefined ? results : damagedShard(file, mistake);
-}
-
-const wrongTypeCodes = ['invalid_type', 'invalid_value', 'invalid_union'];
-
-/**
- * Checks that results read from shard files are well-formed, and returns the problem, if any. The results have no
- * schema. Instead, this function builds all reports from them in memory, and validates the JSON report. Undamaged
- * results always pass, because the machine that wrote the shard built its own report from the same data.
- */
-function whyNotReportable(results: ExplorationResults): string | undefined {
-  const out = defaultFolder;
-  const options = { colors: colorsAt(0), out, isVerbose: true };
-  try {
-    const summary = summarize(results);
-    const errors = results.errors.map(errorJson);
-    const report = explorationReport(summary, { exitCode: 0, errors, out, isVerbose: true });
-    const issue = reportSchema.safeParse(report).error?.issues.find(({ code }) => wrongTypeCodes.includes(code));
-    if (issue !== undefined) return `${issue.path.join('.')}: ${issue.message}`;
-    for (const buildText of [foundTexts, explorationText]) buildText(summary, options);
-    for (const buildForCi of [annotations, jobSummary, junitText]) buildForCi(summary, errors, out);
-    return undefined;
-  } catch (error) {
-    return `no report can be made (${toError(error).message})`;
-  }
-}
-
-function findBlobs(folder: string): readonly string[] {
-  const found = filesIn(folder).filter((path) => /(^|[/\\])shard-\d+-of-\d+\.json$/.test(path));
+/** @throws InputError if the folder has no report of a shard. */
+function findShards(folder: string): readonly string[] {
+  const found = filesIn(folder).filter((path) => /(^|[/\\])report-\d+-of-\d+\.json$/.test(path));
   if (found.length > 0) return found.sort();
-  const remedy = 'tutti explore --shard 1/4 --reporter blob writes shard-1-of-4.json';
-  throw InputError.of(folder, 'this folder has no file shard-I-of-N.json', remedy);
+  const remedy = 'tutti explore --shard 1/4 writes report-1-of-4.json';
+  throw InputError.of(folder, 'this folder has no file report-I-of-N.json', remedy);
+}
+
+function readShard(file: string): ReportFile | ScenarioError {
+  const errorOf = (message: string) => usageError(file, message, 'run this shard again');
+  try {
+    const data = JSON.parse(readText(file));
+    if (typeof data?.toolVersion === 'string' && data.toolVersion !== toolVersion)
+      return errorOf('was written by another version of tutti');
+    const parsed = savedReportSchema.safeParse(data);
+    if (!parsed.success) {
+      const { path, message } = itemAt(parsed.error.issues, 0);
+      return errorOf(`is incomplete or damaged: ${path.join('.')}: ${message}`);
+    }
+    // The schema does not look into the fields of a run that no report reads.
+    const report = parsed.data as unknown as Report;
+    // The judge asserts that the entries fit the counters.
+    judgeReport(report);
+    return { file, report };
+  } catch (error) {
+    if (error instanceof FileError) return fileProblem(error);
+    // A syntax error would quote the file, which may be a link to any other.
+    return errorOf(
+      `is incomplete or damaged: ${error instanceof SyntaxError ? 'invalid JSON' : toError(error).message}`,
+    );
+  }
 }

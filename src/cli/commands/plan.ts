@@ -9,7 +9,7 @@ import { firstRunReporter } from '../../run/milestones.ts';
 import { formatScenario } from '../../scenario/format.ts';
 import { type TestPlan, testsMeant, withGenerated } from '../../search/load/generated.ts';
 import type { PreparedScenario } from '../../search/load/prepare.ts';
-import { stages } from '../../search/plan-table.ts';
+import { stages } from '../../search/report.ts';
 import { planScenarios } from '../inputs.ts';
 import { conflictError, defineCommand, jsonOption, scenarioOptions } from '../options.ts';
 import { measurePlan } from '../run-plan.ts';

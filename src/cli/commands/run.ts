@@ -1,33 +1,29 @@
 /**
- * `tutti run`: runs one scenario after another with the given seeds, in this thread and without shrinking. Prints each
- * distinct finding as soon as it occurs, and then the same report as `tutti explore`.
+ * `tutti run`: the search of `tutti explore` with a given list of runs, in this thread and without shrinking.
  */
 
 import { markOutputFile } from '../../base/files/output-marker.ts';
+import { itemAt } from '../../base/lists.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
 import { pluralize, shortDuration } from '../../report/index.ts';
-import type { Markup } from '../../report/pictures/markup.ts';
-import { formatError, type ScenarioError } from '../../scenario/index.ts';
-import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
-import { joinSummaries } from '../../search/join-summaries.ts';
-import type { ExplorationResults } from '../../search/results.ts';
-import { type ExplorationSummary, savedFileNames, summarize } from '../../search/summary.ts';
+import type { RunResult } from '../../run/index.ts';
+import { defaultOptions } from '../../search/explore.ts';
+import type { Report } from '../../search/report.ts';
 import { largeRunFlags } from '../../search/workers/engine-options.ts';
-import { errorJson, fileProblem } from '../errors.ts';
+import { fileProblem } from '../errors.ts';
 import { rerunWithMoreHeap } from '../heap.ts';
-import { orDefaultScenarios, type Plan, planScenarios } from '../inputs.ts';
+import { orOwnScenarios, type Plan, planScenarios } from '../inputs.ts';
 import { type InterruptibleRuns, watchInterruptsDuringRuns } from '../interruptible-runs.ts';
-import { defaultFolder, defineCommand, scenariosArgument } from '../options.ts';
-import { OutputFolder, saveFailure } from '../output-folder.ts';
-import { pictureFiles } from '../pictures.ts';
-import { type Environment, type ReportRequest, reportExploration, reportersOf } from '../reporters.ts';
+import { defineCommand, scenariosArgument } from '../options.ts';
+import { pictureFiles, writePictures } from '../pictures.ts';
+import { type Environment, writeReports } from '../reporters.ts';
 import { checkOutputs, type RunRequest, runOptions } from '../run-options.ts';
-import { type DrawnRun, drawOnlyRun, runsToDraw, runsWithoutEntry } from '../run-pictures.ts';
+import { onlyRunToDraw } from '../run-pictures.ts';
 import { planRuns, type ScenarioRuns } from '../run-plan.ts';
-import { withSavedScreenshot, writeScreensOfFailures } from '../screens.ts';
+import { writeScreensOfFailures } from '../screens.ts';
+import { projectsOf, SearchOutput } from '../search.ts';
 import type { Terminal } from '../terminal.ts';
 import { openTrace, traceFiles } from '../trace-file.ts';
-import { watchFailures } from '../watch-failures.ts';
 import { watchRuns } from '../watch-runs.ts';
 
 export const runCommand = defineCommand({
@@ -45,17 +41,6 @@ export const runCommand = defineCommand({
   action: (files, request, terminal) => runScenarios(files, request, terminal, process.env, rerunWithMoreHeap),
 });
 
-/** The results so far. */
-interface RunOutcome {
-  readonly summaries: ExplorationSummary[];
-  readonly toDraw: DrawnRun[];
-  readonly screens: Map<string, Markup>;
-  /** Errors from writing trace files and pictures. */
-  readonly errors: ScenarioError[];
-  /** The virtual time that the current run had reached when the user interrupted it. */
-  reachedUs: number;
-}
-
 /**
  * Runs every scenario with every seed, one after another in this thread, and returns the exit code. If a scenario is
  * marked `large`, `rerun` may instead run the whole command in a new process with more heap.
@@ -67,108 +52,82 @@ export async function runScenarios(
   environment: Environment = {},
   rerun: (v8Flags: readonly string[]) => Promise<ExitCode | undefined> = async () => undefined,
 ): Promise<ExitCode> {
-  const reporters = reportersOf(options.reporter ?? [], environment);
-  const plan = planScenarios(orDefaultScenarios(files), options);
+  const plan = planScenarios(orOwnScenarios(files), options);
+  const searchOutput = new SearchOutput(options, terminal, environment, projectsOf(plan));
   const v8Flags = flagsIfLarge([...plan.regressions, ...plan.scenarios].map(({ prepared }) => prepared));
   const rerunExitCode = v8Flags && (await rerun(v8Flags));
   if (rerunExitCode !== undefined) return rerunExitCode;
   const interrupts = await watchInterruptsDuringRuns();
   try {
-    return await runAndReport(plan, options, interrupts, { reporters, terminal, environment });
+    return await runAndReport(plan, options, interrupts, searchOutput);
   } finally {
     interrupts.stop();
   }
 }
 
 async function runAndReport(
-  plan: Plan,
+  given: Plan,
   options: RunRequest,
   interrupts: InterruptibleRuns,
-  { reporters, terminal, environment }: Pick<ReportRequest, 'reporters' | 'terminal' | 'environment'>,
+  searchOutput: SearchOutput,
 ): Promise<ExitCode> {
-  const { json = false, verbose: isVerbose } = options;
+  const { output, terminal, reporters, json } = searchOutput;
   const { deadline, withInterrupts } = interrupts;
   // `--test` needs a profiling run. If that run is interrupted, the reports still have to name the scenarios.
-  const scenarios = withInterrupts(() => planRuns(plan, options)) ?? planRuns(plan, {});
-  const runs = scenarios.reduce((total, each) => total + each.runs.length, 0);
-  const outcome: RunOutcome = { summaries: [], toDraw: [], screens: new Map(), errors: [], reachedUs: 0 };
-  const addError = (error: ScenarioError | undefined) => {
-    if (error === undefined) return;
-    outcome.errors.push(error);
-    if (!json) terminal.log(formatError(error));
-  };
-  const projects = scenarios.flatMap(({ prepared }) => prepared.system.projects ?? []);
-  const output = new OutputFolder(
-    options.out ?? defaultFolder,
-    (problem) => terminal.log(formatError(problem)),
-    projects,
-  );
-  checkOutputs(scenarios, runs, options, reporters, output);
-  for (const [, file] of [...traceFiles(options), ...pictureFiles(options)]) markOutputFile(file, projects);
-  const trace = scenarios[0] && openTrace(options, scenarios[0].prepared.system);
-  if (plan.skippedNote !== undefined && !json) terminal.log(plan.skippedNote);
-  const startedMs = performance.now();
+  const plan = withInterrupts(() => planRuns(given, options)) ?? planRuns(given, {});
+  checkOutputs(plan, options, reporters, output);
+  for (const [, file] of [...traceFiles(options), ...pictureFiles(options)]) markOutputFile(file, projectsOf(plan));
+  const only = plan.runCount === 1 ? plan.scenarios[0] : undefined;
+  const trace = only && openTrace(options, only.prepared.system);
+  if (given.skippedNote !== undefined && !json) terminal.log(given.skippedNote);
+  let reachedUs = 0;
+  let result: RunResult | undefined;
+  const report = await searchOutput.search(plan, {
+    ...defaultOptions,
+    shrinkRuns: 0,
+    // The determinism check repeats a sample of the runs. The lowest rate, 1 per million, repeats only the first run.
+    selfCheckPpm: plan.scenarios.some(({ runs }) => runs.length > 1) ? 1 : 0,
+    // No timeout, so that the user can examine a seed that timed out in `tutti explore`.
+    timeoutMs: Number.POSITIVE_INFINITY,
+    deadline,
+    withInterrupts,
+    wrapTask: watchRuns(plan, { terminal, trace, onReached: (virtualUs) => (reachedUs = virtualUs) }),
+    listener: { onRun: (ran) => (result = only && ran) },
+  });
+  const errors = [...report.errors, trace?.close() ?? []].flat();
+  const screens = writeScreensOfFailures(report, output, interrupts, terminal);
   const isDrawing = reporters.has('html') || pictureFiles(options).length > 0;
-  const onReached = (virtualUs: number) => (outcome.reachedUs = virtualUs);
-  const context = { terminal, trace, onReached };
-  const { wasPrinted, ...listener } = watchFailures(output, terminal, json);
+  const onlyRun = isDrawing
+    ? only && result && onlyRunToDraw(only, result, itemAt(report.scenarios, 0), output.path)
+    : undefined;
   try {
-    for (const planned of scenarios) {
-      const results = await runScenario(planned, {
-        deadline,
-        withInterrupts,
-        listener,
-        wrapTask: watchRuns(planned, context),
-      });
-      const errors = results.errors.map((error) => withSavedScreenshot(error, output));
-      const summary = summarize({ ...results, errors }, (name, failure) => saveFailure(output, name, failure));
-      const screens = writeScreensOfFailures(summary.failures, output, interrupts, terminal);
-      for (const [name, picture] of screens) outcome.screens.set(name, picture);
-      outcome.summaries.push(summary);
-      output.removeCreatedExcept(new Set(outcome.summaries.flatMap(savedFileNames)));
-      if (isDrawing) outcome.toDraw.push(...summary.batches.flatMap((each) => runsToDraw(planned, each, runs === 1)));
-      // After an interrupt, the remaining scenarios make no runs, and are reported as incomplete.
-      if (results.bug !== undefined) break;
-    }
-  } finally {
-    addError(trace?.close());
-  }
-  try {
-    withInterrupts(() => drawOnlyRun(outcome.toDraw, outcome.summaries, options, output, terminal));
+    if (onlyRun !== undefined) withInterrupts(() => writePictures(onlyRun, options, terminal));
   } catch (error) {
-    addError(fileProblem(error));
+    errors.push(fileProblem(error));
   }
-  const timing = { wallMs: performance.now() - startedMs, workers: 0 };
-  const joined = joinSummaries(outcome.summaries, { ended: deadline.isInterrupted ? 'interrupted' : 'done', timing });
-  const request = { reporters, json, output, terminal, environment, knownErrors: outcome.errors.map(errorJson) };
-  const pictures = { screens: outcome.screens, otherRuns: runsWithoutEntry(outcome.toDraw, joined) };
-  const reached = outcome.reachedUs
-    ? `; the next run had reached ${shortDuration(outcome.reachedUs)} of virtual time`
-    : '';
-  const interruption = `after ${joined.results.runs.length} of ${pluralize(runs, 'run')}${reached}`;
-  const text = { isVerbose, wasPrinted, interruption };
-  return reportExploration(joined, { ...request, ...text, ...pictures, deadline, beforeDrawing: interrupts.stop });
+  const ended = deadline.isInterrupted ? 'interrupted' : report.ended;
+  return writeReports(
+    { ...report, ended, errors },
+    {
+      ...searchOutput,
+      screens,
+      onlyRun,
+      generatedScenario: result?.generatedScenario,
+      interruption: interruptionText(report, plan.runCount, reachedUs),
+      deadline,
+      beforeDrawing: interrupts.stop,
+    },
+  );
+}
+
+function interruptionText({ scenarios }: Report, runCount: number, reachedUs: number): string {
+  const done = scenarios.reduce((total, { counters }) => total + counters.runs, 0);
+  const reached = reachedUs ? `; the next run had reached ${shortDuration(reachedUs)} of virtual time` : '';
+  return `after ${done} of ${pluralize(runCount, 'run')}${reached}`;
 }
 
 /** Returns the V8 flags for a new process with more heap, or undefined if no scenario is marked `large`. */
 function flagsIfLarge(all: readonly ScenarioRuns['prepared'][]): readonly string[] | undefined {
   if (!all.some(({ scenario }) => scenario.large === true)) return undefined;
   return all.some(({ system }) => system.cost.needsCodeCache) ? [] : largeRunFlags;
-}
-
-function runScenario(
-  { plan, runs }: ScenarioRuns,
-  hooks: Pick<ExplorationOptions, 'deadline' | 'withInterrupts' | 'listener' | 'wrapTask'>,
-): Promise<ExplorationResults> {
-  return explore(plan, {
-    ...defaultOptions,
-    seeds: runs,
-    shrinkRuns: 0,
-    buildsTimelines: true,
-    // The determinism check repeats a sample of the runs. The lowest rate, 1 per million, repeats only the first run.
-    selfCheckPpm: runs.length > 1 ? 1 : 0,
-    // No timeout, so that the user can examine a seed that timed out in `tutti explore`.
-    timeoutMs: Number.POSITIVE_INFINITY,
-    ...hooks,
-  });
 }

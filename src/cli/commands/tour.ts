@@ -14,17 +14,24 @@ import { assert, defined } from '../../base/assert.ts';
 import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { entryLines } from '../../report/entries.ts';
-import { formatCount, foundTexts, replayHeadline, resultTable, shortDuration, tableText } from '../../report/index.ts';
+import {
+  Announcements,
+  formatCount,
+  replayHeadline,
+  resultTable,
+  shortDuration,
+  tableText,
+} from '../../report/index.ts';
 import { verdictText } from '../../report/verdict.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { defaultOptions, explore } from '../../search/explore.ts';
 import type { Failure } from '../../search/failures/failure.ts';
 import { Deadline } from '../../search/load/deadline.ts';
 import { withGenerated } from '../../search/load/generated.ts';
+import { judgeReport } from '../../search/verdicts.ts';
 import { defineCommand } from '../options.ts';
 import { OutputFolder } from '../output-folder.ts';
 import { failureToDraw, runPage } from '../pictures.ts';
-import { saveExploration } from '../reporters.ts';
 import type { Terminal } from '../terminal.ts';
 
 const introduction = `A newsfeed may reorder posts, or miss one. A chat needs atomic broadcast: every message is ordered, delivered
@@ -110,22 +117,23 @@ async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
   );
   if (results.errors.length > 0) throw new InputError(results.errors);
   const output = new OutputFolder(join(folder, 'failures'), ({ message }) => terminal.log(message), [folder]);
-  const exploration = saveExploration(results, output);
-  const { tables, failures, known } = exploration;
-  const loss = defined(failures[0], 'the lost message of the tour');
-  const { failure } = loss.file.recorded;
+  const report = judgeReport(results);
+  const scenario = defined(report.scenarios[0], 'the chat of the tour');
+  for (const { file, failure } of scenario.entries) if (file !== null) output.saveFailure(file, failure);
+  const loss = defined(scenario.entries[0], 'the lost message of the tour');
+  const { failure } = loss;
   assert(failure.violation.kind === 'lost', `the tour finds a lost message, and not: ${failure.violation.description}`);
-  const table = resultTable(defined(tables[0], 'the plan of the tour'), output.path);
+  const table = resultTable(scenario, report, output.path);
   const options = { colors, out: output.path, unwritten: output.failedFiles };
-  for (const text of foundTexts({ ...exploration, failures: [loss] }, options)) terminal.print(text);
+  for (const text of new Announcements(options).textsOf([loss])) terminal.print(text);
   terminal.print(tableText({ ...table, facts: [] }, colors));
-  terminal.print(entryLines(failures, known, false, options).join('\n'));
+  terminal.print(entryLines(report, options).join('\n'));
   const page = join(output.path, 'lost.html');
   writeFileSync(
     page,
     runPage(failureToDraw(failure, withGenerated(prepared, { data: failure.scenario }), 'tutti tour')),
   );
-  terminal.print(`\n  See the run of #${loss.number} in a browser: ${page}\n`);
+  terminal.print(`\n  See the run of #1 in a browser: ${page}\n`);
   return failure;
 }
 

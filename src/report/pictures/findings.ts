@@ -1,10 +1,8 @@
-/** Renders a finding in the HTML report: its card in the list, and its detail page. Both work without JavaScript. */
-import { describeKeyUnder } from '../../checker/index.ts';
 import { nameOfRun, type RunReport, type RunResult } from '../../run/index.ts';
-import type { FoundFailure } from '../../search/entries.ts';
 import type { Counterexample } from '../../search/failures/failure.ts';
+import type { JudgedEntry } from '../../search/verdicts.ts';
 import { commandLine } from '../command.ts';
-import { entryLabel, occurrenceText } from '../entries.ts';
+import { comparisonText, entryTitle, extentText, type NumberedEntries } from '../entries.ts';
 import { explanationLines, findingTitle } from '../finding.ts';
 import { alsoViolatedLines, findingRecordOf, titleOf, usualFixLines } from '../finding-record.ts';
 import { runTitle } from '../run-text.ts';
@@ -20,10 +18,8 @@ export interface PageRun {
   readonly command: string;
   /** The path of the run's failure file. */
   readonly file?: string | undefined;
-  /** The paths of the entry's other failure files. */
-  readonly furtherFiles?: readonly string[] | undefined;
-  /** The finding's numbered entry in the report of a search. Undefined for a waived finding. */
-  readonly entry?: FoundFailure | undefined;
+  /** The finding's place in the report of a search. Undefined for a waived finding. */
+  readonly numbered?: NumberedEntries | undefined;
   readonly counterexample?: Counterexample | undefined;
   /** The diagram, from `pictureOf`. If it is missing, the page shows the command that draws it. */
   readonly picture?: Markup | undefined;
@@ -55,12 +51,12 @@ ${picture ?? markup`<p class="faint">For the diagram and the logs: <code class="
 ${factsOf(run)}${terminalText([...details, ...shrunk])}${below}`;
 }
 
-function headlineOf({ result, entry }: PageRun): Markup {
-  const { finding } = result;
+function headlineOf({ result, numbered }: PageRun): Markup {
+  const { finding, verdict, guarantees } = result;
+  if (numbered) return markup`<span class="bad">${numbered.label}</span> ${entryTitle(numbered.entries[0])}`;
   if (finding === undefined) return verdictOf(result);
-  if (entry === undefined && result.verdict !== 'failed')
-    return markup`${verdictOf({ verdict: result.verdict })}, with a known or expected finding: ${describeKeyUnder(result.guarantees.to, finding.key)}`;
-  return markup`${entry && markup`<span class="bad">${entryLabel(entry)}</span> `}${titleOf(entry ?? finding, result.guarantees)}`;
+  if (finding.waiver === null) return markup`${titleOf(finding, guarantees)}`;
+  return markup`${verdictOf({ verdict })}, with a known or expected finding: ${titleOf(finding, guarantees)}`;
 }
 
 function summaryOf({ result, warning }: PageRun): Markup {
@@ -73,24 +69,28 @@ function summaryOf({ result, warning }: PageRun): Markup {
 ${finding && markup`<p class="summary"><b class="bad">✗ ${findingTitle(finding)}</b> ${finding.description}${below.map((line) => markup`<br>${line}`)}</p>`}`;
 }
 
-function factsOf({ result, entry, counterexample, command, file, furtherFiles = [] }: PageRun): Markup {
+function factsOf({ result, numbered, counterexample, command, file }: PageRun): Markup {
+  const [entry, ...others] = numbered?.entries ?? [];
+  const comparison = entry && comparisonText(entry);
   const { finding } = result;
   const isPlanned = result.planned.length > 0;
   const title = runTitle({ ...result, seed: isPlanned ? undefined : result.seed });
   const needs = finding && counterexample && neededLines(findingTitle(finding), counterexample).join(' ');
   const accept =
-    finding && file && `${commandLine({ command: 'accept', file: [file, ...furtherFiles] })} --reason TEXT`;
+    finding && file && entry?.status !== 'worse' && `${commandLine({ command: 'accept', file })} --reason TEXT`;
   return markup`<dl>
 <dt>run<dd>${title}${isPlanned && `, ${nameOfRun(result)}`}
 ${entry && markup`<dt>occurred<dd>${occurrencesOf(entry)}`}
+${comparison && markup`<dt>base<dd>${comparison}`}
+${others.map(({ name, file }) => markup`<dt>also<dd>${name} ${file !== null && markup`<code>${file}</code>`}`)}
 ${needs && markup`<dt>shrunk<dd>${needs}`}
 <dt>replay<dd><code class="command">${command}</code>
 ${accept && markup`<dt>accept<dd><code class="command">${accept}</code>`}
 </dl>`;
 }
 
-function occurrencesOf(entry: FoundFailure): Markup {
-  const names = [...entry.tests, ...entry.seeds.map((seed) => `seed ${seed}`)];
-  if (names.length <= 1) return markup`${occurrenceText(entry)}`;
-  return markup`<details><summary>${occurrenceText(entry)}</summary>${names.map((name) => markup`<code>${name}</code> `)}</details>`;
+function occurrencesOf(entry: JudgedEntry): Markup {
+  const names = [...entry.tests.map(({ name }) => name), ...entry.seeds.map((seed) => `seed ${seed}`)];
+  if (names.length <= 1) return markup`${extentText(entry)}`;
+  return markup`<details><summary>${extentText(entry)}</summary>${names.map((name) => markup`<code>${name}</code> `)}</details>`;
 }

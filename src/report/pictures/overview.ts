@@ -3,29 +3,24 @@
  * advice.
  */
 
-import type { Batch } from '../../run/index.ts';
-import type { KnownEntry } from '../../search/entries.ts';
-import type { ExplorationSummary } from '../../search/summary.ts';
-import { allowedExitLines, entryLines } from '../entries.ts';
+import type { Judgement } from '../../judge/index.ts';
+import type { JudgedReport, JudgedScenario } from '../../search/verdicts.ts';
+import { shownScenarios, waivedEntryLines } from '../entries.ts';
 import { pluralize } from '../format.ts';
 import { gapsOfPass } from '../gaps.ts';
 import { exercisedSections } from '../run-sections.ts';
 import { protocolLabel } from '../run-text.ts';
 import { verdictCounts } from '../scenario-text.ts';
 import { section } from '../sections.ts';
-import type { ResultTable } from '../table.ts';
+import { type ResultTable, resultTable } from '../table.ts';
 import { questionText, verdictInWords, verdictStyles } from '../verdict.ts';
 import { type Markup, markup } from './markup.ts';
 import { colors, terminalText } from './terminal-text.ts';
 
 export interface Overview {
-  /** One batch per scenario. */
-  readonly batches: readonly Batch[];
-  /** The result table of each scenario that has a test plan. */
-  readonly tables?: ReadonlyMap<Batch, ResultTable>;
-  readonly known: readonly KnownEntry[];
-  /** A search and the folder of its failure files, used to list the findings that the base revision has too. */
-  readonly search?: { readonly exploration: ExplorationSummary; readonly out: string };
+  readonly report: JudgedReport;
+  /** The folder of failure files. */
+  readonly out: string;
   /** Problems that belong to no scenario. */
   readonly notes: readonly string[];
 }
@@ -33,16 +28,17 @@ export interface Overview {
 /** Returns the link to a failure file's section, or undefined if the report has no such section. */
 type LinkTo = (file: string) => string | undefined;
 
-export function answerOf(name: string, { batches, tables, notes }: Overview): Markup {
-  const only = batches.length === 1 ? batches[0] : undefined;
+export function answerOf(name: string, { report, notes }: Overview): Markup {
+  const scenarios = shownScenarios(report);
+  const only = scenarios.length === 1 ? scenarios[0] : undefined;
   const title = only
-    ? markup`${verdictOf(only)}  <span class="faint">${pluralize(only.runs.length, 'run')}</span>`
-    : verdictCounts(batches);
-  const questions = batches.flatMap(({ scenario, questions }) =>
-    questions.map((question) => `${only ? '' : `${scenario}: `}${questionText(question)}`),
+    ? markup`${verdictOf(only)}  <span class="faint">${pluralize(only.counters.runs, 'run')}</span>`
+    : verdictCounts(scenarios);
+  const questions = scenarios.flatMap(({ suite, questions }) =>
+    questions.map((question) => `${only ? '' : `${suite.name}: `}${questionText(question)}`),
   );
-  const gaps = batches.flatMap((batch) =>
-    gapsOfPass(batch, tables?.get(batch)?.inconclusive).map((gap) => (only ? gap : `${batch.scenario}: ${gap}`)),
+  const gaps = scenarios.flatMap((scenario) =>
+    gapsOfPass(scenario).map((gap) => (only ? gap : `${scenario.suite.name}: ${gap}`)),
   );
   return markup`<header>
 <h1>${name}  ${title}${gaps.length > 0 && markup`  <span class="warn">${gaps.join('; ')}</span>`}</h1>
@@ -51,30 +47,28 @@ ${[...notes, ...questions].map((note) => markup`<p class="warn">${note}</p>`)}
 }
 
 /** Renders the known findings, and each scenario's result table, coverage and advice. */
-export function coverageOf({ batches, tables, known, search }: Overview, linkTo: LinkTo): Markup {
-  const passed = batches.filter(({ verdict }) => verdict === 'passed');
-  const others = batches.filter(({ verdict }) => verdict !== 'passed');
-  const parts = [...others, ...passed].map((batch) => {
-    const table = tables?.get(batch);
+export function coverageOf({ report, out }: Overview, linkTo: LinkTo): Markup {
+  const scenarios = shownScenarios(report);
+  const passed = scenarios.filter(({ verdict }) => verdict === 'passed');
+  const others = scenarios.filter(({ verdict }) => verdict !== 'passed');
+  const parts = [...others, ...passed].map((scenario) => {
+    const table = scenario.plan && resultTable(scenario, report, out);
     const bounds = table
-      ? [tableOf(table, linkTo), factsOf(table, batch)]
-      : terminalText(exercisedSections(batch.runs, colors, false));
-    if (batches.length === 1) return bounds;
-    const runs = `${protocolLabel(batch)}, ${pluralize(batch.runs.length, 'run')}`;
-    return markup`<details${(table !== undefined || batch.verdict !== 'passed') && ' open'}>
-<summary>${verdictOf(batch)} <b>${batch.scenario}</b> <span class="faint">${runs}</span></summary>${bounds}</details>`;
+      ? [tableOf(table, linkTo), factsOf(table, scenario)]
+      : terminalText(exercisedSections(scenario.counters, colors, false));
+    if (scenarios.length === 1) return bounds;
+    const runs = `${protocolLabel(scenario.suite)}, ${pluralize(scenario.counters.runs, 'run')}`;
+    return markup`<details${(table !== null || scenario.verdict !== 'passed') && ' open'}>
+<summary>${verdictOf(scenario)} <b>${scenario.suite.name}</b> <span class="faint">${runs}</span></summary>${bounds}</details>`;
   });
-  const options = { colors, out: search?.out ?? '.' };
-  const knownLines = entryLines([], known, batches.length > 1, options);
-  const ofSearch = search ? [allowedExitLines(search.exploration, options)] : [];
-  const waivedLines = [knownLines, ...ofSearch].flat();
+  const waivedLines = waivedEntryLines(report, { colors, out });
   return markup`${terminalText(waivedLines)}${parts.length > 0 && markup`<h2>Coverage</h2>`}${parts}`;
 }
 
 export function verdictOf({
   verdict,
   findings = [],
-}: Pick<Batch, 'verdict'> & Partial<Pick<Batch, 'findings'>>): Markup {
+}: Pick<Judgement, 'verdict'> & Partial<Pick<Judgement, 'findings'>>): Markup {
   const { mark, color } = verdictStyles[verdict];
   return markup`<span class="${color}">${mark}&nbsp;${verdictInWords({ verdict, findings })}</span>`;
 }
@@ -97,12 +91,12 @@ function linked(text: string, files: readonly string[], linkTo: LinkTo): Markup[
   });
 }
 
-function factsOf({ facts, advice }: ResultTable, { runs }: Batch): Markup {
+function factsOf({ facts, advice }: ResultTable, { counters }: JudgedScenario): Markup {
   const items = advice.map(({ text, command }) => {
     const parts = text.split('`').map((part, nth) => (nth % 2 === 0 ? part : markup`<code>${part}</code>`));
     return markup`<li>${parts} ${command && markup`<code>${command}</code>`}`;
   });
   return markup`${terminalText(facts.flatMap(({ label, lines }) => section(label, lines, colors.strong)))}
 <ul>${items}</ul>
-${terminalText(section('warning', [...new Set(runs.flatMap(({ warnings }) => warnings))], colors.warn))}`;
+${terminalText(section('warning', counters.warnings, colors.warn))}`;
 }

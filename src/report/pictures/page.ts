@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import type { RunResult } from '../../run/index.ts';
+import { countersOf, type RunResult } from '../../run/index.ts';
 import { exercisedSections } from '../run-sections.ts';
 import type { DiagramData } from './diagram-data.ts';
 import { cardOf, findingPageOf, type PageRun } from './findings.ts';
@@ -19,12 +19,12 @@ import { colors, terminalText } from './terminal-text.ts';
 /** A page about one run. */
 export function runPageOf(project: string, run: PageRun & { readonly result: RunResult }): string {
   const title = titleOf(project, [run.result.scenario]);
-  const bounds = terminalText(exercisedSections([run.result], colors, false));
+  const bounds = terminalText(exercisedSections(countersOf(run.result), colors, false));
   return documentOf(title, markup`<main class="run">${findingPageOf(run, markup`<nav>${title}</nav>`, bounds)}</main>`);
 }
 
 /**
- * Builds the report of many runs. `runs` are the runs to list, worst first. A run without an `entry` has a waived
+ * Builds the report of many runs. `runs` are the runs to list, worst first. A run that is not `numbered` has a waived
  * finding or no finding.
  */
 export function reportPageOf(project: string, runs: readonly PageRun[], overview: Overview): string {
@@ -35,9 +35,9 @@ export function reportPageOf(project: string, runs: readonly PageRun[], overview
   };
   const listOf = (heading: string, listed: readonly PageRun[]) =>
     listed.length > 0 && markup`<h2>${heading}</h2>${listed.map((run) => cardOf(run, `#${idOf(run)}`))}`;
-  const findings = runs.filter(({ entry }) => entry !== undefined);
-  const others = runs.filter(({ entry }) => entry === undefined);
-  const scenarios = overview.batches.map(({ scenario }) => scenario);
+  const findings = runs.filter(({ numbered }) => numbered !== undefined);
+  const others = runs.filter(({ numbered }) => numbered === undefined);
+  const scenarios = overview.report.scenarios.map(({ suite }) => suite.name);
   const title = titleOf(project, scenarios);
   const back = markup`<nav><a href="#">← ${title}: all findings</a></nav>`;
   const pages = runs.map(

@@ -20,12 +20,13 @@ import { InputError } from '../../scenario/errors.ts';
 import { mayAnyFail } from '../../scenario/faults/faulty-nodes.ts';
 import { completeModel, type ModelPlan } from '../../scenario/model.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
+import type { Entry } from '../entries.ts';
 import { type ExplorationOptions, type ExploredScenario, explore } from '../explore.ts';
 import { type Failure, failureOfRun } from '../failures/failure.ts';
+import type { JobId } from '../job.ts';
 import { executePrepared, type PreparedScenario, prepareWith } from '../load/prepare.ts';
 import { machinesOf } from '../plan/model.ts';
-import type { RecordedFailure } from '../results.ts';
-import { questionOfUnfinished } from '../summary.ts';
+import { questionOfUnfinished, worstFirst } from '../verdicts.ts';
 import {
   type Candidate,
   type ComparedModel,
@@ -80,7 +81,7 @@ export interface ComparisonOptions extends Omit<ExplorationOptions, 'seeds'> {
 /** The results of one search of one scenario. */
 interface Round {
   readonly runs: readonly RunResult[];
-  readonly recorded: readonly RecordedFailure[];
+  readonly entries: readonly Entry[];
   readonly questions: readonly OpenQuestion[];
 }
 
@@ -128,23 +129,27 @@ export async function compare(
 async function runRound(scenarios: readonly ExploredScenario[], options: ComparisonOptions): Promise<readonly Round[]> {
   const { firstSeed = 1 } = options;
   const seeds = Array.from({ length: options.seeds }, (_, index) => ({ seed: String(firstSeed + index) }));
-  const results = await explore({ regressions: [], scenarios }, { ...options, seeds, shrinkRuns: 0 });
-  if (results.bug !== undefined) throw Object.assign(new Error(), results.bug);
-  if (results.errors.length > 0) throw new InputError(results.errors);
-  return scenarios.map((_, index) => {
-    const isOwn = ({ suite }: { readonly suite: number }) => suite === index;
-    const records = results.runs.filter(isOwn);
-    const questions = [
-      ...(records.some(({ selfCheck }) => selfCheck?.divergence !== undefined) ? [diverged] : []),
-      ...results.runsWithoutResult.filter(isOwn).map(questionOfUnfinished),
-      ...(results.ended === 'done' ? [] : [incomplete]),
-    ];
-    return {
-      runs: records.map(({ result }) => result),
-      recorded: results.recorded.filter(isOwn),
-      questions,
-    };
-  });
+  // Each claim is judged by the runs themselves, which a report does not keep.
+  const runs = scenarios.map((): RunResult[] => []);
+  const onRun = (result: RunResult, job: JobId) => {
+    itemAt(runs, job.suite).push(result);
+    options.listener.onRun?.(result, job);
+  };
+  const report = await explore(
+    { regressions: [], scenarios },
+    { ...options, seeds, shrinkRuns: 0, listener: { onRun } },
+  );
+  if (report.bug !== null) throw Object.assign(new Error(), report.bug);
+  if (report.errors.length > 0) throw new InputError(report.errors);
+  return report.scenarios.map(({ counters, unfinished, entries }, index) => ({
+    runs: itemAt(runs, index).sort((one, other) => Number(one.seed) - Number(other.seed)),
+    entries: entries.toSorted(worstFirst),
+    questions: [
+      ...(counters.coverage.diverged.count > 0 ? [diverged] : []),
+      ...unfinished.filter(({ isAtDeadline }) => !isAtDeadline).map(questionOfUnfinished),
+      ...(report.ended === 'done' ? [] : [incomplete]),
+    ],
+  }));
 }
 
 /** Accumulates the results of one protocol under one fault model, over several rounds of runs. */
@@ -177,7 +182,7 @@ class Trial {
       const failure = this.#failureAgainst(claim, round);
       this.#cells.set(claim, { ...judgeClaim(claim, round.runs, questions), failure });
     }
-    for (const { failure } of round.recorded) {
+    for (const { failure } of round.entries) {
       const isOther = claimsRefutedBy(failure.violation).length === 0;
       if (isOther) this.#otherFailures.set(idOfKey(failure.violation.key), failure);
     }

@@ -8,7 +8,7 @@ import { scheduleSchema } from './schedule-json.ts';
 
 const countSchema = z.int().nonnegative();
 
-const counterexampleSchema = z.strictObject({
+export const counterexampleSchema = z.strictObject({
   elements: z.array(
     z.strictObject({
       kind: z.enum(['fault', 'operation', 'random']),

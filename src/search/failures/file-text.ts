@@ -93,7 +93,8 @@ export function schemaError(issues: readonly z.core.$ZodIssue[], text: string, f
 
 type FileData = z.infer<typeof failureSchema>;
 
-function failureFromJson(data: FileData): Failure {
+/** Throws if a message of the schedule is invalid. */
+export function failureFromJson(data: FileData): Failure {
   const { found } = data;
   // The cast is needed because the schema allows explicit `undefined` values and `Failure` does not. It is safe because
   // parsed JSON never contains `undefined`.

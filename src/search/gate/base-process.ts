@@ -1,16 +1,18 @@
 /** A process of the base. It answers one request, and then its parent ends it. */
+
 import { FileError } from '../../base/files/file-error.ts';
+import type { Trial } from '../../judge/gate.ts';
 import { InputError, type ScenarioError } from '../../scenario/errors.ts';
-import type { BaseSearch, BaseTrial } from '../base-revision.ts';
 import { ignoreSandboxRejections } from '../load/rejections.ts';
+import type { BaseResults } from '../report.ts';
 import { type SearchRequest, searchBase } from './search.ts';
 import { type TrialRequest, tryOnBase } from './trial.ts';
 
 export type Request = SearchRequest | TrialRequest;
 
 export type Reply =
-  | { readonly kind: 'searched'; readonly search: BaseSearch }
-  | { readonly kind: 'tried'; readonly trial: BaseTrial }
+  | { readonly kind: 'searched'; readonly search: readonly BaseResults[] }
+  | { readonly kind: 'tried'; readonly trial: Trial }
   | { readonly kind: 'invalid'; readonly errors: readonly ScenarioError[] }
   | { readonly kind: 'bug'; readonly error: unknown };
 

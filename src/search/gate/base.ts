@@ -2,17 +2,20 @@
  * The base revision, as the change's process sees it. Each request gets a process of its own in the base's checkout, so
  * the two sides share no module and no cache in memory.
  */
+
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { realpathSync } from 'node:fs';
 import { assert } from '../../base/assert.ts';
 import { kindOf, readFolder } from '../../base/files/read.ts';
 import { itemAt } from '../../base/lists.ts';
+import type { Trial } from '../../judge/gate.ts';
 import { InputError } from '../../scenario/errors.ts';
-import type { Base, BaseSearch, BaseSearchOptions, BaseTrial } from '../base-revision.ts';
+import type { Base, BaseSearchOptions } from '../base-revision.ts';
 import type { Failure } from '../failures/failure.ts';
 import type { Deadline } from '../load/deadline.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
+import type { BaseResults } from '../report.ts';
 import type { Message, Reply, Request } from './base-process.ts';
 import { findCheckouts, inBase } from './checkouts.ts';
 import type { ScenarioPair } from './load.ts';
@@ -41,7 +44,17 @@ function pairOf(folder: string, change: PreparedScenario): ScenarioPair | undefi
 type Answer = Reply | { readonly kind: 'stopped' } | { readonly kind: 'died'; readonly why: string };
 
 const pollMs = 100;
-const notSearched = { report: undefined, weakerClaims: [] };
+
+const notSearched: BaseResults = {
+  findingCounts: [],
+  finishedTests: [],
+  nextSeed: 0,
+  unfinishedSeeds: [],
+  runs: 0,
+  isCached: false,
+  weakerClaims: [],
+  code: null,
+};
 
 class BaseCheckout implements Base {
   readonly #folder: string;
@@ -57,7 +70,7 @@ class BaseCheckout implements Base {
     this.#pairs = pairs;
   }
 
-  async search(given: BaseSearchOptions): Promise<BaseSearch> {
+  async search(given: BaseSearchOptions): Promise<readonly BaseResults[]> {
     const { seeds, firstSeed, tests, forMs, shard, timeoutMs, finishesIfHealed = true, deadline } = given;
     // With a worker thread, the base's main thread is free to notice that this process has died.
     const workers = Math.max(1, given.workers);
@@ -72,21 +85,17 @@ class BaseCheckout implements Base {
       given.onProgress?.(++runs),
     );
     if (answer.kind === 'died') throw InputError.of('--base', answer.why, `run tutti explore in ${this.#folder}`);
-    if (answer.kind === 'stopped') return { isCached: false, scenarios: this.#pairs.map(() => notSearched) };
+    if (answer.kind === 'stopped') return this.#pairs.map(() => notSearched);
     assert(answer.kind === 'searched', 'the base answers a search with its report');
-    const { isCached, scenarios } = answer.search;
-    return {
-      isCached,
-      scenarios: this.#pairs.map((pair) => (pair ? itemAt(scenarios, pairs.indexOf(pair)) : notSearched)),
-    };
+    return this.#pairs.map((pair) => (pair ? itemAt(answer.search, pairs.indexOf(pair)) : notSearched));
   }
 
-  async tryFailure(scenario: number, failure: Failure, deadline: Deadline): Promise<BaseTrial> {
+  async tryFailure(scenario: number, failure: Failure, deadline: Deadline): Promise<Trial> {
     const pair = this.#pairs[scenario];
     if (pair === undefined) return { outcome: 'cannot-run', reason: 'the base lacks this scenario' };
     const answer = await this.#ask({ kind: 'trial', pair, failure, timeoutMs: this.#timeoutMs }, deadline);
     if (answer.kind === 'tried') return answer.trial;
-    const reason = answer.kind === 'died' ? answer.why : '--for or an interrupt has ended the runs of the base';
+    const reason = answer.kind === 'died' ? answer.why : 'an interrupt or a time limit has ended the runs of the base';
     return { outcome: 'unfinished', reason };
   }
 

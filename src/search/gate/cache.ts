@@ -10,13 +10,14 @@ import type { SharedOptions } from '../base-revision.ts';
 import { idsOf } from '../load/builds.ts';
 import { changedEntries, changedFiles, fingerprintOf, hashOfFile } from '../load/fingerprint.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
-import { type Report, reportSchema } from '../report.ts';
+import type { BaseResults } from '../report.ts';
+import { baseSchema } from '../report-schema.ts';
 import { systemOf } from './load.ts';
 
 /** In the working directory of the base's process. The generated workflow names this folder too. */
 const cacheFolder = '.tutti-cache';
 
-const fileSchema = z.object({ key: z.string(), report: reportSchema });
+const fileSchema = z.object({ key: z.string(), report: z.array(baseSchema) });
 
 export class ReportCache {
   readonly #scenarios: readonly PreparedScenario[];
@@ -32,31 +33,30 @@ export class ReportCache {
   }
 
   /** Returns undefined if the report is missing, damaged or stale. */
-  read(): Report | undefined {
+  read(): readonly BaseResults[] | undefined {
     try {
       const { key, report } = fileSchema.parse(JSON.parse(readText(this.#file)));
-      return key === this.#key && this.#hasSameFiles(report) ? report : undefined;
+      return key === this.#key && this.#hasSameFiles(report)
+        ? report.map((each) => ({ ...each, isCached: true }))
+        : undefined;
     } catch (error) {
       if (error instanceof FileError || error instanceof SyntaxError || error instanceof z.ZodError) return undefined;
       throw error;
     }
   }
 
-  /** Skips a report that depends on wall time. */
-  write(report: Report): void {
-    const hasAllRuns = report.scenarios.every(({ unfinished }) => unfinished.length === 0);
-    if (report.ended !== 'done' || report.isTimeLimited || !hasAllRuns) return;
+  write(report: readonly BaseResults[]): void {
     markOutputPath(this.#file, [resolve('.')]);
     unlessFileError(() => {
-      writeAtomically(join(cacheFolder, '.gitignore'), '*\n');
-      writeAtomically(this.#file, JSON.stringify({ key: this.#key, report }));
+      writeAtomically(join(cacheFolder, '.gitignore'), ['*\n']);
+      writeAtomically(this.#file, [JSON.stringify({ key: this.#key, report })]);
     });
   }
 
-  #hasSameFiles(report: Report): boolean {
+  #hasSameFiles(report: readonly BaseResults[]): boolean {
     const mayRead = () => true;
     return this.#scenarios.every(({ folder = '.' }, index) => {
-      const code = report.scenarios[index]?.code;
+      const code = report[index]?.code;
       if (!code) return false;
       const changes = [...changedFiles(code.files, folder, mayRead), ...changedEntries(code.folders, folder, mayRead)];
       return changes.length === 0;

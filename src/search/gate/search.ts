@@ -1,12 +1,14 @@
 /** The base's own search. It only counts findings, so it has no regression tests, shrinking or self-check. */
+
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { weakerClaims } from '../../scenario/weaker-claims.ts';
-import type { BaseSearch, SharedOptions } from '../base-revision.ts';
+import type { SharedOptions } from '../base-revision.ts';
 import { defaultOptions, type ExploredScenario, explore } from '../explore.ts';
 import { Deadline } from '../load/deadline.ts';
-import { type Report, reportOf } from '../report.ts';
+import type { BaseResults, ScenarioReport } from '../report.ts';
+import { type Report, searchedFindingsOf } from '../report.ts';
 import { setV8Flags } from '../workers/engine-options.ts';
 import { ReportCache } from './cache.ts';
 import { checkIsolation } from './checkouts.ts';
@@ -22,20 +24,29 @@ export interface SearchRequest {
   readonly leftMs: number;
 }
 
-export async function searchBase(request: SearchRequest, onRun: () => void): Promise<BaseSearch> {
+export async function searchBase(request: SearchRequest, onRun: () => void): Promise<readonly BaseResults[]> {
   const loaded = request.pairs.map(loadBase);
   const prepared = loaded.map((each) => each.prepared);
   const cache = new ReportCache(prepared, request.options);
-  const cached = cache.read();
-  const searched = cached ?? (await search(loaded, request, onRun));
-  const scenarios = request.pairs.map(({ checkouts, change }, index) => {
+  const checked = (results: BaseResults, index: number): BaseResults => {
+    const { checkouts, change } = itemAt(request.pairs, index);
     const base = itemAt(prepared, index);
-    const report = itemAt(searched.scenarios, index);
-    checkIsolation(pathsOfCode(defined(report.code, 'the tested code'), base), checkouts);
-    return { report, weakerClaims: weakerClaims(base.scenario, change.scenario) };
-  });
-  if (cached === undefined) cache.write(searched);
-  return { isCached: cached !== undefined, scenarios };
+    checkIsolation(pathsOfCode(defined(results.code ?? undefined, 'the tested code'), base), checkouts);
+    return { ...results, weakerClaims: weakerClaims(base.scenario, change.scenario) };
+  };
+  const cached = cache.read();
+  if (cached !== undefined) return cached.map(checked);
+  const { scenarios, ended, isTimeLimited } = await search(loaded, request, onRun);
+  const results = scenarios.map(resultsOf).map(checked);
+  const dependsOnWallTime =
+    ended !== 'done' || isTimeLimited || scenarios.some(({ unfinished }) => unfinished.length > 0);
+  if (!dependsOnWallTime) cache.write(results);
+  return results;
+}
+
+function resultsOf(scenario: ScenarioReport): BaseResults {
+  const { counters, code } = scenario;
+  return { ...searchedFindingsOf(scenario), runs: counters.runs, isCached: false, weakerClaims: [], code };
 }
 
 async function search(
@@ -53,7 +64,8 @@ async function search(
       finishesIfHealed,
       deadline: new Deadline().within(leftMs),
       skipsUnknownTests: true,
-      recordsCode: true,
+      hashesCode: true,
+      onlyCounts: true,
       selfCheckPpm: 0,
       shrinkRuns: 0,
       listener: { onRun },
@@ -61,5 +73,5 @@ async function search(
   );
   if (report.errors.length > 0) throw new InputError(report.errors);
   if (report.bug) throw Object.assign(new Error(report.bug.message), report.bug);
-  return reportOf(report);
+  return report;
 }

@@ -2,13 +2,14 @@
  * Looks for a finding of the change in the base. Any change of timing can move an old race to another seed or step, so
  * the base gets the variations of `tutti keep`. Nothing is scaled, because a larger case could show another bug.
  */
+
 import { itemAt } from '../../base/lists.ts';
+import type { Trial } from '../../judge/gate.ts';
 import { covers } from '../../judge/index.ts';
 import { SetupError } from '../../run/index.ts';
 import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
 import { onlyTests } from '../../scenario/only-tests.ts';
 import { ruleName, type Schedule } from '../../simulator/random/index.ts';
-import type { BaseTrial } from '../base-revision.ts';
 import { asFound, type Failure, isFoundByAdversary } from '../failures/failure.ts';
 import { movedFaultsOf } from '../failures/harder-variations.ts';
 import { attackRuns, variationCount, variationSchedule } from '../failures/variations.ts';
@@ -30,7 +31,7 @@ export interface TrialRequest {
 
 type Run = (prepared: PreparedScenario, schedule: Schedule, keepsTrace?: boolean) => ExecutedRun;
 
-export function tryOnBase({ pair, failure: given, timeoutMs }: TrialRequest, onProgress: () => void): BaseTrial {
+export function tryOnBase({ pair, failure: given, timeoutMs }: TrialRequest, onProgress: () => void): Trial {
   const failure = asFound(given);
   const base = loadBase(pair).prepared;
   const parsed = parseChanged(base, { data: caseOnBase(failure.scenario, pair.change.data, base) });

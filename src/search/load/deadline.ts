@@ -78,3 +78,15 @@ export function unlessAborted<Value>(action: () => Value): Value | undefined {
     throw error;
   }
 }
+
+export interface TimeLimits {
+  readonly deadline: Deadline;
+  /** The wall-time limit of a single run, in addition to `deadline`. It restarts for each extra run. */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * If set, a run whose faults have ended may finish after `deadline`; only `timeoutMs` or an interrupt ends it. This
+   * avoids a bias: runs that wait for a lost message are the slowest, so the deadline would cut off failing runs more
+   * often than passing ones.
+   */
+  readonly finishesIfHealed?: boolean;
+}

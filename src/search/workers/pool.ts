@@ -125,6 +125,7 @@ class WorkerThread {
           message.kind === 'alive' ||
           message.kind === 'notice' ||
           message.kind === 'provisional' ||
+          message.kind === 'found' ||
           message.kind === 'shrink-run' ||
           message.kind === 'smaller'
         )

@@ -3,23 +3,19 @@
  * are plain data, so they can be sent between threads.
  */
 
-import { isSameKey } from '../../contract/finding-key.ts';
 import { withExplanations } from '../../explain/index.ts';
-import {
-  type FailureReport,
-  failureReportOf,
-  findingToShow,
-  type Progress,
-  type RunResult,
-  type SelfCheck,
-} from '../../run/index.ts';
+import type { Finding } from '../../judge/index.ts';
+import { judgementOf } from '../../judge/index.ts';
+import { type FailureReport, failureReportOf, type Progress, type RunResult, type SelfCheck } from '../../run/index.ts';
 import { firstRunReporter } from '../../run/milestones.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
+import type { Schedule } from '../../simulator/random/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
-import { type ExplainedFailure, failureOfRun } from '../failures/failure.ts';
+import { type Entry, type EntryHead, entryOf, findingsToCount, findingsToRecord } from '../entries.ts';
+import { failureOfRun } from '../failures/failure.ts';
 import type { Regression } from '../failures/regressions.ts';
-import { asRecordedRun, reportOfRerun, runVariation } from '../failures/variations.ts';
-import { findingsToRecord } from '../fault-files.ts';
+import { asRecordedRun, runVariation } from '../failures/variations.ts';
+import { type PlannedRun, type RunRequest, runIdOf } from '../job.ts';
 import { unlessAborted } from '../load/deadline.ts';
 import { withGenerated } from '../load/generated.ts';
 import {
@@ -33,26 +29,17 @@ import {
 import type { CheckedResult } from '../load/self-check.ts';
 import { checkDeterminism } from '../load/self-check.ts';
 import type { Profile } from '../plan/index.ts';
-import type { FilePurpose, JobId, PlannedRun } from '../results.ts';
-import { type CutOff, TimeLimit, type TimeLimits } from './time-limit.ts';
-
-/** A regression ignores the seed. Its first job is the recorded run, and the others are its variations. */
-export interface RunRequest extends PlannedRun, JobId, TimeLimits {
-  /** Whether the run belongs to the first job of a test plan, which measures the system profile. */
-  readonly measuresProfile?: boolean;
-  /** Whether this is the first run of a test plan. */
-  readonly beginsPlan?: boolean;
-}
+import { type CutOff, TimeLimit } from './time-limit.ts';
 
 interface RunTask extends RunRequest {
   readonly kind: 'run';
-  /** Whether the run keeps its trace, and a failed result gets its timeline. */
-  readonly buildsTimeline?: boolean;
+  /** Whether a failure ends the search, which then needs no profile. */
+  readonly isLastIfFailed?: boolean;
   /** Whether to send a progress notice at each milestone of the run. */
   readonly reportsMilestones?: boolean;
   readonly toolVersion: string;
-  /** The failure files so far. The reply has only the failures that these do not cover. */
-  readonly seen: readonly FilePurpose[];
+  /** The entries so far. The reply has only those that change this list. */
+  readonly seen: readonly EntryHead[];
 }
 
 interface SelfCheckTask extends RunRequest, CheckedResult {
@@ -64,9 +51,8 @@ export type SeedTask = RunTask | SelfCheckTask;
 export interface RanReply {
   readonly kind: 'ran';
   readonly result: RunResult;
-  readonly failures: readonly (ExplainedFailure & { readonly purpose: FilePurpose })[];
-  /** The timeline of one finding: for a regression that fails, and with `buildsTimeline`. */
-  readonly report?: FailureReport | undefined;
+  readonly allowedExits: readonly Finding[];
+  readonly entries: readonly Entry[];
   readonly profile?: Profile | undefined;
   /** Set if wall time or an interrupt has ended the run, or the measurement of its profile. */
   readonly cutOff?: CutOff | undefined;
@@ -92,6 +78,8 @@ interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
   onProgress(progress: Progress): void;
   /** Reports a run with new findings, before further runs that an interrupt may abandon. */
   onProvisional?(reply: RanReply): void;
+  /** Reports the run's entries with their timelines, before further runs measure the profile. */
+  onFound?(entries: readonly Entry[]): void;
 }
 
 /** Wraps a task so that the caller can supply its own hooks. Works only in the main thread. */
@@ -103,7 +91,6 @@ export function runSeedTask(task: SeedTask, loaded: LoadedSuite, hooks: TaskHook
   const limit = new TimeLimit(task, hooks.onProgress);
   const reply = unlessAborted(() => {
     if (task.kind === 'self-check') return selfCheck(task, suite, limit);
-    if ('failureFile' in suite) return runRegression(suite, task.jobIndex, { ...hooks, ...limit });
     return run(task, suite, hooks, limit);
   });
   const { reached } = limit;
@@ -120,56 +107,52 @@ export function scenarioOfRun(prepared: PreparedScenario, { seed, generated }: P
 }
 
 function run(task: RunTask, suite: LoadedSuite, hooks: TaskHooks, limit: TimeLimit): RanReply {
-  const { seed, buildsTimeline, measuresProfile } = task;
-  const { prepared } = suite;
-  const executed = executePrepared(prepared, scheduleOfSeed(seed), {
-    ...hooks,
-    ...limit,
-    onMilestone: task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined,
-    keepsTrace: buildsTimeline || measuresProfile,
-  });
-  const ran = withExplanations(executed);
+  const { planned = [], seen, toolVersion, measuresProfile } = task;
+  const options = { ...hooks, ...limit };
+  const ran = withExplanations(
+    'failureFile' in suite ? runRegression(suite, task.jobIndex, options) : runSeed(task, suite.prepared, options),
+  );
+  const { prepared, schedule, allowedExits, details } = ran;
+  const result = { ...ran.result, planned };
+  const reply = { kind: 'ran', result, allowedExits, filesRead: details.filesRead } as const;
+  const heads = findingsToRecord(findingsToCount(ran), runIdOf(task), seen);
+  const entryWith = (head: EntryHead, report: FailureReport) =>
+    entryOf(head, failureOfRun(prepared, schedule, toolVersion, ran, report.finding), report);
 
   // The timelines may need further runs, and an interrupt abandons the whole task.
-  const provisional = replyOf(task, ran, (finding) => failureReportOf(ran.result, finding));
-  if (provisional.failures.length > 0) hooks.onProvisional?.(provisional);
+  const unexplained = heads.map((head) => entryWith(head, failureReportOf(result, head.finding)));
+  if (heads.length > 0) hooks.onProvisional?.({ ...reply, entries: unexplained });
 
-  const profile = measuresProfile ? ran.profile() : undefined;
-  const shown = buildsTimeline ? findingToShow(ran.result) : undefined;
-  return { ...replyOf(task, ran, ran.explain), report: shown && ran.explain(shown), profile };
+  const entries = heads.map((head) => entryWith(head, { ...ran.explain(head.finding), ...judgementOf(result) }));
+  const endsSearch = task.isLastIfFailed && result.verdict === 'failed';
+  if (!measuresProfile || endsSearch) return { ...reply, entries };
+  hooks.onFound?.(entries);
+  return { ...reply, entries, profile: ran.profile() };
 }
 
-/** The run's result, with a failure for each finding and each allowed exit that needs a file. */
-function replyOf(task: RunTask, ran: ExecutedRun, explain: ExecutedRun['explain']): RanReply {
-  const { seed, planned = [], seen, toolVersion } = task;
-  const result = { ...ran.result, planned };
-  const failureOf = (report: FailureReport, purpose: FilePurpose) => {
-    const failure = failureOfRun(ran.prepared, scheduleOfSeed(seed), toolVersion, ran, report.finding);
-    return { purpose, failure, report };
+interface ScheduledRun extends ExecutedRun {
+  readonly schedule: Schedule;
+}
+
+function runSeed(task: RunTask, prepared: PreparedScenario, hooks: TaskHooks): ScheduledRun {
+  const schedule = scheduleOfSeed(task.seed);
+  const onMilestone = task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined;
+  return {
+    schedule,
+    ...executePrepared(prepared, schedule, { ...hooks, onMilestone, keepsTrace: task.measuresProfile }),
   };
-  const ofFindings = findingsToRecord(result, seen).map(({ finding, purpose, isShown }) =>
-    failureOf(isShown ? explain(finding) : failureReportOf(result, finding), purpose),
-  );
-  const ofExits = ran.allowedExits
-    .filter(({ key }) => !seen.some((each) => isSameKey(each.key, key)))
-    .map((exit) => failureOf(explain(exit), { key: exit.key, faults: [] }));
-  return { kind: 'ran', result, failures: [...ofFindings, ...ofExits], filesRead: ran.details.filesRead };
 }
 
 /** Makes one run of a regression test: the recorded run if `nth` is 0, or else its nth variation. */
 function runRegression(
-  { name, failureFile: { failure }, prepared }: Regression,
+  { failureFile: { failure }, prepared }: Regression,
   nth: number,
   hooks: TaskHooks,
-): RanReply {
-  const runRecorded = () => {
-    const ran = executePrepared(prepared, failure.schedule, hooks);
-    return { ...ran, result: asRecordedRun(ran, failure, prepared) };
-  };
-  const finished = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
-  const { result, details } = withExplanations(finished);
-  const report = result.verdict === 'failed' ? reportOfRerun(finished, failure) : undefined;
-  return { kind: 'ran', result: { ...result, scenario: name }, report, failures: [], filesRead: details.filesRead };
+): ScheduledRun {
+  if (nth > 0) return { ...runVariation(failure, prepared, nth, hooks), allowedExits: [] };
+  const { schedule } = failure;
+  const ran = executePrepared(prepared, schedule, hooks);
+  return { ...ran, schedule, result: asRecordedRun(ran, failure, prepared), allowedExits: [] };
 }
 
 function selfCheck(task: SelfCheckTask, suite: LoadedSuite, { onProgress }: TaskHooks): SeedReply {

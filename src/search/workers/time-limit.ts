@@ -6,19 +6,7 @@
 import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';
 import type { Progress, Stuck } from '../../run/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
-import { type Deadline, nowMs } from '../load/deadline.ts';
-
-export interface TimeLimits {
-  readonly deadline: Deadline;
-  /** The wall-time limit of a single run, in addition to `deadline`. It restarts for each extra run. */
-  readonly timeoutMs?: number | undefined;
-  /**
-   * If set, a run whose faults have ended may finish after `deadline`; only `timeoutMs` or an interrupt ends it. This
-   * avoids a bias: runs that wait for a lost message are the slowest, so the deadline would cut off failing runs more
-   * often than passing ones.
-   */
-  readonly finishesIfHealed?: boolean;
-}
+import { type Deadline, nowMs, type TimeLimits } from '../load/deadline.ts';
 
 export interface CutOff {
   /** An interrupt counts as `deadline`. */

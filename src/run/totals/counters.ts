@@ -1,0 +1,157 @@
+/**
+ * The counters of a scenario: all that a search keeps of a run, apart from its findings. They say what the runs have
+ * checked and exercised, and their size does not grow with the number of runs. `of-run.ts` counts one run.
+ */
+
+import { z } from 'zod';
+import { byName, checksum, distinct, fields, first, firstFew, intersection, max, sum, texts } from './aggregates.ts';
+import {
+  backlogSchema,
+  countSchema,
+  guaranteesSchema,
+  modelSchema,
+  questionSchema,
+  questionsSchema,
+  runSchema,
+  unmetSchema,
+  usageSchema,
+} from './schemas.ts';
+
+/** Identifies a run within the search of one scenario. */
+export type RunId = Readonly<z.output<typeof runSchema>>;
+
+const byJob = (one: RunId, other: RunId) => one.job - other.job;
+
+/** A number of runs, and the first five of them. */
+function someRuns<Run extends RunId>(schema: z.ZodType<Run>) {
+  return fields({ count: sum, examples: firstFew(5, schema, byJob) });
+}
+
+const runsWithQuestion = someRuns(runSchema.extend({ question: questionSchema }));
+
+const longestWait = first(
+  runSchema.extend({ durationUs: countSchema, test: z.string().nullable(), receiver: z.string().nullable() }),
+  (one, other) => other.durationUs - one.durationUs || byJob(one, other),
+);
+
+/** The facts from which `judge/batch.ts` decides whether the runs are inconclusive. */
+const coverage = fields({
+  /** The runs that neither reached a limit nor halted. Only these count in `unmet` and `withoutEffect`. */
+  completeRuns: sum,
+  completeRunsTestingPersistence: sum,
+  /** By kind of question. */
+  doubts: byName(runsWithQuestion),
+  unmet: byName(someRuns(runSchema.extend({ expectation: unmetSchema }))),
+  withoutEffect: runsWithQuestion,
+  gapsOfOwnSeed: distinct(questionSchema),
+  /** The kinds and properties of all findings. */
+  violated: texts,
+  /** The runs that differed when they were repeated. */
+  diverged: runsWithQuestion,
+});
+
+const checked = fields({
+  guarantees: distinct(guaranteesSchema),
+  models: distinct(z.object({ protocol: z.string(), model: modelSchema })),
+  reliableNodes: texts,
+  deliveryDeadlineUs: fields({ min: first(countSchema, (one, other) => one - other), max }),
+  ledger: fields({ total: sum, delivered: sum, notExpected: sum, tolerated: sum, findings: sum, undecided: sum }),
+  /** Messages, by the reason for their exemption and then by kind. */
+  exempted: byName(byName(sum)),
+  /** Runs, by their `Persistence`. */
+  persistence: byName(sum),
+  skippedChecks: texts,
+  uncheckedEntries: first(
+    runSchema.extend({ count: countSchema, example: z.string() }),
+    (one, other) => other.count - one.count || byJob(one, other),
+  ),
+});
+
+/** The sums count runs. See `FinalReads`. */
+const finalReads = fields({
+  uncheckedHistory: sum,
+  states: byName(sum),
+  undefinedChanges: intersection,
+  instancesRead: texts,
+  instancesNotRead: texts,
+  restarted: texts,
+  notRestarted: texts,
+  /** The writers of each volume. */
+  sparedVolumes: byName(texts),
+  quietUs: fields({ min: first(countSchema, (one, other) => one - other), max }),
+  crashedServers: sum,
+  couldCrashServers: sum,
+  /** The final crashes of planned runs that revealed no finding, by verdict. */
+  finalCrashes: byName(sum),
+});
+
+/** The largest values in a run that passed. See `Bounds`. */
+const bounds = fields({
+  clients: max,
+  broadcasts: max,
+  messageBytes: max,
+  silenceUs: max,
+  faultUs: max,
+  offlineUs: max,
+  clockStepUs: max,
+  runsWithQuotes: sum,
+  runsWithLineBreaks: sum,
+});
+
+const percentiles = fields({ p50: max, p99: max, max });
+
+const counters = fields({
+  runs: sum,
+  verdicts: byName(sum),
+  runsWithoutFindings: sum,
+  /** The runs that are not part of the test plan. */
+  randomRuns: fields({ count: sum, inconclusive: someRuns(runSchema.extend({ questions: questionsSchema })) }),
+  firstRun: first(runSchema.extend({ questions: questionsSchema }), byJob),
+  /** The sum of the runs' digests. So for one run, it is that run's digest. */
+  digest: checksum,
+  events: sum,
+  virtualUs: sum,
+  broadcasts: sum,
+  deliveries: sum,
+  outcomes: fields({ acknowledged: sum, rejected: sum, unknown: sum }),
+  acknowledgedChanges: byName(sum),
+  packets: fields({ sent: sum, heartbeats: sum, broadcasts: sum }),
+  faults: byName(sum),
+  outsideModel: fields({ runs: sum, faults: texts }),
+  /** The conclusive runs with a power loss, and those of them that lost data or had a finding. */
+  powerLosses: fields({ runs: sum, harmful: sum }),
+  sometimes: byName(sum),
+  unreached: intersection,
+  latencyUs: percentiles,
+  reconnects: fields({ count: sum, catchUpUs: percentiles }),
+  slowestDelivery: longestWait,
+  longestOutage: longestWait,
+  busiest: first(
+    runSchema.extend({ backlog: backlogSchema }),
+    (one, other) => other.backlog.busyUs - one.backlog.busyUs || byJob(one, other),
+  ),
+  /** The errors of programs that crashed by themselves. Errors that differ only in numbers count as one. */
+  crashes: byName(someRuns(runSchema.extend({ program: z.string(), reason: z.string() }))),
+  /** The checks that failed in failed runs, and the number of those runs that may hide a loss. */
+  failures: fields({ checks: texts, mayHideLoss: sum }),
+  warnings: texts,
+  notes: texts,
+  coverage,
+  checked,
+  finalReads,
+  bounds,
+  /** Unlike all other counters, these depend on the machine and on the shards. */
+  measured: fields({
+    wallMs: sum,
+    repeatedRuns: sum,
+    slowest: first(usageSchema, (one, other) => other.wallMs - one.wallMs),
+  }),
+});
+
+export type Counters = typeof counters.empty;
+
+export const { schema: countersSchema, empty: noCounters, add: addCounters } = counters;
+
+export function sumOfCounters(parts: readonly Counters[]): Counters {
+  return parts.reduce((total, part) => addCounters(total, part), noCounters);
+}

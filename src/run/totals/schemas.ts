@@ -1,0 +1,81 @@
+/** The parts of a run's result that a report stores, as JSON. */
+
+import { z } from 'zod';
+import { guaranteeValues } from '../../contract/index.ts';
+import { modelValues } from '../../contract/model.ts';
+import { questionKinds, unmetKinds } from '../../judge/index.ts';
+
+export const countSchema = z.int().nonnegative();
+export const textsSchema = z.array(z.string()).readonly();
+
+export const runSchema = z.object({
+  job: countSchema.describe("the position of the run's job in the search"),
+  seed: z.string(),
+  planned: textsSchema.describe('the tests of the plan that share the run; empty for any other run'),
+});
+
+export const questionSchema = z.object({
+  kind: z.enum(questionKinds),
+  reason: z.string(),
+  remedy: z.string(),
+  test: z.string().optional(),
+});
+
+export const questionsSchema = z.array(questionSchema).readonly();
+
+export const unmetSchema = z.object({
+  kind: z.enum(unmetKinds),
+  name: z.string(),
+  found: z.number(),
+  wanted: z.number(),
+  ofPpm: countSchema,
+});
+
+export const guaranteesSchema = z.object({
+  delivery: z.enum(guaranteeValues.delivery),
+  order: z.array(z.enum(guaranteeValues.order)).readonly(),
+  uniform: z.boolean(),
+  to: z.enum(guaranteeValues.to),
+  persisted: z.boolean(),
+  history: z.union([z.enum(['all', 'none']), z.number(), z.object({ ageUs: z.number() })]),
+});
+
+export const modelSchema = z.object({
+  links: z.enum(modelValues.links),
+  failures: z.enum(modelValues.failures),
+  detector: z.enum(modelValues.detector),
+  faulty: z.union([z.enum(['all', 'minority']), countSchema]),
+  lost: z.union([
+    z.literal('minority'),
+    countSchema,
+    z.array(z.object({ count: countSchema, nodes: textsSchema })).readonly(),
+  ]),
+  damaged: countSchema,
+});
+
+const backlogSampleSchema = z.object({
+  atUs: countSchema,
+  waiting: countSchema,
+  subscribed: countSchema,
+  unsubscribed: countSchema,
+});
+
+export const backlogSchema = z.object({
+  node: z.string(),
+  capacity: z.number().describe('in events per second'),
+  busyUs: countSchema,
+  samples: z.array(backlogSampleSchema).readonly(),
+});
+
+const programUsageSchema = z.object({
+  program: z.string(),
+  cpuMs: z.number(),
+  boots: z.object({ count: countSchema, wallMs: z.number() }),
+  timers: z.object({ events: countSchema, place: z.string().optional() }),
+});
+
+export const usageSchema = z.object({
+  wallMs: z.number(),
+  events: countSchema,
+  usage: z.object({ simulatorMs: z.number(), programs: z.array(programUsageSchema).readonly() }).optional(),
+});

@@ -1,0 +1,219 @@
+/** Reads a report from its JSON. The file may come from a stranger, so each field is validated. */
+
+import { z } from 'zod';
+import { exemptionReasons } from '../checker/index.ts';
+import { findingKinds, guaranteeValues } from '../contract/index.ts';
+import { entryWaivers, trialOutcomes } from '../judge/gate.ts';
+import { countersSchema } from '../run/totals/counters.ts';
+import {
+  backlogSchema,
+  countSchema,
+  guaranteesSchema,
+  questionsSchema,
+  runSchema,
+  textsSchema,
+  usageSchema,
+} from '../run/totals/schemas.ts';
+import { faultClasses } from '../scenario/index.ts';
+import { failureSchema } from './failures/file-schema.ts';
+import { failureFromJson } from './failures/file-text.ts';
+import { findingKeySchema, findingSchema, stateTableSchema } from './failures/finding-schema.ts';
+import { endings, stages } from './report.ts';
+
+const faultsSchema = z.array(z.enum(faultClasses));
+const countsSchema = z.record(z.string(), countSchema);
+const outputSchema = z.array(z.object({ node: z.string(), lines: textsSchema }));
+
+export const verdictSchema = z.enum(['passed', 'failed', 'inconclusive']);
+
+const idSchema = z.object({
+  key: findingKeySchema,
+  faults: faultsSchema.describe('the fault classes before the finding'),
+  waiver: z.enum(entryWaivers).nullable(),
+});
+
+const messageCountsSchema = z.object({
+  sent: countSchema,
+  acknowledged: countSchema,
+  violated: z.partialRecord(z.enum(findingKinds), countSchema),
+  exempted: z.array(z.object({ kind: z.enum(findingKinds), reason: z.enum(exemptionReasons), count: countSchema })),
+  ledger: z.looseObject({
+    total: countSchema,
+    delivered: countSchema,
+    notExpected: countSchema,
+    tolerated: countSchema,
+    findings: countSchema,
+    undecided: countSchema,
+  }),
+  longestOutage: z.looseObject({}).nullable(),
+  isLowerBound: z.literal(true).optional(),
+});
+
+export const stepSchema = z.object({
+  atUs: countSchema,
+  event: countSchema,
+  text: z.string(),
+  mark: z.enum(['fault', 'violation']).optional(),
+  detail: z.string().optional().describe('the event as the trace describes it'),
+  nodes: z.array(countSchema).optional(),
+  index: z.int().optional(),
+});
+
+const failureReportSchema = z.object({
+  verdict: verdictSchema,
+  questions: questionsSchema,
+  finding: findingSchema,
+  findings: z.array(findingSchema),
+  timeline: z.array(stepSchema),
+  stateTable: stateTableSchema.optional(),
+  stuck: z.looseObject({ cause: z.string(), nodes: textsSchema, output: outputSchema }).nullable(),
+  backlogs: z.array(backlogSchema),
+  counts: messageCountsSchema,
+  guarantees: guaranteesSchema,
+});
+
+export const entrySchema = idSchema.extend({
+  run: runSchema.describe('the first run with this entry'),
+  cause: z.string(),
+  failure: failureSchema.transform(failureFromJson),
+  report: failureReportSchema,
+  trial: z.object({ outcome: z.enum(trialOutcomes), reason: z.string().optional() }).optional(),
+});
+
+const findingCountsSchema = z.array(
+  idSchema.extend({
+    checks: textsSchema,
+    tests: z.record(z.string(), textsSchema),
+    messagesByTest: countsSchema,
+    messagesBySeed: countsSchema,
+  }),
+);
+
+export const knownSchema = z.object({
+  key: findingKeySchema,
+  faults: z.union([z.literal('any'), faultsSchema]),
+  reason: z.string(),
+});
+
+const suiteSchema = z.object({
+  isRegression: z.boolean(),
+  file: z.string(),
+  name: z.string(),
+  fileStem: z.string(),
+  protocol: z.string(),
+  mutant: z.string().nullable(),
+  protocolSpecifier: z.string().nullable(),
+  sets: textsSchema,
+  seed: z.string(),
+  expect: z.union([
+    z.object({ kind: z.literal('passed') }),
+    z.object({ kind: z.literal('violated'), names: textsSchema }),
+  ]),
+  known: z.array(knownSchema),
+  sometimes: textsSchema,
+  to: z.enum(guaranteeValues.to),
+});
+
+export const plannedTestSchema = z.object({
+  name: z.string(),
+  row: z.string().describe('the row of the test in the result table'),
+  program: z.string().nullable().describe('its column; null for the whole system'),
+  stage: z.enum(stages),
+  hasFaults: z.boolean(),
+  hasVirtualUsers: z.boolean(),
+  job: countSchema.describe('tests with the same job share a run'),
+  costUs: z.number(),
+});
+
+const outcomeSchema = z.object({
+  name: z.string(),
+  job: countSchema,
+  hasFindings: z.boolean(),
+  questions: questionsSchema,
+  rejected: countSchema,
+  slowestDeliveryUs: countSchema,
+  wallMs: z.number(),
+});
+
+export const planSchema = z.object({
+  entries: z.array(plannedTestSchema),
+  outcomes: z.array(outcomeSchema),
+  smokeBeyondLimits: textsSchema,
+  totals: z.partialRecord(z.enum(stages), z.object({ count: countSchema, costUs: z.number() })).optional(),
+  omissions: textsSchema.describe('the parts of the test plan that were shortened or left out'),
+  selection: textsSchema.optional(),
+  defaultSize: countSchema.optional(),
+  jobCount: countSchema.optional(),
+});
+
+const unfinishedSchema = runSchema.extend({
+  isAtDeadline: z.boolean().describe('whether --for or an interrupt has cut the run off, so that it counts as not run'),
+  why: z.string(),
+  output: outputSchema.optional(),
+  traffic: textsSchema.optional(),
+  spent: usageSchema.optional(),
+});
+
+const hashesSchema = z.record(z.string(), z.string());
+const codeSchema = z.object({
+  fingerprint: z.string(),
+  binaries: hashesSchema,
+  files: hashesSchema,
+  folders: hashesSchema,
+});
+
+export const baseSchema = z.object({
+  findingCounts: findingCountsSchema,
+  finishedTests: textsSchema,
+  nextSeed: countSchema.nullable(),
+  unfinishedSeeds: textsSchema,
+  runs: countSchema,
+  isCached: z.boolean(),
+  weakerClaims: textsSchema,
+  code: codeSchema.nullable(),
+});
+
+export const scenarioSchema = z.object({
+  suite: suiteSchema,
+  entries: z.array(entrySchema),
+  findingCounts: findingCountsSchema,
+  counters: countersSchema,
+  plan: planSchema.nullable(),
+  unfinished: z.array(unfinishedSchema),
+  notStarted: countSchema.describe('the requested jobs for which --for left no time'),
+  nextSeed: countSchema.nullable(),
+  isAborted: z.boolean(),
+  code: codeSchema,
+  base: baseSchema.nullable(),
+});
+
+export const errorSchema = z.object({
+  file: z.string().describe('the file or command-line option with the mistake'),
+  line: countSchema.nullable().describe('from 1; null if the error is not in a file'),
+  column: countSchema.nullable(),
+  message: z.string(),
+  remedy: z.string().nullable(),
+});
+
+/** The largest number of shards that `--shard` accepts. */
+const maxShards = 999_999;
+
+const shardSchema = z
+  .object({ index: countSchema.min(1), of: countSchema.max(maxShards) })
+  .refine(({ index, of }) => index <= of);
+
+export const savedReportSchema = z.object({
+  toolVersion: z.string(),
+  fingerprint: z.string(),
+  shard: shardSchema.nullable(),
+  ended: z.enum(endings),
+  isTimeLimited: z.boolean(),
+  scenarios: z.array(scenarioSchema).min(1),
+  errors: z.array(
+    errorSchema.transform(({ file, line, column, message, remedy }) => {
+      return { file, line: line ?? 0, column: column ?? 0, message, ...(remedy !== null && { remedy }) };
+    }),
+  ),
+  bug: z.object({ message: z.string(), stack: z.string() }).nullable(),
+  measured: z.object({ wallMs: z.number(), workers: countSchema }),
+});

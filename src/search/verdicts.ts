@@ -1,0 +1,213 @@
+/** Has the judge decide the status of each entry of a report, and the verdict of each test, each scenario and the whole. */
+
+import { assert } from '../base/assert.ts';
+import { groupBy } from '../base/lists.ts';
+import { idOfKey } from '../contract/finding-key.ts';
+import { type Damage, type EntryStatus, failsSearch, judgeEntries, judgeEntry } from '../judge/gate.ts';
+import {
+  covers,
+  incomplete,
+  type Judgement,
+  mergeAll,
+  nameOfEntry,
+  noResult,
+  notRun,
+  type OpenQuestion,
+  outOfTime,
+  questionsOfBatch,
+  questionsOfPlan,
+  questionsOfRegression,
+  questionsOfSelection,
+  questionsOfSmokeTests,
+  spoiledByFinding,
+  withQuestions,
+} from '../judge/index.ts';
+import { labelOfRun, nameOfRun } from '../run/index.ts';
+import type { KnownFinding } from '../scenario/index.ts';
+import { type Entry, type Extent, extentOf, includes, textOfId } from './entries.ts';
+import { failureFileName } from './failures/file-names.ts';
+import { isMeant, type PlanEntry } from './plan/index.ts';
+import {
+  type PlanResults,
+  type Report,
+  type ScenarioReport,
+  type Suite,
+  searchedFindingsOf,
+  type TestOutcome,
+  type UnfinishedRun,
+} from './report.ts';
+
+export interface JudgedReport extends Report, Judgement {
+  readonly scenarios: readonly JudgedScenario[];
+}
+
+/** Its `findings` are those of its entries. */
+export interface JudgedScenario extends ScenarioReport, Judgement {
+  /** Worst first. */
+  readonly entries: readonly JudgedEntry[];
+  /** The tests that have run, and any smoke tests or selected tests that have not. */
+  readonly tests: readonly JudgedTest[];
+  readonly known: readonly KnownLine[];
+}
+
+export interface JudgedEntry extends Entry, Extent {
+  readonly suite: Suite;
+  /** Such as `lost after power-loss`. */
+  readonly name: string;
+  readonly status: EntryStatus;
+  readonly damage?: Damage;
+  /** The name of the failure file. Null for a known, expected or old entry, and for that of a regression test. */
+  readonly file: string | null;
+}
+
+export interface JudgedTest extends PlanEntry, Omit<TestOutcome, 'hasFindings'>, Judgement {
+  readonly hasRun: boolean;
+  readonly entries: readonly JudgedEntry[];
+}
+
+export interface KnownLine extends KnownFinding, Extent {
+  /** Whether the search was complete, and had no finding that this line covers. */
+  readonly isStale: boolean;
+}
+
+export function judgeReport(report: Report): JudgedReport {
+  const scenarios = report.scenarios.map((scenario) => judgeScenario(scenario, report));
+  const { findings, questions } = mergeAll([...scenarios, { questions: isIncomplete(report) ? [incomplete] : [] }]);
+  return { ...report, ...mergeAll([{ findings, questions: [...new Set(questions)] }]), scenarios };
+}
+
+export function judgedEntryOf(entry: Entry, scenario: ScenarioReport): JudgedEntry {
+  const { suite, findingCounts, base } = scenario;
+  const judged = judgeEntry(entry, searchedFindingsOf(scenario), base);
+  const hasFile = failsSearch(judged) || judged.status === 'undecided' || judged.status === 'allowed';
+  return {
+    ...entry,
+    ...judged,
+    ...extentOf(findingCounts.filter((count) => includes(entry, count))),
+    suite,
+    name: nameOfEntry(entry),
+    file: hasFile && !suite.isRegression ? failureFileName(suite.fileStem, entry) : null,
+  };
+}
+
+function judgeScenario(scenario: ScenarioReport, report: Report): JudgedScenario {
+  const { counters, findingCounts, plan } = scenario;
+  const entries = scenario.entries.toSorted(worstFirst).map((entry) => judgedEntryOf(entry, scenario));
+  const hasEntry = findingCounts.every((count) => entries.some((entry) => includes(entry, count)));
+  assert(hasEntry, 'each finding has an entry');
+  assert(!counters.verdicts.failed || entries.some(({ waiver }) => waiver === null), 'a failed run has an entry');
+  const tests = plan === null ? [] : testsOf(plan, entries);
+  const judged = { ...scenario, ...judgeEntries(entries), entries, tests, known: knownLinesOf(scenario, report) };
+  return withQuestions(judged, questionsOf(judged, report));
+}
+
+function isIncomplete({ ended, errors, bug }: Report): boolean {
+  return ended !== 'done' || errors.length > 0 || bug !== null;
+}
+
+function questionsOf(scenario: JudgedScenario, report: Report): readonly OpenQuestion[] {
+  const { suite, counters, entries, plan, tests, unfinished, isAborted } = scenario;
+  const lacksRuns = report.ended !== 'done' || report.bug !== null || isAborted;
+  const isPartial = lacksRuns || (report.shard?.of ?? 1) > 1;
+  const hasOldEntry = entries.some(({ status }) => status === 'known' || status === 'old');
+  const batch = { ...suite, unit: unitOf(scenario), isPartial, hasOldEntry, labelOf: labelOfRun };
+  const ofUnfinished = unfinished.filter(({ isAtDeadline }) => !isAtDeadline).map(questionOfUnfinished);
+  const hasNoResult = counters.runs + ofUnfinished.length === 0;
+  return [
+    ...(suite.isRegression ? questionsOfRegression(counters) : questionsOfBatch(counters, batch)),
+    ...ofUnfinished,
+    ...questionsOfPlan(tests),
+    ...(plan === null || isPartial || counters.runs === 0 ? [] : questionsOfWholePlan(plan, scenario)),
+    ...(lacksRuns ? [incomplete] : []),
+    ...(hasNoResult && report.isTimeLimited && !lacksRuns && !suite.isRegression ? [outOfTime] : []),
+  ];
+}
+
+/** What reports call the runs of a scenario. */
+export function unitOf({ suite, counters }: ScenarioReport): 'seed' | 'run' {
+  return suite.isRegression || counters.randomRuns.count < counters.runs ? 'run' : 'seed';
+}
+
+export function questionOfUnfinished(run: UnfinishedRun): OpenQuestion {
+  return noResult(`${nameOfRun(run)} has no result: ${run.why}`);
+}
+
+/**
+ * With `--test`, only the selected smoke tests are required. The tests of job 1, which follows the profiling job, are
+ * then required too, so that a search cannot pass without running any selected test.
+ */
+function questionsOfWholePlan({ selection, smokeBeyondLimits }: PlanResults, { tests, counters }: JudgedScenario) {
+  const required = tests.filter(({ stage, job }) => stage === 'smoke' || (selection !== undefined && job === 1));
+  const ran = required.filter(({ hasRun }) => hasRun).length;
+  const ofSmokeTests = questionsOfSmokeTests({ ran, total: required.length, beyondLimits: smokeBeyondLimits });
+  const { count, inconclusive } = counters.randomRuns;
+  // Random runs exist only if they were selected.
+  if (selection === undefined || count > inconclusive.count) return ofSmokeTests;
+  const selected = tests.filter((test) => test.hasRun && selection.some((given) => isMeant(test, given)));
+  const randomRuns = inconclusive.examples.map(({ questions }) => mergeAll([{ questions }]));
+  return [...ofSmokeTests, ...questionsOfSelection([...selected, ...randomRuns])];
+}
+
+const withoutOutcome = { hasFindings: false, questions: [notRun], rejected: 0, slowestDeliveryUs: 0, wallMs: 0 };
+
+function testsOf({ entries: planned, outcomes, selection }: PlanResults, all: readonly JudgedEntry[]): JudgedTest[] {
+  const byName = new Map(outcomes.map((outcome) => [outcome.name, outcome]));
+  return planned.flatMap((test) => {
+    const entries = entriesOfTest(all, test.name);
+    const hasRun = byName.has(test.name) || entries.some(failsSearch);
+    if (!hasRun && test.stage !== 'smoke' && selection === undefined) return [];
+    const { hasFindings, ...outcome } = byName.get(test.name) ?? withoutOutcome;
+    const questions =
+      hasFindings && entries.length === 0 ? [...outcome.questions, spoiledByFinding] : outcome.questions;
+    return { ...outcome, ...test, ...withQuestions(judgeEntries(entries), questions), hasRun, entries };
+  });
+}
+
+export function entriesOfTest(entries: readonly JudgedEntry[], test: string): readonly JudgedEntry[] {
+  return entries.filter(({ status, tests }) => status !== 'allowed' && tests.some(({ name }) => name === test));
+}
+
+function knownLinesOf(scenario: ScenarioReport, report: Report): readonly KnownLine[] {
+  const { suite, findingCounts, plan, unfinished, nextSeed } = scenario;
+  // Running the entire test plan takes hours, so a search with the default budget counts as complete.
+  const { selection, outcomes = [], defaultSize = Number.POSITIVE_INFINITY } = plan ?? { defaultSize: 0 };
+  const hasWholePlan = selection === undefined && outcomes.length >= defaultSize;
+  const hasAllResults = !isIncomplete(report) && unfinished.every(({ isAtDeadline }) => isAtDeadline);
+  const isComplete = hasWholePlan && hasAllResults && report.shard === null && nextSeed !== null;
+  return suite.known.map((line) => {
+    const counts = findingCounts.filter((count) => covers(line, count));
+    return { ...line, ...extentOf(counts), isStale: isComplete && counts.length === 0 };
+  });
+}
+
+/** Irreparable damage comes first. Any other key, such as a crash or a broken invariant, ranks as `stuck`. */
+const kindsFromWorst = [
+  'not-durable',
+  'lost',
+  'lost-update',
+  'altered',
+  'unexpected',
+  'stuck',
+  'not-delivered',
+  'diverged',
+  'reverted',
+  'out-of-order',
+  'duplicated',
+  'late',
+];
+
+/** Sorts by the severity of the kind, and then by the number of fault classes. */
+export function worstFirst(one: Entry, other: Entry): number {
+  const rankOf = ({ key: { name } }: Entry) => kindsFromWorst.indexOf(kindsFromWorst.includes(name) ? name : 'stuck');
+  const order = rankOf(one) - rankOf(other) || one.faults.length - other.faults.length || one.run.job - other.run.job;
+  return order || (textOfId(one) < textOfId(other) ? -1 : 1);
+}
+
+/** Groups the entries that a printed report joins, because their key and cause are equal. */
+export function joinedByCause(entries: readonly JudgedEntry[]) {
+  return groupBy(entries, causeIdOf);
+}
+
+export function causeIdOf({ suite, key, cause, status }: JudgedEntry): string {
+  return `${suite.fileStem} ${idOfKey(key)} ${status} ${cause}`;
+}
