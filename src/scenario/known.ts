@@ -4,7 +4,18 @@ import type { z } from 'zod';
 import type { FindingKey } from '../contract/finding-key.ts';
 import { findingKinds } from '../contract/index.ts';
 import { type FaultClass, faultClasses } from './faults/index.ts';
-import { addIssue, count, keywordIssue, list, mapping, oneOf, scalar, text, textMatching } from './values/fields.ts';
+import {
+  addIssue,
+  count,
+  keywordIssue,
+  list,
+  mapping,
+  oneOf,
+  scalar,
+  sortedKeys,
+  text,
+  textMatching,
+} from './values/fields.ts';
 
 /** The fault classes that preceded a finding, from mildest to harshest. */
 export type FaultSet = readonly FaultClass[];
@@ -48,7 +59,7 @@ const lineSchema = mapping({
     .refine((reason) => reason.trim() !== '', 'expected a reason why this finding is acceptable, found nothing')
     .describe('Why the finding is acceptable, or its ticket.'),
 }).transform(({ finding, after, reason, ...failure }, context): KnownFinding => {
-  const [field] = Object.keys(failure);
+  const [field] = sortedKeys(failure);
   if (field !== undefined && findingKinds.some((kind) => kind === finding)) {
     const problem = `only the failure of a program has a \`${field}\`, and "${finding}" is not such a failure`;
     addIssue(context, { problem, remedy: `remove \`${field}\`` }, [field], true);
