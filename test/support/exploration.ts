@@ -2,9 +2,11 @@
 import { expect } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import type { Finding } from '../../src/judge/index.ts';
+import type { RunResult } from '../../src/run/index.ts';
 import { defaultOptions, type ExplorationOptions, type ExplorePlan, explore } from '../../src/search/explore.ts';
+import type { JobId } from '../../src/search/job.ts';
 import { Deadline } from '../../src/search/load/deadline.ts';
-import type { ExplorationResults } from '../../src/search/results.ts';
+import { type JudgedReport, judgeReport } from '../../src/search/verdicts.ts';
 import { type PrepareOptions, prepareText } from './failures.ts';
 
 export function optionsWith(given: Partial<ExplorationOptions> = {}): ExplorationOptions {
@@ -27,11 +29,23 @@ export function planOf(texts: Readonly<Record<string, string>>, tried: PrepareOp
   return { regressions: [], scenarios };
 }
 
-export function runExploration(
+interface ObservedRun extends JobId {
+  readonly result: RunResult;
+}
+
+/** The judged report, and the finished runs in the order of their jobs. */
+export async function runExploration(
   plan: ExplorePlan,
   given: Partial<ExplorationOptions> = {},
-): Promise<ExplorationResults> {
-  return explore(plan, optionsWith(given));
+): Promise<JudgedReport & { readonly runs: readonly ObservedRun[] }> {
+  const runs: ObservedRun[] = [];
+  const onRun = (result: RunResult, job: JobId) => {
+    runs.push({ suite: job.suite, jobIndex: job.jobIndex, result });
+    given.listener?.onRun?.(result, job);
+  };
+  const report = await explore(plan, optionsWith({ ...given, listener: { ...given.listener, onRun } }));
+  runs.sort((one, other) => one.jobIndex - other.jobIndex || one.suite - other.suite);
+  return { ...judgeReport(report), runs };
 }
 
 /** The findings of these planned tests, without the runs that would only classify or shrink them. */
@@ -43,7 +57,7 @@ export async function findingsOfTests(
   const prepared = prepareScenario(file, { set });
   const plan = { regressions: [], scenarios: [{ input: prepared.input, prepared }] };
   const { runs, errors, bug } = await runExploration(plan, { seeds: 'default', tests });
-  expect({ errors, bug }).toEqual({ errors: [] });
+  expect({ errors, bug }).toEqual({ errors: [], bug: null });
   return runs.flatMap(({ result }) => result.findings);
 }
 
