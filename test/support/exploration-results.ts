@@ -1,41 +1,46 @@
-/** Results of explorations, for tests of summaries and reports. */
+/** Reports of searches, built from the results of runs that were never made. */
 
-import type { RunResult } from '../../src/api/index.ts';
-import { failureReportOf } from '../../src/run/index.ts';
-import type { ExplorationResults, RecordedFailure, RunRecord, Suite } from '../../src/search/results.ts';
+import type { Finding } from '../../src/judge/index.ts';
+import { countersOf, failureReportOf, type RunResult, sumOfCounters } from '../../src/run/index.ts';
+import type { FaultClass } from '../../src/scenario/index.ts';
+import {
+  addFindingCount,
+  type EntryHead,
+  entryOf,
+  findingCountsOf,
+  findingsToCount,
+  findingsToRecord,
+  withEntry,
+} from '../../src/search/entries.ts';
+import type { Failure } from '../../src/search/failures/failure.ts';
+import { emptyReportOf, type Report, type ScenarioReport, type Suite } from '../../src/search/report.ts';
+import { type JudgedReport, judgeReport } from '../../src/search/verdicts.ts';
+import type { RanReply } from '../../src/search/workers/seed-tasks.ts';
 import { faultOf } from './decisions.ts';
 import { resultWith, violationOf } from './results.ts';
 
 export function suiteWith(given: Partial<Suite> = {}): Suite {
+  const { name = 'leader-crash' } = given;
   return {
-    file: 'scenarios/leader-crash.yaml',
-    name: 'leader-crash',
+    file: `scenarios/${name}.yaml`,
+    name,
+    fileStem: name,
     protocol: 'rooms',
     mutant: null,
     protocolSpecifier: null,
     sets: [],
-    inputHash: '0c9a1f',
     isRegression: false,
     expect: { kind: 'passed' },
     seed: '1',
     sometimes: [],
     known: [],
     to: 'members',
-    hasPrograms: true,
-    reachable: [],
-    cost: { timeoutMs: undefined, keepsTrace: false, needsCodeCache: false },
     ...given,
   };
 }
 
-/** A run at a place, whose seed is the next number. */
-export function ranAt(jobIndex: number, given: Partial<RunResult> = {}, suite = 0): RunRecord {
-  return { suite, jobIndex, result: resultWith({ seed: String(jobIndex + 1), ...given }), selfCheck: undefined };
-}
-
-/** One that fails by `property/check` at an event. */
-export function failingAt(place: number, key: string, event: number, suite = 0): RunRecord {
-  return ranAt(place, { findings: [{ ...violationOf(key), event }] }, suite);
+export function findingOf(kind: NonNullable<Finding['kind']>, ...faults: readonly FaultClass[]): Finding {
+  return { ...violationOf(`rule/${kind}`), kind, key: { name: kind }, faults };
 }
 
 /** The tests of a run, a second apart. The run ends in `failing`. */
@@ -54,62 +59,70 @@ export function testsOf(planned: readonly string[], failing?: string): RunResult
   });
 }
 
-export function explorationWith(given: Partial<ExplorationResults> = {}): ExplorationResults {
-  return {
+/** The reply of a worker whose run has this result. */
+export function replyOf(result: RunResult, job: number, seen: readonly EntryHead[] = []): RanReply {
+  const { seed, planned } = result;
+  const ran = { result, allowedExits: [] };
+  const entries = findingsToRecord(findingsToCount(ran), { job, seed, planned }, seen).map((head) =>
+    entryOf(head, failureWith(head.finding, seed), failureReportOf(result, head.finding)),
+  );
+  return { kind: 'ran', ...ran, entries, filesRead: new Set() };
+}
+
+/** The search of one scenario with these runs. Their seeds count from 1. A run without a verdict is judged by its facts. */
+export function searchOf(runs: readonly Partial<RunResult>[], given: Partial<ScenarioReport> = {}): ScenarioReport {
+  const search = { ...emptyReportOf(suiteWith()), ...given };
+  const { suite, plan, findingCounts } = search;
+  for (const [job, facts] of runs.entries()) {
+    const result = { ...resultWith({ seed: `${job + 1}`, ...facts }, suite.expect), ...(facts.verdict && facts) };
+    const reply = replyOf(result, job);
+    search.entries = reply.entries.reduce(withEntry, search.entries);
+    search.counters = sumOfCounters([search.counters, countersOf(result, job, suite.seed)]);
+    const counts = findingCountsOf(findingsToCount(reply), { ...result, job }, plan !== null);
+    for (const count of counts) addFindingCount(findingCounts, count);
+  }
+  return search;
+}
+
+export function reportOf(scenarios: readonly ScenarioReport[], given: Partial<Report> = {}): JudgedReport {
+  return judgeReport({
     toolVersion: 'tutti 0.1.0',
     fingerprint: '0123456789abcdef',
-    suites: [suiteWith()],
-    isTimeLimited: false,
-    plans: [],
-    shard: undefined,
-    runs: [ranAt(0)],
-    runsWithoutResult: [],
-    runsCutOff: [],
-    runsNotStarted: 0,
-    recorded: [],
-    errors: [],
-    suitesEndedByError: [],
-    bug: undefined,
+    shard: null,
     ended: 'done',
-    timing: { wallMs: 2_000, workers: 2 },
+    isTimeLimited: false,
+    scenarios,
+    errors: [],
+    bug: null,
+    measured: { wallMs: 2_000, workers: 2 },
     ...given,
+  });
+}
+
+export function failureWith(violation: Finding, seed = '1'): Failure {
+  return {
+    format: 8,
+    toolVersion: 'tutti 0.1.0',
+    scenario: { name: 'leader-crash' },
+    fingerprint: '0123456789abcdef',
+    violation,
+    schedule: { base: { seed }, overrides: [] },
   };
 }
 
-/** The recorded failure of a run. With `acts` it was shrunk to these faults. */
-export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFailure {
-  const { result, suite, jobIndex } = ran;
-  const { property = '', check = '', description = '', event = 0, atUs = 0 } = result.findings[0] ?? {};
-  const rule = `${property}/${check}`;
-  const { key = { name: rule }, faults = [] } = result.findings[0] ?? {};
-  const shrunk = acts && {
+export function shrunkTo(faults: readonly string[], failure: Failure, isMinimal = true): Failure {
+  return {
+    ...failure,
     schedule: {
-      base: 'defaults' as const,
+      base: 'defaults',
       overrides: [],
-      faults: acts.map((name) => ({ fault: faultOf(name), when: { atUs: 1 } })),
+      faults: faults.map((name) => ({ fault: faultOf(name), when: { atUs: 1 } })),
     },
     counterexample: {
-      elements: acts.map((act) => ({ kind: 'fault' as const, description: `${act} happens`, resultWithout: 'passed' })),
+      elements: faults.map((name) => ({ kind: 'fault', description: `${name} happens`, resultWithout: 'passed' })),
       sizeBeforeShrinking: 120,
       runs: 40,
-      isMinimal: true,
-    },
-  };
-  return {
-    suite,
-    jobIndex,
-    seed: result.seed,
-    planned: result.planned,
-    report: failureReportOf(result, result.findings[0] ?? violationOf(rule)),
-    purpose: { key, faults },
-    failure: {
-      format: 8,
-      toolVersion: 'tutti 0.1.0',
-      scenario: { name: 'leader-crash' },
-      fingerprint: '0123456789abcdef',
-      violation: { ...violationOf(rule, description), property, key, event, atUs, faults },
-      schedule: { base: { seed: result.seed }, overrides: [] },
-      ...shrunk,
+      isMinimal,
     },
   };
 }
