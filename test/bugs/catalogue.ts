@@ -27,6 +27,17 @@ export function folderOf(bug: Bug): string {
   return `test/bugs/${bug.folder ?? bug.name}`;
 }
 
+/** Whether the catalogue allows this check and these fault classes for the bug. */
+export function canCause(
+  { checks, only, needs }: Pick<Bug, 'checks' | 'only' | 'needs'>,
+  { check, faults }: { readonly check: string; readonly faults: readonly FaultClass[] },
+): boolean {
+  const fitsCheck = checks === undefined || checks.includes(check);
+  const hasNoOtherFault = only === undefined || faults.every((name) => only.includes(name));
+  const hasNeededFault = needs === undefined || faults.some((name) => needs.includes(name));
+  return fitsCheck && hasNoOtherFault && hasNeededFault;
+}
+
 function fixedIn(...programs: string[]): string[] {
   return programs.map((program) => `programs.${program}.env.VERSION=fixed`);
 }

@@ -4,11 +4,12 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type RunResult, type ScenarioData, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import type { Finding } from '../../src/judge/index.ts';
+import { covers, type Finding, findingsWithEntry } from '../../src/judge/index.ts';
 import { nameOfRun } from '../../src/run/index.ts';
+import type { Entry } from '../../src/search/entries.ts';
 import { defaultOptions, explore } from '../../src/search/explore.ts';
 import { Deadline } from '../../src/search/load/deadline.ts';
-import { type Bug, folderOf } from './catalogue.ts';
+import { type Bug, canCause, folderOf } from './catalogue.ts';
 import { symptomOf } from './checks.ts';
 
 export interface Find {
@@ -33,12 +34,13 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
   let startSeconds = usedSeconds();
   const prepared = prepareScenario(`${folderOf(bug)}/tutti.yaml`, { set: bug.buggy ?? [] });
   const deadline = new Deadline();
-  const runs: RunResult[] = [];
+  const entries: Entry[] = [];
+  let runs = 0;
   let find: Find | undefined;
   const examine = (run: RunResult) => {
     const seconds = usedSeconds() - startSeconds;
     if (find !== undefined || seconds > maxSeconds || symptomsOf(run).length === 0) return;
-    const found = findingsOf(bug, run);
+    const found = findingsOf(bug, run, entries);
     startSeconds = usedSeconds() - seconds;
     if (found.length === 0) return log(`${nameOfRun(run)} is ${symptomsOf(run).join(', ')}, with another cause`);
     log(`${found.join(', ')} after ${seconds.toFixed(1)} s, in ${nameOfRun(run)}`);
@@ -46,8 +48,9 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
     deadline.interrupt();
   };
   const listener = {
-    onRun({ result }: { readonly result: RunResult }) {
-      runs.push(result);
+    onEntry: (entry: Entry) => void entries.push(entry),
+    onRun(result: RunResult) {
+      runs++;
       examine(result);
       if (usedSeconds() - startSeconds > maxSeconds) deadline.interrupt();
     },
@@ -66,18 +69,17 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
     options,
   );
   for (const { message } of [...errors, ...(ownBug ? [ownBug] : [])]) log(message);
-  if (find === undefined) log(`missed in ${runs.length} runs from ${firstSeed}`);
+  if (find === undefined) log(`missed in ${runs} runs from ${firstSeed}`);
   return find;
 }
 
-/** The findings that the bug can cause, and that go away with its fix. */
-function findingsOf(bug: Bug, run: RunResult): readonly string[] {
-  const { checks, only, needs, fixed } = bug;
-  const fitsFaults = ({ faults }: Finding) =>
-    (only === undefined || faults.every((name) => only.includes(name))) &&
-    (needs === undefined || faults.some((name) => needs.includes(name)));
-  const ofChecks = run.findings.filter(({ check }) => checks?.includes(check) ?? true);
-  const possible = symptomsOf({ findings: ofChecks.filter(fitsFaults) });
+/** The findings that the bug can cause, that an entry with the bug's fault classes lists, and that the fix removes. */
+function findingsOf(bug: Bug, run: RunResult, entries: readonly Entry[]): readonly string[] {
+  const { fixed } = bug;
+  const isListed = (finding: Finding) =>
+    entries.some((entry) => covers(entry, finding) && canCause(bug, { check: finding.check, faults: entry.faults }));
+  const findings = findingsWithEntry(run.findings).filter((finding) => canCause(bug, finding) && isListed(finding));
+  const possible = symptomsOf({ findings });
   if (fixed === undefined || possible.length === 0) return possible;
   const remaining = symptomsWith(folderOf(bug), fixed, run.generatedScenario!, run.seed);
   return possible.filter((symptom) => !remaining.includes(symptom));

@@ -26,7 +26,7 @@ export function startTutti(checkout: string, words: readonly string[], signal: A
   const stat = ['stat', '-I', '100', '-x', ',', '-e', 'task-clock', '-o', join(out, 'cpu.csv')];
   // The exit code of perf does not always show that its command has failed.
   const shell = ['sh', '-c', '"$@"; echo $? > "$0"', join(out, 'exit-code')];
-  const tutti = [resolve(checkout, 'dist/cli/main.js'), ...words, '--reporter', 'ndjson', '--out', out];
+  const tutti = [resolve(checkout, 'dist/cli/main.js'), ...words, '--reporter', 'json', '--out', out];
   const env = { ...process.env, LC_ALL: 'C' };
   const child = spawn('perf', [...stat, ...shell, process.execPath, ...tutti], { env, detached: true });
   const closed = once(child, 'close');
@@ -50,7 +50,7 @@ export function startTutti(checkout: string, words: readonly string[], signal: A
       if (child.signalCode === 'SIGKILL') return;
       const code = Number(read('exit-code'));
       // Node also exits with 1 if the checkout is not built.
-      const hasVerdict = verdictCodes.includes(code) && existsSync(join(out, 'runs.ndjson'));
+      const hasVerdict = verdictCodes.includes(code) && existsSync(join(out, 'report.json'));
       if (!hasVerdict) throw new Error(`${tutti.join(' ')} exited with ${code}:\n${await stderr}`);
     },
     async close(): Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * `npm run bench search`: the CPU time until `tutti explore` prints the finding of each bug, and the share of time in
- * runs that search. README.md has the options and the recorded figures.
+ * `npm run bench search`: the CPU time until `tutti explore` prints the finding of each bug. README.md has the
+ * options and the recorded figures.
  */
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';

@@ -6,8 +6,9 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { assert, defined } from '../../../src/base/assert.ts';
+import { canCause } from '../../bugs/catalogue.ts';
 import { startTutti } from './command.ts';
-import { canCause, type FailureFile, failureFileIn, hasFinding, parseRuns, searchShare } from './outputs.ts';
+import { type FailureFile, failureFileIn, hasEntry } from './outputs.ts';
 import type { Find, Outcome } from './summary.ts';
 import type { Target } from './targets.ts';
 
@@ -28,7 +29,7 @@ const maxRestarts = 5;
 
 /**
  * If a finding has another cause, the search starts again and ignores that finding. It cannot be paused for the check,
- * because its timeouts and the times of its runs are wall time.
+ * because its timeouts are wall time.
  */
 export async function measure(search: Search): Promise<Outcome> {
   const ignoredFiles = new Set<string>();
@@ -46,7 +47,6 @@ async function exploreUntilPrinted(search: Search, ignoredFiles: ReadonlySet<str
   const { target, firstSeed, maxSeconds } = search;
   // With one worker, runs do not overlap, and their order does not depend on the machine.
   const options = [...target.buggy, '--seed', `${firstSeed}`, '--workers', '1'];
-  const startedMs = performance.now();
   const tutti = startTutti(search.checkout, ['explore', target.scenarioFile, ...options], search.signal);
   const limitTimer = setInterval(() => {
     if (tutti.cpuSeconds() > maxSeconds) tutti.kill();
@@ -57,11 +57,8 @@ async function exploreUntilPrinted(search: Search, ignoredFiles: ReadonlySet<str
       if (file === undefined || ignoredFiles.has(file)) continue;
       const seconds = tutti.cpuSeconds();
       assert(seconds > 0, 'perf counts the CPU time of tutti');
-      const ndjson = tutti.read('runs.ndjson');
-      const elapsedMs = performance.now() - startedMs;
       const failure: FailureFile = JSON.parse(tutti.read(file));
-      if (canCause(target, failure.violation))
-        return { file, failure, seconds, share: searchShare(parseRuns(ndjson), failure.violation, elapsedMs) };
+      if (canCause(target, failure.violation)) return { file, failure, seconds };
       console.error(`${target.name}: the finding of ${file} has another check or other faults`);
     }
     await tutti.finished();
@@ -84,7 +81,7 @@ async function remainsWithFix(search: Search, { scenario, schedule, violation }:
   try {
     tutti.stdout.resume();
     await tutti.finished();
-    return hasFinding(parseRuns(tutti.read('runs.ndjson')), violation);
+    return hasEntry(JSON.parse(tutti.read('report.json')), violation);
   } finally {
     await tutti.close();
     rmSync(file);

@@ -4,8 +4,6 @@ import { median } from '../table.ts';
 export interface Find {
   /** The CPU time until the finding was printed. */
   readonly seconds: number;
-  /** The share of the wall time until then in runs that search, from 0 to 1. */
-  readonly share: number;
 }
 
 export type Outcome = Find | 'missed';
@@ -18,14 +16,14 @@ export interface Row {
 }
 
 export function heading(isPaired: boolean): string {
-  const ofOther = isPaired ? ['Other: printed after', 'Other: searching', 'Ratio'] : [];
-  const titles = ['Bug', 'Printed after', 'Searching', ...ofOther];
+  const ofOther = isPaired ? ['Other: printed after', 'Ratio'] : [];
+  const titles = ['Bug', 'Printed after', ...ofOther];
   return `${tableLine(titles)}\n|---|${'--:|'.repeat(titles.length - 1)}`;
 }
 
 export function rowText({ name, own, other }: Row): string {
-  const ofOther = other === undefined ? [] : [...cellsOf(other), ratioText(ratioOf(own, other))];
-  return tableLine([name, ...cellsOf(own), ...ofOther]);
+  const ofOther = other === undefined ? [] : [secondsText(secondsOf(other)), ratioText(ratioOf(own, other))];
+  return tableLine([name, secondsText(secondsOf(own)), ...ofOther]);
 }
 
 export function summaryLines(rows: readonly Row[]): readonly string[] {
@@ -56,12 +54,7 @@ function totalsOf(outcomes: readonly Outcome[]): string {
   const finds = outcomes.filter((outcome) => outcome !== 'missed');
   const found = `${finds.length} of ${outcomes.length} found`;
   if (finds.length === 0) return found;
-  const time = secondsText(median(outcomes.map(secondsOf)));
-  return `${found}; medians: ${time}, ${percentText(median(finds.map(({ share }) => share)))} searching`;
-}
-
-function cellsOf(outcome: Outcome): readonly string[] {
-  return [secondsText(secondsOf(outcome)), outcome === 'missed' ? '–' : percentText(outcome.share)];
+  return `${found}; median: ${secondsText(median(outcomes.map(secondsOf)))}`;
 }
 
 function ratioText(ratio: number | undefined): string {
@@ -72,10 +65,6 @@ function ratioText(ratio: number | undefined): string {
 
 function secondsText(seconds: number): string {
   return seconds === Infinity ? 'missed' : `${seconds.toFixed(1)} s`;
-}
-
-function percentText(share: number): string {
-  return `${Math.round(share * 100)}%`;
 }
 
 function tableLine(cells: readonly string[]): string {

@@ -1,13 +1,12 @@
 /** The parsers and the summary of `npm run bench search`. */
 import { describe, expect, it } from 'vitest';
 import { cpuSecondsIn } from '../../bench/search/command.ts';
-import { canCause, type Finding, failureFileIn, parseRuns, searchShare } from '../../bench/search/outputs.ts';
+import { type Finding, failureFileIn } from '../../bench/search/outputs.ts';
 import { type Row, rowText, summaryLines } from '../../bench/search/summary.ts';
+import { canCause } from '../../bugs/catalogue.ts';
 
 describe('the benchmark of the search', () => {
   const finding: Finding = { key: { name: 'stuck' }, check: 'loop', faults: ['crashes'] };
-  const passed = { findings: [], wallMs: 100 };
-  const failed = { findings: [finding], wallMs: 150 };
 
   it('adds up the intervals of perf', () => {
     const lines = [
@@ -18,8 +17,11 @@ describe('the benchmark of the search', () => {
     expect(cpuSecondsIn(lines.join('\n'))).toBe(0.25);
   });
 
-  it('takes the failure file only from a replay command', () => {
-    expect(failureFileIn('  repeat      npx tutti replay /out/chat-stuck-8d.json')).toBe('chat-stuck-8d.json');
+  it('takes the failure file only from an announcement', () => {
+    expect(failureFileIn('Found: lost after crashes   /out/chat-lost-crashes.json')).toBe('chat-lost-crashes.json');
+    expect(failureFileIn('  repeat      npx tutti replay /out/chat-stuck-crashes.json')).toBe(
+      'chat-stuck-crashes.json',
+    );
     expect(failureFileIn('  1.2s  server writes c1-1 to /data/log.json')).toBeUndefined();
   });
 
@@ -30,19 +32,8 @@ describe('the benchmark of the search', () => {
     expect(canCause({ needs: ['power-loss'] }, finding)).toBe(false);
   });
 
-  it('computes the share from the complete lines of runs.ndjson', () => {
-    const runs = parseRuns(`${JSON.stringify(passed)}\n${JSON.stringify(failed)}\n{"findi`);
-    expect(searchShare(runs, finding, 1_000)).toBe(0.25);
-  });
-
-  it('throws if the runs do not give a share', () => {
-    expect(() => searchShare([passed], finding, 1_000)).toThrow('lacks the run');
-    expect(() => searchShare([passed, failed], finding, 200)).toThrow('250 ms of 200 ms');
-    expect(() => searchShare([failed, ...parseRuns('{"findings":[]}\n')], finding, 1_000)).toThrow('cannot measure');
-  });
-
   it('shows lost bugs, and counts them in the medians', () => {
-    const foundIn = (seconds: number) => ({ seconds, share: 0.5 });
+    const foundIn = (seconds: number) => ({ seconds });
     const rows: Row[] = [
       { name: 'a', own: foundIn(5), other: foundIn(10) },
       { name: 'b', own: foundIn(8), other: foundIn(10) },
@@ -53,8 +44,8 @@ describe('the benchmark of the search', () => {
     ];
     expect(rows.map((row) => rowText(row).split(' ').at(-2))).toEqual(['0.50', '0.80', 'LOST', 'LOST', 'gained', '–']);
     expect(summaryLines(rows)).toEqual([
-      'This checkout: 3 of 6 found; medians: missed, 50% searching',
-      'Other checkout: 4 of 6 found; medians: 30.0 s, 50% searching',
+      'This checkout: 3 of 6 found; median: missed',
+      'Other checkout: 4 of 6 found; median: 30.0 s',
       'Median ratio: 0.80',
       'Lost: c, d',
     ]);
