@@ -194,6 +194,7 @@ function divergenceLines(replay: Replay): string[] {
   if (!hasDifference(replay) || failure.digest === undefined) return [];
   if (result.digest === failure.digest)
     return ['the run is identical to the recorded one, but the checks now report a different result'];
+  if (divergence === undefined && result.limit?.key === 'memory') return [];
   if (divergence === undefined)
     return [`at an unknown event: the file has ${failure.checkpoints === undefined ? 'no' : 'wrong'} checkpoints`];
   const { after, by, hadEnded, steps: nextSteps } = divergence;

@@ -15,7 +15,7 @@ type Repetition =
 
 /** Repeats the run that `options` gave, with these observers. `digest` is that of the original run. */
 export function observe(options: RunOptions, digest: string, observers: ExecutionOptions): Repetition {
-  const silent = { ...options, onNotice: undefined, onMilestone: undefined };
+  const silent = { ...options, onNotice: undefined, onMilestone: undefined, mayBeCutOff: false };
   const details = detailsOf(execute(silent, observers), observers);
   if (details.digest === digest) return { outcome: 'same', details: withRepeatableTrace(details, options, observers) };
   return { outcome: ['memory', 'resources', 'event-timeout'].includes(details.end) ? 'cut-off' : 'different' };

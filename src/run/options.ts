@@ -20,7 +20,7 @@ export interface Progress {
   readonly lastOutput?: () => Stuck['output'];
   readonly usage?: Diagnosis['usage'];
   readonly traffic?: () => TrafficSample;
-  /** Ends the run after its next event, with a result. Set only with `ExecutionOptions.mayBeCutOff`. */
+  /** Ends the run after its next event, with a result. Set only with `RunOptions.mayBeCutOff`. */
   readonly cutOff?: (() => void) | undefined;
 }
 
@@ -36,6 +36,8 @@ export interface RunOptions {
   readonly stopsAt?: Pick<Violation, 'key' | 'check'> | undefined;
   /** Repeats a run that wall time or memory has cut off: the run ends after this event, and makes no control run. */
   readonly cutOffEvent?: number | undefined;
+  /** Offers `Progress.cutOff`, because the caller can use the result of an unfinished run. */
+  readonly mayBeCutOff?: boolean | undefined;
   /** Receives every event. */
   readonly tracer?: Tracer | undefined;
   /** Called periodically during the run. */
@@ -86,8 +88,6 @@ export interface ExecutionOptions {
    * `IdTranslation`, but also gets the virtual time.
    */
   readonly translateAt?: ((id: string, series: string, nowUs: number) => string) | undefined;
-  /** Offers `Progress.cutOff`, because the caller can use the result of an unfinished run. */
-  readonly mayBeCutOff?: boolean | undefined;
   /** Called before the first event. */
   readonly onStart?: ((run: LiveRun) => void) | undefined;
   /** Gets each event of the message checker. */

@@ -412,8 +412,8 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     });
   const startedMs = performance.now();
   const finished = runWithDetails(
-    { ...options, onNotice, onMilestone },
-    { tracer, keepsTrace, checkpoints: { every: 1 }, rejectsMisuse: true, mayBeCutOff: true, superviseRepetition },
+    { ...options, onNotice, onMilestone, mayBeCutOff: true },
+    { tracer, keepsTrace, checkpoints: { every: 1 }, rejectsMisuse: true, superviseRepetition },
   );
   const { result, details } = finished;
   const { cutOffEvent } = details;

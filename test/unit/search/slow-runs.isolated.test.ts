@@ -61,7 +61,7 @@ it('explore() of the library gives a run of programs the timeout of the command'
   const timeouts: unknown[] = [];
   fake.run = async (task) => {
     timeouts.push(task.kind === 'run' && task.timeoutMs);
-    return { kind: 'timed-out', wallMs: 300_000, virtualUs: 0, events: 0, usage: undefined, output: [] };
+    return { kind: 'no-result', why: 'unfinished after 300s' };
   };
   const client = { ...chatProgram('client', 'plain'), role: 'client' as const };
   const explored = await explore(
