@@ -22,8 +22,9 @@ export function onlyRunToDraw(
 ): PageRun & RunToDraw {
   const entry = entries.find(({ status }) => status === 'failed');
   const finding = entry?.report.finding ?? findingToShow(result);
+  const options = runOptionsOf(scenarioOfRun(prepared, itemAt(runs, 0)), scheduleOfSeed(result.seed));
   return {
-    options: runOptionsOf(scenarioOfRun(prepared, itemAt(runs, 0)), scheduleOfSeed(result.seed)),
+    options: { ...options, cutOffEvent: result.limit?.key === 'memory' ? result.events : undefined },
     folder: prepared.folder ?? dirname(prepared.file),
     result: { ...result, finding, timeline: [] },
     finding,

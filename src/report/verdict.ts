@@ -35,11 +35,11 @@ export function verdictText(judgement: Pick<Judgement, 'verdict' | 'findings'>, 
 }
 
 /**
- * Lists each reason for an inconclusive verdict, with its remedy. For other verdicts, lists only nondeterminism,
- * because findings take priority.
+ * Lists each reason for an inconclusive verdict, with its remedy. For other verdicts, lists only nondeterminism and
+ * limits, because findings take priority.
  */
 export function questionLines({ verdict, questions }: Omit<Judgement, 'findings'>, colors: Colors): string[] {
-  const shown = questions.filter(({ kind }) => verdict === 'inconclusive' || kind === 'diverged');
+  const shown = questions.filter(({ kind }) => verdict === 'inconclusive' || kind === 'diverged' || kind === 'limit');
   return shown.flatMap(({ reason, remedy }) => [`  ${colors.warn(`? ${reason}`)}`, `    ${remedy}`]);
 }
 
