@@ -3,12 +3,12 @@
 import { resolve } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { FindingKey } from '../../src/contract/finding-key.ts';
-import { keysOf } from '../../src/judge/index.ts';
+import { groupBy } from '../../src/base/lists.ts';
+import { type FindingKey, idOfKey } from '../../src/contract/finding-key.ts';
+import { reportSchema } from '../../src/report/index.ts';
 import { tutti } from '../support/command.ts';
 import { knownLineOf } from '../support/results.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
-import { verboseReportSchema } from '../support/verbose-report.ts';
 import { runs } from './runs.ts';
 
 const source = (name: string) => resolve(`test/fixtures/programs/encoded-chat/${name}.mjs`);
@@ -52,11 +52,12 @@ async function outcomeOf(env: object, faults: readonly object[], known: readonly
     known,
   };
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
-  const options = ['--workers', '0', '--no-shrink', '--self-check', '0', '--json', '-v'];
+  const options = ['--workers', '0', '--no-shrink', '--self-check', '0', '--json'];
   const { code, out } = await tutti(folder, ['explore', '--seeds', '1', ...options]);
-  const report = verboseReportSchema.parse(JSON.parse(out));
+  const report = reportSchema.parse(JSON.parse(out));
   expect(report.errors).toEqual([]);
-  return { code, keys: report.runs.flatMap(keysOf) };
+  const keys = report.scenarios.flatMap(({ entries }) => entries.map(({ key }) => key as FindingKey));
+  return { code, keys: groupBy(keys, idOfKey).map(([key]) => key) };
 }
 
 const chosen = Object.entries(bugs).slice(0, runs(Object.keys(bugs).length, 2));

@@ -9,16 +9,16 @@ describe('explore()', () => {
     const explored = await explore([twoPeople, powerLoss], {
       seeds: 2,
     });
-    expect(explored.batches.map(({ scenario, runs }) => [scenario, runs.map(({ seed }) => seed)])).toEqual([
-      ['two-people', ['1', '2']],
-      ['power-loss', ['1', '2']],
+    expect(explored.scenarios.map(({ name, runs }) => [name, runs])).toEqual([
+      ['two-people', 2],
+      ['power-loss', 2],
     ]);
     expect(explored).toMatchObject({ verdict: 'passed', failures: [] });
   });
 
   it('runs the seeds of a list, and returns shrunk failures that can be replayed', async () => {
-    const { failures, batches } = await explore(forgets, { seeds: ['1', 2, 'three'], set: ['expect=passed'] });
-    expect(batches[0]?.runs.map(({ seed }) => seed)).toEqual(['1', '2', 'three']);
+    const { failures, scenarios } = await explore(forgets, { seeds: ['1', 2, 'three'], set: ['expect=passed'] });
+    expect(scenarios[0]?.runs).toBe(3);
     expect(failures[0]?.counterexample?.isMinimal).toBe(true);
     expect(failures.map((failure) => replay(failure).isReproduced)).toEqual(failures.map(() => true));
   });
@@ -39,10 +39,9 @@ describe('explore()', () => {
 
   it('reports a protocol that keeps state between runs', async () => {
     const talk = { summary: 'Two people talk.', protocol: countsRuns.name, topology: { clients: 2 } };
-    const { verdict, batches } = await explore(talk, { protocol: countsRuns, seeds: 2 });
+    const { verdict, scenarios } = await explore(talk, { protocol: countsRuns, seeds: 2 });
     expect(verdict).not.toBe('passed');
-    expect(batches[0]?.questions.map(({ kind }) => kind)).toContain('diverged');
-    expect(batches[0]?.selfChecks.map(({ seed }) => seed)).toEqual(['1']);
+    expect(scenarios[0]?.questions.map(({ kind }) => kind)).toContain('diverged');
   });
 
   it('refuses to send a protocol value to worker threads', async () => {
@@ -63,11 +62,16 @@ describe('explore()', () => {
       return relay.layout(topology);
     };
     const explored = await explore(talk, { protocol: { ...relay, layout }, signal: controller.signal });
-    expect(explored).toMatchObject({ isInterrupted: true, verdict: 'inconclusive', runsWithoutResult: [] });
-    expect(explored.batches[0]?.verdict).toBe('inconclusive');
-    expect(explored.batches[0]?.runs.length).toBeLessThan(11);
+    expect(explored).toMatchObject({ isInterrupted: true, verdict: 'inconclusive' });
+    expect(explored.scenarios[0]?.verdict).toBe('inconclusive');
+    expect(explored.scenarios[0]?.runs).toBeLessThan(11);
     const nothing = await explore(talk, { protocol: relay, signal: AbortSignal.abort() });
-    expect(nothing).toMatchObject({ isInterrupted: true, verdict: 'inconclusive', batches: [], failures: [] });
+    expect(nothing).toMatchObject({
+      isInterrupted: true,
+      verdict: 'inconclusive',
+      scenarios: [{ runs: 0 }],
+      failures: [],
+    });
   });
 
   it('refuses unknown options', async () => {

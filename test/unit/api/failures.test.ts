@@ -30,13 +30,9 @@ describe('replay()', () => {
     if (failure === undefined) throw new Error('it fails with seed 2');
     expect(replay(failure).isReproduced).toBe(true);
     const folder = join(temporaryFolder(), 'new', 'folder');
-    const file = writeFailureFile(
-      failure,
-      folder,
-      failureFileName(failure, { protocol: 'chat-server', inputHash: '' }),
-    );
+    const file = writeFailureFile(failure, folder, failureFileName('forgets', failure.violation));
     expect(dirname(file)).toBe(withForwardSlashes(folder));
-    expect(basename(file)).toMatch(/^forgets-chat-server\+ack-before-sync-[a-z-]+-[0-9a-f]{6}\.json$/);
+    expect(basename(file)).toBe('forgets-lost-power-loss.json');
     expect(loadFailure(file)).toEqual(failure);
     expect(replay(file)).toMatchObject({ isReproduced: true, isChanged: false });
   });

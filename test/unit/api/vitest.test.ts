@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, it, type RunnerTestCase, TestRunner, vi } from 'vitest';
 import { explore, loadFailure, replay, simulate } from '../../../src/api/index.ts';
 import { withForwardSlashes } from '../../../src/base/files/folders.ts';
+import { reportOf } from '../../support/exploration-results.ts';
 import '../../../src/api/vitest.ts';
 import { judgementOf } from '../../../src/judge/index.ts';
-import { summarize } from '../../../src/search/summary.ts';
 import countsRuns from '../../fixtures/protocols/counts-runs.ts';
 import { forgets, twoPeople } from '../../support/failures.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -53,7 +53,7 @@ describe('toPass()', () => {
     expect(existsSync(failures)).toBe(false);
     const complaint = complaintOf(() => expect(run).toPass({ failureFolder: failures }));
     const [file = ''] = readdirSync(failures);
-    expect(file).toMatch(/^forgets-chat-server\+ack-before-sync-lost-[0-9a-f]{6}\.json$/);
+    expect(file).toBe('forgets+ack-before-sync-lost-power-loss.json');
     const path = join(failures, file);
     expect(complaint).toMatch(
       /^expected to pass, but the verdict is failed\n\nfailed {2}forgets {2}chat-server\+ack-before-sync\n/,
@@ -112,22 +112,16 @@ describe('toPass()', () => {
     const complaint = complaintOf(() => expect(explored).toPass({ failureFolder: failures }));
     expect(complaint).toMatch(/✓ {2}passed +two-people /);
     expect(complaint).toMatch(/✗ {2}failed +forgets /);
-    expect(complaint).toContain(`repeat      npx tutti replay ${withForwardSlashes(failures)}/forgets-`);
+    expect(complaint).toContain(`repeat      npx tutti replay ${withForwardSlashes(failures)}/forgets+`);
     expect(readdirSync(failures)).toHaveLength(1);
     expect(readFileSync(join(failures, readdirSync(failures)[0] ?? ''), 'utf8')).toContain('"counterexample"');
   });
 
   it('fails if runs have no result or differ when repeated', async () => {
     const explored = await explore(twoPeople, { seeds: 2 });
-    const { results } = explored.summary;
-    const lost = { suite: 0, jobIndex: 2, seed: '3', why: 'out of memory' };
-    const summary = summarize({ ...results, runsWithoutResult: [lost] });
-    const incomplete = {
-      ...explored,
-      ...judgementOf(summary),
-      runsWithoutResult: [{ ...lost, scenario: 'two-people' }],
-      summary,
-    };
+    const unfinished = [{ job: 2, seed: '3', planned: [], isAtDeadline: false, why: 'out of memory' }];
+    const report = reportOf(explored.report.scenarios.map((scenario) => ({ ...scenario, unfinished })));
+    const incomplete = { ...explored, ...judgementOf(report), report };
     const complaint = complaintOf(() => expect(incomplete).toPass({ allowCoverageGaps: true }));
     expect(complaint).toMatch(/^expected to pass, but the verdict is inconclusive\n\n\? {2}inconclusive /);
     expect(complaint).toContain('no result   two-people seed 3: out of memory');
@@ -157,7 +151,7 @@ describe('toPass()', () => {
     const explored = await explore(twoPeople, { seeds: 1_000_000 });
     // The list of the slowest files needs the true time.
     test.result!.startTime = startTime;
-    expect(explored).toMatchObject({ isInterrupted: true, batches: [{ runs: [{ seed: '1' }] }] });
+    expect(explored).toMatchObject({ isInterrupted: true, scenarios: [{ runs: 1 }] });
     expect(complaintOf(() => expect(explored).toPass())).toContain('stopped early, because vitest ends this test');
   });
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { shippedScenarios } from '../../../src/base/installation/shipped-scenarios.ts';
-import { findScenarioFiles, orDefaultScenarios, planScenarios, prepareSeed } from '../../../src/cli/inputs.ts';
+import { findScenarioFiles, orOwnScenarios, planScenarios, prepareSeed } from '../../../src/cli/inputs.ts';
 import { nameOfScenario } from '../../../src/scenario/parse.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -148,6 +148,6 @@ describe('the default scenarios', () => {
     [{ 'scenarios/a.yaml': '' }, ['scenarios']],
   ])('of %j are %j', (files, expected) => {
     enterFolder(files);
-    expect(orDefaultScenarios([])).toEqual(expected);
+    expect(orOwnScenarios([])).toEqual(expected);
   });
 });

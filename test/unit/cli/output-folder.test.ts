@@ -21,29 +21,13 @@ describe('an output folder', () => {
     expect(readFileSync(join(folder, 'x.json'), 'utf8')).toBe('2');
   });
 
-  it('deletes only its own files', () => {
-    const folder = temporaryFolder({ 'old.json': '' });
-    const { output } = openFolder(folder);
-    for (const name of ['a.json', 'b.json']) output.write(name, name);
-    output.removeCreatedExcept(new Set(['b.json']));
-    expect(readdirSync(folder).sort()).toEqual(['b.json', 'old.json']);
-  });
-
-  it('appends lines to a file, after it has replaced an older one', () => {
-    const folder = temporaryFolder({ 'runs.ndjson': 'of before' });
-    const { output } = openFolder(folder);
-    for (const line of ['1', '2']) output.append('runs.ndjson', line);
-    expect(readFileSync(join(folder, 'runs.ndjson'), 'utf8')).toBe('1\n2\n');
-  });
-
   it('reports an error once, and continues', () => {
     const file = join(temporaryFolder({ taken: '' }), 'taken');
     const { output, told } = openFolder(file);
     output.write('a.json', '');
     output.write('b.json', '');
-    output.append('c.ndjson', '');
     expect(told).toMatchObject([{ file, message: 'cannot write a.json there: expected a folder, found a file' }]);
-    expect([...output.failedFiles]).toEqual(['a.json', 'b.json', 'c.ndjson']);
+    expect([...output.failedFiles]).toEqual(['a.json', 'b.json']);
     expect(output.problems).toEqual(told);
   });
 

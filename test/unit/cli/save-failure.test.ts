@@ -1,69 +1,71 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { OutputFolder, saveFailure } from '../../../src/cli/output-folder.ts';
+import { OutputFolder } from '../../../src/cli/output-folder.ts';
+import type { Failure } from '../../../src/search/failures/failure.ts';
+import { availableFileName } from '../../../src/search/failures/file-names.ts';
 import { failureText } from '../../../src/search/failures/file-text.ts';
-import { failingAt, recordedAt } from '../../support/exploration-results.ts';
+import { failureWith, findingOf, shrunkTo } from '../../support/exploration-results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const ran = failingAt(0, 'ordered/gap', 9);
-const { failure: fresh } = recordedAt(ran);
-const { failure: shrunk } = recordedAt(ran, ['crash-leader #1']);
+const fresh = failureWith(findingOf('lost'));
+const shrunk = shrunkTo(['crash-leader #1'], fresh);
+const otherRun = { ...fresh, digest: 'e'.repeat(16) };
 
-describe('a failure file of the same name', () => {
-  const keptOf = (before: typeof fresh, now: typeof fresh) => {
-    const folder = temporaryFolder({ 'f.json': failureText(before) });
-    saveFailure(new OutputFolder(folder, () => undefined), 'f.json', now);
-    return readFileSync(join(folder, 'f.json'), 'utf8');
-  };
+const outputWith = (files: Record<string, string>) => new OutputFolder(temporaryFolder(files), () => undefined);
 
-  it('is kept if the failure in it is shrunk further', () => {
-    expect(keptOf(shrunk, fresh)).toBe(failureText(shrunk));
-    const half = {
-      ...shrunk,
-      counterexample: { ...shrunk.counterexample, elements: [], sizeBeforeShrinking: 1, runs: 1, isMinimal: false },
-    };
-    expect(keptOf(shrunk, half)).toBe(failureText(shrunk));
-    expect(keptOf(half, shrunk)).toBe(failureText(shrunk));
-    expect(keptOf(fresh, shrunk)).toBe(failureText(shrunk));
+/** The texts of the file and of its copy in `previous`, after one command has saved these failures. */
+function textsAfter(before: string, ...saved: readonly Failure[]): string[] {
+  const output = outputWith({ 'f.json': before });
+  for (const failure of saved) output.saveFailure('f.json', failure);
+  const paths = ['f.json', 'previous/f.json'].map((name) => join(output.path, name));
+  return paths.filter(existsSync).map((path) => readFileSync(path, 'utf8'));
+}
+
+describe('the failure file of an earlier command', () => {
+  it('stays only if it has the same run, shrunk further', () => {
+    for (const larger of [fresh, shrunkTo([], fresh, false)]) {
+      expect(textsAfter(failureText(shrunk), larger)).toEqual([failureText(shrunk)]);
+      expect(textsAfter(failureText(larger), shrunk)).toEqual([failureText(shrunk)]);
+    }
   });
 
-  it('is kept if it has another run, key or format, or is a regression', () => {
-    const others = [
-      { ...shrunk, violation: { ...shrunk.violation, key: { name: 'ordered/other' } } },
-      { ...shrunk, digest: 'e'.repeat(16) },
-      { ...fresh, format: 99 },
-      { ...fresh, expect: 'passed' as const },
-    ];
-    for (const other of others) expect(keptOf(other, fresh)).toBe(failureText(other));
+  it('is replaced if it has the same run of other code', () => {
+    expect(textsAfter(failureText({ ...shrunk, fingerprint: 'f'.repeat(16) }), fresh)).toEqual([failureText(fresh)]);
   });
 
-  it('of a regression is replaced only by the same regression', () => {
-    const regression = { ...fresh, expect: 'passed' as const };
-    expect(keptOf(regression, { ...regression, digest: 'e'.repeat(16) })).toBe(failureText(regression));
-    expect(keptOf({ ...regression, toolVersion: 'old' }, regression)).toBe(failureText(regression));
+  it.each([
+    ['another run', failureText(otherRun)],
+    ['another key', failureText(failureWith(findingOf('duplicated')))],
+    ['another scenario', failureText({ ...fresh, scenarioFile: 'b/tutti.yaml' })],
+    ['another format', failureText({ ...fresh, format: 99 })],
+    ['a regression', failureText({ ...fresh, expect: 'passed' })],
+    ['no failure', 'notes'],
+  ])('moves to previous/ if it has %s', (_, before) => {
+    expect(textsAfter(before, fresh)).toEqual([failureText(fresh), before]);
   });
 
-  it('is replaced if it has the same run of other code, or no failure', () => {
-    expect(keptOf({ ...shrunk, fingerprint: 'f'.repeat(16) }, fresh)).toBe(failureText(fresh));
-    const folder = temporaryFolder({ 'f.json': 'none' });
-    saveFailure(new OutputFolder(folder, () => undefined), 'f.json', fresh);
-    expect(readFileSync(join(folder, 'f.json'), 'utf8')).toBe(failureText(fresh));
+  it('stays in previous/ while the command replaces its own file', () => {
+    expect(textsAfter('earlier', otherRun, fresh, shrunk)).toEqual([failureText(shrunk), 'earlier']);
+  });
+
+  it('is not replaced if it cannot be moved', () => {
+    const output = outputWith({ 'f.json': 'earlier', previous: '' });
+    output.saveFailure('f.json', fresh);
+    expect([...output.failedFiles]).toEqual(['f.json']);
+    expect(readFileSync(join(output.path, 'f.json'), 'utf8')).toBe('earlier');
   });
 });
 
-it('a run keeps its numbered file, and a command replaces only its own provisional file', () => {
-  const output = new OutputFolder(temporaryFolder({ 'f-3.json': failureText(fresh) }), () => undefined);
-  const runs = [fresh, { ...fresh, digest: 'a' }, { ...fresh, digest: 'b' }];
-  expect(runs.map((run) => saveFailure(output, 'f.json', run))).toEqual(['f-3.json', 'f.json', 'f.json']);
+it('a command removes only the failure files that it has created', () => {
+  const output = outputWith({ 'old.json': '', 'same.json': failureText(fresh) });
+  for (const name of ['a.json', 'b.json', 'same.json']) output.saveFailure(name, fresh);
+  output.removeFailuresExcept(new Set(['b.json']));
+  expect(readdirSync(output.path).sort()).toEqual(['b.json', 'old.json', 'same.json']);
 });
 
-it('equal runs of two scenario files get two files, in one command and in the next', () => {
-  const folder = temporaryFolder({});
-  const save = (...files: string[]) => {
-    const output = new OutputFolder(folder, () => undefined);
-    return files.map((scenarioFile) => saveFailure(output, 'f.json', { ...fresh, scenarioFile }));
-  };
-  expect(save('a/tutti.yaml', 'b/tutti.yaml')).toEqual(['f.json', 'f-2.json']);
-  expect(save('c/tutti.yaml', './b/tutti.yaml')).toEqual(['f-3.json', 'f-2.json']);
+it('a regression keeps its numbered file, and replaces no other', () => {
+  const folder = temporaryFolder({ 'f.json': '', 'f-3.json': failureText({ ...fresh, expect: 'passed' }) });
+  const nameOf = (failure: Failure) => availableFileName(folder, 'f.json', { ...failure, expect: 'passed' });
+  expect([fresh, otherRun].map(nameOf)).toEqual(['f-3.json', 'f-2.json']);
 });

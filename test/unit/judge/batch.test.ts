@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { kindOfFinding, type UnmetExpectation } from '../../../src/judge/index.ts';
-import { batchOf, type RunResult, run } from '../../../src/run/index.ts';
+import type { UnmetExpectation } from '../../../src/judge/index.ts';
+import { entriesOf } from '../../../src/report/entries.ts';
+import { addCounters, countersOfRepetition, type RunResult, run, type SelfCheck } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { reportOf, searchOf, suiteWith } from '../../support/exploration-results.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
-import { resultWith, scenarioWith, stuckFor, undecidedFor, violationOf } from '../../support/results.ts';
+import { scenarioWith, stuckFor, undecidedFor, violationOf } from '../../support/results.ts';
 
 const passed = scenarioWith({ kind: 'passed' });
 const expectsLoss = scenarioWith({ kind: 'violated', names: ['persisted'] });
@@ -13,26 +15,37 @@ const unmet = (kind: UnmetExpectation['kind'], name: string, wanted = 1, ofPpm =
 });
 const noNewLeader = unmet('sometimes', 'leader-changed');
 const violating = (...names: string[]) => ({ findings: names.map((name) => violationOf(name)) });
+const unreadHistory: RunResult['finalReads'] = {
+  isHistoryUnchecked: true,
+  states: 'none',
+  undefinedChanges: [],
+  instancesRead: [],
+  instancesNotRead: [],
+  restarted: [],
+  notRestarted: [],
+  quietUs: 0,
+  hasCrashedServers: false,
+};
 const loss = violating('persisted/lost');
 
-type Options = Parameters<typeof batchOf>[2];
-
-/** The verdict, then each finding and each reason. The seeds count from 1. */
-function judge(scenario: typeof passed, runs: readonly Partial<RunResult>[], options?: Options): string[] {
-  const results = runs.map((facts, index) => resultWith({ seed: `${index + 1}`, ...facts }, scenario.expect));
-  const { verdict, findings, questions } = batchOf(scenario, results, options);
+/** The verdict, then each entry with its seeds, and each reason. The seeds count from 1. */
+function judge(
+  scenario: typeof passed,
+  runs: readonly Partial<RunResult>[],
+  { isPartial, selfCheck }: { isPartial?: boolean; selfCheck?: SelfCheck } = {},
+): string[] {
+  const search = searchOf(runs, { suite: suiteWith({ expect: scenario.expect }) });
+  if (selfCheck)
+    search.counters = addCounters(search.counters, countersOfRepetition({ job: 0, seed: '1', planned: [] }, selfCheck));
+  const report = reportOf([search], { shard: isPartial ? { index: 1, of: 2 } : null });
   return [
-    verdict,
-    ...findings.map((each) => `${each.waiver ? 'waived ' : ''}${kindOfFinding(each)} ${each.description}`),
-    ...questions.map(({ reason }) => reason),
+    report.verdict,
+    ...entriesOf(report).map(({ status, key, seeds }) => `${status} ${key.name} ${seeds}`),
+    ...report.questions.map(({ reason }) => reason),
   ];
 }
 
 describe('a batch', () => {
-  it('has at least one run', () => {
-    expect(() => batchOf(passed, [])).toThrow('at least one run');
-  });
-
   it('passes if each run does', () => {
     expect(judge(passed, [{}])).toEqual(['passed']);
     expect(judge(passed, [{}, {}])).toEqual(['passed']);
@@ -40,11 +53,11 @@ describe('a batch', () => {
 
   it('is inconclusive if a run does not repeat', () => {
     const divergence = { cause: 'unrepeatable', firstDifference: undefined } as const;
-    expect(judge(passed, [{}, {}], { selfChecks: [{ seed: '1', divergence }] })).toEqual([
+    expect(judge(passed, [{}, {}], { selfCheck: { seed: '1', divergence } })).toEqual([
       'inconclusive',
       expect.stringContaining('seed 1 gives two different runs'),
     ]);
-    expect(judge(passed, [{}, {}], { selfChecks: [{ seed: '1', divergence: undefined }] })).toEqual(['passed']);
+    expect(judge(passed, [{}, {}], { selfCheck: { seed: '1', divergence: undefined } })).toEqual(['passed']);
   });
 
   it('needs an acknowledgement for each kind of change that any run has tried', () => {
@@ -56,22 +69,10 @@ describe('a batch', () => {
     expect(judge(passed, [{}, tried, acknowledged(0, 1)])).toEqual(['passed']);
   });
 
-  it('lists each kind of finding with its runs', () => {
-    const runs = [{}, violating('ordered/gap'), violating('ordered/gap', 'persisted/lost'), stuckFor('no leader')];
-    expect(judge(passed, runs)).toEqual([
-      'failed',
-      'ordered/gap with 2 of 4 seeds (2, 3)',
-      'persisted/lost with 1 of 4 seeds (3)',
-      'stuck with 1 of 4 seeds (4)',
-    ]);
-    expect(judge(passed, [loss, {}], { unit: 'run' })[1]).toBe('persisted/lost with 1 of 2 runs (1)');
-    expect(judge(passed, Array(6).fill(loss))[1]).toContain('6 of 6 seeds (1, 2, 3, 4, 5, …)');
-  });
-
   it.each<[string, Partial<RunResult>]>([
     ['an undecided message', undecidedFor()],
     ['a limit', { limit: { key: 'events', description: 'too many events' } }],
-    ['an unread history', { finalReads: { isHistoryUnchecked: true } as RunResult['finalReads'] }],
+    ['an unread history', { finalReads: unreadHistory }],
   ])('is inconclusive for %s in one run, even if it is partial', (_, doubt) => {
     for (const isPartial of [false, true])
       expect(judge(passed, [{}, doubt], { isPartial })).toEqual([
@@ -134,7 +135,7 @@ describe('a gap in coverage', () => {
 
 describe('a batch that expects findings', () => {
   it('passes if one run has them', () => {
-    expect(judge(expectsLoss, [loss, {}])).toEqual(['passed', 'waived persisted/lost with 1 of 2 seeds (1)']);
+    expect(judge(expectsLoss, [loss, {}])).toEqual(['passed', 'expected persisted/lost 1']);
   });
 
   it('is inconclusive unless each has happened, and one with its own seed', () => {
@@ -152,6 +153,7 @@ describe('a batch that expects findings', () => {
   it('does not take a limit for being stuck', () => {
     const prepared = inlineScenario('protocol: chat-server, limits: { events: 60 }, expect: stuck');
     const runs = ['1', '2'].map((seed) => run({ ...prepared, schedule: scheduleOfSeed(seed) }));
-    expect(batchOf(prepared.scenario, runs)).toMatchObject({ verdict: 'inconclusive', findings: [] });
+    const suite = suiteWith({ expect: prepared.scenario.expect });
+    expect(reportOf([searchOf(runs, { suite })])).toMatchObject({ verdict: 'inconclusive', findings: [] });
   });
 });

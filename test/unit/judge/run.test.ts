@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { exitCodeOf } from '../../../src/judge/exit-codes.ts';
 import { type Finding, type Judgement, merge, questionKinds, waive } from '../../../src/judge/index.ts';
-import { batchOf, type RunResult } from '../../../src/run/index.ts';
+import type { RunResult } from '../../../src/run/index.ts';
 import { expectSchema } from '../../../src/scenario/expect.ts';
+import { reportOf, searchOf } from '../../support/exploration-results.ts';
 import {
   identityOf,
   resultWith,
-  scenarioWith,
   stuckFor,
   undecidedFor,
   violationOf,
@@ -126,6 +126,6 @@ it.each<[string, unknown, Partial<RunResult>, number]>([
 
 it('a known finding that halts each run is no pass', () => {
   const halted = waive(resultWith(stuckFor('no answer')), () => ({ by: 'known', entry: 0 }));
-  const verdictOf = (...runs: RunResult[]) => batchOf(scenarioWith({ kind: 'passed' }), runs).verdict;
+  const verdictOf = (...runs: RunResult[]) => reportOf([searchOf(runs)]).verdict;
   expect([verdictOf(halted, halted), verdictOf(halted, resultWith())]).toEqual(['inconclusive', 'passed']);
 });

@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { explore, simulate } from '../../../src/api/index.ts';
 import '../../../src/api/vitest.ts';
 import { exploreScenarios } from '../../../src/cli/commands/explore.ts';
-import { mergeReports } from '../../../src/cli/commands/merge.ts';
+import { mergeShards } from '../../../src/cli/commands/merge.ts';
 import { replayFailure } from '../../../src/cli/commands/replay.ts';
 import { runScenarios } from '../../../src/cli/commands/run.ts';
 import type { Terminal } from '../../../src/cli/terminal.ts';
@@ -41,13 +41,12 @@ it.each([{ seed: '2' }, { seeds: '3' }])('run with %o', async (options) => {
 
 it('explore, a shard of it, and merge', async () => {
   const out = temporaryFolder();
-  const exploreWith = (shard: { shard?: string; reporter?: string[] }) => (terminal: Terminal) =>
+  const exploreWith = (shard: { shard?: string }) => (terminal: Terminal) =>
     exploreScenarios([twoPeople], { seeds: '4', workers: '0', shrink: false, out, ...shard }, terminal, {});
-  const reporter = ['text', 'blob'];
   await expectNoProof(namesSeed, exploreWith({}));
-  expect(await exploreWith({ shard: '1/2', reporter })(fakeTerminal().terminal)).toBe(0);
-  await expectNoProof(namesSeed, exploreWith({ shard: '2/2', reporter }));
-  await expectNoProof(namesSeed, (terminal) => mergeReports(out, { out }, terminal, {}));
+  expect(await exploreWith({ shard: '1/2' })(fakeTerminal().terminal)).toBe(0);
+  await expectNoProof(namesSeed, exploreWith({ shard: '2/2' }));
+  await expectNoProof(namesSeed, (terminal) => mergeShards(out, { out }, terminal, {}));
 });
 
 it('run and replay of a shrunk regression', async () => {

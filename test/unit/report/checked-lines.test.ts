@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { checkedLines } from '../../../src/report/checked-lines.ts';
-import { resultWith } from '../../support/results.ts';
+import { searchOf } from '../../support/exploration-results.ts';
 
 const deadlineLines = (...deadlinesUs: (number | null)[]) =>
-  checkedLines(deadlinesUs.map((deliveryDeadlineUs) => resultWith({ deliveryDeadlineUs }))).filter((line) =>
+  checkedLines(searchOf(deadlinesUs.map((deliveryDeadlineUs) => ({ deliveryDeadlineUs }))).counters).filter((line) =>
     line.startsWith('delivery within'),
   );
 

@@ -1,60 +1,57 @@
 import { describe, expect, it } from 'vitest';
+import { entriesOf } from '../../../src/report/entries.ts';
 import {
+  Announcements,
   annotations,
   colorsAt,
   ExplorationProgress,
-  explorationReport,
   explorationText,
-  foundTexts,
   jobSummary,
   junitText,
   RunProgress,
-  reportSchema,
+  reportJson,
 } from '../../../src/report/index.ts';
-import type { ExplorationResults } from '../../../src/search/results.ts';
-import { summarize } from '../../../src/search/summary.ts';
-import { explorationWith, failingAt, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
-import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
+import type { ScenarioReport } from '../../../src/search/report.ts';
+import { findingOf, reportOf, searchOf, shrunkTo, suiteWith } from '../../support/exploration-results.ts';
+import { resultWith, violationOf } from '../../support/results.ts';
 
-const failing = failingAt(1, 'exactly-once/twice', 90);
+/** A scenario whose second seed fails, and is shrunk to these faults. */
+function failingWith(faults: readonly string[], isMinimal = true): ScenarioReport {
+  const search = searchOf([{}, { findings: [findingOf('duplicated', 'crashes')] }]);
+  for (const entry of search.entries) entry.failure = shrunkTo(faults, entry.failure, isMinimal);
+  return search;
+}
 
-const reachable = ['leader-changed', 'torn'];
-
-/** Two scenarios, of which one fails with one of two seeds, and what else may go wrong. */
-const bad: Partial<ExplorationResults> = {
-  suites: [suiteWith({ reachable }), suiteWith({ name: 'steady', file: 's/steady.yaml', reachable })],
-  runs: [ranAt(0), failing, ranAt(0, { scenario: 'steady' }, 1)],
-  recorded: [recordedAt(failing, ['crash-leader #1'])],
-  runsWithoutResult: [{ suite: 1, jobIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
-};
-const strange = summarize(explorationWith(bad));
-const fine = summarize(explorationWith());
+const unfinished = [{ job: 1, seed: '2', planned: [], isAtDeadline: false, why: 'out of memory, with 64 MB of heap' }];
+const strange = reportOf([
+  failingWith(['crash-leader #1']),
+  searchOf([{}], { suite: suiteWith({ name: 'steady' }), unfinished }),
+]);
+const fine = reportOf([searchOf([{}])]);
 const errors = [{ file: 'a,b:c.yaml', line: 3, column: 7, message: '100%\nwrong', remedy: null }];
 
 function text(exploration: typeof fine, unwritten: readonly string[] = []): string {
   const options = { colors: colorsAt(0), out: 'failures', unwritten: new Set(unwritten) };
-  return [...foundTexts(exploration, options), explorationText(exploration, options)].join('\n');
+  return [...new Announcements(options).textsOf(entriesOf(exploration)), explorationText(exploration, options)].join(
+    '\n',
+  );
 }
 
 describe('an exploration as text', () => {
   it('lists the errors with which programs crashed by themselves, the most common first', () => {
     const refused = (port: number) => ({ program: 'api', reason: `port ${port} is closed` });
     const runs = [
-      ranAt(0, { crashes: [{ program: 'api', reason: 'no table' }, refused(1)] }),
-      ranAt(1, { crashes: [refused(2), refused(3)] }),
+      { crashes: [{ program: 'api', reason: 'no table' }, refused(1)] },
+      { crashes: [refused(2), refused(3)] },
     ];
-    expect(text(summarize(explorationWith({ runs })))).toMatch(
+    expect(text(reportOf([searchOf(runs)]))).toMatch(
       /crashed.* port 1 is closed \(2 runs, such as seed 1\)\n.* no table \(seed 1\)\n/,
     );
   });
 
   it('leaves out the many elements of a failure that is not fully shrunk, and has the command that goes on', () => {
-    const recorded = recordedAt(
-      failing,
-      Array.from({ length: 40 }, (_, nth) => `crash-leader #${nth + 1}`),
-    );
-    const failure = { ...recorded.failure, counterexample: { ...recorded.failure.counterexample!, isMinimal: false } };
-    expect(text(summarize(explorationWith({ runs: [failing], recorded: [{ ...recorded, failure }] })))).toMatch(
+    const faults = Array.from({ length: 40 }, (_, nth) => `crash-leader #${nth + 1}`);
+    expect(text(reportOf([failingWith(faults, false)]))).toMatch(
       /twice\n +failures.*\n.*\n.* npx tutti shrink failures\//,
     );
   });
@@ -64,7 +61,7 @@ describe('an exploration as text', () => {
       `
 #1 a node violates exactly-once/twice
   ✗ exactly-once/twice  c7 delivered general#41 twice   leader-crash, seed 2
-  repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-426d40.json
+  repeat      npx tutti replay failures/leader-crash-duplicated-crashes.json
 
 ✗  failed        leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
    checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes
@@ -85,53 +82,63 @@ Findings, worst first:
   #1  a node violates exactly-once/twice, in 1 run, and needs no fault   leader-crash
       c7 delivered general#41 twice
       exactly-once/twice needs: crash-leader #1 happens
-      failures/leader-crash-rooms-exactly-once-426d40.json
+      failures/leader-crash-duplicated-crashes.json
   next        after a fix: npx tutti replay failures
               to accept an entry: npx tutti accept ALL-ITS-FILES --reason TEXT`.slice(1),
     );
   });
 
   it('gives another command if no file could be written', () => {
-    expect(text(strange, ['leader-crash-rooms-exactly-once-426d40.json'])).toContain(
+    expect(text(strange, ['leader-crash-duplicated-crashes.json'])).toContain(
       'repeat      npx tutti run scenarios/leader-crash.yaml --seed 2\n',
     );
   });
 });
 
-describe('an exploration as JSON', () => {
-  it('fits the schema of reports', () => {
-    for (const exploration of [strange, fine]) {
-      const report = explorationReport(exploration, { exitCode: 1, errors, out: 'f' });
-      expect(reportSchema.parse(JSON.parse(JSON.stringify(report)))).toEqual(report);
-    }
+it('a coverage point is unreached if no scenario of its protocol reaches it, or if its own scenario does not', () => {
+  const reaching = (name: string, suite: Partial<ScenarioReport['suite']>) => {
+    const unreachedCoveragePoints = ['a', 'b', 'c'].filter((point) => point !== name);
+    return searchOf([{ sometimes: new Map([[name, 1]]), unreachedCoveragePoints }], { suite: suiteWith(suite) });
+  };
+  const report = reportOf([
+    reaching('a', { sometimes: ['a', 'b'] }),
+    reaching('b', {}),
+    reaching('c', { isRegression: true }),
+    reaching('c', { mutant: 'm' }),
+  ]);
+  expect(text(report)).toMatch(/unreached +coverage points of rooms: c\n.*: a, b\n +leader-crash expects b\n/);
+});
+
+describe('each format', () => {
+  function formatsOf(search: ScenarioReport): string[] {
+    const report = reportOf([search]);
+    const json = reportJson(report, { exitCode: 1, errors: [], out: 'f', isSaved: false });
+    return [text(report), junitText(report, [], 'f'), jobSummary(report, [], 'f'), JSON.stringify(json)];
+  }
+
+  it('has the name of an entry, its sentences and notes, the timeline, the usual fix and the command', () => {
+    const sentences = { description: 'saw a loss', explanation: { text: 'stopped at db' }, notes: ['try this'] };
+    const search = searchOf([{ findings: [{ ...findingOf('lost', 'crashes'), ...sentences }] }]);
+    const timeline = [{ atUs: 1, event: 1, text: 'HTTP 401', mark: undefined }];
+    for (const entry of search.entries) entry.report = { ...entry.report, timeline };
+    for (const format of formatsOf(search))
+      expect(format).toMatch(
+        /lost after crashes.*saw a loss.*stopped at db.*try this.*HTTP 401.*usual fix.*tutti replay f/s,
+      );
   });
 
-  it('names files and seeds of failures', () => {
-    const { failures, runsWithoutResult, measured } = explorationReport(strange, {
-      exitCode: 1,
-      errors: [],
-      out: 'f/',
-    });
-    expect(failures).toMatchObject([
-      {
-        seed: '2',
-        seeds: ['2'],
-        file: 'f/leader-crash-rooms-exactly-once-426d40.json',
-        counterexample: { isMinimal: true },
-      },
-    ]);
-    expect(runsWithoutResult).toMatchObject([{ scenario: 'steady', seed: '2' }]);
-    expect(measured).toEqual({ wallMs: 2_000, workers: 2, runsPerS: 1.5, eventsPerS: 121_851 });
+  it('lists the allowed exit of a pass', () => {
+    const exit = violationOf('allowed-exit/exit-after-fault', 'db crashes with EIO');
+    const entries = searchOf([{ findings: [exit] }]).entries.map((entry) => ({ ...entry, waiver: 'allowed' as const }));
+    for (const format of formatsOf(searchOf([{}], { entries }))) expect(format).toContain('db crashes with EIO');
   });
 });
 
 describe('an exploration for JUnit', () => {
   it('has a case for each scenario, and escapes what XML must not hold', () => {
     const description = 'a < b & "c" \u0007\ud800';
-    const failed = failingAt(0, 'ordered/gap', 9);
-    const [violation] = failed.result.findings;
-    const run = ranAt(0, { findings: violation === undefined ? [] : [{ ...violation, description }] });
-    expect(junitText(summarize(explorationWith({ runs: [run], recorded: [recordedAt(run)] })), [], 'f')).toBe(
+    const report = reportOf([searchOf([{ findings: [violationOf('ordered/gap', description)] }])]);
+    expect(junitText(report, [], 'f')).toBe(
       `
 <?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="tutti" tests="1" failures="1" errors="0" time="2.000">
@@ -169,7 +176,7 @@ describe('an exploration for GitHub', () => {
     expect(failure).toBe(
       '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
         '%0A#1 a node violates exactly-once/twice%0Ain 1 run, and needs no fault%0A  ✗ exactly-once/twice  c7 delivered general#41 twice' +
-        '%0A  repeat      npx tutti replay f/leader-crash-rooms-exactly-once-426d40.json' +
+        '%0A  repeat      npx tutti replay f/leader-crash-duplicated-crashes.json' +
         '%0A  shrunk      from 120 elements to 1, and each one is needed' +
         '%0A              crash-leader #1 happens (without this: passed)',
     );
@@ -195,8 +202,7 @@ describe('progress', () => {
     nowMs = 2_000;
     for (let nth = 0; nth < 50; nth++) progress.addResult(resultWith({ seed: '25' }));
     expect(progress.text()).toBe('50 of 200 runs  25/s  6s left  leader-crash seed 25');
-    progress.addResult(resultWith({ findings: [violationOf('ordered/gap')] }));
-    progress.addResult(resultWith(stuckFor('no leader')));
+    for (const file of ['a.json', 'b.json', 'a.json']) progress.addFailure(file);
     expect(progress.text()).toContain('  2 findings  ');
     progress.setShrunk(1, 2);
     for (let nth = 0; nth < 40; nth++) progress.addShrinkRun();

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { countsLines, findingHeadline, persistenceText } from '../../../src/report/finding.ts';
 import { colorsAt } from '../../../src/report/format.ts';
+import type { RunResult } from '../../../src/run/index.ts';
+import { searchOf } from '../../support/exploration-results.ts';
 import { countsWith, violationOf } from '../../support/results.ts';
 
 it('names the client that lacks a message in the headline', () => {
@@ -25,7 +27,9 @@ it('prints no zero for a loss that a misrouted message may hide', () => {
 });
 
 it('says how many runs tested persistence', () => {
-  expect(persistenceText(['tested', 'not-exercised'])).toBe('persistence was tested in 1 of 2 runs');
-  expect(persistenceText(['not-exercised'])).toMatch(/not exercised/);
-  expect(persistenceText(['not-claimed'])).toBe('');
+  const textOf = (...runs: RunResult['persistence'][]) =>
+    persistenceText(searchOf(runs.map((persistence) => ({ persistence }))).counters);
+  expect(textOf('tested', 'not-exercised')).toBe('persistence was tested in 1 of 2 runs');
+  expect(textOf('not-exercised')).toMatch(/not exercised/);
+  expect(textOf('not-claimed')).toBe('');
 });

@@ -3,10 +3,16 @@ import { describe, expect, it } from 'vitest';
 import { shellQuoted } from '../../../src/report/command.ts';
 import { colorsAt, runText } from '../../../src/report/index.ts';
 import { passText } from '../../../src/report/run-text.ts';
-import { batchesSummary, scenariosText } from '../../../src/report/scenario-text.ts';
-import { type Batch, batchOf, type RunResult } from '../../../src/run/index.ts';
-import { summarize } from '../../../src/search/summary.ts';
-import { explorationWith, failingAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
+import { type ScenarioTextOptions, scenariosSummary, scenariosText } from '../../../src/report/scenario-text.ts';
+import {
+  addCounters,
+  countersOf,
+  countersOfRepetition,
+  type RunResult,
+  type SelfCheck,
+} from '../../../src/run/index.ts';
+import type { ScenarioReport } from '../../../src/search/report.ts';
+import { reportOf, searchOf, suiteWith } from '../../support/exploration-results.ts';
 import { resultWith, scenarioWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 
 const passed = scenarioWith({ kind: 'passed' });
@@ -20,27 +26,31 @@ const violation = resultWith({
     violationOf('ordered/gap', 'c7 jumped from 41 to 43'),
     violationOf('ordered/gap', 'c9 jumped from 41 to 43'),
   ],
-  timeline: [
-    { atUs: 1_204_310, event: 8_090, text: 'c3 is asked to broadcast c3-17 in general', mark: undefined },
-    { atUs: 1_206_000, event: 8_101, text: 's1 loses power', mark: 'fault' },
-    { atUs: 11_207_310, event: 8_120, text: 'c7 receives page from g1', mark: 'violation' },
-  ],
 });
 
+const timeline = [
+  { atUs: 1_204_310, event: 8_090, text: 'c3 is asked to broadcast c3-17 in general', mark: undefined },
+  { atUs: 1_206_000, event: 8_101, text: 's1 loses power', mark: 'fault' },
+  { atUs: 11_207_310, event: 8_120, text: 'c7 receives page from g1', mark: 'violation' },
+] as const;
+
+function batchOf({ expect }: typeof passed, runs: readonly RunResult[], selfCheck?: SelfCheck): ScenarioReport {
+  const suite = suiteWith({ file: 'x y.yaml', sets: ['network.loss=5%'], mutant: runs[0]!.mutant, expect });
+  const search = searchOf(runs, { suite });
+  for (const entry of search.entries) entry.report = { ...entry.report, timeline };
+  if (selfCheck)
+    search.counters = addCounters(search.counters, countersOfRepetition({ job: 0, seed: '1', planned: [] }, selfCheck));
+  return search;
+}
+
 function text(
-  batch: Batch,
-  options: { detail?: 'line' | 'full'; isVerbose?: boolean; colours?: 0 | 1; hasShownFailures?: boolean } = {},
+  batch: ScenarioReport,
+  { detail, ...options }: Partial<ScenarioTextOptions> & { detail?: 'full' } = {},
 ): string {
-  const suite = suiteWith({ file: 'x y.yaml', sets: ['network.loss=5%'] });
-  const recorded = options.hasShownFailures ? [recordedAt(failingAt(0, 'a/b', 1))] : [];
-  const timing = { wallMs: 140 * batch.runs.length, workers: 0 };
-  const summary = summarize(explorationWith({ suites: [suite], recorded, timing }));
   // A scenario is brief only among others.
-  const other = { suite: suiteWith(), batch: { ...batchOf(passed, [resultWith()]), scenario: 'other' } };
-  const batches = [{ suite, batch }, ...(options.detail === 'full' ? [] : [other])];
-  const colors = colorsAt(options.colours ?? 0);
-  const all = scenariosText({ ...summary, batches }, { colors, out: 'f', isVerbose: options.isVerbose });
-  return all.replace(/\n+✓ +passed +other .*/s, '');
+  const others = detail === 'full' ? [] : [searchOf([{}], { suite: suiteWith({ name: 'other' }) })];
+  const report = reportOf([batch, ...others], { measured: { wallMs: batch.counters.measured.wallMs, workers: 0 } });
+  return scenariosText(report, { colors: colorsAt(0), out: 'f', ...options }).replace(/\n+✓ +passed +other .*/s, '');
 }
 
 function lines(...expected: readonly string[]): string {
@@ -51,17 +61,17 @@ describe('a self-check', () => {
   const runs = [resultWith(), resultWith({ seed: '2' })];
 
   it('is shown only in the full text if both runs were the same', () => {
-    const batch = batchOf(passed, runs, { selfChecks: [{ seed: '1', divergence: undefined }] });
+    const batch = batchOf(passed, runs, { seed: '1', divergence: undefined });
     expect(text(batch)).not.toContain('self-check');
     expect(text(batch, { detail: 'full', isVerbose: true })).toContain(
-      '  self-check  seed 1 ran twice with the same result\n',
+      '  self-check  1 run was repeated, with the same result\n',
     );
     expect(text(batchOf(passed, runs), { detail: 'full', isVerbose: true })).not.toContain('self-check');
   });
 
   it('that diverged comes first, with the command to repeat it', () => {
     const divergence = { cause: 'unrepeatable', firstDifference: undefined } as const;
-    expect(text(batchOf(passed, runs, { selfChecks: [{ seed: '1', divergence }] }))).toMatch(
+    expect(text(batchOf(passed, runs, { seed: '1', divergence }))).toMatch(
       /^\? {2}inconclusive .*\n {2}\? seed 1 gives two different runs: .*\n.*\n {3}checked for .*\n {2}repeat {6}npx .* --seed 1 --set .* --seeds 2$/,
     );
   });
@@ -143,7 +153,11 @@ describe('a batch that passed', () => {
   });
 
   it('adds up the counts of many seeds', () => {
-    const other = resultWith({ seed: '2', sometimes: new Map([['retry-after-failover', 1]]) });
+    const other = resultWith({
+      seed: '2',
+      sometimes: new Map([['retry-after-failover', 1]]),
+      unreachedCoveragePoints: ['leader-changed'],
+    });
     const told = text(batchOf(passed, [resultWith(), other]), { detail: 'full', isVerbose: true });
     expect(told).toContain('2 seeds    162,468 events    9,600 deliveries   280ms');
     expect(told).toContain('800 broadcasts: 796 acknowledged, 0 rejected, 4 unknown');
@@ -156,7 +170,7 @@ describe('a batch that passed', () => {
 
   it('shows the scenario that a single seed drew', () => {
     const generatedScenario = { settings: { page: 1 }, faults: [{ at: '1s', crash: ['s1', 's2'], 'at-least': 0 }] };
-    expect(text(batchOf(passed, [resultWith({ generatedScenario })]), { detail: 'full', isVerbose: true })).toMatch(
+    expect(text(batchOf(passed, [resultWith()]), { generatedScenario, detail: 'full', isVerbose: true })).toMatch(
       /generated +settings: { page: 1 }\n +faults:\n +- { at: 1s, crash: \[s1, s2\] }\n/,
     );
   });
@@ -179,15 +193,15 @@ describe('a batch that passed', () => {
 });
 
 describe('a batch that has not passed', () => {
-  it('shows the violation, its causes, other violations and the command to repeat it', () => {
+  it('shows the violation, its causes and other violations', () => {
     expect(
-      text(batchOf(passed, [violation]), { detail: 'full' })
+      runText({ ...violation, timeline })
         .split('\n')
         .slice(0, 11)
         .join('\n'),
     ).toBe(
       lines(
-        '✗  failed        leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
+        'failed  leader-crash  rooms+new-id-on-resend  seed 7',
         '',
         '  ✗ exactly-once/twice-at-client  c7 delivered general#41 twice',
         '     1.204s  c3 is asked to broadcast c3-17 in general',
@@ -200,35 +214,24 @@ describe('a batch that has not passed', () => {
         '  checked     atomic broadcast: exactly-once, all four orders, to all members, persisted',
       ),
     );
-    expect(text(batchOf(passed, [violation]))).toMatch(
-      /repeat {6}npx tutti run ['"]x y.yaml['"] --seed 7 --set network.loss=5%$/,
-    );
   });
 
   it('adds only the counts and the remarks to failures that were shown, unless everything is requested', () => {
     const batch = batchOf(passed, [{ ...violation, crashes: [{ program: 'api', reason: 'no table' }] }]);
-    const told = text(batch, { detail: 'full', hasShownFailures: true });
+    const told = text(batch, { detail: 'full' });
     expect(told.match(/^ {2}[a-z]+/gm)?.join('')).toBe('  messages  checked  crashed');
-    expect(text(batch, { detail: 'full', isVerbose: true, hasShownFailures: true })).toContain('  exercised ');
-  });
-
-  it('shows one run for each key, at most three', () => {
-    const run = (seed: string, name: string) => resultWith({ seed, findings: [violationOf(name)] });
-    const runs = [run('1', 'a/x'), run('2', 'a/x'), run('3', 'b/x'), run('4', 'c/x'), run('5', 'd/x')];
-    const told = text(batchOf(passed, runs));
-    expect(told.match(/^ {2}seed \d$/gm)).toEqual(['  seed 1', '  seed 3', '  seed 4']);
-    expect(told.match(/--seed \d/g)).toEqual(['--seed 1', '--seed 3', '--seed 4']);
+    expect(text(batch, { detail: 'full', isVerbose: true })).toContain('  exercised ');
   });
 
   it('says why it is stuck', () => {
     const run = resultWith(stuckFor('general accepts nothing'));
-    expect(text(batchOf(passed, [run]))).toContain('\n  ✗ stuck  general accepts nothing\n');
+    expect(runText(run)).toContain('\n  ✗ stuck  general accepts nothing\n');
   });
 
   it('has the cause and the symptom of a stuck run on separate lines', () => {
     const stuck = stuckFor('c1 could not send');
     const run = resultWith({ ...stuck, findings: [{ ...stuck.findings![0]!, notes: ['db has exited'] }] });
-    expect(text(batchOf(passed, [run]))).toContain('\n  ✗ stuck  c1 could not send\n           db has exited\n');
+    expect(runText(run)).toContain('\n  ✗ stuck  c1 could not send\n           db has exited\n');
   });
 
   it('has a question mark if it is inconclusive', () => {
@@ -247,8 +250,8 @@ describe('a violation that was expected', () => {
       lines(
         '✓  failed, as expected  leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
         '   checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes',
-        '   expected: twice at client  c7 delivered general#41 twice',
-        '   expected: gap  c7 jumped from 41 to 43',
+        '   expected: exactly once/twice at client without a fault',
+        '   expected: ordered/gap without a fault',
       ),
     );
   });
@@ -260,14 +263,14 @@ describe('a violation that was expected', () => {
 });
 
 describe('colours', () => {
-  const batches: readonly (readonly [string, Batch])[] = [
+  const batches: readonly (readonly [string, ScenarioReport])[] = [
     ['a pass', batchOf(passed, [resultWith()])],
     ['a violation', batchOf(passed, [violation])],
     ['a caught one', batchOf(caught, [resultWith(violation, caught.expect)])],
   ];
 
   it.each(batches)('change nothing but the colour of %s', (_, batch) => {
-    const coloured = text(batch, { detail: 'full', colours: 1 });
+    const coloured = text(batch, { detail: 'full', colors: colorsAt(1) });
     expect(stripVTControlCharacters(coloured)).toBe(text(batch, { detail: 'full' }));
     expect(coloured).toContain('\u001b[');
   });
@@ -275,11 +278,7 @@ describe('colours', () => {
 
 describe('the closing line', () => {
   const closing = (...runs: readonly RunResult[]) => {
-    return batchesSummary(
-      runs.map((run) => batchOf(passed, [run])),
-      1_234,
-      colorsAt(0),
-    );
+    return scenariosSummary(reportOf(runs.map((run) => batchOf(passed, [run]))).scenarios, 1_234, colorsAt(0));
   };
 
   it('counts the verdicts', () => {
@@ -294,7 +293,7 @@ describe('the closing line', () => {
 
   it('counts runs if there are several seeds', () => {
     const batch = batchOf(passed, [resultWith(), resultWith({ seed: '2' })]);
-    expect(batchesSummary([batch], 500, colorsAt(0))).toBe('1 scenario: 1 passed, 2 runs, 500ms');
+    expect(scenariosSummary(reportOf([batch]).scenarios, 500, colorsAt(0))).toBe('1 scenario: 1 passed, 2 runs, 500ms');
   });
 });
 
@@ -315,5 +314,6 @@ describe('a run of programs', () => {
 });
 
 it('reports more runs than a function call can have arguments', () => {
-  expect(passText(new Array(130_000).fill(resultWith({})))).toContain('130,000 runs');
+  const run = resultWith();
+  expect(passText(new Array(130_000).fill({ ...run, counters: countersOf(run) }))).toContain('130,000 runs');
 });

@@ -2,23 +2,23 @@ import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../../src/api/index.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
 import { merge } from '../../../src/judge/index.ts';
+import { entriesOf } from '../../../src/report/entries.ts';
 import {
+  Announcements,
   annotations,
   colorsAt,
   ExplorationProgress,
-  explorationReport,
   explorationText,
-  foundTexts,
   jobSummary,
   junitText,
+  reportJson,
   reportSchema,
 } from '../../../src/report/index.ts';
+import { countersOfRepetition } from '../../../src/run/index.ts';
 import type { FaultClass } from '../../../src/scenario/index.ts';
-import { failuresToKeep, findingsToRecord } from '../../../src/search/fault-files.ts';
 import { type PlanEntry, rowNames } from '../../../src/search/plan/index.ts';
-import type { ExplorationResults, PlanResults } from '../../../src/search/results.ts';
-import { summarize } from '../../../src/search/summary.ts';
-import { explorationWith, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
+import type { PlanResults, ScenarioReport, Shard } from '../../../src/search/report.ts';
+import { findingOf, reportOf, searchOf, suiteWith } from '../../support/exploration-results.ts';
 import { resultWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 
 /** By the name of a test, its state or its finding. */
@@ -38,25 +38,13 @@ function planWith(states: States): PlanResults {
       costUs: 1,
     };
   });
-  const outcomes = Object.entries(states).flatMap(([name, state], jobIndex) => {
+  const outcomes = Object.entries(states).flatMap(([name, state], job) => {
     if (state === 'not run') return [];
-    const isFinding = state === 'lost' || state === 'duplicated';
+    const hasFindings = state === 'lost' || state === 'duplicated';
     const kind = state === 'undecided' ? 'undecided' : 'no-effect';
-    const judgement = merge({
-      findings: isFinding ? [{ ...violationOf(`${state}/x`), kind: state, test: name }] : [],
-      questions: isFinding || state === 'passed' ? [] : [{ kind, reason: `it is ${state}`, remedy: 'try again' }],
-    });
-    return {
-      suite: 0,
-      jobIndex,
-      name,
-      ...judgement,
-      rejected: 0,
-      failedCommands: 0,
-      acknowledgedChanges: { edit: 0, delete: 0, kick: 0 },
-      slowestDeliveryUs: 0,
-      wallMs: 0,
-    };
+    const question = { kind, reason: `it is ${state}`, remedy: 'try again' } as const;
+    const questions = hasFindings || state === 'passed' ? [] : [question];
+    return { job, name, hasFindings, questions, rejected: 0, slowestDeliveryUs: 0, wallMs: 0 };
   });
   const totalOf = (stage: string) => {
     const count = entries.filter((entry) => entry.stage === stage).length;
@@ -64,7 +52,6 @@ function planWith(states: States): PlanResults {
   };
   const totals = { smoke: totalOf('smoke'), steps: totalOf('steps'), pairs: totalOf('pairs') };
   return {
-    suite: 0,
     entries,
     outcomes,
     totals,
@@ -76,29 +63,22 @@ function planWith(states: States): PlanResults {
   };
 }
 
+type Overrides = Partial<ScenarioReport> & { readonly shard?: Shard | null };
+
 /** Each test has a run of its own. */
 function summaryOf(
   states: States,
   random: readonly Partial<RunResult>[] = [],
-  given: Partial<ExplorationResults> = {},
+  { shard = null, ...given }: Overrides = {},
 ) {
   const plan = planWith(states);
-  const planned = plan.outcomes.map(({ name, jobIndex, findings }) => {
-    return ranAt(jobIndex, { seed: '1', planned: [name], findings, sometimes: new Map() });
+  const planned = plan.outcomes.map(({ name, hasFindings }) => {
+    const findings = hasFindings ? [{ ...findingOf(states[name] as FindingKind), test: name }] : [];
+    return { seed: '1', planned: [name], findings };
   });
-  const runs = [
-    ...planned,
-    ...random.map((run, nth) => ranAt(100 + nth, { seed: `${nth + 1}`, sometimes: new Map(), ...run })),
-  ];
-  const failed = runs.flatMap((ran) =>
-    findingsToRecord(ran.result, []).map(({ finding }) => ({
-      ...ran,
-      result: { ...ran.result, findings: [finding] },
-    })),
-  );
-  const recorded = failuresToKeep(failed.map((ran) => recordedAt(ran)));
-  const suites = [suiteWith({ name: 'chat', file: 'chat.yaml' })];
-  return summarize(explorationWith({ suites, plans: [plan], runs, recorded, ...given }));
+  const runs = [...planned, ...random.map((run, nth) => ({ seed: `${nth + 1}`, ...run }))];
+  const suite = suiteWith({ name: 'chat', file: 'chat.yaml', protocol: random[0]?.protocol ?? 'rooms' });
+  return reportOf([searchOf(runs, { suite, plan, nextSeed: random.length + 1, ...given })], { shard });
 }
 
 const options = { colors: colorsAt(0), out: 'f', unwritten: new Set<string>(), isVerbose: true };
@@ -135,7 +115,9 @@ describe('the table', () => {
   });
 
   it('follows one page for each key, however many tests show it', () => {
-    const pages = foundTexts(summaryOf({ ...mixed, 'restarts/client': 'duplicated' }), options);
+    const pages = new Announcements(options).textsOf(
+      entriesOf(summaryOf({ ...mixed, 'restarts/client': 'duplicated' })),
+    );
     expect(pages.map((page) => /✗ (\w+)/.exec(page)?.[1])).toEqual(['lost', 'duplicated']);
   });
 
@@ -152,7 +134,7 @@ describe('the table', () => {
 
   it('is no pass until the smoke tests have run, unless the search is a shard', () => {
     const states = { ...calm, 'is-paused/db': 'not run' } as const;
-    const selection = { plans: [{ ...planWith(states), selection: ['is-paused'] }] };
+    const selection = { plan: { ...planWith(states), selection: ['is-paused'] } };
     expect(summaryOf(states).questions).toMatchObject([{ kind: 'no-smoke-tests' }]);
     expect(textOf(states)).toContain('only 1 of the 2 smoke tests have run');
     expect(summaryOf(states, [], { shard: { index: 1, of: 2 } }).verdict).toBe('passed');
@@ -163,11 +145,7 @@ describe('the table', () => {
     const states = { ...calm, 'is-paused/api': 'without effect', 'long-silence': 'not run' } as const;
     const known = { findings: [{ ...violationOf('lost/x'), waiver: { by: 'known', entry: 0 } as const }] };
     const withoutEffect = merge({ questions: [{ kind: 'no-effect', reason: 'no fault', remedy: 'try again' }] });
-    const random = [merge(), merge(known), withoutEffect].map((judgement, nth) => {
-      const ran = ranAt(100 + nth, { seed: `${nth + 1}`, sometimes: new Map() });
-      return { ...ran, result: { ...ran.result, ...judgement } };
-    });
-    expect(textOf(states, [], { runs: random })).toMatch(
+    expect(textOf(states, [{}, merge(known), withoutEffect])).toMatch(
       /^✓ +passed .* 1 of 2 tests inconclusive; 1 of 3 random runs inconclusive; 1 known finding; smoke/,
     );
     expect(jobSummary(summaryOf(states), [], 'f')).toContain('| passed, 1 of 2 tests inconclusive |');
@@ -190,14 +168,14 @@ describe('the table', () => {
   it('is no pass if no selected test has had an effect', () => {
     const states = { ...calm, 'is-paused/db': 'without effect', 'is-paused/api': 'passed' } as const;
     const verdictOf = (selection: readonly string[], random: readonly object[] = []) =>
-      summaryOf(states, random, { plans: [{ ...planWith(states), selection }] }).verdict;
+      summaryOf(states, random, { plan: { ...planWith(states), selection } }).verdict;
     expect(verdictOf(['is-paused/db'])).toBe('inconclusive');
     expect(verdictOf(['is-paused'])).toBe('passed');
     expect(verdictOf(['is-paused/db', 'random'], [{}])).toBe('passed');
   });
 
   it('is no pass if the limits leave out some smoke tests', () => {
-    const limited = { plans: [{ ...planWith(calm), smokeBeyondLimits: ['is-away/client'] }] };
+    const limited = { plan: { ...planWith(calm), smokeBeyondLimits: ['is-away/client'] } };
     expect(summaryOf(calm, [], limited).verdict).toBe('inconclusive');
     expect(textOf(calm, [], limited)).toContain(
       "the smoke test is-away/client cannot run within the scenario's limits",
@@ -236,20 +214,16 @@ describe('the table', () => {
 
 describe('the list of findings', () => {
   const lostUnder = (...faults: FaultClass[]) => ({
-    findings: [{ ...violationOf('lost/y'), kind: 'lost' as const, faults }],
+    findings: [findingOf('lost', ...faults)],
   });
 
   it('ends the report, with the worst first, and says where each has occurred', () => {
     const states = { 'restarts/client': 'duplicated', 'is-paused/db': 'duplicated' } as const;
     const random = [lostUnder('crashes'), lostUnder('crashes'), lostUnder('deploys', 'power-loss')];
-    const lines = textOf(states, random).split('\n').slice(-9, -3);
-    expect(lines.map((line) => line.trim().replace(/f\/\S+json/g, 'FILE'))).toEqual([
-      '#1  a node violates lost/y, in 3 runs, under crashes, deploys+power-loss',
-      'c7 delivered general#41 twice',
-      'FILE FILE',
-      '#2  a node violates duplicated/x, in 2 tests (restarts/client, is-paused/db), and needs no fault',
-      'c7 delivered general#41 twice',
-      'FILE',
+    expect(textOf(states, random).match(/(?<=^ +)(#\d|also) .*/gm)).toEqual([
+      '#1  lost after crashes, in 2 seeds (1, 2)',
+      'also lost after deploys+power-loss: f/chat-lost-deploys+power-loss.json',
+      '#2  duplicated without a fault, in 2 tests (is-paused/db, restarts/client)',
     ]);
   });
 
@@ -261,9 +235,9 @@ describe('the list of findings', () => {
 
   it('calls a known entry stale only after a whole search', () => {
     const known = [{ key: { name: 'gone' }, faults: 'any', reason: 'old' }] as const;
-    const suites = [suiteWith({ name: 'chat', file: 'chat.yaml', known })];
-    expect(textOf(calm, [], { suites })).toMatch(/k1 {2}a node violates gone\n +warning: stale/);
-    expect(textOf({ ...calm, 'is-paused/db': 'not run' }, [], { suites })).not.toContain('stale');
+    const suite = suiteWith({ name: 'chat', file: 'chat.yaml', known });
+    expect(textOf(calm, [], { suite })).toMatch(/known +gone .* stale/);
+    expect(textOf({ ...calm, 'is-paused/db': 'not run' }, [], { suite })).not.toContain('stale');
   });
 
   it('follows a table in which many equal rows share a line', () => {
@@ -325,7 +299,7 @@ describe('the advice', () => {
 });
 
 describe('other reports of a plan', () => {
-  const casesIn = (given: Partial<ExplorationResults> = {}) =>
+  const casesIn = (given: Overrides = {}) =>
     Array.from(
       junitText(summaryOf(mixed, [], given), [], 'f').matchAll(
         /<testcase name="(\S+)" classname="chat".*?(?:\/>|\n +<(\w+))/g,
@@ -351,31 +325,36 @@ describe('other reports of a plan', () => {
 
   it('JSON fits its schema, and JSON and Markdown name each file', () => {
     const summary = summaryOf(mixed, [{ findings: [violationOf('contract/threw')] }]);
-    const report = explorationReport(summary, { exitCode: 1, errors: [], out: 'f' });
+    const report = reportJson(summary, { isSaved: false, exitCode: 1, errors: [], out: 'f' });
     expect(reportSchema.parse(JSON.parse(JSON.stringify(report)))).toEqual(report);
-    expect(summary.failures).toHaveLength(2);
-    for (const { file } of summary.failures)
-      for (const text of [JSON.stringify(report.failures), jobSummary(summary, [], 'f')])
-        expect(text).toContain(file.name);
+    expect(entriesOf(summary)).toHaveLength(2);
+    for (const { file } of entriesOf(summary))
+      for (const text of [JSON.stringify(report.scenarios), jobSummary(summary, [], 'f')]) expect(text).toContain(file);
   });
 
   it('each format names the omissions of the plan, and the entries of a page that were not checked', () => {
-    const plans = [{ ...planWith(calm), omissions: ['no second room'] }];
-    const summary = summaryOf(calm, [{ uncheckedEntries: { count: 2, example: 'Today' } }], { plans });
+    const plan = { ...planWith(calm), omissions: ['no second room'] };
+    const summary = summaryOf(calm, [{ uncheckedEntries: { count: 2, example: 'Today' } }], { plan });
     for (const text of [explorationText(summary, options), jobSummary(summary, [], 'f'), junitText(summary, [], 'f')]) {
       expect(text).toMatch(/reduced.* no second room/);
       expect(text).toMatch(/not checked: up to 2 entries without a message id .*Today/);
     }
-    expect(reportSchema.parse(explorationReport(summary, { exitCode: 0, errors: [], out: 'f' }))).toMatchObject({
-      plans: [{ omissions: ['no second room'] }],
-      scenarios: [{ checked: expect.arrayContaining([expect.stringContaining('up to 2 entries')]) }],
+    expect(
+      reportSchema.parse(reportJson(summary, { isSaved: false, exitCode: 0, errors: [], out: 'f' })),
+    ).toMatchObject({
+      scenarios: [
+        {
+          plan: { omissions: ['no second room'] },
+          checked: expect.arrayContaining([expect.stringContaining('up to 2 entries')]),
+        },
+      ],
     });
   });
 
   it('the progress has a bar and the time left', () => {
     let nowMs = 0;
     const progress = new ExplorationProgress({ seeds: undefined, forMs: undefined }, 1, () => nowMs);
-    progress.setPlan(planWith(mixed));
+    progress.setPlan(0, planWith(mixed));
     nowMs = 19_000;
     expect(progress.text()).toMatch(/^\[#{13}-{7}] {2}6 of 9 tests {2}10s left/);
   });
@@ -387,5 +366,6 @@ it.each([
   ['own', ['a', 'b'], 'explore chat.yaml --test a --test b --self-check 100%'],
 ])('a run with seed %s of %j that does not repeat has a command that runs it twice', (seed, planned, command) => {
   const selfCheck = { seed, divergence: { cause: 'unrepeatable', firstDifference: undefined } } as const;
-  expect(textOf(calm, [], { runs: [{ ...ranAt(0, { seed, planned }), selfCheck }] })).toContain(`tutti ${command}\n`);
+  const counters = countersOfRepetition({ job: 0, seed, planned }, selfCheck);
+  expect(textOf(calm, [], { counters })).toContain(`tutti ${command}\n`);
 });

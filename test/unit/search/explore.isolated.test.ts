@@ -1,15 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { exitCodeOf } from '../../../src/judge/exit-codes.ts';
+import type { Finding } from '../../../src/judge/index.ts';
+import { entriesOf } from '../../../src/report/entries.ts';
 import { colorsAt, explorationText } from '../../../src/report/index.ts';
 import type { Progress } from '../../../src/run/index.ts';
 import { type ExplorationOptions, explore } from '../../../src/search/explore.ts';
+import type { JobId } from '../../../src/search/job.ts';
 import { Deadline } from '../../../src/search/load/deadline.ts';
-import type { ExplorationResults } from '../../../src/search/results.ts';
-import { mergeShards } from '../../../src/search/shards.ts';
-import { summarize } from '../../../src/search/summary.ts';
+import { mergeReports } from '../../../src/search/merge.ts';
+import { type JudgedReport, judgeReport } from '../../../src/search/verdicts.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
 import { optionsWith, planOf, runExploration } from '../../support/exploration.ts';
+import { findingOf, replyOf } from '../../support/exploration-results.ts';
 import { ackBeforeSync, failing, forgets, powerLoss, prepareText } from '../../support/failures.ts';
 import { resultWith } from '../../support/results.ts';
 import { stopWallTime } from '../../support/wall-time.ts';
@@ -43,14 +46,9 @@ async function exploredWith(answer: (task: Task) => TaskResult | undefined, give
   }
 }
 
-const passed = (seed: string): TaskResult => ({
-  kind: 'ran',
-  result: resultWith({ seed }),
-  failures: [],
-  filesRead: new Set(),
-});
+const passed = (seed: string): TaskResult => replyOf(resultWith({ seed }), Number(seed) - 1);
 
-function seedsRun({ runs }: ExplorationResults): string[] {
+function seedsRun({ runs }: Awaited<ReturnType<typeof runExploration>>): string[] {
   return runs.map(({ suite, result }) => `${suite}:${result.seed}`);
 }
 
@@ -58,15 +56,14 @@ describe('an exploration', () => {
   it('runs every scenario with every seed, and reports in this order', async () => {
     const heard: string[] = [];
     const listener = {
-      onRun: ({ suite, jobIndex }: { suite: number; jobIndex: number }) => heard.push(`${suite}:${jobIndex + 1}`),
+      onRun: (_: unknown, { suite, jobIndex }: JobId) => heard.push(`${suite}:${jobIndex + 1}`),
     };
     const results = await runExploration(planOf({ a: 'protocol: newsfeed', b: 'protocol: newsfeed' }), {
       seeds: 2,
       listener,
     });
     expect(heard).toEqual(['0:1', '1:1', '0:2', '1:2']);
-    expect(seedsRun(results)).toEqual(['0:1', '0:2', '1:1', '1:2']);
-    expect(summarize(results).batches.map(({ batch }) => [batch.scenario, batch.verdict])).toEqual([
+    expect(results.scenarios.map(({ suite, verdict }) => [suite.name, verdict])).toEqual([
       ['a', 'passed'],
       ['b', 'passed'],
     ]);
@@ -129,21 +126,19 @@ describe('an exploration', () => {
       if (task.kind !== 'run') return undefined;
       return task.suite === 0 && task.seed === '3' ? { kind: 'setup-error', error } : passed(task.seed);
     });
-    expect(summarize(results).batches.map(({ suite }) => suite)).toEqual([results.suites[1]]);
+    expect(results.scenarios.map(({ verdict }) => verdict)).toEqual(['inconclusive', 'passed']);
   });
 
   it('ends at an interrupt, and records the failures so far', async () => {
     const deadline = new Deadline();
-    const listener = { onRun: ({ jobIndex }: { jobIndex: number }) => jobIndex === 1 && deadline.interrupt() };
+    const listener = { onRun: (_: unknown, { jobIndex }: JobId) => jobIndex === 1 && deadline.interrupt() };
     const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
     const results = await runExploration(plan, { seeds: 9, deadline, listener, shrinkRuns: 100 });
     expect(results.ended).toBe('interrupted');
     expect(seedsRun(results)).toEqual(['0:1', '0:2']);
-    const { failures } = summarize(results);
+    const failures = entriesOf(results);
     expect(failures.length).toBeGreaterThan(0);
-    expect(failures.every(({ file }) => file !== undefined && file.recorded.failure.counterexample === undefined)).toBe(
-      true,
-    );
+    expect(failures.every(({ file, failure }) => file !== null && failure.counterexample === undefined)).toBe(true);
   });
 
   it('keeps the findings of a finished run if an interrupt abandons its task', async () => {
@@ -159,17 +154,14 @@ describe('an exploration', () => {
     const results = await runExploration(planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' }), { deadline });
     expect(results.ended).toBe('interrupted');
     expect(seedsRun(results)).toEqual(['0:1']);
-    expect(summarize(results).failures.length).toBeGreaterThan(0);
+    expect(entriesOf(results).length).toBeGreaterThan(0);
   });
 
   it('records failures and does not shrink them if the time is over', async () => {
     const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
-    const { failures } = summarize(await runExploration(plan, { seeds: undefined, forMs: 1, shrinkRuns: 100 }));
+    const failures = entriesOf(await runExploration(plan, { seeds: undefined, forMs: 1, shrinkRuns: 100 }));
     expect(failures.length).toBeGreaterThan(0);
-    for (const { file } of failures) {
-      expect(file?.recorded.failure.violation).toBeDefined();
-      expect(file?.recorded.failure.counterexample).toBeUndefined();
-    }
+    for (const { failure } of failures) expect(failure.counterexample).toBeUndefined();
   });
 
   it.each([
@@ -185,21 +177,23 @@ describe('an exploration', () => {
       stand.around = undefined;
     });
     const listener: ExplorationOptions['listener'] = {
-      onFailure: ({ failure }) => heard.push(failure.counterexample === undefined ? 'saves' : 'saves shrunk'),
-      onShow: ([found]) => heard.push(found?.report.timeline.length ? 'shows' : 'no timeline'),
+      onEntry({ failure, report }) {
+        heard.push(report.timeline.length > 0 ? 'shows' : 'no timeline');
+        heard.push(failure.counterexample === undefined ? 'saves' : 'saves shrunk');
+      },
     };
     const plan = {
       regressions: [],
       scenarios: [prepareText({ file: powerLoss, text: readFileSync(powerLoss, 'utf8') }, ackBeforeSync)],
     };
-    const { recorded } = await runExploration(plan, {
+    const report = await runExploration(plan, {
       seeds: 2,
       shrinkRuns,
       selfCheckPpm: 0,
       listener,
     });
-    expect(heard.slice(0, 5)).toEqual(['run', 'saves', 'shows', 'run', repetition]);
-    expect(recorded.map(({ failure }) => failure.counterexample !== undefined)).toEqual([shrinkRuns > 0]);
+    expect(heard.slice(0, 5)).toEqual(['run', 'shows', 'saves', 'run', repetition]);
+    expect(entriesOf(report).map(({ failure }) => failure.counterexample !== undefined)).toEqual([shrinkRuns > 0]);
     expect(heard.at(-1)).toBe(shrinkRuns > 0 ? 'saves shrunk' : 'self-check');
   });
 });
@@ -211,16 +205,17 @@ describe('a run that does not finish', () => {
   ];
   const usage = { simulatorMs: 500, programs };
 
-  /** Seed 2 of the first scenario ends after `wallMs`, and uses up the time of the exploration. */
-  async function reportAfter(wallMs: number, given: Partial<ExplorationOptions> = {}) {
+  /** Seed 2 of the first scenario is cut off, and uses up the time of the exploration. */
+  async function reportAfter(by: 'timeout' | 'deadline', findings: readonly Finding[] = []) {
     const advance = stopWallTime();
     const answer = (task: Task): TaskResult | undefined => {
       if (task.kind !== 'run') return undefined;
       if (task.seed !== '2') return passed(task.seed);
       advance(240_000);
-      return { kind: 'timed-out', wallMs, virtualUs: 302_824_475, events: 900, usage, output };
+      const result = resultWith({ seed: '2', wallMs: 113_000, usage, findings });
+      return { ...replyOf(result, 1), cutOff: { by, why: 'unfinished after 113s', output, traffic: undefined } };
     };
-    const summary = summarize(await exploredWith(answer, { forMs: 240_000, ...given }));
+    const summary = await exploredWith(answer, { forMs: 240_000 });
     const text = explorationText(summary, { colors: colorsAt(0), out: 'failures', unwritten: new Set() });
     return {
       text,
@@ -229,7 +224,7 @@ describe('a run that does not finish', () => {
   }
 
   it('is inconclusive at the timeout of a run', async () => {
-    const { text, exitCode } = await reportAfter(113_000, { timeoutMs: 113_000 });
+    const { text, exitCode } = await reportAfter('timeout');
     expect(exitCode).toBe(3);
     expect(text).toMatch(/^\? {2}inconclusive /);
     expect(text).toMatch(
@@ -239,36 +234,40 @@ describe('a run that does not finish', () => {
   });
 
   it('counts as not run at the end of the time, however slow it was', async () => {
-    const { text, exitCode } = await reportAfter(113_000);
+    const { text, exitCode } = await reportAfter('deadline');
     expect(exitCode).toBe(0);
     expect(text).toMatch(/time is up +a seed 2: unfinished after 113s.*3 runs were not started/s);
+  });
+
+  it.each(['timeout', 'deadline'] as const)('keeps its findings at the %s', async (by) => {
+    expect((await reportAfter(by, [findingOf('duplicated')])).exitCode).toBe(1);
   });
 
   it.each([
     { when: 'after the heal', broadcasts: 2, isInterrupted: false, finished: 1, cutOff: 0 },
     { when: 'before the heal', broadcasts: 1_000, isInterrupted: false, finished: 0, cutOff: 1 },
-    { when: 'by Ctrl-C after the heal', broadcasts: 2, isInterrupted: true, finished: 0, cutOff: 0 },
+    { when: 'by Ctrl-C after the heal', broadcasts: 2, isInterrupted: true, finished: 0, cutOff: 1 },
   ])('has $finished results if the time ends $when', async ({ broadcasts, isInterrupted, finished, cutOff }) => {
     const advance = stopWallTime();
     const deadline = new Deadline();
     // A run reports its progress at its end, which the limit puts before or after the heal.
     const onProgress = ({ isHealed }: Progress) => {
-      if (isHealed === false && cutOff === 0) return;
+      if (isHealed === false && broadcasts === 2) return;
       advance(60_000);
       if (isInterrupted) deadline.interrupt();
     };
     const text = `{ protocol: newsfeed, workload: { broadcasts: ${broadcasts}, every: 5ms }, limits: { events: 1000 } }`;
-    const { runs, runsCutOff } = await runExploration(
+    const { runs, scenarios } = await runExploration(
       { regressions: [], scenarios: [prepareText({ file: 'a.yaml', text })] },
       { forMs: 10_000, deadline, wrapTask: (_, perform) => perform({ onProgress }) },
     );
     expect(runs).toHaveLength(finished);
-    expect(runsCutOff).toHaveLength(cutOff);
+    expect(scenarios[0]?.unfinished).toHaveLength(cutOff);
   });
 
   it('is given up at the timeout, also without a limit for the exploration', async () => {
-    const { runs, runsWithoutResult } = await runExploration(planOf({ a: 'protocol: newsfeed' }), { timeoutMs: 0 });
-    expect([runs, runsWithoutResult.map(({ seed }) => seed)]).toEqual([[], ['1', '2', '3']]);
+    const { runs, scenarios } = await runExploration(planOf({ a: 'protocol: newsfeed' }), { timeoutMs: 0 });
+    expect([runs, scenarios[0]?.unfinished.map(({ seed }) => seed)]).toEqual([[], ['1', '2', '3']]);
   });
 });
 
@@ -289,8 +288,8 @@ it.each([
     stand.around = undefined;
   });
   const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
-  const { recorded } = await runExploration(plan, { seeds: 1, forMs, shrinkRuns: 5 });
-  expect(leftMs * recorded.length).toBeCloseTo(budgetMs);
+  const report = await runExploration(plan, { seeds: 1, forMs, shrinkRuns: 5 });
+  expect(leftMs * entriesOf(report).length).toBeCloseTo(budgetMs);
 });
 
 describe('regressions', () => {
@@ -300,16 +299,13 @@ describe('regressions', () => {
 
   it('run first, with their variations, in the first shard, and get no failure file', async () => {
     const plan = { ...planOf({ a: 'protocol: newsfeed' }), regressions };
-    const results = await runExploration(plan, { seeds: 2 });
-    expect(results.runs.map(({ suite, result }) => [suite, result.scenario, result.verdict])).toEqual([
-      [0, 'old', 'failed'],
-      ...Array.from({ length: 8 }, () => [0, 'old', expect.any(String)]),
-      [1, 'a', 'passed'],
-      [1, 'a', 'passed'],
+    const order: number[] = [];
+    const results = await runExploration(plan, { seeds: 2, listener: { onRun: (_, { suite }) => order.push(suite) } });
+    expect(order).toEqual([...Array(9).fill(0), 1, 1]);
+    expect(results.scenarios).toMatchObject([
+      { suite: { name: 'old' }, verdict: 'failed', entries: [{ file: null }] },
+      { suite: { name: 'a' }, verdict: 'passed' },
     ]);
-    const { batches, failures } = summarize(results);
-    expect(failures).toEqual([]);
-    expect(batches.map(({ batch }) => batch.verdict)).toEqual(['failed', 'passed']);
     const second = await runExploration(plan, { seeds: 2, shard: { index: 2, of: 2 } });
     expect(second.runs.map(({ suite }) => suite)).toEqual([1]);
   });
@@ -320,29 +316,21 @@ describe('regressions', () => {
   });
 });
 
-describe('parts', () => {
+describe('shards', () => {
   it('merge to the results of the whole, apart from wall time', async () => {
     const powerLoss =
       'protocol: chat-server\nfaults: [{ after: { sent: ack }, nth: 3, power-loss: it, restart: 10ms }]';
     const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }', b: powerLoss });
     const given = { seeds: 4, selfCheckPpm: 300_000, shrinkRuns: 40 };
     const parts = [1, 2].map(async (index) => {
-      return { file: `${index}`, results: await explore(plan, optionsWith({ ...given, shard: { index, of: 2 } })) };
+      return { file: `${index}`, report: await explore(plan, optionsWith({ ...given, shard: { index, of: 2 } })) };
     });
-    const [first, ...others] = await Promise.all(parts);
-    if (first === undefined) throw new Error('two parts');
-    const { results, problems } = mergeShards([first, ...others]);
-    expect(problems).toEqual([]);
-
-    expect(told(summarize(results))).toEqual(told(summarize(await runExploration(plan, given))));
+    const merged = judgeReport(mergeReports(await Promise.all(parts), 'shards'));
+    expect(withoutMeasurements(merged)).toEqual(withoutMeasurements(await runExploration(plan, given)));
   });
 });
 
-/** All that is concluded, without wall time. */
-function told({ results, ...concluded }: ReturnType<typeof summarize>): unknown {
-  const { errors, ended } = results;
-  const text = JSON.stringify({ ...concluded, errors, ended }, (key, value: unknown) => {
-    return key === 'wallMs' ? undefined : value instanceof Map ? [...value] : value;
-  });
-  return JSON.parse(text);
+function withoutMeasurements({ verdict, scenarios, errors, ended }: JudgedReport): unknown {
+  const report = { verdict, scenarios, errors, ended };
+  return JSON.parse(JSON.stringify(report, (key, value) => (key === 'measured' ? undefined : value)));
 }

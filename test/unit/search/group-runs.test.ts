@@ -1,6 +1,4 @@
 import { expect, it } from 'vitest';
-import { waive } from '../../../src/judge/index.ts';
-import { findingLabel } from '../../../src/report/verdict.ts';
 import type { RunResult } from '../../../src/run/index.ts';
 import { decideGroup, type GroupContext } from '../../../src/search/group-runs.ts';
 import { Deadline } from '../../../src/search/load/deadline.ts';
@@ -10,7 +8,7 @@ import { resultWith, stuckFor, violationOf } from '../../support/results.ts';
 /** The result of a run by its tests, each of which is a letter. Runs that are not listed pass. */
 type Results = Readonly<Record<string, Partial<RunResult> | 'timeout' | 'interrupt'>>;
 
-async function decide(group: string, results: Results = {}, { needCrash = '', known = '' } = {}) {
+async function decide(group: string, results: Results = {}, { needCrash = '' } = {}) {
   const runs: string[] = [];
   const states: Record<string, string> = {};
   const context: GroupContext = {
@@ -25,11 +23,10 @@ async function decide(group: string, results: Results = {}, { needCrash = '', kn
         ...each,
         waitedFor: needCrash.includes(each.name) ? 'a crash' : null,
       }));
-      const result = resultWith({ planned, tests, ...given });
-      return { request, result: waive(result, ({ kind }) => (kind === known ? { by: 'known', entry: 0 } : null)) };
+      return { request, result: resultWith({ planned, tests, ...given }) };
     },
-    settle({ name, verdict, findings, questions }) {
-      states[name] = [verdict, ...findings.map(findingLabel), ...questions.map(({ kind }) => kind)].join(': ');
+    settle({ name, hasFindings, questions }) {
+      states[name] = [...(hasFindings ? ['finding'] : []), ...questions.map(({ kind }) => kind)].join(': ') || 'passed';
     },
   };
   await decideGroup([...group], await context.attempt([...group]), context);
@@ -48,52 +45,46 @@ function deadIn(group: string, name: string, ...others: RunResult['findings']): 
 it('a group that passes needs one run, and a test counts only if it has happened', async () => {
   expect(await decide('abc', {}, { needCrash: 'a' })).toEqual({
     runs: ['abc'],
-    states: { a: 'inconclusive: no-effect', b: 'passed', c: 'passed' },
+    states: { a: 'no-effect', b: 'passed', c: 'passed' },
   });
 });
 
 it('findings cost no further run, and each belongs to its own test', async () => {
   expect(await decide('abc', { abc: { findings: [lostIn('a'), lostIn('c')] } })).toEqual({
     runs: ['abc'],
-    states: { a: 'failed: lost', b: 'passed', c: 'failed: lost' },
+    states: { a: 'finding', b: 'passed', c: 'finding' },
   });
 });
 
 it('after a test that kills the system, all others run again', async () => {
   expect(await decide('abc', { abc: deadIn('abc', 'b') })).toEqual({
     runs: ['abc', 'ac'],
-    states: { a: 'passed', b: 'failed: stuck', c: 'passed' },
+    states: { a: 'passed', b: 'finding', c: 'passed' },
   });
 });
 
 it('a test keeps the finding of a run that was cut short, also if its next run passes or is not made', async () => {
   const abc = deadIn('abc', 'b', lostIn('a'));
-  expect((await decide('abc', { abc })).states.a).toBe('failed: lost');
+  expect((await decide('abc', { abc })).states.a).toBe('finding');
   expect((await decide('abc', { abc, ac: 'interrupt' })).states).toEqual({
-    a: 'failed: lost: no-result',
-    b: 'failed: stuck',
+    a: 'finding: no-result',
+    b: 'finding',
   });
 });
 
-it('a known finding does not spare a test its final reads', async () => {
-  const abc = deadIn('abc', 'b', lostIn('a'));
-  const { states } = await decide('abc', { abc, ac: 'interrupt' }, { known: 'lost' });
-  expect(states.a).toBe('inconclusive: known: lost: no-result');
-});
-
-it('a known finding is no proof that a test has had its effect', async () => {
-  const { states } = await decide('a', { a: { findings: [lostIn('a')] } }, { needCrash: 'a', known: 'lost' });
-  expect(states.a).toBe('inconclusive: known: lost: no-effect');
+it('a finding is no proof that a test has had its effect', async () => {
+  const { states } = await decide('a', { a: { findings: [lostIn('a')] } }, { needCrash: 'a' });
+  expect(states.a).toBe('finding: no-effect');
 });
 
 it('no test gets a tick if the system dies in the final reads', async () => {
   const ab = { ...deadIn('ab', 'b'), tests: testsOf(['a', 'b']) };
-  expect(await decide('ab', { ab })).toEqual({ runs: ['ab'], states: { a: 'failed: stuck', b: 'failed: stuck' } });
+  expect(await decide('ab', { ab })).toEqual({ runs: ['ab'], states: { a: 'finding', b: 'finding' } });
 });
 
 it('a death at the final crash is no finding of a test, and leaves each inconclusive', async () => {
   const ab = { ...deadIn('ab', 'final-crash'), tests: testsOf(['a', 'b']) };
-  expect((await decide('ab', { ab })).states).toEqual({ a: 'inconclusive: no-effect', b: 'inconclusive: no-effect' });
+  expect((await decide('ab', { ab })).states).toEqual({ a: 'no-effect', b: 'no-effect' });
 });
 
 it('tests that a run has not reached get a new run', async () => {
@@ -103,13 +94,13 @@ it('tests that a run has not reached get a new run', async () => {
 
 it('a system that fails at its start gets no second run, and no waiver makes that a pass', async () => {
   const abc = { ...stuckFor('not ready'), tests: [] };
-  expect(await decide('abc', { abc }, { known: 'stuck' })).toEqual({
+  expect(await decide('abc', { abc })).toEqual({
     runs: ['abc'],
-    states: { a: 'inconclusive: known: stuck: no-delivery' },
+    states: { a: 'finding: no-delivery' },
   });
 });
 
 it('a run without a result decides nothing', async () => {
   const { states } = await decide('ab', { ab: 'timeout' });
-  expect(states).toEqual({ a: 'inconclusive: no-result', b: 'inconclusive: no-result' });
+  expect(states).toEqual({ a: 'no-result', b: 'no-result' });
 });

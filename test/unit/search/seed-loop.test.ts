@@ -2,12 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { failureReportOf } from '../../../src/run/index.ts';
 import type { Job, JobRunner } from '../../../src/search/job.ts';
 import { Deadline } from '../../../src/search/load/deadline.ts';
-import type { RunRecord } from '../../../src/search/results.ts';
-import { type SeedListener, SeedLoop } from '../../../src/search/seed-loop.ts';
+import { emptyReportOf } from '../../../src/search/report.ts';
+import { type SeedListener, SeedLoop, type SuiteSearch } from '../../../src/search/seed-loop.ts';
 import { shrinkFailures } from '../../../src/search/shrink-failures.ts';
 import type { Pool } from '../../../src/search/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
-import { failingAt, ranAt, recordedAt, suiteWith } from '../../support/exploration-results.ts';
+import { replyOf, suiteWith } from '../../support/exploration-results.ts';
+import { preparedOf, twoPeople } from '../../support/failures.ts';
+import { resultWith, violationOf } from '../../support/results.ts';
 import { stopWallTime } from '../../support/wall-time.ts';
 
 /** A pool of two workers that answers when the test says so, in any order. */
@@ -31,10 +33,14 @@ class HeldPool implements Pool {
 }
 
 const deadline = new Deadline();
-const suites = [suiteWith()];
+const loaded = preparedOf(twoPeople);
+
+function openSearch(timeoutMs?: number): SuiteSearch {
+  const system = { ...loaded.system, cost: { ...loaded.system.cost, timeoutMs } };
+  return { prepared: { ...loaded, system }, report: emptyReportOf(suiteWith()), hasPlan: false, filesRead: new Set() };
+}
 
 const options = {
-  buildsTimelines: false,
   toolVersion: 't',
   selfCheckPpm: 0,
   stopOnFirst: false,
@@ -43,22 +49,21 @@ const options = {
 };
 
 function loopOn(pool: Pool, stopOnFirst: boolean, listener: SeedListener = {}): SeedLoop {
-  return new SeedLoop(suites, pool, { ...options, stopOnFirst, listener });
+  return new SeedLoop([openSearch()], pool, { ...options, stopOnFirst, listener });
 }
 
 function* seedJobs(count: number): Generator<Job> {
   for (let jobIndex = 0; jobIndex < count; jobIndex++) {
     const request = { suite: 0, jobIndex, seed: String(jobIndex + 1), deadline };
-    yield { ...request, run: (runner: JobRunner) => runner.attempt(request) };
+    yield { ...request, isOwn: true, run: (runner: JobRunner) => runner.attempt(request) };
   }
 }
 
-/** Seeds from 3 on fail, the later the faster. */
+/** Seeds from 3 on fail. */
 function replyTo(task: Task): TaskResult {
   if (task.kind !== 'run') return { kind: 'shrunk', shrunk: undefined };
-  const place = Number(task.seed) - 1;
-  const ran: RunRecord = place < 2 ? ranAt(place) : failingAt(place, 'ordered/gap', 100 - place);
-  return { kind: 'ran', result: ran.result, failures: place < 2 ? [] : [recordedAt(ran)], filesRead: new Set() };
+  const findings = task.jobIndex < 2 ? [] : [violationOf('ordered/gap')];
+  return replyOf(resultWith({ seed: task.seed, findings }), task.jobIndex, task.seen);
 }
 
 /** A loop whose jobs have failed, each with its own key, at these events. */
@@ -66,13 +71,8 @@ async function loopWithFailuresAt(events: readonly number[], pool: HeldPool): Pr
   const loop = loopOn(pool, false);
   const done = loop.run(seedJobs(events.length));
   for (const [jobIndex, event] of events.entries()) {
-    const ran = failingAt(jobIndex, `ordered/${jobIndex}`, event);
-    await pool.answer(0, () => ({
-      kind: 'ran',
-      result: ran.result,
-      failures: [recordedAt(ran)],
-      filesRead: new Set(),
-    }));
+    const findings = [{ ...violationOf(`ordered/${jobIndex}`), event }];
+    await pool.answer(0, () => replyOf(resultWith({ findings }), jobIndex));
   }
   await done;
   return loop;
@@ -87,26 +87,13 @@ describe('a seed loop', () => {
     { tests: 15, statedMs: 500, expectedMs: 500 },
   ])('scales only the default timeout by the tests of a run: %j', async ({ tests, statedMs, expectedMs }) => {
     const pool = new HeldPool();
-    const suite = suiteWith({ cost: { ...suiteWith().cost, timeoutMs: 1_000 } });
-    const loop = new SeedLoop([suite], pool, { ...options, timeoutMs: statedMs });
+    const loop = new SeedLoop([openSearch(1_000)], pool, { ...options, timeoutMs: statedMs });
     const planned = Array.from({ length: tests }, (_, nth) => `test-${nth}`);
     const request = { suite: 0, jobIndex: 0, seed: '1', deadline, planned };
-    const done = loop.run([{ ...request, run: (runner: JobRunner) => runner.attempt(request) }].values());
+    const done = loop.run([{ ...request, isOwn: true, run: (runner: JobRunner) => runner.attempt(request) }].values());
     expect(pool.open).toMatchObject([{ task: { timeoutMs: expectedMs } }]);
     await pool.answer(0, replyTo);
     await done;
-  });
-
-  it('orders runs by seed, not by completion', async () => {
-    const pool = new HeldPool();
-    const loop = loopOn(pool, false);
-    const done = loop.run(seedJobs(3));
-    await pool.answer(1, replyTo);
-    await pool.answer(1, replyTo);
-    await pool.answer(0, replyTo);
-    while (pool.open.length > 0) await pool.answer(0, replyTo);
-    await done;
-    expect(loop.log.runs.map(({ result }) => result.seed)).toEqual(['1', '2', '3']);
   });
 
   it('drops runs after the first failure, even if they are complete', async () => {
@@ -120,7 +107,7 @@ describe('a seed loop', () => {
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
     expect(loop.order.isStoppedByFailure).toBe(true);
-    expect(loop.log.runs.map(({ result }) => result.seed)).toEqual(['1', '2', '3']);
+    expect(loop.searches[0]?.report.counters.runs).toBe(3);
   });
 
   it('drops a failure if an earlier seed fails later', async () => {
@@ -133,30 +120,27 @@ describe('a seed loop', () => {
     await pool.answer(0, replyTo);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
-    expect(loop.log.runs.map(({ result }) => result.seed)).toEqual(['3']);
+    expect(loop.searches[0]?.report.counters).toMatchObject({ runs: 1, firstRun: { seed: '3' } });
   });
 
-  it('saves and shows a failure when its run ends, and reports that of the earliest seed', async () => {
+  it('announces an entry when its run ends, and reports that of the earliest seed', async () => {
     const pool = new HeldPool();
     const heard: string[] = [];
-    const loop = loopOn(pool, false, {
-      onFailure: ({ seed }) => heard.push(`saves ${seed}`),
-      onShow: ([found]) => heard.push(`shows ${found?.seed}`),
-    });
+    const loop = loopOn(pool, false, { onEntry: ({ run }) => heard.push(run.seed) });
     const done = loop.run([...seedJobs(6)].slice(2).values());
     await pool.answer(1, replyTo);
-    expect(heard).toEqual(['saves 4', 'shows 4']);
+    expect(heard).toEqual(['4']);
     await pool.answer(0, replyTo);
-    expect(heard).toEqual(['saves 4', 'shows 4', 'saves 3']);
+    expect(heard).toEqual(['4', '3']);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
-    expect([heard.length, loop.failures.recorded.map(({ seed }) => seed)]).toEqual([3, ['3']]);
+    expect([heard.length, loop.openEntries.map(({ entry }) => entry.run.seed)]).toEqual([2, ['3']]);
   });
 
   it('shows only the earliest failure if it stops at the first', async () => {
     const pool = new HeldPool();
     const shown: string[] = [];
-    const loop = loopOn(pool, true, { onShow: (block) => shown.push(...block.map(({ seed }) => seed)) });
+    const loop = loopOn(pool, true, { onEntry: ({ run }) => shown.push(run.seed) });
     const done = loop.run([...seedJobs(4)].slice(2).values());
     await pool.answer(1, replyTo);
     await pool.answer(0, replyTo);
@@ -199,7 +183,7 @@ describe('a seed loop', () => {
         kind: 'shrunk',
         shrunk: {
           failure: { ...failure, counterexample },
-          report: failureReportOf(ranAt(0).result, failure.violation),
+          report: failureReportOf(resultWith(), failure.violation),
         },
       };
     };
@@ -215,7 +199,9 @@ describe('a seed loop', () => {
     await pool.answer(0, () => ({ kind: 'no-result', why: 'out of memory' }));
     await pool.answer(0, replyTo);
     await done;
-    expect(loop.log.runsWithoutResult).toEqual([{ suite: 0, jobIndex: 0, seed: '1', why: 'out of memory' }]);
-    expect(loop.log.runs.map(({ jobIndex }) => jobIndex)).toEqual([1]);
+    expect(loop.searches[0]?.report).toMatchObject({
+      unfinished: [{ seed: '1', why: 'out of memory', isAtDeadline: false }],
+      counters: { runs: 1, firstRun: { seed: '2' } },
+    });
   });
 });

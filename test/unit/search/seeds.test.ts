@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isInShard } from '../../../src/search/results.ts';
+import { isInShard } from '../../../src/search/report.ts';
 import { isSelfChecked } from '../../../src/search/seed-loop.ts';
 
 const places = Array.from({ length: 1_000 }, (_, place) => place);

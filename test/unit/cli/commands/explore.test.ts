@@ -3,8 +3,8 @@ import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { withForwardSlashes } from '../../../../src/base/files/folders.ts';
 import { type ExploreRequest, exploreScenarios } from '../../../../src/cli/commands/explore.ts';
-import { mergeReports } from '../../../../src/cli/commands/merge.ts';
-import { type Report, reportSchema } from '../../../../src/report/index.ts';
+import { mergeShards } from '../../../../src/cli/commands/merge.ts';
+import { type ReportJson, reportSchema } from '../../../../src/report/index.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
@@ -52,20 +52,19 @@ describe('tutti explore', () => {
     }
   });
 
-  it('keeps the file of another run with the same key, and adds only one', async () => {
+  it('moves the file of another run to previous/, where a repetition of the search leaves it', async () => {
     const { folder } = await explored(lossy, { seeds: '1' });
     const out = join(folder, 'out');
     const [name = ''] = readdirSync(out);
     const text = readFileSync(join(out, name), 'utf8');
     const earlier = JSON.stringify({ ...JSON.parse(text), fingerprint: 'f'.repeat(16), digest: 'e'.repeat(16) });
     writeFileSync(join(out, name), earlier);
-    const numbered = name.replace('.json', '-2.json');
     for (const _ of ['writes', 'finds']) {
       const { terminal, printed } = fakeTerminal();
       await exploreScenarios([join(folder, 'a.yaml')], { seeds: '1', workers: '0', shrink: false, out }, terminal, {});
-      expect(printed[0]).toContain(`replay ${withForwardSlashes(join(out, numbered))}`);
-      expect(readdirSync(out)).toEqual([numbered, name]);
-      expect(readFileSync(join(out, name), 'utf8')).toBe(earlier);
+      expect(printed[0]).toContain(`replay ${withForwardSlashes(join(out, name))}`);
+      expect(readdirSync(out)).toEqual([name, 'previous']);
+      expect(readFileSync(join(out, 'previous', name), 'utf8')).toBe(earlier);
     }
   });
 
@@ -89,7 +88,7 @@ describe('tutti explore', () => {
     const { code, printed } = await explored(small, given);
     expect(code).toBe(4);
     expect(reasonsIn(printed)).toEqual([expect.stringMatching(/^seed \d+ gives two different runs: /)]);
-    expect(JSON.parse(printed[0] ?? '').scenarios).toMatchObject([{ findings: [{ check: 'threw' }] }]);
+    expect(JSON.parse(printed[0] ?? '').scenarios).toMatchObject([{ entries: [{ checks: ['threw'] }] }]);
   });
 
   it('reports no failure that the scenario expects', async () => {
@@ -99,14 +98,14 @@ describe('tutti explore', () => {
 
   it('writes each requested report, with the shard in its name', async () => {
     const { folder, printed } = await explored(lossy, {
-      reporter: ['junit,json', 'ndjson'],
+      reporter: ['junit,json'],
       shard: '2/3',
       verbose: true,
     });
     const names = readdirSync(join(folder, 'out')).filter((name) => !name.startsWith('a-'));
-    expect(names.sort()).toEqual(['junit-2-of-3.xml', 'report-2-of-3.json', 'runs-2-of-3.ndjson']);
-    const report: Report = reportSchema.parse(JSON.parse(readFileSync(join(folder, 'out/report-2-of-3.json'), 'utf8')));
-    expect(report.runs?.map(({ seed }) => seed)).toEqual(['2']);
+    expect(names.sort()).toEqual(['junit-2-of-3.xml', 'report-2-of-3.json']);
+    const report = reportSchema.parse(JSON.parse(readFileSync(join(folder, 'out/report-2-of-3.json'), 'utf8')));
+    expect(report.scenarios[0]?.counters).toMatchObject({ runs: 1, firstRun: { seed: '2' } });
     expect(printed.join()).toMatch(/shard +2 of 3/);
   });
 
@@ -163,28 +162,40 @@ describe('tutti explore', () => {
 
 describe('tutti merge', () => {
   it('reports missing shards and the results of the others, and exits with 2', async () => {
-    const { folder } = await explored(small, { shard: '1/2', reporter: ['blob'] });
+    const { folder } = await explored(small, { shard: '1/2' });
     const { terminal, printed, logged } = fakeTerminal();
     const out = join(folder, 'merged');
-    expect(await mergeReports(join(folder, 'out'), { out }, terminal, {})).toBe(2);
+    expect(await mergeShards(join(folder, 'out'), { out }, terminal, {})).toBe(2);
     expect(logged).toEqual([`${join(folder, 'out')}: shard 2 of 2 is missing`]);
     expect(printed[0]).toMatch(/inconclusive .* 2 seeds .*not all runs were made/s);
     const json = fakeTerminal();
-    expect(await mergeReports(join(folder, 'out'), { out, json: true }, json.terminal, {})).toBe(2);
+    expect(await mergeShards(join(folder, 'out'), { out, json: true }, json.terminal, {})).toBe(2);
     expect(reportSchema.parse(JSON.parse(json.printed[0] ?? '')).errors).toMatchObject([
       { message: 'shard 2 of 2 is missing' },
     ]);
   });
 
+  it.each<[string, (report: ReportJson) => object]>([
+    ['another version', (report) => ({ ...report, toolVersion: 'tutti 99' })],
+    ['damaged: scenarios', (report) => ({ ...report, scenarios: [{}] })],
+    ['has an entry', (report) => ({ ...report, scenarios: [{ ...report.scenarios[0], entries: [] }] })],
+  ])('refuses a shard with the error "%s"', async (message, damage) => {
+    const out = temporaryFolder();
+    await explored(lossy, { shard: '1/2', out });
+    const file = join(out, 'report-1-of-2.json');
+    writeFileSync(file, JSON.stringify(damage(JSON.parse(readFileSync(file, 'utf8')))));
+    await expect(mergeShards(out, { out }, fakeTerminal().terminal, {})).rejects.toThrow(message);
+  });
+
   it('refuses a folder without shards, and a missing folder', async () => {
     const { terminal } = fakeTerminal();
-    await expect(mergeReports(temporaryFolder(), {}, terminal, {})).rejects.toThrow(
-      'this folder has no file shard-I-of-N.json',
+    await expect(mergeShards(temporaryFolder(), {}, terminal, {})).rejects.toThrow(
+      'this folder has no file report-I-of-N.json',
     );
-    await expect(mergeReports('/nowhere', {}, terminal, {})).rejects.toThrow(
+    await expect(mergeShards('/nowhere', {}, terminal, {})).rejects.toThrow(
       '/nowhere: there is no such file or folder',
     );
-    const folder = temporaryFolder({ 'shard-1-of-2.json': '{' });
-    await expect(mergeReports(folder, {}, terminal, {})).rejects.toThrow('is incomplete or damaged');
+    const folder = temporaryFolder({ 'report-1-of-2.json': '{' });
+    await expect(mergeShards(folder, {}, terminal, {})).rejects.toThrow('is incomplete or damaged');
   });
 });

@@ -4,11 +4,11 @@ import { isMainThread } from 'node:worker_threads';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { replay } from '../../../../src/api/index.ts';
 import { InputError } from '../../../../src/api/inputs.ts';
-import { mergeReports } from '../../../../src/cli/commands/merge.ts';
 import { runScenarios } from '../../../../src/cli/commands/run.ts';
 import type { RunRequest } from '../../../../src/cli/run-options.ts';
-import { type Report, reportSchema } from '../../../../src/report/index.ts';
-import { forgets, powerLoss } from '../../../support/failures.ts';
+import { type ReportJson, reportSchema } from '../../../../src/report/index.ts';
+import { checksum } from '../../../../src/run/totals/aggregates.ts';
+import { failing, forgets, powerLoss } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { isWindows } from '../../../support/platform.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -80,10 +80,10 @@ describe('tutti run', () => {
 
   it('prints one object under --json that fits the schema', async () => {
     const { terminal, printed } = fakeTerminal();
-    await runScenarios([fileWith(small)], { json: true, verbose: true, seeds: '2' }, terminal);
+    await runScenarios([fileWith(small)], { json: true, seeds: '2' }, terminal);
     expect(printed).toHaveLength(1);
-    const report: Report = reportSchema.parse(JSON.parse(printed[0] ?? ''));
-    expect(report.runs?.map(({ seed }) => seed)).toEqual(['1', '2']);
+    const report: ReportJson = reportSchema.parse(JSON.parse(printed[0] ?? ''));
+    expect(report.scenarios[0]?.counters.runs).toBe(2);
   });
 
   it('writes the reports of explore, each with all scenarios', async () => {
@@ -91,17 +91,13 @@ describe('tutti run', () => {
     const out = temporaryFolder();
     const read = (name: string) => readFileSync(join(out, name), 'utf8');
     const { terminal, printed } = fakeTerminal();
-    const request = { out, seeds: '2', reporter: ['junit,json', 'ndjson', 'blob', 'github'] };
+    const request = { out, seeds: '2', reporter: ['junit,json', 'github'] };
     expect(await runScenarios([folder], request, terminal, { GITHUB_STEP_SUMMARY: join(out, 'job.md') })).toBe(1);
     expect(read('junit.xml')).toContain('tests="2" failures="1" errors="0"');
-    expect(read('runs.ndjson').trimEnd().split('\n')).toHaveLength(4);
     expect(read('job.md')).toContain('| ❌ | b |');
     expect(printed.at(-1)).toMatch(/^::error file=.*b\.yaml/);
     const { scenarios } = reportSchema.parse(JSON.parse(read('report.json')));
     expect(scenarios).toMatchObject([{ verdict: 'passed' }, { verdict: 'failed' }]);
-    const merged = fakeTerminal();
-    await mergeReports(out, { out, json: true }, merged.terminal, {});
-    expect(JSON.parse(merged.printed.join(''))).toMatchObject({ exitCode: 1, scenarios });
   });
 
   it('exits with 4 if the first of several seeds gives another result when repeated', async () => {
@@ -112,13 +108,11 @@ describe('tutti run', () => {
       /^\? {2}inconclusive {2}small .*\n {2}\? seed 1 runs differently if each process loads its own copy of the protocol: .*; at event 5, /,
     );
     const json = fakeTerminal();
-    expect(await runScenarios([fileWith(small)], { ...given, json: true, verbose: true }, json.terminal)).toBe(4);
-    const report: Report = reportSchema.parse(JSON.parse(json.printed.join('')));
+    expect(await runScenarios([fileWith(small)], { ...given, json: true }, json.terminal)).toBe(4);
+    const report: ReportJson = reportSchema.parse(JSON.parse(json.printed.join('')));
     expect(report).toMatchObject({
       exitCode: 4,
-      scenarios: [
-        { questions: [{ kind: 'diverged' }], selfChecks: [{ seed: '1', divergence: { cause: 'shared', event: 5 } }] },
-      ],
+      scenarios: [{ questions: [{ kind: 'diverged' }] }],
     });
   });
 
@@ -127,7 +121,7 @@ describe('tutti run', () => {
     const progress: string[] = [];
     const watching = { ...terminal, progress: (text: string) => progress.push(text) };
     expect(await runScenarios([fileWith(small)], { seeds: '2', verbose: true }, watching)).toBe(0);
-    expect(printed.join('\n')).toContain('  self-check  seed 1 ran twice with the same result');
+    expect(printed.join('\n')).toContain('  self-check  1 run was repeated, with the same result');
     expect(progress).toContainEqual(
       expect.stringMatching(/^small {2}seed 1 again {2}\S+s {2}\d+ events {2}8 deliveries$/),
     );
@@ -135,13 +129,14 @@ describe('tutti run', () => {
   });
 
   it('gives the same result for a seed, alone or in a batch', async () => {
-    const digests = async (given: RunRequest) => {
+    const digestOf = async (given: RunRequest) => {
       const { terminal, printed } = fakeTerminal();
       const protocol = 'test/fixtures/protocols/counts-boots.ts';
-      await runScenarios([fileWith(small)], { ...given, protocol, json: true, verbose: true }, terminal);
-      return (JSON.parse(printed.join('')) as Report).runs!.map(({ digest }) => digest);
+      await runScenarios([fileWith(small)], { ...given, protocol, json: true }, terminal);
+      return reportSchema.parse(JSON.parse(printed.join(''))).scenarios[0]!.counters.digest;
     };
-    expect((await digests({ seeds: '3' }))[2]).toBe((await digests({ seed: '3' }))[0]);
+    const inParts = checksum.add(await digestOf({ seeds: '2' }), await digestOf({ seed: '3' }));
+    expect(await digestOf({ seeds: '3' })).toBe(inParts);
   });
 
   it.skipIf(isWindows).each(['SIGINT', 'SIGTERM'] as const)(
@@ -151,10 +146,10 @@ describe('tutti run', () => {
         if (progress.endsWith('3 of 9')) interruptNow(signal);
       };
       const { terminal, printed } = fakeTerminal(interrupt);
-      expect(await runScenarios([fileWith(small)], { json: true, verbose: true, seeds: '9' }, terminal)).toBe(130);
-      const report: Report = JSON.parse(printed[0] ?? '');
-      expect(report).toMatchObject({ interrupted: true, verdict: 'inconclusive', exitCode: 130 });
-      expect(report.runs).toHaveLength(2);
+      expect(await runScenarios([fileWith(small)], { json: true, seeds: '9' }, terminal)).toBe(130);
+      const report: ReportJson = JSON.parse(printed[0] ?? '');
+      expect(report).toMatchObject({ ended: 'interrupted', verdict: 'inconclusive', exitCode: 130 });
+      expect(report.scenarios[0]?.counters.runs).toBe(2);
       const text = fakeTerminal(interrupt);
       await runScenarios([fileWith(small)], { seeds: '9' }, text.terminal);
       expect(text.printed.at(-1)).toMatch(/^interrupted after 2 of 9 runs/);
@@ -194,15 +189,17 @@ describe('tutti run', () => {
       expect(progress).not.toMatch(/^c /);
       if (progress.startsWith('b ')) interruptNow();
     });
-    expect(await runScenarios([folder], { json: true, verbose: true }, terminal)).toBe(130);
-    expect((JSON.parse(printed[0] ?? '') as Report).runs?.map(({ scenario }) => scenario)).toEqual(['a']);
+    expect(await runScenarios([folder], { json: true }, terminal)).toBe(130);
+    expect((JSON.parse(printed[0] ?? '') as ReportJson).scenarios.map(({ counters }) => counters.runs)).toEqual([
+      1, 0, 0,
+    ]);
   });
 
   it('continues after an expected violation', async () => {
     const { terminal, printed } = fakeTerminal();
-    expect(await runScenarios([forgets], { json: true, verbose: true }, terminal)).toBe(0);
-    const [run] = (JSON.parse(printed[0] ?? '') as Report).runs ?? [];
-    expect(run?.events).toBeGreaterThan(run?.findings[0]?.event ?? 0);
+    expect(await runScenarios([forgets], { json: true }, terminal)).toBe(0);
+    const [scenario] = (JSON.parse(printed[0] ?? '') as ReportJson).scenarios;
+    expect(scenario?.counters.events).toBeGreaterThan(failing(forgets, '1').failure.violation.event);
   });
 
   it('reports a bug in tutti, and the results before it', async () => {
@@ -213,9 +210,9 @@ describe('tutti run', () => {
     expect(printed[0]).toContain('2 seeds');
     expect(logged.join('\n')).toMatch(/^the invariant is broken: 3\nThis is a bug in tutti/);
     const json = fakeTerminal();
-    expect(await runScenarios([file], { seeds: '5', json: true, verbose: true }, json.terminal)).toBe(70);
-    const report: Report = reportSchema.parse(JSON.parse(json.printed.join('')));
-    expect(report.runs).toHaveLength(2);
+    expect(await runScenarios([file], { seeds: '5', json: true }, json.terminal)).toBe(70);
+    const report: ReportJson = reportSchema.parse(JSON.parse(json.printed.join('')));
+    expect(report.scenarios[0]?.counters.runs).toBe(2);
     expect(report.errors[0]?.message).toContain('the invariant is broken: 3');
   });
 
@@ -256,8 +253,8 @@ describe('tutti run', () => {
     const file = fileWith(small);
     const digestWith = async (given: RunRequest) => {
       const { terminal, printed } = fakeTerminal();
-      await runScenarios([file], { ...given, json: true, verbose: true }, terminal);
-      return (JSON.parse(printed[0] ?? '') as Report).runs?.[0]?.digest;
+      await runScenarios([file], { ...given, json: true }, terminal);
+      return (JSON.parse(printed[0] ?? '') as ReportJson).scenarios[0]!.counters.digest;
     };
     expect(await digestWith({ trace: join(temporaryFolder(), 't') })).toBe(await digestWith({}));
   });
@@ -294,8 +291,8 @@ describe('tutti run', () => {
     lines.push("  ...relay('mine'),", `  ${member},`, '};');
     const file = join(temporaryFolder({ 'my.ts': lines.join('\n') }), 'my.ts');
     const { terminal, printed } = fakeTerminal();
-    expect(await runScenarios([fileWith(small)], { protocol: file, json: true, verbose: true }, terminal)).toBe(2);
-    const report: Report = JSON.parse(printed.join(''));
+    expect(await runScenarios([fileWith(small)], { protocol: file, json: true }, terminal)).toBe(2);
+    const report: ReportJson = JSON.parse(printed.join(''));
     expect(report.errors).toMatchObject([
       { file, line: 4, message: expect.stringMatching(/it throws RangeError: no$/) },
     ]);

@@ -5,6 +5,7 @@ import { run } from '../../../../src/run/index.ts';
 import { Deadline } from '../../../../src/search/load/deadline.ts';
 import { runOptionsOf } from '../../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { reportOf } from '../../../support/exploration-results.ts';
 import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
 
 it.each([
@@ -17,7 +18,7 @@ it.each([
   const found = { options, result: { ...result, finding, timeline: [] }, finding, folder: '.', command: 'tutti run' };
   const terminal = { progress(_text: string) {} } as Terminal;
   const request = { folder: '.', terminal, deadline: new Deadline().within(leftMs) };
-  const versions = [...reportPages([found, { ...found }], { batches: [], known: [], notes: [] }, request)];
+  const versions = [...reportPages([found, { ...found }], { report: reportOf([]), out: '.', notes: [] }, request)];
   expect(versions.at(-1)?.match(/data-diagram=/g)).toHaveLength(count);
   expect(versions.at(-1)?.match(/class="card"/g)).toHaveLength(2);
 });

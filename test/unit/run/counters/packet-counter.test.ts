@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { makeMessage } from '../../../../src/contract/index.ts';
 import { PacketCounter } from '../../../../src/run/counters/packet-counter.ts';
-import { packetsPerBroadcast, protocolSystem, run } from '../../../../src/run/index.ts';
+import { protocolSystem, run } from '../../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
 
@@ -14,7 +14,7 @@ it('divides by all broadcasts, with the probes', () => {
   const { packets } = runOf('protocol: newsfeed, topology: { clients: 4, gateways: 3, rooms: 1 }');
   expect(packets.broadcasts).toBeGreaterThan(10);
   // One post, two packets between gateways, and one for each client.
-  expect(packetsPerBroadcast([{ packets }])).toBe(1 + 2 + 4);
+  expect(packets.sent / packets.broadcasts).toBe(1 + 2 + 4);
 });
 
 it('counts declared heartbeats apart', () => {

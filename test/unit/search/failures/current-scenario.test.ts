@@ -5,7 +5,7 @@ import { loadFailure } from '../../../../src/api/index.ts';
 import type { Failure } from '../../../../src/search/failures/failure.ts';
 import { failureText } from '../../../../src/search/failures/file-text.ts';
 import { asRegression } from '../../../../src/search/failures/regressions.ts';
-import { failingAt, recordedAt } from '../../../support/exploration-results.ts';
+import { failureWith, findingOf } from '../../../support/exploration-results.ts';
 import { preparedOf } from '../../../support/failures.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
@@ -15,7 +15,7 @@ function project(text: string, set: readonly string[] = [], change = (failure: F
   const scenarioFile = join(root, 'tutti.yaml');
   const file = join(root, 'failure.json');
   const { data: scenario, mergeBase, folder } = preparedOf(scenarioFile, { set });
-  const { failure } = recordedAt(failingAt(0, 'ordered/gap', 9));
+  const failure = failureWith(findingOf('lost'));
   const recorded = { ...failure, scenario, scenarioFile, mergeBase: mergeBase!, ...(folder && { folder }) };
   writeFileSync(file, failureText(change(recorded)));
   const loadWith = (edited: string) => {

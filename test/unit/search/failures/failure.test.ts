@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { eventCount, type Failure, failureOf, firstDifference } from '../../../../src/search/failures/failure.ts';
-import { failureFileName, fileNamePartsOf } from '../../../../src/search/failures/file-names.ts';
+import { failureFileName, fileStemOf } from '../../../../src/search/failures/file-names.ts';
 import { failureText, readFailure } from '../../../../src/search/failures/file-text.ts';
 import { type PreparedScenario, prepare } from '../../../../src/search/load/prepare.ts';
 import { failing, failureOfSeed, forgets, preparedOf, twoPeople } from '../../../support/failures.ts';
@@ -14,24 +14,20 @@ describe('a failure', () => {
     expect(failureText(failure)).not.toContain(process.cwd());
   });
 
-  it('has one file name for each key and input, whatever the seed', () => {
+  it('is named after its scenario and its entry', () => {
     const { failure, prepared } = failing(forgets, '1');
-    const nameOf = (one: Failure, input: Partial<PreparedScenario> = {}) =>
-      failureFileName(one, fileNamePartsOf({ ...prepared, ...input }));
-    const name = nameOf(failure);
-    expect(name).toMatch(/^forgets-chat-server\+ack-before-sync-lost-[0-9a-f]{6}\.json$/);
-    expect(nameOf({ ...failing(forgets, '2').failure, violation: failure.violation })).toBe(name);
-    expect(nameOf(failure, { data: { ...prepared.data, known: [] } })).toBe(name);
-    const names = [
-      name,
-      nameOf({ ...failure, violation: { ...failure.violation, key: { name: 'another loss' } } }),
-      nameOf(failure, { data: { ...prepared.data, network: { loss: '3%' } } }),
-      nameOf(failure, { protocolSpecifier: './a.ts' }),
-      nameOf(failure, { protocolSpecifier: './b.ts' }),
-      failureFileName(failure, { ...fileNamePartsOf(prepared), run: 'Übel 7' }),
-    ];
+    expect(failureFileName(fileStemOf(prepared), failure.violation)).toBe(
+      'forgets+ack-before-sync-lost-power-loss.json',
+    );
+  });
+
+  it('has a file name that is no path, and that differs even if its parts are long or not ASCII', () => {
+    const long = 'x'.repeat(300);
+    const names = ['../../a', 'Übel', 'Öbel', `${long}a`, `${long}b`].map((name) =>
+      failureFileName(name, { key: { name }, faults: [] }),
+    );
+    for (const name of names) expect(name).toMatch(/^[\w-]{1,200}\.json$/);
     expect(new Set(names).size).toBe(names.length);
-    expect(names.at(-1)).toMatch(/-lost-[0-9a-f]{6}-[0-9a-f]{6}\.json$/);
   });
 
   it('is undefined for a run that passes', () => {

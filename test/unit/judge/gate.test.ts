@@ -1,0 +1,108 @@
+import { describe, expect, it } from 'vitest';
+import {
+  type FindingCount,
+  isUncovered,
+  judgeEntries,
+  judgeEntry,
+  type SearchedFindings,
+  type WaivableEntry,
+} from '../../../src/judge/gate.ts';
+import { findingOf } from '../../support/exploration-results.ts';
+
+const lost: WaivableEntry = { key: { name: 'lost' }, faults: ['crashes', 'deploys'], waiver: null };
+const known: WaivableEntry = { ...lost, waiver: 'known' };
+
+/** A side that has finished the tests a and b, and the seeds 1 to 10. */
+function sideWith(...counts: readonly Partial<FindingCount>[]): SearchedFindings {
+  const empty = { ...lost, checks: [], tests: {}, messagesByTest: {}, messagesBySeed: {} };
+  const findingCounts = counts.map((count) => ({ ...empty, ...count }));
+  return { findingCounts, finishedTests: ['a', 'b'], nextSeed: 11, unfinishedSeeds: [] };
+}
+
+const losing = (messages: number) => sideWith({ messagesByTest: { a: messages } });
+
+describe('an entry is old if the report of the base covers it', () => {
+  it.each<[Partial<FindingCount>, string]>([
+    [{}, 'old'],
+    [{ faults: ['crashes'] }, 'old'],
+    [{ waiver: 'known' }, 'old'],
+    [{ faults: ['crashes', 'deploys', 'power-loss'] }, 'undecided'],
+    [{ faults: [] }, 'undecided'],
+    [{ key: { name: 'duplicated' } }, 'undecided'],
+  ])('a base with %j makes it %s', (count, status) => {
+    expect(judgeEntry(lost, losing(1), sideWith(count)).status).toBe(status);
+    expect(isUncovered(lost, sideWith(count))).toBe(status !== 'old');
+  });
+
+  it('without a base, only a waiver helps', () => {
+    expect([lost, known].map((entry) => judgeEntry(entry, losing(99), null).status)).toEqual(['failed', 'known']);
+  });
+});
+
+describe('an entry is worse if it affects three times as many messages, and at least 20 more', () => {
+  it.each([
+    { base: 2, change: 21, isWorse: false },
+    { base: 2, change: 22, isWorse: true },
+    { base: 100, change: 299, isWorse: false },
+    { base: 100, change: 300, isWorse: true },
+  ])('even if it is known: %j', ({ base, change, isWorse }) => {
+    const judged = (entry: WaivableEntry) => judgeEntry(entry, losing(change), losing(base));
+    expect(judged(lost)).toEqual({ status: isWorse ? 'worse' : 'old', damage: { base, change } });
+    expect(judged(known).status).toBe(isWorse ? 'worse' : 'known');
+  });
+
+  it.each(['expected', 'allowed'] as const)('but not if it is %s', (waiver) => {
+    expect(judgeEntry({ ...lost, waiver }, losing(99), losing(1)).status).toBe(waiver);
+  });
+
+  it('in the findings that it covers', () => {
+    const side = sideWith(
+      { messagesByTest: { a: 1 } },
+      { messagesByTest: { a: 10 }, faults: ['crashes', 'deploys', 'power-loss'] },
+      { messagesByTest: { a: 100 }, faults: ['power-loss'] },
+    );
+    expect(judgeEntry(lost, side, side).damage).toEqual({ change: 11, base: 11 });
+  });
+
+  it.each<[Partial<SearchedFindings>, number]>([
+    [{}, 1111],
+    [{ nextSeed: null }, 1111],
+    [{ finishedTests: ['a'] }, 1101],
+    [{ unfinishedSeeds: ['9'] }, 1011],
+    [{ nextSeed: 10 }, 111],
+  ])('in the jobs that both sides have finished: %j', (progress, messages) => {
+    const whole = sideWith({ messagesByTest: { a: 1, b: 10 }, messagesBySeed: { 9: 100, 10: 1000 } });
+    const part = { ...whole, ...progress };
+    const damage = { change: messages, base: messages };
+    expect(judgeEntry(lost, whole, part).damage).toEqual(damage);
+    expect(judgeEntry(lost, part, whole).damage).toEqual(damage);
+  });
+});
+
+describe('the base tries any other entry', () => {
+  it.each([
+    ['shown', 'old'],
+    ['not-shown', 'new'],
+    ['cannot-run', 'new'],
+    ['unfinished', 'undecided'],
+  ] as const)('the outcome %s makes it %s', (outcome, status) => {
+    const tried = { ...lost, trial: { outcome } };
+    expect(judgeEntry(tried, losing(99), sideWith())).toEqual({ status });
+    expect(isUncovered(tried, sideWith())).toBe(status !== 'old');
+  });
+
+  it('unless it is known', () => {
+    expect(judgeEntry(known, losing(99), sideWith()).status).toBe('known');
+    expect(isUncovered(known, sideWith())).toBe(false);
+  });
+});
+
+it.each([
+  ['new', null, 'failed'],
+  ['worse', { by: 'known', entry: 0 }, 'failed'],
+  ['undecided', null, 'inconclusive'],
+  ['old', null, 'passed'],
+] as const)('an entry that is %s, with the waiver %j, gives the verdict %s', (status, waiver, verdict) => {
+  const finding = { ...findingOf('lost'), waiver };
+  expect(judgeEntries([{ ...lost, status, report: { finding } }]).verdict).toBe(verdict);
+});
