@@ -17,7 +17,7 @@ interface RunWithQuestion {
   readonly question: OpenQuestion;
 }
 
-/** `run/totals/counters.ts` describes these fields. */
+/** `search/totals/counters.ts` describes these fields. */
 interface BatchFacts<Run> {
   readonly runs: number;
   readonly verdicts: Readonly<Record<string, number>>;

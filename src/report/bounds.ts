@@ -1,5 +1,5 @@
 /** Describes the most extreme values that the runs tested, such as the largest message and the longest fault. */
-import type { Counters } from '../run/index.ts';
+import type { Counters } from '../search/totals/counters.ts';
 import { pluralize } from './format.ts';
 
 const sizeUnits = { MB: 1e6, kB: 1e3, bytes: 1 };

@@ -5,7 +5,7 @@
 
 import { exemptionReasons, exemptions } from '../checker/index.ts';
 import { changeKinds, completeGuarantees, findingKinds, isAtomicBroadcast } from '../contract/index.ts';
-import type { Counters } from '../run/index.ts';
+import type { Counters } from '../search/totals/counters.ts';
 import { exemptedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
 import { pluralize, shortDuration } from './format.ts';
 import { modelText } from './model-text.ts';

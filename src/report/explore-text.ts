@@ -6,8 +6,9 @@
 import { escapeLineBreaks } from '../base/escape.ts';
 import { groupBy } from '../base/lists.ts';
 import { outOfTime } from '../judge/index.ts';
-import { nameOfRun, sumOfCounters } from '../run/index.ts';
+import { nameOfRun } from '../run/index.ts';
 import type { UnfinishedRun } from '../search/report.ts';
+import { sumOfCounters } from '../search/totals/counters.ts';
 import {
   causeIdOf,
   type JudgedEntry,

@@ -12,7 +12,8 @@ import {
   isAtomicBroadcast,
 } from '../contract/index.ts';
 import type { Finding } from '../judge/index.ts';
-import type { Counters, RunResult } from '../run/index.ts';
+import type { RunResult } from '../run/index.ts';
+import type { Counters } from '../search/totals/counters.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 
 type Counts = RunResult['counts'];

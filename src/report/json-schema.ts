@@ -6,7 +6,6 @@
 
 import { z } from 'zod';
 import { entryStatuses } from '../judge/gate.ts';
-import { countSchema, questionsSchema, textsSchema } from '../run/totals/schemas.ts';
 import { counterexampleSchema } from '../search/failures/file-schema.ts';
 import { findingKeySchema, sentenceFields, stateTableSchema } from '../search/failures/finding-schema.ts';
 import {
@@ -21,6 +20,7 @@ import {
   stepSchema,
   verdictSchema,
 } from '../search/report-schema.ts';
+import { countSchema, questionsSchema, textsSchema } from '../search/totals/schemas.ts';
 
 const verdictFields = {
   verdict: verdictSchema.describe(

@@ -3,11 +3,11 @@
 import { describeKeyUnder } from '../checker/index.ts';
 import type { EntryId } from '../judge/index.ts';
 import { type Judgement, occursIn } from '../judge/index.ts';
-import { countersOf } from '../run/index.ts';
 import type { Changes } from '../search/failures/changes.ts';
 import type { ExplainedFailure } from '../search/failures/failure.ts';
 import type { Replay } from '../search/failures/replay.ts';
 import type { TriedVariation } from '../search/failures/variations.ts';
+import { countersOf } from '../search/totals/of-run.ts';
 import { editLines } from './changes-text.ts';
 import { checkedLines } from './checked-lines.ts';
 import { commandLine } from './command.ts';

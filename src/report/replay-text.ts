@@ -3,10 +3,10 @@
 import { describeKeyUnder } from '../checker/index.ts';
 import { isInDoubt, type Judgement } from '../judge/index.ts';
 import type { FailureReport, RunResult, TimelineStep } from '../run/index.ts';
-import { countersOf } from '../run/index.ts';
 import { isOtherScenario } from '../search/failures/changes.ts';
 import type { ExplainedFailure } from '../search/failures/failure.ts';
 import type { Replay } from '../search/failures/replay.ts';
+import { countersOf } from '../search/totals/of-run.ts';
 import { type ChangesSinceRecording, changesSinceRecordingSection, editLines } from './changes-text.ts';
 import { checkedLines } from './checked-lines.ts';
 import { commandLine } from './command.ts';

@@ -1,7 +1,8 @@
 /** The sections of a text report that say what the runs exercised, with their warnings and notes. */
 
 import { minOutageUs } from '../checker/index.ts';
-import { type Counters, nameOfRun, type Percentiles, type RunId } from '../run/index.ts';
+import { nameOfRun, type Percentiles } from '../run/index.ts';
+import type { Counters, RunId } from '../search/totals/counters.ts';
 import { capacityLines } from './backlogs.ts';
 import { checkedLines } from './checked-lines.ts';
 import { type Colors, formatAverage, formatCount, pluralize, shortDuration } from './format.ts';

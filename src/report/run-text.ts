@@ -1,15 +1,10 @@
 /** Formats single runs for the API and for tests, and the names of runs for all reports. */
 
 import { type Finding, isUnwaived, type Judgement, mergeAll, withoutCoverageGaps } from '../judge/index.ts';
-import {
-  type Counters,
-  countersOf,
-  findingToShow,
-  type RunReport,
-  type RunResult,
-  sumOfCounters,
-} from '../run/index.ts';
+import { findingToShow, type RunReport, type RunResult } from '../run/index.ts';
 import type { Replay } from '../search/failures/replay.ts';
+import { type Counters, sumOfCounters } from '../search/totals/counters.ts';
+import { countersOf } from '../search/totals/of-run.ts';
 import { checkedLines } from './checked-lines.ts';
 import { commandLine } from './command.ts';
 import { type Colors, colorsAt, pluralize } from './format.ts';

@@ -6,7 +6,8 @@
 import { groupBy } from '../base/lists.ts';
 import { idOfKey } from '../contract/finding-key.ts';
 import { incomplete } from '../judge/index.ts';
-import { labelOfRun, nameOfRun, type RunId, type RunResult } from '../run/index.ts';
+import { labelOfRun, nameOfRun, type RunResult } from '../run/index.ts';
+import type { RunId } from '../search/totals/counters.ts';
 import { type JudgedReport, type JudgedScenario, unitOf } from '../search/verdicts.ts';
 import { checkedLines, checkedText } from './checked-lines.ts';
 import { commandLine } from './command.ts';

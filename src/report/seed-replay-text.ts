@@ -1,7 +1,8 @@
 /** Formats the replay of a run that was selected by scenario and seed or test, instead of by a failure file. */
 
 import { escapeLineBreaks } from '../base/escape.ts';
-import { countersOf, hasFinding, type RunReport, type RunResult, type TimelineStep } from '../run/index.ts';
+import { hasFinding, type RunReport, type RunResult, type TimelineStep } from '../run/index.ts';
+import { countersOf } from '../search/totals/of-run.ts';
 import { checkedLines } from './checked-lines.ts';
 import type { Colors } from './format.ts';
 import { timelineStepLines } from './replay-text.ts';

@@ -2,7 +2,8 @@
  * Explains why runs of programs are slow: timers that cause most of the events, and the CPU time of tutti and of each
  * program.
  */
-import type { Counters, RunUsage } from '../run/index.ts';
+import type { RunUsage } from '../run/index.ts';
+import type { Counters } from '../search/totals/counters.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
 
 const slowRunMs = 5_000;

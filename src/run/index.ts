@@ -42,7 +42,5 @@ export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts
 export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { topologyOf } from './setup/simulator-config.ts';
-export { addCounters, type Counters, noCounters, type RunId, sumOfCounters } from './totals/counters.ts';
-export { countersOf, countersOfRepetition } from './totals/of-run.ts';
 export { type NameOf, type Trace, traceAround } from './trace.ts';
 export { bodyCycleOf, usualBodyBytes } from './workload/body.ts';

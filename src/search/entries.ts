@@ -7,9 +7,10 @@ import { groupBy } from '../base/lists.ts';
 import { idOfKey } from '../contract/finding-key.ts';
 import type { FindingCount, Trial, WaivableEntry } from '../judge/gate.ts';
 import { covers, type Finding, findingsWithEntry } from '../judge/index.ts';
-import type { FailureReport, FinishedRun, RunId } from '../run/index.ts';
-import { byName, sum, texts } from '../run/totals/aggregates.ts';
+import type { FailureReport, FinishedRun } from '../run/index.ts';
 import type { Failure } from './failures/failure.ts';
+import { byName, sum, texts } from './totals/aggregates.ts';
+import type { RunId } from './totals/counters.ts';
 
 export interface Entry extends WaivableEntry {
   /** The first run in the order of the jobs. The failed test is the first of its `planned`. */

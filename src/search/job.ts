@@ -1,9 +1,10 @@
 /** A job is the unit of work of a search: one seed, or one group of tests. Its runs are made in sequence on one worker. */
 
-import type { RunId, RunIdentity, RunResult } from '../run/index.ts';
+import type { RunIdentity, RunResult } from '../run/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import type { TimeLimits } from './load/deadline.ts';
 import type { GeneratedScenario, Profile } from './plan/index.ts';
+import type { RunId } from './totals/counters.ts';
 
 export interface JobId {
   /** An index into the scenarios of the report. */

@@ -2,11 +2,11 @@
 
 import { groupBy, itemAt } from '../base/lists.ts';
 import type { FindingCount } from '../judge/gate.ts';
-import { sumOfCounters } from '../run/index.ts';
 import { errorAt, InputError, type ScenarioError } from '../scenario/errors.ts';
 import { addFindingCount, withEntry } from './entries.ts';
 import { type BaseResults, endings, type PlanResults, type Report, type ScenarioReport, unsharded } from './report.ts';
 import { differencesBetween } from './tested-code.ts';
+import { sumOfCounters } from './totals/counters.ts';
 
 export interface ReportFile {
   readonly file: string;

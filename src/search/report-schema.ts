@@ -1,10 +1,14 @@
 /** Reads a report from its JSON. The file may come from a stranger, so each field is validated. */
 
 import { z } from 'zod';
-import { exemptionReasons } from '../checker/index.ts';
-import { findingKinds, guaranteeValues } from '../contract/index.ts';
+import { guaranteeValues } from '../contract/index.ts';
 import { entryWaivers, trialOutcomes } from '../judge/gate.ts';
-import { countersSchema } from '../run/totals/counters.ts';
+import { faultClasses } from '../scenario/index.ts';
+import { failureSchema } from './failures/file-schema.ts';
+import { failureFromJson } from './failures/file-text.ts';
+import { findingKeySchema, findingSchema, messageCountsSchema, stateTableSchema } from './failures/finding-schema.ts';
+import { endings, stages } from './report.ts';
+import { countersSchema } from './totals/counters.ts';
 import {
   backlogSchema,
   countSchema,
@@ -13,12 +17,7 @@ import {
   runSchema,
   textsSchema,
   usageSchema,
-} from '../run/totals/schemas.ts';
-import { faultClasses } from '../scenario/index.ts';
-import { failureSchema } from './failures/file-schema.ts';
-import { failureFromJson } from './failures/file-text.ts';
-import { findingKeySchema, findingSchema, stateTableSchema } from './failures/finding-schema.ts';
-import { endings, stages } from './report.ts';
+} from './totals/schemas.ts';
 
 const faultsSchema = z.array(z.enum(faultClasses));
 const countsSchema = z.record(z.string(), countSchema);
@@ -30,23 +29,6 @@ const idSchema = z.object({
   key: findingKeySchema,
   faults: faultsSchema.describe('the fault classes before the finding'),
   waiver: z.enum(entryWaivers).nullable(),
-});
-
-const messageCountsSchema = z.object({
-  sent: countSchema,
-  acknowledged: countSchema,
-  violated: z.partialRecord(z.enum(findingKinds), countSchema),
-  exempted: z.array(z.object({ kind: z.enum(findingKinds), reason: z.enum(exemptionReasons), count: countSchema })),
-  ledger: z.looseObject({
-    total: countSchema,
-    delivered: countSchema,
-    notExpected: countSchema,
-    tolerated: countSchema,
-    findings: countSchema,
-    undecided: countSchema,
-  }),
-  longestOutage: z.looseObject({}).nullable(),
-  isLowerBound: z.literal(true).optional(),
 });
 
 export const stepSchema = z.object({

@@ -6,11 +6,12 @@
 import type { Guarantees } from '../contract/index.ts';
 import type { FindingCount, SearchedFindings } from '../judge/gate.ts';
 import type { OpenQuestion } from '../judge/index.ts';
-import { type Counters, noCounters, type RunId, type RunUsage, type Stuck } from '../run/index.ts';
+import type { RunUsage, Stuck } from '../run/index.ts';
 import type { Expectation, KnownFinding, ScenarioError } from '../scenario/index.ts';
 import type { Entry } from './entries.ts';
 import type { PlanEntry, Stage } from './plan/index.ts';
 import type { TestedCode } from './tested-code.ts';
+import { type Counters, noCounters, type RunId } from './totals/counters.ts';
 
 export { roomsRow, rowNames, type Stage, stages } from './plan/index.ts';
 

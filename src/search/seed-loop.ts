@@ -6,7 +6,7 @@
 
 import { itemAt } from '../base/lists.ts';
 import { isUncovered } from '../judge/gate.ts';
-import { addCounters, countersOf, countersOfRepetition, type RunResult } from '../run/index.ts';
+import type { RunResult } from '../run/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { addFindingCount, type Entry, findingCountsOf, findingsToCount, withEntry } from './entries.ts';
 import { type Attempt, type Job, type JobId, type JobRunner, type RunRequest, runIdOf } from './job.ts';
@@ -15,6 +15,8 @@ import type { Deadline } from './load/deadline.ts';
 import type { PreparedScenario } from './load/prepare.ts';
 import type { CheckedResult } from './load/self-check.ts';
 import type { Report, ScenarioReport, Suite, UnfinishedRun } from './report.ts';
+import { addCounters } from './totals/counters.ts';
+import { countersOf, countersOfRepetition } from './totals/of-run.ts';
 import { type JudgedEntry, judgedEntryOf, worstFirst } from './verdicts.ts';
 import { onEachWorker, type Pool } from './workers/pool.ts';
 import type { RanReply } from './workers/seed-tasks.ts';

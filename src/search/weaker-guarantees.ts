@@ -1,7 +1,7 @@
 /** Finds the guarantees that a system could claim, so that its failed runs would pass. */
 import { itemAt } from '../base/lists.ts';
 import type { Guarantees, OrderClaim } from '../contract/index.ts';
-import type { Counters } from '../run/index.ts';
+import type { Counters } from './totals/counters.ts';
 
 /** For each ordering check, the ordering guarantees that its failure refutes. */
 const refutedClaims = new Map<string, readonly OrderClaim[]>([

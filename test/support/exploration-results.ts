@@ -1,7 +1,7 @@
 /** Reports of searches, built from the results of runs that were never made. */
 
 import type { Finding } from '../../src/judge/index.ts';
-import { countersOf, failureReportOf, type RunResult, sumOfCounters } from '../../src/run/index.ts';
+import { failureReportOf, type RunResult } from '../../src/run/index.ts';
 import type { FaultClass } from '../../src/scenario/index.ts';
 import {
   addFindingCount,
@@ -14,6 +14,8 @@ import {
 } from '../../src/search/entries.ts';
 import type { Failure } from '../../src/search/failures/failure.ts';
 import { emptyReportOf, type Report, type ScenarioReport, type Suite } from '../../src/search/report.ts';
+import { sumOfCounters } from '../../src/search/totals/counters.ts';
+import { countersOf } from '../../src/search/totals/of-run.ts';
 import { type JudgedReport, judgeReport } from '../../src/search/verdicts.ts';
 import type { RanReply } from '../../src/search/workers/seed-tasks.ts';
 import { faultOf } from './decisions.ts';

@@ -6,7 +6,8 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import { countersOf, type RunResult } from '../../run/index.ts';
+import type { RunResult } from '../../run/index.ts';
+import { countersOf } from '../../search/totals/of-run.ts';
 import { exercisedSections } from '../run-sections.ts';
 import type { DiagramData } from './diagram-data.ts';
 import { cardOf, findingPageOf, type PageRun } from './findings.ts';

@@ -1,6 +1,7 @@
 /** A finding as JSON: in failure files, and in reports. */
 
 import { z } from 'zod';
+import { exemptionReasons } from '../../checker/index.ts';
 import { findingKinds } from '../../contract/index.ts';
 import { faultClasses } from '../../scenario/index.ts';
 
@@ -100,4 +101,21 @@ export const stateTableSchema = z.strictObject({
   messages: textsSchema.describe('the ids of two messages that compete, or of one that is lost'),
   fields: textsSchema.describe('the paths of the fields of `state()`'),
   rows: z.array(stateRowSchema).readonly(),
+});
+
+export const messageCountsSchema = z.object({
+  sent: countSchema,
+  acknowledged: countSchema,
+  violated: z.partialRecord(z.enum(findingKinds), countSchema),
+  exempted: z.array(z.object({ kind: z.enum(findingKinds), reason: z.enum(exemptionReasons), count: countSchema })),
+  ledger: z.looseObject({
+    total: countSchema,
+    delivered: countSchema,
+    notExpected: countSchema,
+    tolerated: countSchema,
+    findings: countSchema,
+    undecided: countSchema,
+  }),
+  longestOutage: z.looseObject({}).nullable(),
+  isLowerBound: z.literal(true).optional(),
 });

@@ -2,8 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { shippedScenarios } from '../../../src/base/installation/shipped-scenarios.ts';
+import { runCommandLine } from '../../../src/cli/commands.ts';
 import { findScenarioFiles, orOwnScenarios, planScenarios, prepareSeed } from '../../../src/cli/inputs.ts';
 import { nameOfScenario } from '../../../src/scenario/parse.ts';
+import { fakeTerminal } from '../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function enterFolder(files: Readonly<Record<string, string>>): void {
@@ -150,4 +152,25 @@ describe('the default scenarios', () => {
     enterFolder(files);
     expect(orOwnScenarios([])).toEqual(expected);
   });
+});
+
+describe.each(['run', 'explore'])('tutti %s without a scenario', (command) => {
+  async function expectRefusal(remedy: string): Promise<void> {
+    const { terminal, printed, logged } = fakeTerminal();
+    expect(await runCommandLine([command], terminal)).toBe(2);
+    expect(printed).toEqual([]);
+    expect(logged.join()).toContain(remedy);
+  }
+
+  it.each([
+    [{ 'compose.yaml': 'services: {}', 'mine.yaml': 'protocol: newsfeed' }, '.', 'mine.yaml'],
+    [{ 'chat/tutti.yaml': '' }, '.', 'chat/tutti.yaml'],
+    [{ 'tutti.yaml': '', 'src/server.js': '' }, 'src', '../tutti.yaml'],
+  ])('exits with 2, and suggests one nearby: %j', async (files, folder, nearby) => {
+    enterFolder(files);
+    process.chdir(folder);
+    await expectRefusal(`did you mean ${nearby}?`);
+  });
+
+  it('does not run the shipped scenarios, even beside their folder', () => expectRefusal('there is no scenario'));
 });

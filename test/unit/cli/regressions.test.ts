@@ -34,7 +34,7 @@ describe('a regression', () => {
     const folder = folderWith({ ...failing(powerLoss, '1', ackBeforeSync).failure, expect: 'passed' });
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([folder], {}, terminal)).toBe(1);
-    expect(printed[0]).toContain('✗  failed        old  chat-server+ack-before-sync  9 runs');
+    expect(printed.at(-1)).toContain('✗  failed        old  chat-server+ack-before-sync  9 runs');
     expect(printed[0]).toContain(
       `repeat      npx tutti replay ${withForwardSlashes(join(folder, 'regressions/old.json'))}`,
     );

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { UnmetExpectation } from '../../../src/judge/index.ts';
 import { entriesOf } from '../../../src/report/entries.ts';
-import { addCounters, countersOfRepetition, type RunResult, run, type SelfCheck } from '../../../src/run/index.ts';
+import { type RunResult, run, type SelfCheck } from '../../../src/run/index.ts';
+import { addCounters } from '../../../src/search/totals/counters.ts';
+import { countersOfRepetition } from '../../../src/search/totals/of-run.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { reportOf, searchOf, suiteWith } from '../../support/exploration-results.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';

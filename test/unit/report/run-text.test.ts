@@ -4,14 +4,10 @@ import { shellQuoted } from '../../../src/report/command.ts';
 import { colorsAt, runText } from '../../../src/report/index.ts';
 import { passText } from '../../../src/report/run-text.ts';
 import { type ScenarioTextOptions, scenariosSummary, scenariosText } from '../../../src/report/scenario-text.ts';
-import {
-  addCounters,
-  countersOf,
-  countersOfRepetition,
-  type RunResult,
-  type SelfCheck,
-} from '../../../src/run/index.ts';
+import type { RunResult, SelfCheck } from '../../../src/run/index.ts';
 import type { ScenarioReport } from '../../../src/search/report.ts';
+import { addCounters } from '../../../src/search/totals/counters.ts';
+import { countersOf, countersOfRepetition } from '../../../src/search/totals/of-run.ts';
 import { reportOf, searchOf, suiteWith } from '../../support/exploration-results.ts';
 import { resultWith, scenarioWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 

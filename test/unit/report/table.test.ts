@@ -14,10 +14,10 @@ import {
   reportJson,
   reportSchema,
 } from '../../../src/report/index.ts';
-import { countersOfRepetition } from '../../../src/run/index.ts';
 import type { FaultClass } from '../../../src/scenario/index.ts';
 import { type PlanEntry, rowNames } from '../../../src/search/plan/index.ts';
 import type { PlanResults, ScenarioReport, Shard } from '../../../src/search/report.ts';
+import { countersOfRepetition } from '../../../src/search/totals/of-run.ts';
 import { findingOf, reportOf, searchOf, suiteWith } from '../../support/exploration-results.ts';
 import { resultWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
 

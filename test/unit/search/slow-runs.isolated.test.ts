@@ -5,7 +5,7 @@ import { explore } from '../../../src/api/index.ts';
 import type { Pool, PoolOptions } from '../../../src/search/workers/pool.ts';
 import { cluster, clusterProfile } from '../../support/cluster.ts';
 import { runExploration } from '../../support/exploration.ts';
-import { testsOf } from '../../support/exploration-results.ts';
+import { replyOf, testsOf } from '../../support/exploration-results.ts';
 import { prepareText } from '../../support/failures.ts';
 import { chatProgram } from '../../support/fixture-chat.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
@@ -29,13 +29,7 @@ async function finishedRuns(workers: number, durationMsOf: (jobIndex: number) =>
     const failing = planned.find((name) => name.startsWith('loses-power'));
     const findings = failing === undefined ? [] : [violationOf('persisted/acknowledged-lost')];
     const result = resultWith({ seed, planned, findings, tests: testsOf(planned, failing) });
-    return {
-      kind: 'ran',
-      result,
-      failures: [],
-      filesRead: new Set<string>(),
-      profile: measuresProfile ? clusterProfile : undefined,
-    };
+    return { ...replyOf(result, jobIndex), profile: measuresProfile ? clusterProfile : undefined };
   };
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
@@ -69,5 +63,5 @@ it('explore() of the library gives a run of programs the timeout of the command'
     { seeds: 1, workers: 1 },
   );
   expect(timeouts).toEqual([300_000]);
-  expect(explored).toMatchObject({ verdict: 'inconclusive', runsWithoutResult: [{ seed: '1' }] });
+  expect(explored).toMatchObject({ verdict: 'inconclusive', questions: [{ kind: 'no-result' }] });
 });

@@ -7,7 +7,7 @@ import { InputError } from '../../../../src/api/inputs.ts';
 import { runScenarios } from '../../../../src/cli/commands/run.ts';
 import type { RunRequest } from '../../../../src/cli/run-options.ts';
 import { type ReportJson, reportSchema } from '../../../../src/report/index.ts';
-import { checksum } from '../../../../src/run/totals/aggregates.ts';
+import { checksum } from '../../../../src/search/totals/aggregates.ts';
 import { failing, forgets, powerLoss } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { isWindows } from '../../../support/platform.ts';

@@ -149,6 +149,7 @@ describe('a valid protocol file', () => {
 describe('a banned call by module code', () => {
   it('is a contract violation, even if the module throws', () => {
     expect(loadProtocol(fixture('date-at-load'))).toEqual({
+      files: [expect.stringContaining('date-at-load.ts'), expect.stringContaining('relay.ts')],
       protocol: undefined,
       reloadProtocol: expect.any(Function),
       fingerprint: expect.stringMatching(/^[0-9a-f]{16}$/),

@@ -3,8 +3,8 @@
 import { groupBy } from '../../base/lists.ts';
 import { divergence, isCutShort, type UnmetExpectation, withoutCoverageGaps } from '../../judge/index.ts';
 import { isCoverageGap } from '../../judge/verdict.ts';
-import { describeNonDeterminism, type SelfCheck } from '../non-determinism.ts';
-import { finalCrashName, labelOfRun, type RunResult } from '../result.ts';
+import { describeNonDeterminism, type SelfCheck } from '../../run/non-determinism.ts';
+import { finalCrashName, labelOfRun, type RunResult } from '../../run/result.ts';
 import { type Counters, noCounters, type RunId } from './counters.ts';
 
 /** `job` is the position of the run in its search, and `ownSeed` the seed that its scenario states. */
