@@ -44,11 +44,12 @@ function compare(title, expected, actual) {
 
 /** By file. Empty if the command fails. */
 function identities([command, ...leading], files) {
-  const words = [...leading, 'dist/cli/main.js', 'run', ...files, '--json', '--verbose'];
+  const words = [...leading, 'dist/cli/main.js', 'run', ...files, '--json'];
   const ran = spawnSync(command, words, { encoding: 'utf8', maxBuffer: 1 << 28, stdio: ['ignore', 'pipe', 'inherit'] });
   try {
-    const { runs } = JSON.parse(ran.stdout);
-    return new Map(runs.map((run, index) => [files[index], `${run.verdict}, ${run.events} events, ${run.digest}`]));
+    const scenarios = JSON.parse(ran.stdout).scenarios.filter(({ suite }) => !suite.isRegression);
+    const identityOf = ({ verdict, counters }) => `${verdict}, ${counters.events} events, ${counters.digest}`;
+    return new Map(scenarios.map((scenario) => [scenario.suite.file, identityOf(scenario)]));
   } catch (error) {
     console.log(`✗ ${command} ${words.join(' ')}: exit ${ran.status}, ${ran.error ?? error}`);
     return new Map();

@@ -11,9 +11,9 @@ expect 'failed +reproduced'
 # Protocols, and programs in CommonJS, ES modules and TypeScript, with packages and addons.
 scenarios='test/fixtures/programs/portable/portable.yaml test/fixtures/chats/socketio-restart.yaml leader-crash'
 # The first scenario sends no message, so its verdict is inconclusive.
-windows 3 "$tutti run $scenarios --json --verbose"
+windows 3 "$tutti run $scenarios --json"
 expect '"digest":'
-diff <(cd "$checkout" && linux run $scenarios --json --verbose | digests) <(digests "$output")
+diff <(cd "$checkout" && linux run $scenarios --json | digests) <(digests "$output")
 
 # A search of a program and of a user's protocol. Each platform replays the other's failures of the program.
 rm -rf "$drive/my project"
