@@ -37,6 +37,7 @@ interface Row {
 /** The first row that matches applies. */
 const rows: readonly Row[] = [
   { check: 'undelivered', after: 'disconnects', step: 'not-sent', pattern: 'subscribe-before-loading' },
+  { check: 'undelivered', after: 'crashes', step: 'not-sent', pattern: 'subscribe-before-loading' },
   { check: 'undelivered', after: 'disconnects', pattern: 'catch-up-by-cursor' },
   { check: 'acknowledged-lost', pattern: 'store-before-acknowledging' },
   { check: 'acknowledged-before-durable', pattern: 'store-before-acknowledging' },

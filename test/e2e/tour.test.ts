@@ -18,7 +18,7 @@ it('`npm start` shows the table of a plan, a lost message, its replay, a fix tha
   expect(out).toMatch(/✗ lost .*\(persisted\)/);
   expect(readFileSync(/in a browser: (.*)/.exec(out)![1]!, 'utf8')).toContain('a power loss took it before a sync');
   expect(out).toMatch(/Findings, worst first.*\n +#1 .*, in 2 tests/);
-  expect(out.match(/^#\d/gm)).toHaveLength(1);
+  expect(out.match(/^Found:/gm)).toHaveLength(1);
   expect(out).toMatch(/✗ +failed +reproduced/);
   expect(out).toMatch(/✓ +passed +100,000 deliveries checked/);
 
