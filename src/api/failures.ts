@@ -94,11 +94,11 @@ export function writeFailureFile(failure: Failure, folder: string, name: string)
   // directory.
   const projects = failure.folder === undefined ? [] : [process.cwd()];
   markOutputPath(file, projects);
+  createFolder(folder);
   if (holdsAnotherRun(file, failure)) {
     markOutputPath(previousPathOf(file), projects);
     keepPreviousRun(file);
   }
-  createFolder(folder);
   writeAtomically(file, [failureText(failure)]);
   return file.replaceAll('\\', '/');
 }

@@ -6,7 +6,7 @@ type Difference = PathDifference | undefined;
  * Whether two messages went wrong in the same way, such as "not forwarded by the gateway". Returns false if the cause
  * is unknown for either message.
  */
-export function isSameDifference(one: Difference, other: Difference): boolean {
+function isSameDifference(one: Difference, other: Difference): boolean {
   if (one === undefined || other === undefined) return false;
   return one.step === other.step && one.program === other.program && one.output === other.output;
 }

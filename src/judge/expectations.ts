@@ -85,7 +85,7 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
   }
 }
 
-export function seeChanges(kind: string): string {
+function seeChanges(kind: string): string {
   return `check the client's \`${kind}\`, and that the service allows it; the logs have the errors`;
 }
 

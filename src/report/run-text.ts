@@ -19,7 +19,7 @@ export function waivedLines({ findings }: Judgement, colors: Colors): string[] {
 }
 
 /** Lists only the labels of the waived findings, for use above a report that describes them in full. */
-export function waivedLabels({ findings }: Judgement, colors: Colors): string[] {
+function waivedLabels({ findings }: Judgement, colors: Colors): string[] {
   const labels = new Set(findings.filter(isWaivedCause).map(findingLabel));
   return labels.size === 0 ? [] : [colors.faint(`   ${[...labels].join(', ')}`)];
 }

@@ -146,7 +146,7 @@ function searchesOf({ regressions, scenarios }: ExplorePlan, jobs: readonly Jobs
   return [...ofRegressions, ...ofScenarios];
 }
 
-export function suiteOf(prepared: PreparedScenario): Suite {
+function suiteOf(prepared: PreparedScenario): Suite {
   const { file, scenario, system, mutant, sets, protocolSpecifier } = prepared;
   return {
     isRegression: false,

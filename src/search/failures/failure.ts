@@ -268,7 +268,7 @@ function environmentOf(
   };
 }
 
-export function injectedRulesOf({ faultRules, scenario }: RunDetails): readonly string[] {
+function injectedRulesOf({ faultRules, scenario }: RunDetails): readonly string[] {
   return faultRules
     .filter(({ count }, rule) => count !== 0 && !isRepeated(itemAt(scenario.faults, rule).timing))
     .map(({ label }) => label);

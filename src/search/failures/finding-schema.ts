@@ -31,7 +31,7 @@ const differenceSchema = z
   })
   .describe('where an altered message first differs, in characters, with an excerpt of each text');
 
-export const pathDifferenceSchema = z
+const pathDifferenceSchema = z
   .strictObject({ step: z.string(), program: z.string(), output: z.string().optional() })
   .describe('the first step at which the message was handled differently from a correctly delivered message');
 

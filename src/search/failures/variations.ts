@@ -219,7 +219,7 @@ function explain(ran: VariationRun, recorded: Failure): ExplainedFailure {
 }
 
 /** Describes a run that `asRecordedRun` has judged as failed: by the recorded finding, or else by another one. */
-export function reportOfRerun(ran: ExecutedRun, { violation }: Failure): FailureReport {
+function reportOfRerun(ran: ExecutedRun, { violation }: Failure): FailureReport {
   const { result } = withExplanations(ran);
   const finding = findingToShow({ findings: result.findings.filter(isUnwaived) }, violation);
   return { ...ran.explain(defined(finding, 'the finding of a failed run')), ...judgementOf(result) };

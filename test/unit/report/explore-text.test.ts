@@ -59,18 +59,17 @@ describe('an exploration as text', () => {
   it('has a line for each scenario, each failure with its counterexample and command, and the coverage', () => {
     expect(text(strange)).toBe(
       `
-#1 a node violates exactly-once/twice
-  ✗ exactly-once/twice  c7 delivered general#41 twice   leader-crash, seed 2
+Found: duplicated after crashes
+  ✗ duplicated  c7 delivered general#41 twice   (rule)   leader-crash, seed 2
   repeat      npx tutti replay failures/leader-crash-duplicated-crashes.json
 
 ✗  failed        leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
    checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes
-  ✗ twice  with 1 of 2 seeds (2)
 ?  inconclusive  steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
    checked for atomic broadcast; model: fair-loss links, crash-recovery of any number of nodes; persistence was not exercised: no server restarted while it had to keep a message
 
   faults      crash 9, drop 636
-  unreached   coverage points of rooms: torn
+  unreached   coverage points of rooms: retry-after-failover
   no result   steady seed 2: out of memory, with 64 MB of heap
               raise --timeout, lower --workers, or see where it hangs with \`tutti run\`
 
@@ -79,12 +78,14 @@ describe('an exploration as text', () => {
 2 scenarios: 1 failed, 1 inconclusive, 3 runs, 2s
 
 Findings, worst first:
-  #1  a node violates exactly-once/twice, in 1 run, and needs no fault   leader-crash
+  #1  duplicated after crashes, in 1 seed (2)   (leader-crash)
       c7 delivered general#41 twice
-      exactly-once/twice needs: crash-leader #1 happens
+      duplicated needs: crash-leader #1 happens
       failures/leader-crash-duplicated-crashes.json
   next        after a fix: npx tutti replay failures
-              to accept an entry: npx tutti accept ALL-ITS-FILES --reason TEXT`.slice(1),
+              to accept an entry: npx tutti accept failures/leader-crash-duplicated-crashes.json --reason TEXT`.slice(
+        1,
+      ),
     );
   });
 
@@ -118,7 +119,9 @@ describe('each format', () => {
 
   it('has the name of an entry, its sentences and notes, the timeline, the usual fix and the command', () => {
     const sentences = { description: 'saw a loss', explanation: { text: 'stopped at db' }, notes: ['try this'] };
-    const search = searchOf([{ findings: [{ ...findingOf('lost', 'crashes'), ...sentences }] }]);
+    const search = searchOf([
+      { findings: [{ ...findingOf('lost', 'crashes'), check: 'acknowledged-lost', ...sentences }] },
+    ]);
     const timeline = [{ atUs: 1, event: 1, text: 'HTTP 401', mark: undefined }];
     for (const entry of search.entries) entry.report = { ...entry.report, timeline };
     for (const format of formatsOf(search))
@@ -145,10 +148,9 @@ describe('an exploration for JUnit', () => {
   <testsuite name="tutti" tests="1" failures="1" errors="0" skipped="0" time="2.000">
     <testcase name="leader-crash" classname="rooms" time="0.140">
       <failure message="failed: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD" type="ordered/gap">ordered/gap: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD
-#1 a node violates ordered/gap
-in 1 run, and needs no fault
+ordered/gap without a fault, in 1 seed (1)
   ✗ ordered/gap  a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD
-  repeat      npx tutti replay f/leader-crash-rooms-ordered-a3da5b.json</failure>
+  repeat      npx tutti replay f/leader-crash-ordered_gap-no-fault.json</failure>
     </testcase>
   </testsuite>
 </testsuites>
@@ -174,8 +176,8 @@ describe('an exploration for GitHub', () => {
     const [wrong, failure, lost] = annotations(strange, errors, 'f');
     expect(wrong).toBe('::error file=a%2Cb%3Ac.yaml,line=3,col=7,title=tutti::100%25%0Awrong');
     expect(failure).toBe(
-      '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
-        '%0A#1 a node violates exactly-once/twice%0Ain 1 run, and needs no fault%0A  ✗ exactly-once/twice  c7 delivered general#41 twice' +
+      '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A duplicated::c7 delivered general#41 twice' +
+        '%0Aduplicated after crashes, in 1 seed (2)%0A  ✗ duplicated  c7 delivered general#41 twice   (rule)' +
         '%0A  repeat      npx tutti replay f/leader-crash-duplicated-crashes.json' +
         '%0A  shrunk      from 120 elements to 1, and each one is needed' +
         '%0A              crash-leader #1 happens (without this: passed)',
@@ -187,10 +189,8 @@ describe('an exploration for GitHub', () => {
   it('summarizes a job in Markdown, and escapes the markup of users', () => {
     const summary = jobSummary(strange, errors, 'f');
     expect(summary).toContain('| ❌ | leader-crash | rooms | failed | 2 seeds |');
-    expect(summary).toContain('### leader-crash, rooms: exactly-once/twice\n\nc7 delivered general\\#41 twice\n');
-    expect(summary).toContain(
-      '```text\n#1 a node violates exactly-once/twice\nin 1 run, and needs no fault\n  ✗ exactly-once/twice',
-    );
+    expect(summary).toContain('### leader-crash, rooms: duplicated\n\nc7 delivered general\\#41 twice\n');
+    expect(summary).toContain('```text\nduplicated after crashes, in 1 seed (2)\n  ✗ duplicated');
     expect(summary).toContain('- a,b:c.yaml: 100% wrong');
   });
 });

@@ -64,15 +64,16 @@ describe('a saved report', () => {
     };
   }
 
+  const stuck = 'protocol: chat-server\nfaults: [{ at: 10ms, crash: chat1, restart: never }]';
   const lossy = 'protocol: newsfeed\nnetwork: { loss: 40% }';
 
   it.each([
     ['a shrunk failure', 'failed', lossy],
-    ['a stuck run', 'failed', 'protocol: chat-server\nfaults: [{ at: 10ms, crash: chat1, restart: never }]'],
+    ['a stuck run', 'failed', stuck],
     ['an expected finding', 'passed', `${lossy}\nexpect: { violated: [all-or-nothing] }`],
-    ['a known finding', 'passed', `${lossy}\nknown: [{ finding: not-delivered, after: any, reason: a ticket }]`],
+    ['a known finding', 'inconclusive', `${stuck}\nknown: [{ finding: stuck, after: any, reason: a ticket }]`],
     ['a limit', 'inconclusive', 'protocol: chat-server\nlimits: { events: 60 }'],
-    ['a test plan', 'inconclusive', 'protocol: chat-server\nchaos: {}'],
+    ['a test plan', 'inconclusive', 'protocol: chat-server\nchaos: everything'],
   ])('with %s gives the same output after it is read', async (_, verdict, text) => {
     const report = await runExploration(planOf({ a: text }), { shrinkRuns: 10, hashesCode: true });
     expect(report).toMatchObject({ verdict, errors: [], bug: null });

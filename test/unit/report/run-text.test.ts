@@ -20,7 +20,7 @@ const violation = resultWith({
   findings: [
     violationOf('exactly-once/twice-at-client'),
     violationOf('ordered/gap', 'c7 jumped from 41 to 43'),
-    violationOf('ordered/gap', 'c9 jumped from 41 to 43'),
+    { ...violationOf('ordered/gap', 'c9 jumped from 41 to 43'), test: 'crashes/db' },
   ],
 });
 

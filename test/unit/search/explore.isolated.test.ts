@@ -4,7 +4,6 @@ import { exitCodeOf } from '../../../src/judge/exit-codes.ts';
 import type { Finding } from '../../../src/judge/index.ts';
 import { entriesOf } from '../../../src/report/entries.ts';
 import { colorsAt, explorationText } from '../../../src/report/index.ts';
-import type { Progress } from '../../../src/run/index.ts';
 import { type ExplorationOptions, explore } from '../../../src/search/explore.ts';
 import type { JobId } from '../../../src/search/job.ts';
 import { Deadline } from '../../../src/search/load/deadline.ts';
@@ -244,30 +243,21 @@ describe('a run that does not finish', () => {
   });
 
   it.each([
-    { when: 'after the heal', broadcasts: 2, isInterrupted: false, finished: 1, cutOff: 0 },
-    { when: 'before the heal', broadcasts: 1_000, isInterrupted: false, finished: 0, cutOff: 1 },
-    { when: 'by Ctrl-C after the heal', broadcasts: 2, isInterrupted: true, finished: 0, cutOff: 1 },
-  ])('has $finished results if the time ends $when', async ({ broadcasts, isInterrupted, finished, cutOff }) => {
+    { limits: { forMs: 10_000 }, isAtDeadline: true },
+    { limits: { timeoutMs: 10_000 }, isAtDeadline: false },
+  ])('is cut off by $limits, and alone is no pass', async ({ limits, isAtDeadline }) => {
     const advance = stopWallTime();
-    const deadline = new Deadline();
-    // A run reports its progress at its end, which the limit puts before or after the heal.
-    const onProgress = ({ isHealed }: Progress) => {
-      if (isHealed === false && broadcasts === 2) return;
-      advance(60_000);
-      if (isInterrupted) deadline.interrupt();
-    };
-    const text = `{ protocol: newsfeed, workload: { broadcasts: ${broadcasts}, every: 5ms }, limits: { events: 1000 } }`;
-    const { runs, scenarios } = await runExploration(
+    // A run reports its progress between batches of events, so it must be longer than one batch.
+    const text = '{ protocol: newsfeed, workload: { broadcasts: 50000, every: 1ms } }';
+    const report = await runExploration(
       { regressions: [], scenarios: [prepareText({ file: 'a.yaml', text })] },
-      { forMs: 10_000, deadline, wrapTask: (_, perform) => perform({ onProgress }) },
+      { ...limits, seeds: 1, wrapTask: (_, perform) => perform({ onProgress: () => advance(60_000) }) },
     );
-    expect(runs).toHaveLength(finished);
-    expect(scenarios[0]?.unfinished).toHaveLength(cutOff);
-  });
-
-  it('is given up at the timeout, also without a limit for the exploration', async () => {
-    const { runs, scenarios } = await runExploration(planOf({ a: 'protocol: newsfeed' }), { timeoutMs: 0 });
-    expect([runs, scenarios[0]?.unfinished.map(({ seed }) => seed)]).toEqual([[], ['1', '2', '3']]);
+    expect(report).toMatchObject({
+      verdict: 'inconclusive',
+      runs: [],
+      scenarios: [{ unfinished: [{ isAtDeadline }] }],
+    });
   });
 });
 
