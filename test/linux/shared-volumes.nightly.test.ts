@@ -5,6 +5,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { findBinary } from '../../src/programs/binaries.ts';
 import { tutti } from '../support/command.ts';
 import { craftedImage, imageEnvironment, imageTools, isolateImages } from '../support/images.ts';
+import { parseReport, scenarioOf } from '../support/json-report.ts';
 import { type LoneOptions, runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { compile, describeLinux } from './compare.ts';
@@ -235,12 +236,12 @@ describeLinux('nginx with php-fpm', [...imageTools, 'nginx', fpm, ...(hasPlugin 
     cpSync('/usr/share/zoneinfo/Etc/UTC', join(folder, 'php/root/usr/share/zoneinfo/UTC'), { dereference: true });
     const environment = imageEnvironment(temporaryFolder());
     const run = async () =>
-      JSON.parse((await tutti(folder, ['run', 'tutti.yaml', '--json', '-v'], { environment })).out).runs[0];
+      scenarioOf(parseReport((await tutti(folder, ['run', 'tutti.yaml', '--json'], { environment })).out)).counters;
     const first = await run();
     const finalReads = { restarted: ['php', 'proxy'] };
-    expect(first).toMatchObject({ verdict: 'passed', persistence: 'tested', finalReads });
-    expect(first.finalReads).not.toHaveProperty('sparedVolumes');
-    expect(first.counts.acknowledged).toBeGreaterThan(10);
+    expect(first).toMatchObject({ verdicts: { passed: 1 }, checked: { persistence: { tested: 1 } }, finalReads });
+    expect(first.finalReads.sparedVolumes).toEqual({});
+    expect(first.outcomes.acknowledged).toBeGreaterThan(10);
     expect((await run()).digest).toBe(first.digest);
   });
 });

@@ -2,7 +2,11 @@
 
 import { join, resolve } from 'node:path';
 import { simulate } from '../../src/api/index.ts';
+import { type OpenQuestion, questionsOfBatch } from '../../src/judge/index.ts';
+import { labelOfRun } from '../../src/run/index.ts';
 import type { RunReport, RunResult } from '../../src/run/result.ts';
+import { sumOfCounters } from '../../src/search/totals/counters.ts';
+import { countersOf } from '../../src/search/totals/of-run.ts';
 import { causesOf } from './results.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
@@ -46,3 +50,10 @@ export function outcomeOf({ findings, verdict }: RunResult): string {
 export const offline = { faults: [{ at: '450ms', disconnect: 'c2', for: '400ms' }] };
 export const lateCrash = { faults: [{ at: '2s', crash: 'server', restart: '100ms' }] };
 export const oneSender = { workload: { broadcasts: 12, every: '100ms', senders: ['c1'] } };
+
+/** The open questions of a search that consists of these runs. */
+export function questionsOfRuns(runs: readonly RunResult[]): readonly OpenQuestion[] {
+  const counters = sumOfCounters(runs.map((run, job) => countersOf(run, job, '1')));
+  const search = { expect: { kind: 'passed' }, seed: '1', unit: 'seed', isPartial: false, hasOldEntry: false } as const;
+  return questionsOfBatch(counters, { ...search, labelOf: labelOfRun });
+}

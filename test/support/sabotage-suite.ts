@@ -5,16 +5,13 @@
 
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { FindingKey } from '../../src/contract/finding-key.ts';
-import { findingsToReport, keysOf, kindOfFinding, nameOfKind } from '../../src/judge/index.ts';
-import { tutti } from './command.ts';
+import { reportOf, scenarioOf } from './json-report.ts';
 import { knownLineOf } from './results.ts';
 import { temporaryFolder } from './temporary-folder.ts';
-import { verboseReportSchema } from './verbose-report.ts';
 
 interface Sabotage {
   readonly bug: string;
-  /** The finding that must be reported. Without one, no run can show the bug, and the verdict must be `inconclusive`. */
+  /** The key that must be reported. Without one, no run can show the bug, and the verdict must be `inconclusive`. */
   readonly finding?: string;
   /** The test that the bug needs, and its class of faults. Default: the plan's first run is enough. */
   readonly needs?: readonly [test: string, faultClass: string];
@@ -45,23 +42,18 @@ export const sabotages: readonly Sabotage[] = [
   { bug: 'stores-upper-case', finding: 'altered' },
   { bug: 'reverses-its-log', finding: 'out-of-order' },
   { bug: 'skips-one-in-catch-up', finding: 'not-delivered', needs: ['is-away-with-a-backlog', 'disconnects'] },
-  { bug: 'exits-once', finding: 'crashed' },
-  { bug: 'dies-of-a-reset', finding: 'crashed', needs: ['restarts', 'disconnects'] },
+  { bug: 'exits-once', finding: 'threw' },
+  { bug: 'dies-of-a-reset', finding: 'threw', needs: ['restarts', 'disconnects'] },
   { bug: 'has-no-history' },
 ];
 
 const knownBug = 'repeats-after-restart';
 
-let keysOfKnownBug: Promise<readonly FindingKey[]> | undefined;
-
-/** If `bugs` has the known one: its entries, as a search with no other bug reports them. */
-async function knownFor(bugs: readonly string[]) {
-  if (!bugs.includes(knownBug)) return [];
-  keysOfKnownBug ??= exploreSabotaged([knownBug]).then(({ report }) => report.scenarios.flatMap(keysOf));
-  return (await keysOfKnownBug).map((key) => knownLineOf(key));
+function knownFor(bugs: readonly string[]) {
+  return bugs.includes(knownBug) ? [knownLineOf({ name: 'duplicated' })] : [];
 }
 
-/** The exit code of `explore`, and its JSON report. */
+/** The exit code of `explore`, its errors, and the report of the scenario. */
 export async function exploreSabotaged(
   bugs: readonly string[],
   sabotage: Partial<Sabotage> = {},
@@ -86,9 +78,9 @@ export async function exploreSabotaged(
     known,
   };
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
-  const options = ['--test', test, '--workers', '0', '--no-shrink', '--self-check', '0', '--json', '-v'];
-  const { code, out } = await tutti(folder, ['explore', 'tutti.yaml', ...options]);
-  return { code, report: verboseReportSchema.parse(JSON.parse(out)) };
+  const options = ['--test', test, '--workers', '0', '--no-shrink', '--self-check', '0'];
+  const report = await reportOf(folder, 'explore', 'tutti.yaml', ...options);
+  return { code: report.exitCode, errors: report.errors, ...scenarioOf(report) };
 }
 
 export function testSabotages(chosen: readonly Sabotage[]): void {
@@ -98,9 +90,9 @@ export function testSabotages(chosen: readonly Sabotage[]): void {
       ['alone', [bug]],
       ['beside a known bug', [bug, knownBug]],
     ])('%s', async (_, bugs) => {
-      const { code, report } = await exploreSabotaged(bugs, sabotage, await knownFor(bugs));
-      const reported = report.scenarios.flatMap(findingsToReport).map(kindOfFinding).map(nameOfKind);
-      expect({ code, reported, errors: report.errors }).toEqual({
+      const { code, errors, entries } = await exploreSabotaged(bugs, sabotage, knownFor(bugs));
+      const reported = entries.filter(({ status }) => status === 'failed').map(({ key }) => key.name);
+      expect({ code, reported, errors }).toEqual({
         code: finding === undefined ? 3 : 1,
         reported: finding === undefined ? [] : expect.arrayContaining([finding]),
         errors: [],
@@ -113,13 +105,10 @@ export function testSabotages(chosen: readonly Sabotage[]): void {
 export function testControls(): void {
   it.each([
     ['no bug', [], []],
-    ['only the known bug', [knownBug], ['duplicated']],
+    ['only the known bug', [knownBug], ['duplicated after crashes', 'duplicated after disk-errors']],
   ])('explore passes a service with %s', async (_, bugs, waived) => {
-    const { code, report } = await exploreSabotaged(
-      bugs,
-      { needs: ['write-fails', 'disk-errors'] },
-      await knownFor(bugs),
-    );
-    expect([code, report.scenarios[0]?.findings.map(({ kind }) => kind)]).toEqual([0, waived]);
+    const { code, entries } = await exploreSabotaged(bugs, { needs: ['write-fails', 'disk-errors'] }, knownFor(bugs));
+    const known = entries.filter(({ status }) => status === 'known');
+    expect([code, known.map(({ name }) => name)]).toEqual([0, waived]);
   });
 }

@@ -3,7 +3,8 @@
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
-import { runLine, runText } from '../../../src/report/index.ts';
+import { runText } from '../../../src/report/index.ts';
+import { countersOf } from '../../../src/search/totals/of-run.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
 import { causesOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -69,7 +70,7 @@ describe('after the crash of a server', () => {
     const { samples } = run.backlogs[0]!;
     expect(samples.at(-1)!.waiting).toBeGreaterThan(2 * samples[0]!.waiting);
     expect(samples.at(-1)!.unsubscribed).toBeGreaterThan(20);
-    expect(JSON.parse(runLine(run)).backlogs).toEqual(run.backlogs);
+    expect(countersOf(run).busiest?.backlog).toEqual(run.backlogs[0]);
     expect(runText(run)).toMatch(/events waiting for accounts( +\d+){5}\n +clients subscribed, of 50( +\d+){5}\n/);
   });
 

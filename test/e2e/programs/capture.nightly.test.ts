@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
 import { twoPeople } from '../../support/failures.ts';
 import { chatProgram, lateCrash } from '../../support/fixture-chat.ts';
+import { reportOf, scenarioOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function chat(traits: string, keys: object): string {
@@ -26,9 +27,9 @@ function countBlocks(file: string): number {
 
 it('is the same for a run and its replay, and changes neither', async () => {
   const folder = chat('memory', { workload: { broadcasts: 5 }, heal: { within: '5s' }, ...lateCrash });
-  const run = (...words: string[]) => tutti(folder, ['run', 'chat.yaml', '--json', '-v', ...words]);
-  const digestOf = ({ out }: { out: string }) => /"digest": "(\w+)"/.exec(out)![1];
-  expect(digestOf(await run('--pcap', 'run.pcapng', '--trace', 'run.jsonl'))).toBe(digestOf(await run()));
+  const digestWith = async (...words: string[]) =>
+    scenarioOf(await reportOf(folder, 'run', 'chat.yaml', ...words)).counters.digest;
+  expect(await digestWith('--pcap', 'run.pcapng', '--trace', 'run.jsonl')).toBe(await digestWith());
   const [failure] = readdirSync(join(folder, 'failures')).filter((name) => name.endsWith('.json'));
   expect((await tutti(folder, ['replay', `failures/${failure}`, '--pcap', 'replay.pcapng'])).code).toBe(1);
   expect(countBlocks(join(folder, 'run.pcapng'))).toBeGreaterThan(20);

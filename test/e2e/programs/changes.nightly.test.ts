@@ -3,9 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { findingsToReport } from '../../../src/judge/index.ts';
-import { reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
+import { parseReport, scenarioOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const scenario = resolve('test/seeded-bugs/editable-chat/tutti.yaml');
@@ -37,12 +36,7 @@ it.each([
   ['MISTAKE: keeps-optimistic, STYLE: rejects-some', 'change-not-made'],
 ])('%s fails the check %s', async (env, check) => {
   const { out } = await explore(['all-send-at-once+changes'], env, '--json');
-  expect(
-    reportSchema
-      .parse(JSON.parse(out))
-      .scenarios.flatMap(findingsToReport)
-      .map((finding) => finding.check),
-  ).toContain(check);
+  expect(scenarioOf(parseReport(out)).entries.flatMap(({ checks }) => checks)).toContain(check);
 });
 
 it('follows a missed edit in the timeline, and shrinks to one message and its edit', async () => {
@@ -52,7 +46,7 @@ it('follows a missed edit in the timeline, and shrinks to one message and its ed
   expect(out).toMatch(
     /is asked to edit (c\d-s[\d-]+) \((c\d-edit-s[\d-]+)\)[^#]*sends \1, \2 to server[^#]*still shows that version/,
   );
-  const [file = ''] = /\S+-diverged-\w+\.json/.exec(out) ?? [];
+  const [file = ''] = /\S+-diverged-\S+\.json/.exec(out) ?? [];
   const shrunk = await tutti(folder, ['shrink', file]);
   expect(shrunk.out).toMatch(/is asked to edit/);
   const [shrunkFile = ''] = /\S+-shrunk\.json/.exec(shrunk.out) ?? [file];

@@ -3,8 +3,9 @@
 import { dirname, join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { explore, simulate } from '../../../src/api/index.ts';
-import { reportSchema } from '../../../src/report/index.ts';
-import { tutti } from '../../support/command.ts';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { runExploration } from '../../support/exploration.ts';
+import { reportOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const program = (name: string, traits: string) => ({
@@ -23,24 +24,26 @@ function scenarioOf(traits: string, keys: object = {}, commands: object = { comp
 
 it('the plan finds a compaction that a crash must interrupt', async () => {
   const verdictOf = async (traits: string) => {
-    const options = ['--test', 'crashes-during-a-command', '--workers', '0', '--no-shrink', '--json'];
-    const { out } = await tutti(dirname(scenarioOf(traits)), ['explore', ...options]);
-    return reportSchema.parse(JSON.parse(out)).plans?.[0]?.tests.at(-1)?.verdict;
+    const options = ['--test', 'crashes-during-a-command', '--workers', '0', '--no-shrink'];
+    const { scenarios } = await reportOf(dirname(scenarioOf(traits)), 'explore', ...options);
+    return scenarios[0]?.tests.at(-1)?.verdict;
   };
   expect([await verdictOf('compacts in-place'), await verdictOf('compacts')]).toEqual(['failed', 'passed']);
 });
 
 it('the plan gives each command twice', async () => {
-  const { plans, batches } = await explore(scenarioOf('compacts'), { tests: ['runs-commands'] });
-  expect(plans[0]?.tests.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'passed' });
-  expect(JSON.stringify(batches[0]?.runs.at(-1)?.generatedScenario).match(/"command":"compact"/g)).toHaveLength(2);
+  const prepared = prepareScenario(scenarioOf('compacts'), {});
+  const plan = { regressions: [], scenarios: [{ input: prepared.input, prepared }] };
+  const { scenarios, runs } = await runExploration(plan, { seeds: 'default', tests: ['runs-commands'] });
+  expect(scenarios[0]?.tests.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'passed' });
+  expect(JSON.stringify(runs.at(-1)?.result.generatedScenario).match(/"command":"compact"/g)).toHaveLength(2);
 });
 
 it('a test in which each command fails gets no tick', async () => {
-  const { plans } = await explore(scenarioOf(''), {
+  const { scenarios } = await explore(scenarioOf(''), {
     tests: ['runs-commands'],
   });
-  expect(plans[0]?.tests.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'inconclusive' });
+  expect(scenarios[0]?.tests.at(-1)).toMatchObject({ name: 'runs-commands/server', verdict: 'inconclusive' });
 });
 
 it('a line needs exec', () => {

@@ -1,6 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { checksum } from '../../../src/search/totals/aggregates.ts';
 import { tutti } from '../../support/command.ts';
+import { parseReport, scenarioOf } from '../../support/json-report.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -38,21 +40,24 @@ const files = {
 /** V8 then rejects the code cache that comes with Node. */
 const otherFlags = { NODE_OPTIONS: '--max-old-space-size=1000' };
 
-/** By seed. Each call runs in a new folder. */
-async function digestsOf(words: readonly string[], environment = {}): Promise<Record<string, string>> {
-  const { out } = await tutti(temporaryFolder(files), [...words, 'tutti.yaml', '--json', '-v'], { environment });
-  const results: { seed: string; digest: string; verdict: string }[] = JSON.parse(out).runs;
-  expect(results.map(({ verdict }) => verdict)).not.toContain('failed');
-  return Object.fromEntries(results.map(({ seed, digest }) => [seed, digest]));
+/** The sum of the runs' digests. Each call runs in a new folder. */
+async function digestOf(words: readonly string[], environment = {}): Promise<string> {
+  const { out } = await tutti(temporaryFolder(files), [...words, 'tutti.yaml', '--json'], { environment });
+  const { entries, counters } = scenarioOf(parseReport(out));
+  expect(entries).toEqual([]);
+  return counters.digest;
 }
 
 it('a seed has one digest: alone, after other runs, with two workers, in any folder, time zone and locale', async () => {
-  const last = '51';
-  const explore = ['explore', '--self-check', '0%', '--seeds', last, '--no-shrink', '--workers'];
-  const inSequence = await digestsOf([...explore, '1']);
-  expect(new Set(Object.values(inSequence)).size).toBe(Number(last));
-  expect(await digestsOf([...explore, '2'], { TZ: 'Asia/Kathmandu', LC_ALL: 'de_DE.UTF-8' })).toEqual(inSequence);
-  expect(await digestsOf(['run', '--seed', last], otherFlags)).toEqual({ [last]: inSequence[last] });
+  const explore = ['explore', '--self-check', '0%', '--no-shrink', '--seeds'];
+  const inSequence = await digestOf([...explore, '51', '--workers', '1']);
+  const allButLast = await digestOf([...explore, '50', '--workers', '2'], {
+    TZ: 'Asia/Kathmandu',
+    LC_ALL: 'de_DE.UTF-8',
+  });
+  const last = await digestOf(['run', '--seed', '51'], otherFlags);
+  expect(checksum.add(allButLast, last)).toBe(inSequence);
+  expect(await digestOf(['run', '--seed', '1'])).not.toBe(last);
 });
 
 it('the seed decides which asynchronous call completes first', () => {

@@ -1,35 +1,23 @@
 /** `tutti explore` on programs: shrinking, and a failed start. `../explore-findings.test.ts` tests the reports. */
 
 import { expect, it } from 'vitest';
-import { reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
 import { chaosChat } from '../../support/fixture-chat.ts';
-import { causesOf } from '../../support/results.ts';
+import { reportOf, scenarioOf } from '../../support/json-report.ts';
 
 /** Without large messages, the first run of a plan without faults has one test. */
 const small = { workload: { size: '40B' }, heal: { within: '20s' } };
 
 it('a run with two kinds of findings is shrunk, and has a failure file for each', async () => {
   const folder = chaosChat('double no-dedupe skip', { ...small, chaos: [] });
-  const { out } = await tutti(folder, ['explore', 'chat.yaml', '--test', 'single-messages', '--json']);
-  const { plans, failures = [] } = reportSchema.parse(JSON.parse(out));
-  const { findings = [] } = plans?.[0]?.tests[0] ?? {};
-  expect(
-    causesOf(findings)
-      .map(({ kind }) => kind)
-      .toSorted(),
-  ).toEqual(['duplicated', 'not-delivered']);
-  for (const { counterexample } of failures) {
+  const { entries } = scenarioOf(await reportOf(folder, 'explore', 'chat.yaml', '--test', 'single-messages'));
+  expect(entries.map(({ key }) => key.name)).toEqual(['not-delivered', 'duplicated']);
+  for (const { key, file, counterexample } of entries) {
     expect(counterexample?.elements.length).toBeLessThan(10);
     // The random decisions count as one element.
     expect(counterexample?.sizeBeforeShrinking).toBeLessThan(100);
-  }
-  // Both findings may be about one message, and then share an entry.
-  const files = failures.flatMap(({ file, furtherFiles }) => [file ?? '', ...furtherFiles]);
-  for (const { kind = '' } of causesOf(findings)) {
-    const file = files.find((name) => name.includes(kind)) ?? '';
-    expect((await tutti(folder, ['replay', file])).out).toMatch(
-      new RegExp(`reproduced.*✗ ${kind.replace('-', ' ')} `, 's'),
+    expect((await tutti(folder, ['replay', `${file}`])).out).toMatch(
+      new RegExp(`reproduced.*✗ ${key.name.replace('-', ' ')} `, 's'),
     );
   }
 });

@@ -1,14 +1,13 @@
 import { expect, it } from 'vitest';
-import { reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
 import { chaosChat } from '../../support/fixture-chat.ts';
+import { parseReport, scenarioOf } from '../../support/json-report.ts';
 
 it('explore finds that a chat in memory survives no crash, and the failure replays', async () => {
   const folder = chaosChat('memory', { chaos: ['crashes'], heal: { within: '20s' }, workload: { size: '40B' } });
   const words = ['explore', 'chat.yaml', '--test', 'single-messages', '--workers', '1', '--no-shrink', '--json'];
   const search = await tutti(folder, words);
-  const { plans, failures = [] } = reportSchema.parse(JSON.parse(search.out));
-  const tests = plans?.[0]?.tests ?? [];
+  const { tests, entries } = scenarioOf(parseReport(search.out));
   expect(search.code).toBe(1);
   expect(search.err.split('\n').slice(0, 4)).toEqual([
     'chat: first run: the programs have started',
@@ -17,7 +16,7 @@ it('explore finds that a chat in memory survives no crash, and the failure repla
     expect.stringMatching(/^Found: /),
   ]);
   expect(tests.find(({ name }) => name === 'single-messages')?.verdict).toBe('passed');
-  const file = failures.find((failure) => failure.tests.includes('crashes-when-idle/server'))?.file ?? '';
+  const file = entries.find(({ name }) => name === 'lost after crashes')?.file ?? '';
 
   expect(await tutti(folder, ['replay', file])).toMatchObject({ code: 1, out: expect.stringContaining('reproduced') });
 });

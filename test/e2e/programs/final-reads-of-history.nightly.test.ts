@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { checkedLines } from '../../../src/report/checked-lines.ts';
+import { countersOf } from '../../../src/search/totals/of-run.ts';
 import { tutti } from '../../support/command.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
 import { causesOf, withNotes } from '../../support/results.ts';
@@ -82,7 +83,9 @@ describe('a reader for each instance', () => {
   it('lists the instances that redirect as not read', () => {
     const result = run(programsOf('redirects by-name', three));
     expect(outcomeOf(result)).toBe('passed');
-    expect(checkedLines([result])).toContain('instances read one by one: chat1; instances not read: chat2, chat3');
+    expect(checkedLines(countersOf(result))).toContain(
+      'instances read one by one: chat1; instances not read: chat2, chat3',
+    );
   });
 
   it.each([
@@ -109,7 +112,7 @@ describe('the crash of all servers', () => {
   it('tests persistence, and counts as no fault of the scenario', () => {
     const result = run(programsOf(''), crash);
     expect([outcomeOf(result), result.persistence, [...result.faults]]).toEqual(['passed', 'tested', []]);
-    expect(checkedLines([result])).toContain('history read again after a crash of all servers');
+    expect(checkedLines(countersOf(result))).toContain('history read again after a crash of all servers');
   });
 
   it.each(['memory', 'memory read', 'memory short-list'])('makes an empty history a lost one: %s', (traits) => {

@@ -2,9 +2,10 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import type { ReportJson } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
+import { reportOf, scenarioOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { type VerboseReport, verboseReportSchema } from '../../support/verbose-report.ts';
 
 const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
 
@@ -25,50 +26,44 @@ chaos: [disconnects, deploys, crashes]
 const tests = ['crashes-when-idle', 'crashes-twice', 'is-deployed-when-idle', 'is-away-with-a-backlog'];
 const search = [...tests.flatMap((name) => ['--test', name]), '--no-shrink', '--self-check', '0'];
 
-async function explore(folder: string, ...words: readonly string[]): Promise<VerboseReport> {
-  const { out } = await tutti(folder, ['explore', 'tutti.yaml', '--json', '-v', ...words]);
-  return verboseReportSchema.parse(JSON.parse(out));
-}
+const explore = (folder: string, ...words: readonly string[]) => reportOf(folder, 'explore', ...search, ...words);
+const digestOf = (report: ReportJson) => scenarioOf(report).counters.digest;
+const filesOf = (report: ReportJson) => scenarioOf(report).entries.flatMap(({ file }) => file ?? []);
+const statusesOf = (report: ReportJson) => scenarioOf(report).entries.map(({ status, name }) => `${status}: ${name}`);
 
-const digestsOf = ({ runs }: VerboseReport) => runs.map(({ digest }) => digest);
-const filesOf = ({ failures = [] }: VerboseReport) =>
-  failures.flatMap(({ file, furtherFiles }) => [file ?? [], furtherFiles].flat());
-
-it('a bug has one entry and a file for each class, costs no further run of the plan, and once accepted hides no other', async () => {
+it('a bug has an entry and a file for each class, costs no further run, and once accepted hides no other', async () => {
   const folder = projectWith('repeats-after-restart');
-  const first = await explore(folder, ...search, '--workers', '1');
-  expect(first.failures).toMatchObject([{ number: 1, faults: ['crashes', 'deploys'] }]);
-  expect(first.failures?.[0]?.tests.length).toBeGreaterThan(2);
-  // The first file is of the profiling run, which mixes classes.
-  expect(readdirSync(join(folder, 'failures'))).toHaveLength(3);
-  expect(first.runs.flatMap(({ planned }) => planned)).toEqual(first.plans?.[0]?.tests.map(({ name }) => name));
+  const first = await explore(folder, '--workers', '1');
+  const { entries, tests, counters } = scenarioOf(first);
+  expect(statusesOf(first)).toEqual(['failed: duplicated after crashes', 'failed: duplicated after deploys']);
+  expect(entries[0]?.tests.length).toBeGreaterThan(1);
+  expect(readdirSync(join(folder, 'failures')).filter((name) => name.endsWith('.json'))).toHaveLength(2);
+  expect(counters.runs).toBe(new Set(tests.map(({ job }) => job)).size);
 
   expect((await tutti(folder, ['accept', ...filesOf(first), '--reason', 'Ticket 7.'])).code).toBe(0);
-  const second = await explore(folder, ...search, '--workers', '2', '--stop-on-first');
-  expect(second).toMatchObject({ exitCode: 0, failures: [], known: [{ tests: first.failures?.[0]?.tests }] });
-  expect(digestsOf(second)).toEqual(digestsOf(first));
+  const second = await explore(folder, '--workers', '2', '--stop-on-first');
+  expect([second.exitCode, filesOf(second)]).toEqual([0, []]);
+  expect(scenarioOf(second).known).toMatchObject(entries.map(({ tests }) => ({ tests })));
+  expect(digestOf(second)).toEqual(digestOf(first));
 
   const twoBugs = ['--set', 'programs.server.env.BUGS=repeats-after-restart skips-one-in-catch-up'];
-  const third = await explore(folder, ...search, ...twoBugs, '--workers', '1');
+  const third = await explore(folder, ...twoBugs, '--workers', '1');
   expect(third.exitCode).toBe(1);
-  expect(third.failures?.flatMap((failure) => failure.tests)).toContain('is-away-with-a-backlog/client');
+  expect(statusesOf(third)).toContain('failed: not delivered after disconnects');
 
   const scenario = join(folder, 'tutti.yaml');
   writeFileSync(scenario, readFileSync(scenario, 'utf8').replace(/.*after: deploys.*\n/, ''));
-  const { code, out } = await tutti(folder, ['explore', 'tutti.yaml', ...search, '--workers', '1']);
-  expect([code, out]).toEqual([1, expect.stringMatching(/under deploys\n.*k1 accepts it only under other faults/s)]);
-  expect(out).toMatch(/crashes +k1\n/);
+  const fourth = await explore(folder, '--workers', '1');
+  expect(fourth.exitCode).toBe(1);
+  expect(statusesOf(fourth)).toEqual(['known: duplicated after crashes', 'failed: duplicated after deploys']);
 });
 
 it('a known finding passes in random runs', async () => {
   const folder = projectWith('repeats-after-restart');
-  const run = async () => {
-    const { out } = await tutti(folder, ['run', '--seed', '2', '--seeds', '2', '--json', '-v']);
-    return verboseReportSchema.parse(JSON.parse(out));
-  };
+  const run = () => reportOf(folder, 'run', '--seed', '2', '--seeds', '2');
   const first = await run();
   await tutti(folder, ['accept', ...filesOf(first), '--reason', 'Ticket 7.']);
   const second = await run();
   expect([first.exitCode, second.exitCode]).toEqual([1, 0]);
-  expect(digestsOf(second)).toEqual(digestsOf(first));
+  expect(digestOf(second)).toEqual(digestOf(first));
 });

@@ -5,8 +5,8 @@ import { explore } from '../../../src/api/index.ts';
 const scenario = { protocol: 'rooms', chaos: ['power-loss', 'disconnects'] } as const;
 
 async function verdictsOf(...tests: string[]) {
-  const { plans } = await explore(scenario, { mutant: 'failover-forgets', tests });
-  return tests.map((name) => plans[0]?.tests.find((each) => each.name === name)?.verdict);
+  const { scenarios } = await explore(scenario, { mutant: 'failover-forgets', tests });
+  return tests.map((name) => scenarios[0]?.tests.find((each) => each.name === name)?.verdict);
 }
 
 it('a fault of a replicated program hits its leader, and the overwritten entry is a finding of that test', async () => {

@@ -3,10 +3,9 @@
 import { cpSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { tutti } from '../../support/command.ts';
+import { reportOf, scenarioOf } from '../../support/json-report.ts';
 import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { verboseReportSchema } from '../../support/verbose-report.ts';
 
 /** Runs a copy, so that the packages of `npm run bugs` play no part. Its symbolic link rules out Windows. */
 async function searchWith(clientPackage: string) {
@@ -15,15 +14,14 @@ async function searchWith(clientPackage: string) {
     cpSync(join('test/bugs', path), join(folder, path));
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
   const version = `programs.client.env.VERSION=${clientPackage}`;
-  const options = ['--test', 'reconnects', '--stop-on-first', '--workers', '1', '--no-shrink', '--json', '-v'];
-  const { out } = await tutti(folder, ['explore', 'sio-5258/tutti.yaml', '--set', version, ...options]);
-  return verboseReportSchema.parse(JSON.parse(out));
+  const options = ['--test', 'reconnects', '--stop-on-first', '--workers', '1', '--no-shrink'];
+  return reportOf(folder, 'explore', 'sio-5258/tutti.yaml', '--set', version, ...options);
 }
 
 it.skipIf(isWindows)('explore finds that the client of Socket.IO 4.8.1 duplicates messages', async () => {
-  const { exitCode, runs } = await searchWith('socket.io-client-4.8.1');
-  expect(exitCode).toBe(1);
-  expect(runs.map(({ findings }) => findings[0]?.kind)).toContain('duplicated');
+  const report = await searchWith('socket.io-client-4.8.1');
+  expect(report.exitCode).toBe(1);
+  expect(scenarioOf(report).entries.map(({ key }) => key.name)).toContain('duplicated');
 });
 
 it.skipIf(isWindows)('the same search passes with the fixed release', async () => {

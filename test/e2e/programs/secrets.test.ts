@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { constants, inflateRawSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { runText, simulate } from '../../../src/api/index.ts';
-import { isFailureText } from '../../../src/search/failures/file-text.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -68,16 +67,17 @@ it('masks them in all reports, and the failure files replay', async () => {
     if (!line.includes('--show-secrets')) expect.soft(leaksIn(out + err), line).toEqual([]);
     return out;
   };
-  await printed('explore tutti.yaml -n 1 -w 1 --no-shrink --shard 1/1 -v -o out -r json,ndjson,junit,blob');
-  await printed('merge out -o merged -r html,junit');
-  const failures = [...textsIn(join(folder, 'out'))].filter(([, text]) => isFailureText(text));
-  const [name, text] = failures.find(([, each]) => each.includes('"threw"'))!;
+  await printed('explore tutti.yaml -n 1 -w 1 --no-shrink --shard 1/1 -v -o out -r json,junit');
+  await printed('merge out -o merged -r html,json,junit');
+  await printed('merge out -o merged --json');
+  await printed('run tutti.yaml -o run --json -r json');
+  const [name, text] = [...textsIn(join(folder, 'out'))].find(([file]) => file.includes('-threw-'))!;
   const replay = `replay out/${name}`;
   const filesIn = (out: string) =>
     ['html', 'svg', 'trace', 'pcap'].map((kind) => `--${kind} ${out}/run.${kind}`).join(' ');
   await printed(`${replay} --follow server ${filesIn('out')}`);
   expect(await printed(`${replay} --logs`, 0)).toMatch(/postgres:\/\/app:\*+@db\/chat .* postgres on port 3000/);
-  for (const [file, content] of [...textsIn(join(folder, 'out')), ...textsIn(join(folder, 'merged'))])
+  for (const [file, content] of ['out', 'merged', 'run'].flatMap((out) => [...textsIn(join(folder, out))]))
     expect.soft(leaksIn(content), file).toEqual([]);
 
   const shownFolder = temporaryFolder();

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
-import { tutti } from '../../support/command.ts';
+import { reportOf, scenarioOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const services = [
@@ -15,31 +15,28 @@ const services = [
   ['ws', 'late-to-others', 'out-of-order'],
 ] as const;
 
-const scenarioOf = (service: string) => `test/fixtures/services/${service}/chat.yaml`;
+const fileOf = (service: string) => `test/fixtures/services/${service}/chat.yaml`;
 
 /** `TUTTI_SEEDS=20` tries more. */
 const seeds = process.env.TUTTI_SEEDS ?? '2';
 
-/** Verdict and digest of each seed. */
-async function explore(file: string, workers: string): Promise<ReadonlyMap<string, string>> {
-  const words = ['explore', file, '--seeds', seeds, '--workers', workers, '--no-shrink', '--json', '-v'];
+async function explore(file: string, workers: string) {
+  const words = ['explore', file, '--seeds', seeds, '--workers', workers, '--no-shrink'];
   // The comparison of two searches repeats each seed already.
   const options = ['--self-check', '0%', '--out', temporaryFolder()];
-  const { out } = await tutti('.', [...words, ...options]);
-  const { runs } = JSON.parse(out) as { runs: { seed: string; verdict: string; digest: string }[] };
-  return new Map(runs.map(({ seed, verdict, digest }) => [seed, `${verdict} ${digest}`]));
+  const { verdicts, digest } = scenarioOf(await reportOf('.', ...words, ...options)).counters;
+  return { verdicts, digest };
 }
 
 it.each(services)('a service with %s passes, with the same digests for any number of workers', async (name) => {
-  const file = scenarioOf(name);
+  const file = fileOf(name);
   const one = await explore(file, '1');
-  expect(one.size).toBe(Number(seeds));
-  expect([...one.values()].filter((run) => !run.startsWith('passed '))).toEqual([]);
+  expect(one.verdicts).toEqual({ passed: Number(seeds) });
   expect(await explore(file, '2')).toEqual(one);
 });
 
 it.each(services)('a service with %s and the bug %s fails as %s', (name, bug, kind) => {
-  const { findings } = simulate(scenarioOf(name), { set: [`programs.server.env={ BUG: ${bug} }`] });
+  const { findings } = simulate(fileOf(name), { set: [`programs.server.env={ BUG: ${bug} }`] });
   expect(findings.map(({ kind }) => kind)).toContain(kind);
 });
 

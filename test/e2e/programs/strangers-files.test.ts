@@ -1,5 +1,4 @@
 /** Failure files and shards from strangers: the project that they may use, and what they can print. */
-import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -116,7 +115,7 @@ describe('the text of a file', () => {
 
 describe('merge', () => {
   const exploreShard = (index: number) =>
-    `explore tutti.yaml --no-shrink --seeds 2 --workers 1 --shard ${index}/2 --reporter blob --out shards`.split(' ');
+    `explore tutti.yaml --no-shrink --seeds 2 --workers 1 --shard ${index}/2 --out shards`.split(' ');
 
   it('refuses shards that have read different versions of a file', async () => {
     const { write, command } = projects();
@@ -130,21 +129,41 @@ describe('merge', () => {
     expect(await command(['merge', 'shards'])).toEqual({ code: 2, out: '', err });
   });
 
-  it('checks the content of a shard with a valid checksum', async () => {
+  /** `mergeWith` replaces a text in the first shard. */
+  async function shards() {
     const { home, write, command } = projects();
     await command(exploreShard(1));
     await command(exploreShard(2));
-    const file = 'mine/shards/shard-1-of-2.json';
-    const original = readFileSync(join(home, file), 'utf8').trimEnd().split('\n').slice(0, -1);
+    const file = 'mine/shards/report-1-of-2.json';
+    const original = JSON.stringify(JSON.parse(readFileSync(join(home, file), 'utf8')));
     const mergeWith = (from: RegExp, to: string, environment = {}) => {
-      const lines = original.map((line) => line.replace(from, to));
-      expect(lines).not.toEqual(original);
-      write(file, [...lines, `sha256 ${createHash('sha256').update(lines.join('')).digest('hex')}`].join('\n'));
-      return command(['merge', 'shards'], environment);
+      expect(original).toMatch(from);
+      write(file, original.replace(from, to));
+      return command(['merge', 'shards', '--reporter', 'html'], environment);
     };
-    for (const from of [/"recorded":/, /"timeline":/, /"deliveries":/]) {
+    return { home, write, mergeWith };
+  }
+
+  it('neither runs code nor writes a file outside the project', async () => {
+    const { home, write, mergeWith } = await shards();
+    write('other/main.cjs', "require('node:fs').writeFileSync(__dirname + '/loaded', '');");
+    const before = readdirSync(join(home, 'other'));
+    for (const [from, to] of [
+      [/"run":"main.cjs"/g, '"run":"../other/main.cjs"'],
+      [/"scenario":\{.*?"folder":"[^"]*"/g, '"scenario":{"name":"x"},"protocol":"../other/main.cjs"'],
+    ] as const) {
+      await mergeWith(from, to);
+      expect(readFileSync(join(home, 'mine/failures/report.html'), 'utf8').includes('may not use'), to).toBe(true);
+    }
+    expect((await mergeWith(/"fileStem":"x"/, '"fileStem":"../../other/x"')).code).toBe(1);
+    expect(readdirSync(join(home, 'other'))).toEqual(before);
+  });
+
+  it('checks the content of a shard', async () => {
+    const { mergeWith } = await shards();
+    for (const from of [/"failure":/, /"timeline":/, /"deliveries":/]) {
       const { code, err } = await mergeWith(new RegExp(from, 'g'), '"other":');
-      expect([code, err]).toEqual([2, expect.stringContaining('shard-1-of-2.json: is incomplete or damaged')]);
+      expect([code, err]).toEqual([2, expect.stringContaining('report-1-of-2.json: is incomplete or damaged')]);
       expect(err).not.toMatch(/^\s+at /m);
     }
     const named = `"name":${JSON.stringify(hostile)}`;

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
+import { parseReport, scenarioOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function run(file: string, ...options: string[]) {
@@ -20,5 +21,5 @@ it.each([
 ])('finds %s in %s', async (variant, test, check) => {
   const sets = ['server', 'client'].flatMap((name) => ['--set', `programs.${name}.env.VARIANT=${variant}`]);
   const { out } = await run('test/bugs/changes/tutti.yaml', '--test', test, ...sets, '--json');
-  expect(out).toContain(`"${check}"`);
+  expect(scenarioOf(parseReport(out)).entries.flatMap(({ checks }) => checks)).toContain(check);
 });

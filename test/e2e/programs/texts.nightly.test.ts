@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { replay, simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { summarize } from '../../../src/search/summary.ts';
 import { runExploration } from '../../support/exploration.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -38,10 +37,11 @@ async function outcomeOf(name: string, file: string) {
   const plan = { regressions: [], scenarios: [{ input: prepared.input, prepared }] };
   // A selection passes only if one of its tests has had an effect.
   const tests = ['single-messages', name];
-  const { batches, tables, failures } = summarize(await runExploration(plan, { seeds: 'default', tests }));
-  for (const { file } of failures) expect(replay(file.recorded.failure).isReproduced).toBe(true);
-  const { verdict, questions } = tables[0]?.tests.find((each) => each.name === name) ?? {};
-  return { verdict, questions, passes: batches[0]?.batch.verdict === 'passed' };
+  const report = await runExploration(plan, { seeds: 'default', tests });
+  for (const { failure } of report.scenarios.flatMap(({ entries }) => entries))
+    expect(replay(failure).isReproduced).toBe(true);
+  const { verdict, questions } = report.scenarios[0]?.tests.find((each) => each.name === name) ?? {};
+  return { verdict, questions, passes: report.verdict === 'passed' };
 }
 
 const chaos = { chaos: [], heal: { within: '10s' } };

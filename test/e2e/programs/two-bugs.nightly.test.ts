@@ -80,13 +80,15 @@ it('each of two bugs has one file, even if its run is repeated, and shrinks to i
   const small = shrink(found);
   expect(small.violation.key).toEqual(found.violation.key);
   expect(small.counterexample?.elements).toMatchObject([
+    // The crash stays, because shrinking keeps the entry's name.
+    { kind: 'fault', resultWithout: expect.stringContaining('altered without a fault') },
     { description: expect.stringContaining('c1-3'), resultWithout: 'passed' },
   ]);
-  expect(small.violation.faults).toEqual([]);
+  expect(small.violation.faults).toEqual(['crashes']);
 });
 
 it('a fix of one bug is kept once the other is known', async () => {
-  const { folder, fileOf, setBugs, keep } = await projectWith('drops alters');
+  const { folder, fileOf, failureFiles, setBugs, keep } = await projectWith('drops alters');
   const dropped = fileOf('c1-2');
   const altered = fileOf('c1-3');
   expect((await replayWith(altered, 'alters')).code).toBe(1);
@@ -101,10 +103,10 @@ it('a fix of one bug is kept once the other is known', async () => {
   expect(await keep(dropped)).toMatchObject({ code: 4, out: expect.stringContaining('not known: ') });
   expect(existsSync(join(folder, 'regressions'))).toBe(false);
 
-  // Only the shrunk file shows that the other bug needs no crash.
-  const shrunk = join(folder, 'shrunk.json');
-  await tuttiHere('shrink', altered, '--out', shrunk);
-  await tuttiHere('accept', shrunk, '--reason', 'ticket 2');
+  // A harder case of `keep` shows the other bug before the crash, which is an entry of its own.
+  await tuttiHere('accept', altered, '--reason', 'ticket 2');
+  expect((await keep(dropped)).code).toBe(4);
+  await tuttiHere('accept', ...failureFiles().filter((file) => file.includes('-no-fault')), '--reason', 'ticket 2');
   expect(await keep(dropped)).toMatchObject({
     code: 0,
     out: expect.stringContaining('remove this finding from `known`'),

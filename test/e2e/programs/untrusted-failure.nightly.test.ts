@@ -80,8 +80,8 @@ describe('a failure file', () => {
   });
 
   it('is not saved outside the output folder', () => {
-    const failure = failureWith(undefined, { scenario: { name: '../../x' }, mutant: '..\\y' });
-    expect(failureFileName(failure, { protocol: '/z', inputHash: '/../a' })).not.toMatch(/[/\\]/);
+    const key = { name: '/../a', program: '..\\y', function: '/z' };
+    expect(failureFileName('../../x', { key, faults: [] }, '../b')).not.toMatch(/[/\\]/);
   });
 
   it('replays in the project of its scenario, but not in another project where it was found', async () => {

@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { batchOf } from '../../../src/run/batch.ts';
-import { chatProgram, lateCrash, offline, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
+import {
+  chatProgram,
+  lateCrash,
+  offline,
+  oneSender,
+  outcomeOf,
+  questionsOfRuns,
+  runChat,
+} from '../../support/fixture-chat.ts';
 import { causesOf, reasonOf, ruleOf } from '../../support/results.ts';
 
 describe('reports of clients', () => {
@@ -128,9 +135,9 @@ describe('persistence', () => {
 
   it('leaves a batch inconclusive if no reader gets the claimed history', () => {
     const runs = [runChat('live memory', settledCrash), runChat('live memory')];
-    const { verdict, questions } = batchOf({ expect: { kind: 'passed' }, seed: '1' }, runs);
-    expect(verdict).toBe('inconclusive');
-    expect(questions).toMatchObject([{ kind: 'history', remedy: expect.stringContaining('history: none') }]);
+    expect(questionsOfRuns(runs)).toMatchObject([
+      { kind: 'history', remedy: expect.stringContaining('history: none') },
+    ]);
   });
 
   it('does not call a message lost that a reader gets', () => {

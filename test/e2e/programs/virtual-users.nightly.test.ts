@@ -1,9 +1,10 @@
 /** Many users in one process. `test/linux/client-libraries.nightly.test.ts` runs them in each language. */
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { shrink, simulate } from '../../../src/api/index.ts';
+import { replay, shrink, simulate } from '../../../src/api/index.ts';
 import { tutti } from '../../support/command.ts';
 import { chatProgram, outcomeOf } from '../../support/fixture-chat.ts';
+import { reportOf, scenarioOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const program = (name: string) => ({ run: resolve(`test/fixtures/virtual-users/${name}.mjs`) });
@@ -78,8 +79,6 @@ describe('the plan', () => {
     'crashes-in-a-crowd/server',
     'stops-reading-in-a-crowd/client',
   ];
-  const run = async (folder: string, test: string) =>
-    JSON.parse((await tutti(folder, ['run', '--test', test, '--json', '-v'])).out).runs[0];
 
   it('has virtual users only with users, and a correct chat passes with them', async () => {
     const folder = folderOf('', { users: 24 });
@@ -102,9 +101,10 @@ describe('the plan', () => {
     ['storm-sheds-catch-up', 'reconnects-in-a-crowd/all-clients', 24],
     ['one-socket-per-user', 'steady-traffic', 3],
   ])('finds %s in %s, with %i clients', async (bug, test, clients) => {
-    const found = await run(folderOf(bug, { users: 12, devices: 2 }), test);
-    expect(found.verdict).toBe('failed');
-    expect(found.bounds.clients).toBe(clients);
+    const folder = folderOf(bug, { users: 12, devices: 2 });
+    const { verdict, entries } = scenarioOf(await reportOf(folder, 'run', '--test', test));
+    expect(verdict).toBe('failed');
+    expect(replay(join(folder, `${entries[0]?.file}`)).result.bounds.clients).toBe(clients);
   });
 });
 
