@@ -21,7 +21,6 @@ export {
   judgeRun,
   nameOfKind,
   type ReachedLimit,
-  type RunFacts,
 } from './run.ts';
 export {
   divergence,
@@ -48,7 +47,6 @@ export {
   type PathDifference,
   questionKinds,
   type Verdict,
-  type Waiver,
   waive,
   withoutCoverageGaps,
   withQuestions,

@@ -3,7 +3,7 @@
 export { changesSinceRecordingSection, editLines } from './changes-text.ts';
 export { checkText } from './check-text.ts';
 export { annotations, jobSummary, junitText } from './ci.ts';
-export { type CommandCall, commandLine, pathInFolder, repeatCall } from './command.ts';
+export { commandLine, pathInFolder, repeatCall } from './command.ts';
 export { Announcements, explorationText } from './explore-text.ts';
 export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
 export { reportJson } from './json.ts';
@@ -13,4 +13,4 @@ export { ExplorationProgress, RunProgress } from './progress.ts';
 export { replayHeadline, replayText, shrinkText } from './replay-text.ts';
 export { passText, runText } from './run-text.ts';
 export { resultTable, tableText } from './table.ts';
-export { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';
+export { traceEndLine, traceHeaderLine, traceLine } from './trace.ts';

@@ -15,7 +15,6 @@ export { observe, withStates } from './observe.ts';
 export type { LiveRun, Progress, RunOptions } from './options.ts';
 export {
   type Backlog,
-  type Bounds,
   endsAtRealLimit,
   type FailureReport,
   failureReportOf,
@@ -34,7 +33,6 @@ export {
   type RunResult,
   type RunUsage,
   type Stuck,
-  type TestResult,
   type TimelineStep,
 } from './result.ts';
 export { type FinishedRun, run, runUnjudged, runWithDetails } from './run.ts';

@@ -248,7 +248,7 @@ describe('a run that does not finish', () => {
   ])('is cut off by $limits, and alone is no pass', async ({ limits, isAtDeadline }) => {
     const advance = stopWallTime();
     // A run reports its progress between batches of events, so it must be longer than one batch.
-    const text = '{ protocol: newsfeed, workload: { broadcasts: 50000, every: 1ms } }';
+    const text = '{ protocol: chat-server, workload: { broadcasts: 50000, every: 1ms } }';
     const report = await runExploration(
       { regressions: [], scenarios: [prepareText({ file: 'a.yaml', text })] },
       { ...limits, seeds: 1, wrapTask: (_, perform) => perform({ onProgress: () => advance(60_000) }) },

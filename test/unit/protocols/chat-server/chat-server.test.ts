@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Protocol } from '../../../../src/contract/index.ts';
+import { findingsToReport } from '../../../../src/judge/index.ts';
 import { chatServer } from '../../../../src/protocols/chat-server/index.ts';
 import { runSeeds, verdicts, violatedRules } from '../scenarios.ts';
 
@@ -49,7 +50,7 @@ faults: [{ after: { sent: ack }, nth: 10, times: 12, power-loss: it, restart: 50
 `;
     const results = runSeeds(mutant, scenario, 4);
     expect(verdicts(results)).toEqual(['failed']);
-    expect(violatedRules(results)).toEqual(['persisted/overwritten']);
+    expect(new Set(results.flatMap(findingsToReport).map(({ check }) => check))).toEqual(new Set(['overwritten']));
     expect(verdicts(runSeeds(mutant, busy, 2))).toEqual(['passed']);
   });
 });

@@ -6,11 +6,11 @@ import {
   type PropertyContext,
   type Protocol,
 } from '../../../../src/contract/index.ts';
+import { findingsToReport } from '../../../../src/judge/index.ts';
 import { commandsApplied } from '../../../../src/protocols/rooms/commands-applied.ts';
 import { protocolSystem, run } from '../../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
-import { reasonOf } from '../../../support/results.ts';
 
 type Command = Extract<Operation, { kind: 'command' }>;
 
@@ -45,8 +45,8 @@ function checksOf(operations: readonly string[], faults = '', mistakenFor?: Comm
     system: protocolSystem({ ...protocol, layout }),
     schedule: scheduleOfSeed('1'),
   });
-  const reason = reasonOf(result);
-  return reason === undefined ? result.findings.map(({ property, check }) => `${property}/${check}`) : [reason];
+  if (result.verdict === 'inconclusive') return result.questions.map(({ reason }) => reason);
+  return findingsToReport(result).map(({ property, check }) => `${property}/${check}`);
 }
 
 describe('commands-applied', () => {
