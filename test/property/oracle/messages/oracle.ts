@@ -59,8 +59,8 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
     'out-of-order': inverted,
     duplicated: ids((message) => isDuplicated(view, message)),
     altered: ids(({ id }) => delivered.some(({ message, content }) => message === id && content !== 'as sent')),
-    late: ids(isLate, lost, undelivered),
-    stuck: ids((message) => isUnresolved(view, message), lost, undelivered, unexpected),
+    late: ids(isLate, lost, undelivered, unexpected),
+    unresolved: ids((message) => isUnresolved(view, message), lost, undelivered, unexpected),
   };
   return Object.fromEntries(
     Object.entries(findings).flatMap(([kind, found]) => (found.length > 0 ? [[kind, [...new Set(found)].sort()]] : [])),
