@@ -30,14 +30,16 @@ const endless = "for (let step = 0; step < 1e5; step++) count ^= step; host.send
 
 describe('the search of the base', () => {
   it('has no report for a new scenario', async () => {
-    const { scenarios } = await search(temporaryFolder({ 'README.md': '' }));
-    expect(scenarios).toEqual([{ report: undefined, weakerClaims: [] }]);
+    const scenarios = await search(temporaryFolder({ 'README.md': '' }));
+    expect(scenarios).toMatchObject([{ runs: 0, weakerClaims: [] }]);
   });
 
   it('skips a test that only the change has, and names a weaker claim', async () => {
     const base = checkout({ keys: { chaos: ['network'] } });
-    const { scenarios } = await search(base, checkout(), { tests: ['crash/edge'] });
-    expect(scenarios).toEqual([{ report: expect.anything(), weakerClaims: ['chaos: no network'] }]);
+    const scenarios = await search(base, checkout(), { tests: ['crash/edge'] });
+    expect(scenarios).toMatchObject([
+      { runs: expect.toSatisfy((runs) => runs > 0), weakerClaims: ['chaos: no network'] },
+    ]);
   });
 
   it('finds a scenario in a subfolder of a repository', async () => {
@@ -55,13 +57,13 @@ describe('the search of the base', () => {
     const folder = appWith();
     await expect(search(folder, folder)).rejects.toThrow('are those under test');
     const base = openBase(folder, [open(folder, ['programs.web.env.BATCH=1'])]);
-    expect((await base.search(defaults)).scenarios[0]?.report).toBeDefined();
+    expect((await base.search(defaults))[0]?.runs).toBe(1);
   });
 
   it('ends at an interrupt', async () => {
     const deadline = new Deadline();
     const options = { seeds: 1e9, deadline, onProgress: () => deadline.interrupt() };
-    expect((await search(checkout(), checkout(), options)).scenarios[0]?.report).toBeUndefined();
+    expect((await search(checkout(), checkout(), options))[0]?.runs).toBe(0);
   });
 });
 
@@ -91,12 +93,12 @@ describe('a file of the change', () => {
 });
 
 describe('the cache', () => {
-  const isCached = async (base: string, options = {}) => (await search(base, checkout(), options)).isCached;
+  const isCached = async (base: string, options = {}) => (await search(base, checkout(), options))[0]?.isCached;
 
   it('holds the report until a file that a program reads changes', async () => {
     const base = appWith();
-    const first = await search(base);
-    expect(await search(base)).toEqual({ ...first, isCached: true });
+    const [first] = await search(base);
+    expect(await search(base)).toEqual([{ ...first, isCached: true }]);
     writeFileSync(join(base, 'lib.cjs'), '// edited');
     expect(await isCached(base)).toBe(false);
   });

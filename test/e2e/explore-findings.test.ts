@@ -3,10 +3,10 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure } from '../../src/api/index.ts';
-import { reportSchema } from '../../src/report/index.ts';
 import { tutti } from '../support/command.ts';
+import { checkout, twice } from '../support/gate.ts';
+import { parseReport, reportOf, scenarioOf } from '../support/json-report.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
-import { type VerboseReport, verboseReportSchema } from '../support/verbose-report.ts';
 
 /** It loses the messages that a client misses. */
 const lossy = {
@@ -20,18 +20,14 @@ const unordered = { protocol: 'best-effort', guarantees: { order: 'total' }, wor
 
 const folderWith = (scenario: object) => temporaryFolder({ 'chat.yaml': JSON.stringify(scenario) });
 
-async function reportOf(folder: string, ...words: readonly string[]): Promise<VerboseReport> {
-  return verboseReportSchema.parse(JSON.parse((await tutti(folder, [...words, '--json', '-v'])).out));
-}
-
 it('explore ends with a table, and each report names the file of a red cell', async () => {
   const folder = folderWith(lossy);
   const environment = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(folder, 'summary.md') };
   const words = ['explore', 'chat.yaml', '--test', 'reconnects-when-idle', '--workers', '0', '--no-shrink'];
   const { code, out } = await tutti(folder, [...words, '--reporter', 'json,junit,html'], { environment });
   const read = (file: string) => readFileSync(join(folder, file), 'utf8');
-  const { failures = [] } = reportSchema.parse(JSON.parse(read('failures/report.json')));
-  const own = failures.filter(({ tests }) => tests.includes('reconnects-when-idle/client'));
+  const { entries } = scenarioOf(parseReport(read('failures/report.json')));
+  const own = entries.filter(({ tests }) => tests.some(({ name }) => name === 'reconnects-when-idle/client'));
   const files = own.flatMap(({ file }) => file ?? []);
   expect(code).toBe(1);
   expect(files).not.toEqual([]);
@@ -59,7 +55,7 @@ it('a bug that occurs in several rows is printed, shrunk and saved once', async 
 it('a failure with large messages in its schedule replays', async () => {
   const workload = { broadcasts: 6, every: '1us', size: '100KiB' };
   const folder = folderWith({ ...unordered, chaos: undefined, topology: { rooms: 1 }, workload });
-  const [{ file }] = JSON.parse((await tutti(folder, ['run', 'chat.yaml', '--json', '-v'])).out).failures;
+  const [{ file }] = JSON.parse((await tutti(folder, ['run', 'chat.yaml', '--json'])).out).scenarios[0].entries;
   await tutti(folder, ['shrink', file, '--runs', '1', '--out', 'large.json']);
   expect(readFileSync(join(folder, 'large.json')).length).toBeGreaterThan(500_000);
   expect((await tutti(folder, ['replay', 'large.json'])).out).toContain('reproduced');
@@ -77,56 +73,61 @@ it('--for ends a run that would take hours, and that is no pass', async () => {
   expect([code, out]).toEqual([3, expect.stringContaining('time ran out before each scenario had a result')]);
 });
 
-it('the entries do not depend on workers and shards', async () => {
-  const folder = folderWith({ ...lossy, guarantees: { order: 'total' } });
-  const search = ['explore', 'chat.yaml', '--seeds', '4', '--no-shrink'];
-  const { failures } = await reportOf(folder, ...search, '--workers', '0');
-  expect(failures?.length).toBeGreaterThan(1);
-  expect((await reportOf(folder, ...search, '--workers', '2')).failures).toEqual(failures);
-  for (const shard of ['2/2', '1/2'])
-    await reportOf(folder, ...search, '--workers', '0', '--shard', shard, '--reporter', 'blob');
-  expect((await reportOf(folder, 'merge', 'failures')).failures).toEqual(failures);
+it('a run that --for cuts off keeps its finding, whose file replays', async () => {
+  const receive = `${twice} const tick = () => host.setTimer('tick', 500, tick); if (count === 1) tick();`;
+  const operations = ['1ms', '20h'].map((at) => ({ at, client: 'c1', broadcast: 'general' }));
+  const folder = checkout({ receive, keys: { workload: {}, operations, limits: { events: 1e9, virtual: '24h' } } });
+  const { code, out } = await tutti(folder, ['explore', '--for', '1s', '--workers', '0', '--json']);
+  const { entries, unfinished } = scenarioOf(parseReport(out));
+  expect({ code, entries, unfinished }).toMatchObject({
+    code: 1,
+    entries: [{ key: { name: 'duplicated' } }],
+    unfinished: [{ isAtDeadline: true }],
+  });
+  expect((await tutti(folder, ['replay', entries[0]!.file!])).code).toBe(1);
 });
 
 it('an accepted finding passes, and hides no other', async () => {
   const folder = folderWith(lossy);
   const search = ['explore', 'chat.yaml', '--test', 'single-messages', '--workers', '0', '--no-shrink'];
-  const { exitCode, failures = [] } = await reportOf(folder, ...search);
-  expect(exitCode).toBe(1);
-  await tutti(folder, ['accept', ...failures.flatMap(({ file }) => file ?? []), '--reason', 'Ticket 7.']);
-  expect(await reportOf(folder, ...search)).toMatchObject({ exitCode: 0, failures: [] });
+  const { verdict, entries } = scenarioOf(await reportOf(folder, ...search));
+  expect(verdict).toBe('failed');
+  await tutti(folder, ['accept', ...entries.flatMap(({ file }) => file ?? []), '--reason', 'Ticket 7.']);
+  const known = entries.map(({ name }) => ({ name, status: 'known', file: null }));
+  expect(await reportOf(folder, ...search)).toMatchObject({ exitCode: 0, scenarios: [{ entries: known }] });
   expect(await reportOf(folder, ...search, '--set', 'guarantees.order=total')).toMatchObject({ exitCode: 1 });
 });
 
-it('the findings about one message are one entry, and accepting its files passes the run', async () => {
+it('the findings of one kind are one entry, and accepting its file passes the run', async () => {
   const workload = { senders: ['c1'], broadcasts: 2, every: '1us' };
   const guarantees = { order: ['per-sender', 'total'] };
   const folder = folderWith({ protocol: 'best-effort', guarantees, topology: { clients: 8, rooms: 1 }, workload });
-  const { failures = [] } = await reportOf(folder, 'run', 'chat.yaml');
-  expect(failures).toMatchObject([{ number: 1, alsoViolated: [{ guarantee: 'ordered' }] }]);
-  const files = failures.flatMap(({ file, furtherFiles }) => [file!, ...furtherFiles]);
-  const { out } = await tutti(folder, ['accept', ...files, '--reason', 'Ticket 7.', '--json']);
-  expect(JSON.parse(out).files).toMatchObject(files.map((file) => ({ file, change: 'added' })));
+  const { entries } = scenarioOf(await reportOf(folder, 'run', 'chat.yaml'));
+  expect(entries).toMatchObject([{ name: 'out of order without a fault', checks: { length: 2 } }]);
+  const file = entries[0]!.file!;
+  const { out } = await tutti(folder, ['accept', file, '--reason', 'Ticket 7.', '--json']);
+  expect(JSON.parse(out).files).toMatchObject([{ file, change: 'added' }]);
   expect((await tutti(folder, ['run', 'chat.yaml'])).code).toBe(0);
 });
 
 it('each fault class has a file, and an accepted class waives no other', async () => {
   const folder = folderWith({ ...lossy, chaos: ['disconnects', 'crashes', 'power-loss'] });
-  const search = ['explore', 'chat.yaml', '--test', 'smoke', '--workers', '0', '--no-shrink'];
-  const classesOf = ({ failures = [] }: VerboseReport) => failures.flatMap(({ faults }) => faults);
-  const first = await reportOf(folder, ...search);
-  const files = readdirSync(join(folder, 'failures')).map((name) => `failures/${name}`);
-  const ofPowerLoss = files.filter((file) => loadFailure(join(folder, file)).violation.faults.includes('power-loss'));
-  expect(classesOf(first)).toEqual(expect.arrayContaining(['crashes', 'power-loss']));
+  const search = async () => {
+    const { entries, counters } = scenarioOf(
+      await reportOf(folder, 'explore', 'chat.yaml', '--test', 'smoke', '-w', '0', '--no-shrink'),
+    );
+    return { files: entries.flatMap(({ file }) => file ?? []), digest: counters.digest };
+  };
+  const { files, digest } = await search();
+  const classesOf = (file: string) => loadFailure(join(folder, file)).violation.faults;
+  expect(files.map(classesOf)).toEqual(expect.arrayContaining([['crashes'], ['power-loss']]));
 
+  const ofPowerLoss = files.filter((file) => classesOf(file).includes('power-loss'));
   await tutti(folder, ['accept', ...ofPowerLoss, '--reason', 'Ticket 7.']);
-  const others = classesOf(first).filter((set) => !set.includes('power-loss'));
-  expect(classesOf(await reportOf(folder, ...search))).toEqual(others);
+  expect(await search()).toEqual({ files: files.filter((file) => !ofPowerLoss.includes(file)), digest });
 
   await tutti(folder, ['accept', ...files, '--reason', 'Ticket 8.']);
-  const last = await reportOf(folder, ...search);
-  expect(last.failures).toEqual([]);
-  expect(last.runs.map(({ digest }) => digest)).toEqual(first.runs.map(({ digest }) => digest));
+  expect(await search()).toEqual({ files: [], digest });
 });
 
 it('the first run of shrinking has the failed test alone, and replaces the run as it was found', async () => {
@@ -135,8 +136,8 @@ it('the first run of shrinking has the failed test alone, and replaces the run a
   const faults = [{ in: 'b', at: '1s', disconnect: 'c2', for: '8s' }];
   const topology = { clients: 3, rooms: ['general'] };
   const folder = folderWith({ ...lossy, chaos: undefined, topology, tests, operations, faults });
-  const { failures } = await reportOf(folder, 'run', 'chat.yaml');
-  await tutti(folder, ['shrink', failures![0]!.file!, '--runs', '1', '--out', 'alone.json']);
+  const { entries } = scenarioOf(await reportOf(folder, 'run', 'chat.yaml'));
+  await tutti(folder, ['shrink', entries[0]!.file!, '--runs', '1', '--out', 'alone.json']);
   expect(loadFailure(join(folder, 'alone.json')).found?.scenario.tests).toEqual(['b']);
   for (const options of [[], ['--found']])
     expect((await tutti(folder, ['replay', 'alone.json', ...options])).code).toBe(1);
@@ -146,19 +147,19 @@ const withKnown = (entry: string) =>
   temporaryFolder({ 'tutti.yaml': `protocol: chat-server\nchaos: []\nknown: [{ ${entry} }]` });
 
 it('a stale entry only warns', async () => {
-  const folder = withKnown('finding: { check: late }, faults: any, reason: old');
-  const { code, out } = await tutti(folder, ['explore', '--workers', '0']);
-  expect([code, out]).toEqual([0, expect.stringMatching(/k1 {2}.* deadline\n +warning: stale/)]);
+  const folder = withKnown('finding: late, after: any, reason: old');
+  expect(await reportOf(folder, 'explore', '--workers', '0')).toMatchObject({
+    exitCode: 0,
+    scenarios: [{ known: [{ isStale: true }] }],
+  });
   expect((await tutti(folder, ['run'])).out).not.toContain('stale');
 });
 
 it.each([
-  ['finding: { check: late }, faults: [crash], reason: x', 'did you mean "crashes"?'],
-  ['finding: { check: late }, faults: [network+clock], reason: x', 'did you mean "clocks"?'],
-  ['finding: { check: late }, faults: [], reason: x', 'expected at least one fault class, or any'],
-  ['finding: { check: late }, faults: crashes, reason: x', 'expected any, or a list of fault classes'],
-  ['finding: { check: late }, reason: x', 'faults'],
-  ['finding: { check: late }, faults: any', 'reason'],
+  ['finding: late, after: crash, reason: x', 'did you mean "crashes"?'],
+  ['finding: late, after: network+clock, reason: x', 'did you mean "clocks"?'],
+  ['finding: late, reason: x', 'after'],
+  ['finding: late, after: any', 'reason'],
 ])('known rejects { %s }', async (entry, message) => {
   const { code, err } = await tutti(withKnown(entry), ['explore']);
   expect(err).toMatch(/^tutti\.yaml:3:/);

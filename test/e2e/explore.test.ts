@@ -6,12 +6,13 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { planScenarios } from '../../src/cli/inputs.ts';
+import type { ReportJson } from '../../src/report/json-schema.ts';
 import { defaultOptions, explore as explorePlan } from '../../src/search/explore.ts';
 import { readFailure } from '../../src/search/failures/file-text.ts';
 import { Deadline } from '../../src/search/load/deadline.ts';
-import { type CommandResult, tutti } from '../support/command.ts';
+import { tutti } from '../support/command.ts';
+import { parseReport, reportOf, scenarioOf } from '../support/json-report.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
-import { type VerboseReport, verboseReportSchema } from '../support/verbose-report.ts';
 
 const relay = resolve('test/fixtures/protocols/relay.ts');
 
@@ -22,44 +23,41 @@ topology: { clients: 2, rooms: 1 }
 workload: { broadcasts: 4, every: 5ms }
 `;
 
-function reportOf({ out }: CommandResult): VerboseReport {
-  return verboseReportSchema.parse(JSON.parse(out));
-}
-
-/** All but wall time. */
-function lasting({ out }: CommandResult): unknown {
-  const { measured: _, ...report } = JSON.parse(out, (key, value) => (key === 'wallMs' ? 0 : value)) as VerboseReport;
-  return report;
+/** Leaves out all that depends on the machine. */
+function withoutMeasurements(report: ReportJson): unknown {
+  return JSON.parse(
+    JSON.stringify(report, (key, value) => (key === 'measured' || key === 'wallMs' ? undefined : value)),
+  );
 }
 
 describe('an exploration with worker threads', () => {
-  it('finds the same with two threads, and in merged shards without threads', async () => {
-    const lossy = small.replace('broadcasts: 4', 'broadcasts: 2');
-    const folder = temporaryFolder({ 's/lossy.yaml': `${lossy}network: { loss: 40% }`, 's/calm.yaml': small });
+  it.each([
+    { kind: 'seeds', text: `${small.replace('broadcasts: 4', 'broadcasts: 2')}network: { loss: 40% }`, options: [] },
+    {
+      kind: 'a test plan',
+      text: 'protocol: newsfeed\nworkload: { size: 40B }\nchaos: [disconnects]',
+      options: ['--no-shrink'],
+    },
+  ])('has the same report of $kind without threads, and in merged shards', async ({ text, options }) => {
+    const folder = temporaryFolder({ 's/lossy.yaml': text, 's/calm.yaml': small });
     const explore = (...words: readonly string[]) =>
-      tutti(folder, ['explore', 's', '--seeds', '4', '--self-check', '30%', '--json', '-v', ...words]);
+      reportOf(folder, 'explore', 's', '--seeds', '4', '--self-check', '30%', ...options, ...words);
     const whole = await explore('--workers', '2');
-    expect(whole.code).toBe(1);
-    expect(reportOf(whole).failures?.[0]?.counterexample?.elements.length).toBeGreaterThan(0);
-    for (const part of ['1', '2']) {
-      const { code } = await explore('--workers', '0', '--shard', `${part}/2`, '--reporter', 'blob', '--out', 'parts');
-      expect([0, 1]).toContain(code);
-    }
-    const merged = await tutti(folder, ['merge', 'parts', '--json', '-v']);
-    expect(merged.code).toBe(1);
-    expect(lasting(merged)).toEqual(lasting(whole));
+    expect(whole.exitCode).toBe(1);
+    expect(scenarioOf(whole).entries[0]?.counterexample === null).toBe(options.length > 0);
+    expect(withoutMeasurements(await explore('--workers', '0'))).toEqual(withoutMeasurements(whole));
+    for (const shard of ['2/2', '1/2']) await explore('--workers', '0', '--shard', shard, '--out', 'parts');
+    expect(withoutMeasurements(await reportOf(folder, 'merge', 'parts'))).toEqual(withoutMeasurements(whole));
   });
 
   it('ends with the same first failure for any number of threads', async () => {
     const folder = temporaryFolder({ 'a.yaml': `${small}network: { loss: 10% }` });
-    const words = ['explore', 'a.yaml', '--stop-on-first', '--no-shrink', '--json', '-v'];
-    const [one, two] = [await tutti(folder, [...words, '-w', '0']), await tutti(folder, [...words, '-w', '2'])];
-    expect(lasting(one)).toEqual(lasting(two));
-    const { failures = [] } = reportOf(one);
-    expect(new Set(failures.map(({ seed }) => seed)).size).toBe(1);
-    expect(readdirSync(join(folder, 'failures'))).toHaveLength(
-      failures.flatMap(({ file, furtherFiles }) => [file, ...furtherFiles]).length,
-    );
+    const words = ['explore', 'a.yaml', '--stop-on-first', '--no-shrink'];
+    const report = await reportOf(folder, ...words, '-w', '0');
+    expect(withoutMeasurements(await reportOf(folder, ...words, '-w', '2'))).toEqual(withoutMeasurements(report));
+    const { entries } = scenarioOf(report);
+    expect(new Set(entries.flatMap(({ seeds }) => seeds)).size).toBe(1);
+    expect(readdirSync(join(folder, 'failures'))).toHaveLength(entries.length);
   });
 
   it('loses only one seed if a thread runs out of memory or does not answer', async () => {
@@ -74,15 +72,17 @@ describe('an exploration with worker threads', () => {
     const plan = planScenarios([join(folder, 'a.yaml')], { protocol: join(folder, 'hangs.ts') });
     const options = { ...defaultOptions, seeds: 3, workers: 1, heartbeatTimeoutMs: 1_000, deadline: new Deadline() };
     const hanging = await explorePlan(plan, options);
-    expect(hanging.runsWithoutResult).toMatchObject([{ seed: '2', why: 'its worker did not respond for 1s' }]);
-    expect(hanging.runs.map(({ result }) => result.seed)).toEqual(['1', '3']);
+    expect(hanging.scenarios).toMatchObject([
+      { counters: { runs: 2 }, unfinished: [{ seed: '2', why: 'its worker did not respond for 1s' }] },
+    ]);
     // Slow, because a thread collects garbage for long before it gives up.
-    const words = ['explore', 'a.yaml', '-n', '3', '-w', '1', '--json', '-v', '-p', './hoards.ts'];
+    const words = ['explore', 'a.yaml', '-n', '3', '-w', '1', '--json', '-p', './hoards.ts'];
     const environment = { NODE_OPTIONS: '--max-old-space-size=64' };
-    expect(reportOf(await tutti(folder, words, { environment }))).toMatchObject({
+    expect(parseReport((await tutti(folder, words, { environment })).out)).toMatchObject({
       exitCode: 3,
-      runs: [{ seed: '1' }, { seed: '3' }],
-      runsWithoutResult: [{ seed: '2', why: 'out of memory' }],
+      scenarios: [
+        { counters: { runs: 2 }, unfinished: [{ seed: '2', why: expect.stringContaining('out of memory') }] },
+      ],
     });
   });
 
@@ -96,23 +96,24 @@ describe('an exploration with worker threads', () => {
       '-w',
       '2',
       '--json',
-      '-v',
+
       '--reporter',
-      'junit,json,ndjson,blob',
+      'junit,json',
     ];
     const found = () => existsSync(join(folder, 'failures')) && names().some((name) => name.startsWith('a-'));
     const names = () => readdirSync(join(folder, 'failures'));
     const ended = await tutti(folder, words, { interruptAt: found, signal });
     expect(ended.code).toBe(130);
-    const report = reportOf(ended);
-    expect(report).toMatchObject({ interrupted: true, exitCode: 130 });
-    expect(names()).toEqual(expect.arrayContaining(['junit.xml', 'report.json', 'runs.ndjson', 'shard-1-of-1.json']));
-    for (const { file } of report.failures ?? []) {
+    const report = parseReport(ended.out);
+    const { entries, counters } = scenarioOf(report);
+    expect(report).toMatchObject({ ended: 'interrupted', exitCode: 130 });
+    expect(names()).toEqual(expect.arrayContaining(['junit.xml', 'report.json']));
+    for (const { file } of entries) {
       expect(readFailure(readFileSync(join(folder, file ?? ''), 'utf8'), 'f')).toHaveProperty('schedule');
     }
-    expect(report.failures?.length).toBeGreaterThan(0);
-    const lines = readFileSync(join(folder, 'failures/runs.ndjson'), 'utf8').trimEnd().split('\n');
-    expect(lines).toHaveLength(report.runs.length);
+    expect(entries.length).toBeGreaterThan(0);
+    const saved = parseReport(readFileSync(join(folder, 'failures/report.json'), 'utf8'));
+    expect(scenarioOf(saved).counters).toEqual(counters);
     expect(names().filter((name) => name.endsWith('.part'))).toEqual([]);
   });
 });

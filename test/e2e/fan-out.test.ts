@@ -37,8 +37,8 @@ it('a crash that the model refuses cuts nothing', () => {
 });
 
 it('the smoke tests cut a fan-out', async () => {
-  const { plans } = await explore({ ...bestEffort, chaos: ['crashes'] }, { tests: ['smoke'] });
-  expect(plans[0]?.tests).toContainEqual(
+  const { scenarios } = await explore({ ...bestEffort, chaos: ['crashes'] }, { tests: ['smoke'] });
+  expect(scenarios[0]?.tests).toContainEqual(
     expect.objectContaining({ name: 'crashes-at-each-step/c1/sent-data-to-client-2', verdict: 'failed' }),
   );
 });

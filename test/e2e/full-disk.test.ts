@@ -32,9 +32,9 @@ describe.skipIf(process.platform === 'win32')('with a full disk', () => {
 
   it('explore names the reports that it could not write', async () => {
     const folder = folderWithScenario();
-    const words = ['explore', 's.yaml', '--seeds', '1', '--workers', '0', '--reporter', 'blob', '--out', 'out'];
+    const words = ['explore', 's.yaml', '--seeds', '1', '--workers', '0', '--reporter', 'json', '--out', 'out'];
     const { code, err } = await tutti(folder, words, { maxFileBlocks: 1 });
-    expect([code, err]).toEqual([2, expect.stringContaining('out: cannot write shard-1-of-1.json there')]);
+    expect([code, err]).toEqual([2, expect.stringContaining('out: cannot write report.json there')]);
     expect(readdirSync(join(folder, 'out'))).toEqual([]);
   });
 

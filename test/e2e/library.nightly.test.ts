@@ -13,9 +13,9 @@ const lossy = loadScenario('tutti.yaml', { protocol, set: ['network.loss=1%'] })
 const steady = { summary: 'Six people talk.', protocol: 'chat-server', topology: { clients: 6 }, workload: { broadcasts: 10 } };
 const told = [];
 for (const workers of [0, 2]) {
-  const { batches, failures, runsWithoutResult, verdict } = await explore([lossy, steady], { seeds: 3, workers });
-  const runs = batches.map(({ runs }) => runs.map(({ seed, digest, notes }) => [seed, digest, notes]));
-  told.push({ runs, verdict, runsWithoutResult, checks: batches.map(({ selfChecks }) => selfChecks) });
+  const { report, failures, runsWithoutResult, verdict } = await explore([lossy, steady], { seeds: 3, workers });
+  const runs = report.map(({ runs }) => runs.map(({ seed, digest, notes }) => [seed, digest, notes]));
+  told.push({ runs, verdict, runsWithoutResult, checks: report.map(({ selfChecks }) => selfChecks) });
   told.at(-1).failures = failures;
 }
 console.log(JSON.stringify(told));
@@ -39,6 +39,9 @@ describe.concurrent('a program', () => {
 
 it.each([0, 1])('explore() loads the protocol file that a scenario names, with %i worker threads', async (workers) => {
   const folder = temporaryFolder({ 'echo-room.ts': protocolTemplate, 'tutti.yaml': scenarioTemplate });
-  const { verdict, batches } = await explore(join(folder, 'tutti.yaml'), { seeds: [1], workers });
-  expect({ verdict, protocol: batches[0]?.protocol }).toEqual({ verdict: 'passed', protocol: 'echo-room' });
+  const { verdict, report } = await explore(join(folder, 'tutti.yaml'), { seeds: [1], workers });
+  expect({ verdict, protocol: report.scenarios[0]?.suite.protocol }).toEqual({
+    verdict: 'passed',
+    protocol: 'echo-room',
+  });
 });

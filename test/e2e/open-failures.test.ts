@@ -93,7 +93,7 @@ it('a weaker guarantee is no fix, and an unrelated claim hides nothing', async (
     expect(await command(name, ...failures())).toMatchObject({ code: 3, out: expect.stringContaining('not fixed') });
 });
 
-it('a repeated search keeps its shrunk file, and another run gets a new file', async () => {
+it('a repeated search keeps its shrunk file, and another run moves it to previous/', async () => {
   const { path, command, failures } = project({ 'tutti.yaml': feed });
   const texts = () => failures().map((file) => readFileSync(path(file), 'utf8'));
   await command(...search, '--test', 'is-away-with-a-backlog');
@@ -101,8 +101,11 @@ it('a repeated search keeps its shrunk file, and another run gets a new file', a
   await command(...search, '--test', 'is-away-with-a-backlog', '--no-shrink');
   expect(texts()).toEqual(first);
   await command('run', '--test', 'reconnects/client', '--seed', '9');
-  expect(texts()).toEqual(expect.arrayContaining(first));
-  expect(texts().length).toBeGreaterThan(first.length);
+  const previous = readdirSync(path('failures/previous')).map((name) =>
+    readFileSync(path(`failures/previous/${name}`), 'utf8'),
+  );
+  expect(previous).not.toEqual([]);
+  expect([...texts(), ...previous]).toEqual(expect.arrayContaining(first));
 });
 
 /** Two clients that deliver each message `count` times. */

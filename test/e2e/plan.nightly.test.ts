@@ -2,18 +2,30 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import { prepareScenario } from '../../src/api/inputs.ts';
+import type { RunResult } from '../../src/run/index.ts';
+import type { ExplorationOptions } from '../../src/search/explore.ts';
 import { tutti } from '../support/command.ts';
+import { runExploration } from '../support/exploration.ts';
+import { reportOf, scenarioOf } from '../support/json-report.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
-import { type VerboseReport, verboseReportSchema } from '../support/verbose-report.ts';
 
 const files = { 'tutti.yaml': 'protocol: chat-server\nchaos: [power-loss]\n' };
 /** It loses the messages that a client misses. */
 const lossy = { 'tutti.yaml': 'protocol: newsfeed\nguarantees: { order: none }\nchaos: [disconnects]\n' };
 const test = 'loses-power/chat1';
 
-async function reportOf(folder: string, ...words: readonly string[]): Promise<VerboseReport> {
-  return verboseReportSchema.parse(JSON.parse((await tutti(folder, [...words, '--json', '-v'])).out));
+/** Searches in this process, because no report lists its runs. */
+async function search(folder: string, options: Partial<ExplorationOptions>) {
+  const prepared = prepareScenario(join(folder, 'tutti.yaml'), {});
+  const runs: RunResult[] = [];
+  const plan = { regressions: [], scenarios: [{ input: prepared.input, prepared }] };
+  const { scenarios } = await runExploration(plan, { ...options, listener: { onRun: (run) => runs.push(run) } });
+  return { ...scenarios[0]!, runs };
 }
+
+const countersOf = async (folder: string, ...words: readonly string[]) =>
+  scenarioOf(await reportOf(folder, ...words)).counters;
 
 it('tutti plan lists the tests that explore tries, and random runs alternate with them', async () => {
   const folder = temporaryFolder(files);
@@ -21,22 +33,14 @@ it('tutti plan lists the tests that explore tries, and random runs alternate wit
     /loses-power +\d+ +the server acknowledges a message before syncing it to disk/,
   );
   const smoke = (await tutti(folder, ['plan', '--list', 'smoke'])).out.trimEnd().split('\n');
-  const { exitCode, plans, runs } = await reportOf(
-    folder,
-    'explore',
-    '--seeds',
-    `${smoke.length + 200 + 18}`,
-    '--workers',
-    '0',
-  );
-  expect(exitCode).toBe(0);
-  const tests = plans?.[0]?.tests ?? [];
+  const { verdict, tests, runs } = await search(folder, { seeds: smoke.length + 200 + 18 });
+  expect(verdict).toBe('passed');
   expect(tests.filter(({ stage }) => stage === 'smoke').map(({ name }) => name)).toEqual(smoke);
   expect(tests.length).toBeGreaterThan(smoke.length);
   expect(tests.flatMap(({ findings }) => findings)).toEqual([]);
   expect(tests.flatMap(({ questions }) => questions).filter(({ kind }) => kind !== 'no-effect')).toEqual([]);
   const second = runs.filter(({ planned }) => planned.length === 0)[1];
-  expect((await reportOf(folder, 'run', '--seed', '2')).runs[0]?.digest).toBe(second?.digest);
+  expect((await countersOf(folder, 'run', '--seed', '2')).digest).toBe(second?.digest);
 });
 
 it('a search is inconclusive until its smoke tests have run, unless it is a selection', async () => {
@@ -52,16 +56,14 @@ it('a test is the same run in explore, in run, and as a printed scenario', async
   const folder = temporaryFolder(files);
   const { out } = await tutti(folder, ['plan', '--print', test]);
   writeFileSync(join(folder, 'printed.yaml'), out);
-  const explored = await reportOf(folder, 'explore', '--test', test, '--workers', '0');
-  const ran = await reportOf(folder, 'run', '--test', test, '--seeds', '2');
-  const printed = await reportOf(folder, 'run', 'printed.yaml');
+  const explored = await search(folder, { seeds: 'default', tests: [test], selfCheckPpm: 1 });
+  const ran = await countersOf(folder, 'run', '--test', test);
+  const printed = await countersOf(folder, 'run', 'printed.yaml');
   expect(out).not.toContain('chaos');
-  expect(printed.runs).toMatchObject([{ verdict: 'passed', faults: { 'power-loss': 1 } }]);
-  expect([explored.runs.at(-1)?.digest, ran.runs[0]?.digest]).toEqual([
-    printed.runs[0]?.digest,
-    printed.runs[0]?.digest,
-  ]);
-  for (const { scenarios } of [explored, ran]) expect(scenarios[0]?.selfChecks).toHaveLength(1);
+  expect(printed).toMatchObject({ verdicts: { passed: 1 }, faults: { 'power-loss': 1 } });
+  expect([explored.runs.at(-1)?.digest, ran.digest]).toEqual([printed.digest, printed.digest]);
+  const twoSeeds = await countersOf(folder, 'run', '--test', test, '--seeds', '2');
+  for (const { measured } of [explored.counters, twoSeeds]) expect(measured.repeatedRuns).toBe(1);
 });
 
 it.each([
@@ -73,32 +75,20 @@ it.each([
   expect(ended).toMatchObject({ code: 2, err: expect.stringContaining(message) });
 });
 
-it('one worker, two workers and three merged shards make the same runs, and decide the same tests', async () => {
-  const folder = temporaryFolder(lossy);
-  const explore = (...words: readonly string[]) => reportOf(folder, 'explore', '--seeds', '9', '--no-shrink', ...words);
-  const lasting = ({ exitCode, runs, plans, failures }: VerboseReport) => {
-    return { exitCode, plans, failures, runs: runs.map(({ planned, seed, digest }) => `${planned} ${seed} ${digest}`) };
-  };
-  const one = lasting(await explore('--workers', '1'));
-  expect(one.plans?.[0]?.tests.map(({ verdict }) => verdict)).toEqual(expect.arrayContaining(['passed', 'failed']));
-  expect(lasting(await explore('--workers', '2'))).toEqual(one);
-  for (const shard of ['1/3', '2/3', '3/3'])
-    await explore('--workers', '0', '--shard', shard, '--reporter', 'blob', '--out', 'shards');
-  expect(lasting(await reportOf(folder, 'merge', 'shards'))).toEqual(one);
-});
-
 it('the failure of a test is shrunk, replays without a plan, and stays when `run` finds it again', async () => {
   const folder = temporaryFolder(lossy);
-  const { failures = [] } = await reportOf(folder, 'explore', '--test', 'line-breaks', '--workers', '0');
-  expect(failures).toMatchObject(
-    failures.map(() => ({ tests: ['reconnects-when-idle/client'], counterexample: { isMinimal: true } })),
+  const { entries } = scenarioOf(await reportOf(folder, 'explore', '--test', 'line-breaks', '--workers', '0'));
+  expect(entries).toMatchObject(
+    entries.map(() => ({ tests: [{ name: 'reconnects-when-idle/client' }], counterexample: { isMinimal: true } })),
   );
-  const file = failures[0]!.file!;
+  const file = entries[0]!.file!;
   expect(JSON.parse(readFileSync(join(folder, file), 'utf8')).scenario).not.toHaveProperty('chaos');
   expect(await tutti(folder, ['replay', file])).toMatchObject({ code: 1, out: expect.stringContaining('reproduced') });
 
   const saved = () =>
-    readdirSync(join(folder, 'failures')).map((name) => readFileSync(join(folder, 'failures', name), 'utf8'));
+    readdirSync(join(folder, 'failures'), { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith('.json'))
+      .map((name) => readFileSync(join(folder, 'failures', name), 'utf8'));
   const before = saved();
   expect(await tutti(folder, ['run', '--test', 'reconnects-when-idle/client'])).toMatchObject({ code: 1 });
   expect(saved()).toEqual(expect.arrayContaining(before));
@@ -138,9 +128,9 @@ it('the first run is made again if it has taken a consumer for a sender', async 
   };
   const guarantees = { to: 'one', delivery: 'at-least-once', persisted: false };
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify({ programs, guarantees, chaos: ['disconnects'] }) });
-  const { exitCode, plans } = await reportOf(folder, 'explore', '--test', 'single-messages', '--workers', '0');
+  const { exitCode, scenarios } = await reportOf(folder, 'explore', '--test', 'single-messages', '--workers', '0');
   expect(exitCode).toBe(0);
-  expect(plans?.[0]?.tests).toContainEqual(
+  expect(scenarios[0]?.tests).toContainEqual(
     expect.objectContaining({ name: 'reconnects-when-idle/worker', verdict: 'passed' }),
   );
 });
@@ -152,6 +142,6 @@ it('an empty list of operations leaves the tests their messages', async () => {
 
 it('random runs do not make up for tests that deliver nothing', async () => {
   const folder = temporaryFolder({ 'tutti.yaml': `${files['tutti.yaml']}topology: { members: none }\n` });
-  const { exitCode, plans } = await reportOf(folder, 'explore', '--seeds', '15', '--workers', '0');
-  expect([exitCode, plans?.[0]?.randomRuns]).toEqual([3, expect.any(Number)]);
+  const { exitCode, scenarios } = await reportOf(folder, 'explore', '--seeds', '15', '--workers', '0');
+  expect([exitCode, scenarios[0]?.counters.randomRuns.count]).toEqual([3, expect.any(Number)]);
 });

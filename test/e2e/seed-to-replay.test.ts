@@ -2,8 +2,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { reportSchema } from '../../src/report/index.ts';
 import { tutti } from '../support/command.ts';
+import { parseReport, scenarioOf } from '../support/json-report.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const lossy = `
@@ -23,10 +23,10 @@ it('leads from a seed to a file, and from there to the same failure', async () =
   );
 
   const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '-n', '3', '--json']);
-  const [failure] = reportSchema.parse(JSON.parse(out)).failures ?? [];
+  const { suite, entries } = scenarioOf(parseReport(out));
   expect(code).toBe(1);
-  expect(failure).toMatchObject({ scenario: 'lossy', protocol: 'newsfeed', key: { name: expect.any(String) } });
-  expect(existsSync(join(folder, failure?.file ?? 'none'))).toBe(true);
+  expect(suite).toMatchObject({ name: 'lossy', protocol: 'newsfeed' });
+  expect(existsSync(join(folder, entries[0]?.file ?? 'none'))).toBe(true);
 });
 
 it('replay and shrink take a scenario with a seed', async () => {
@@ -36,7 +36,7 @@ it('replay and shrink take a scenario with a seed', async () => {
   for (const command of ['replay', 'shrink']) {
     const { code, out } = await tutti(folder, [command, 'lossy.yaml:3']);
     expect(code).toBe(command === 'replay' ? 1 : 0);
-    expect(out).toMatch(/^ {2}repeat +npx tutti \w+ failures\/lossy-newsfeed-[a-z-]+-\w+-3(-shrunk)?\.json$/m);
+    expect(out).toMatch(/^ {2}repeat +npx tutti \w+ failures\/lossy-[a-z-]+-network(-shrunk)?\.json$/m);
   }
 });
 

@@ -4,8 +4,8 @@ import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure } from '../../src/api/index.ts';
 import { startTutti } from '../support/command.ts';
+import { parseReport, scenarioOf } from '../support/json-report.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
-import { verboseReportSchema } from '../support/verbose-report.ts';
 
 /** Prints a line when its run has begun. Its timers then keep the run busy for 80 million events. */
 const busyProtocol = `import { relay } from '${resolve('test/fixtures/protocols/relay.ts')}';
@@ -30,7 +30,7 @@ network: { loss: 40% }
 async function interrupted(words: readonly string[], signal: NodeJS.Signals) {
   const folder = temporaryFolder({ 'busy.ts': busyProtocol, 'busy.yaml': busy, 'lossy.yaml': lossy });
   const interruptAt = () => command.err().includes('running');
-  const command = startTutti(folder, [...words, 'lossy.yaml', 'busy.yaml', '--json', '-v'], { interruptAt, signal });
+  const command = startTutti(folder, [...words, 'lossy.yaml', 'busy.yaml', '--json'], { interruptAt, signal });
   const { code, out } = await command.ended;
   const failures = readdirSync(join(folder, 'failures')).map((name) => loadFailure(join(folder, 'failures', name)));
   return { code, out, failures };
@@ -45,9 +45,12 @@ it.each([
   ['explore --workers 0', 'SIGTERM'],
 ] as const)('tutti %s ends its run at %s, and reports and keeps the failure before it', async (words, signal) => {
   const { code, out, failures } = await interrupted(words.split(' '), signal);
-  const { runs } = verboseReportSchema.parse(JSON.parse(out));
+  const { scenarios } = parseReport(out);
   expect([code, failures.length]).toEqual([130, 1]);
-  expect(runs).toMatchObject([{ scenario: 'lossy', verdict: 'failed' }]);
+  expect(scenarios).toMatchObject([
+    { name: 'lossy', verdict: 'failed' },
+    { verdict: 'inconclusive', counters: { runs: 0 } },
+  ]);
 });
 
 const reportIn = (folder: string, name: string) => readFileSync(join(folder, 'failures', name), 'utf8');
@@ -85,20 +88,23 @@ it('a signal in the first run leaves a JUnit error for each scenario', async () 
   expect(reportIn(folder, 'junit.xml')).toContain('tests="2" failures="0" errors="2"');
 });
 
-it.each(['0', '1'])('a signal during a run of the base keeps the finding, with %s workers', async (workers) => {
+it.each(['0', '1'])('a signal before the base has tried an entry keeps its file, with %s workers', async (workers) => {
   const scenario = busy.replace('busy.ts', 'own.ts');
   const folder = temporaryFolder({
     'own.ts': busyProtocol.replace(/console.*tick\(\);/s, "throw new Error('new bug');"),
     'tutti.yaml': scenario,
     'old/own.ts': busyProtocol,
-    'old/tutti.yaml': scenario,
+    // The base's own search is short, but the change's case keeps it busy.
+    'old/tutti.yaml': scenario.replace('11h', '1ms'),
   });
-  const interruptAt = () => command.err().includes('running');
-  const command = startTutti(folder, ['explore', '--base', 'old', '--workers', workers], { interruptAt });
+  const interruptAt = () => existsSync(join(folder, 'failures'));
+  const command = startTutti(folder, ['explore', '--base', 'old', '--seeds', '1', '--json', '--workers', workers], {
+    interruptAt,
+  });
   const { code, out, err } = await command.ended;
-  expect([code, out], err).toEqual([130, expect.stringMatching(/some may be old|not compared: /)]);
-  const [file = ''] = /failures\/\S+\.json/.exec(out) ?? [];
-  expect(loadFailure(join(folder, file))).toBeDefined();
+  const { entries } = scenarioOf(parseReport(out));
+  expect([code, entries], err).toMatchObject([130, [{ status: 'undecided' }]]);
+  expect(loadFailure(join(folder, entries[0]!.file!))).toBeDefined();
 });
 
 it('tutti run has saved a failure before it is killed', async () => {

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
-import { packetsPerBroadcast } from '../../src/run/index.ts';
 import { textbookProtocols } from '../support/textbook.ts';
 import { firstCounterexamples, testCounterexamples, testTheorems } from '../support/textbook-suite.ts';
 
@@ -26,7 +25,7 @@ describe.each([4, 7])('the published costs with %i peers', (n) => {
       workload: { broadcasts: 10, every: '100ms', senders: ['c2', 'c3'] },
     });
     expect(run.verdict).toBe('passed');
-    expect(packetsPerBroadcast([run])).toBe(packets);
+    expect(run.packets.sent / run.packets.broadcasts).toBe(packets);
     // A packet to oneself takes a microsecond.
     expect(run.latencyUs.max / 10_000).toBeCloseTo(delays, 3);
   });

@@ -8,6 +8,7 @@ import { nodeNamerOf, runWithDetails, traceOf } from '../../src/run/index.ts';
 import { smallClusters } from '../../src/search/failures/shrink/smaller-scenario.ts';
 import { planOf } from '../../src/search/load/generated.ts';
 import { runOptionsOf } from '../../src/search/load/prepare.ts';
+import { countersOf } from '../../src/search/totals/of-run.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import sequencedPeers from '../fixtures/sequenced-peers.ts';
 
@@ -113,7 +114,7 @@ describe('a reliable node', () => {
   it('may be cut off, and is named by the pass', () => {
     const { result } = run({ faults: [{ at: '1ms', partition: { isolate: 'sequencer' }, for: '1m' }] });
     expect(result.verdict).toBe('passed');
-    expect(checkedLines([result], false)).toContain('assumed never to fail: sequencer-1');
+    expect(checkedLines(countersOf(result, 0, result.seed), false)).toContain('assumed never to fail: sequencer-1');
   });
 
   it('is paused by the plan, but not crashed', () => {

@@ -3,7 +3,7 @@ import { prepareScenario } from '../../src/api/inputs.ts';
 import { type Claim, claimsRefutedBy } from '../../src/judge/claims.ts';
 import { defaultOptions, explore } from '../../src/search/explore.ts';
 import { Deadline } from '../../src/search/load/deadline.ts';
-import { summarize } from '../../src/search/summary.ts';
+import { judgeReport } from '../../src/search/verdicts.ts';
 import { causesOf } from './results.ts';
 import { counterexamples } from './textbook.ts';
 
@@ -12,7 +12,7 @@ async function search(protocol: string, set: string, part: { seeds: number } | {
   const prepared = prepareScenario({ protocol, chaos: 'everything' }, { set: set.split(' ').filter(Boolean) });
   const deadline = new Deadline();
   const refuted = new Set<Claim | undefined>();
-  const results = await explore(
+  const report = await explore(
     { regressions: [], scenarios: [{ input: prepared.input, prepared }] },
     {
       ...defaultOptions,
@@ -20,15 +20,15 @@ async function search(protocol: string, set: string, part: { seeds: number } | {
       shrinkRuns: 0,
       deadline,
       listener: {
-        onRun({ result }) {
+        onRun(result) {
           for (const claim of causesOf(result.findings).flatMap(claimsRefutedBy)) refuted.add(claim);
           if (refuted.has(wanted)) deadline.interrupt();
         },
       },
     },
   );
-  expect([results.bug, ...results.errors]).toEqual([undefined]);
-  const { findings, questions } = summarize(results);
+  expect([report.bug, ...report.errors]).toEqual([null]);
+  const { findings, questions } = judgeReport(report);
   return { findings, doubts: questions.filter(({ kind }) => kind !== 'no-smoke-tests'), refuted: [...refuted] };
 }
 
