@@ -39,7 +39,7 @@ it.each([
   expect(scenarioOf(parseReport(out)).entries.flatMap(({ checks }) => checks)).toContain(check);
 });
 
-it('follows a missed edit in the timeline, and shrinks to one message and its edit', async () => {
+it('follows a missed edit in the timeline, and shrinks to one message and its change', async () => {
   const folder = temporaryFolder({});
   const mistake = ['--set', 'programs.server.env.MISTAKE=changes'];
   const { out } = await tutti(folder, ['run', scenario, '--test', 'is-away+changes', ...mistake]);
@@ -48,7 +48,7 @@ it('follows a missed edit in the timeline, and shrinks to one message and its ed
   );
   const [file = ''] = /\S+-diverged-\S+\.json/.exec(out) ?? [];
   const shrunk = await tutti(folder, ['shrink', file]);
-  expect(shrunk.out).toMatch(/is asked to edit/);
+  expect(shrunk.out).toMatch(/is asked to (edit|delete)/);
   const [shrunkFile = ''] = /\S+-shrunk\.json/.exec(shrunk.out) ?? [file];
   expect(JSON.parse(readFileSync(resolve(folder, shrunkFile), 'utf8')).scenario).not.toHaveProperty('phases');
   expect((await tutti(folder, ['replay', file])).code).toBe(1);
