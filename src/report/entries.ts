@@ -17,7 +17,7 @@ import {
   type KnownLine,
 } from '../search/verdicts.ts';
 import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOptionsOf, shellQuoted } from './command.ts';
-import { explanationLines, findingTitle } from './finding.ts';
+import { explanationLines } from './finding.ts';
 import { type FindingRecord, findingRecordOf, usualFixLines } from './finding-record.ts';
 import { type Colors, formatCount, pluralize } from './format.ts';
 import { section } from './sections.ts';
@@ -161,7 +161,7 @@ function detailLines(entry: JudgedEntry, options: EntryOptions): string[] {
     comparisonText(entry),
     [finding.description, finding.explanation?.text ?? []].flat().join('; '),
     hasChanged ? `before shrinking (replay --found): ${before.text}` : '',
-    ...(counterexample?.isMinimal ? neededLines(findingTitle(finding), counterexample) : []),
+    ...(counterexample?.isMinimal ? neededLines(finding, counterexample) : []),
     ...usualFixLines(record),
     hasNamesake ? '`known` accepts it only after other faults' : '',
     locationOf(entry, options),

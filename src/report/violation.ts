@@ -4,6 +4,7 @@ import { escapeLineBreaks } from '../base/escape.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import { nounOf } from '../contract/groups.ts';
 import { isLivenessKind } from '../contract/guarantees.ts';
+import { type Finding, nameOfEntry } from '../judge/index.ts';
 import { type FailureReport, findingsByKey, hasFinding, isAboutStuckRun, type RunReport } from '../run/index.ts';
 import type { Counterexample, Failure, NodeCounts } from '../search/failures/failure.ts';
 import { backlogLines } from './backlogs.ts';
@@ -113,10 +114,12 @@ const neededColumns = 110;
 const maxNeeded = 8;
 
 /**
- * Lists what a shrunk failure needs, such as `lost needs: c1 sends c1-7; db crashes`. For more than `maxNeeded` items,
- * returns no lines.
+ * Lists what a shrunk failure needs, such as `lost after crashes needs: c1 sends c1-7; db crashes`. For more than
+ * `maxNeeded` items, returns no lines.
  */
-export function neededLines(title: string, { elements, values = [], isMinimal }: Counterexample): string[] {
+export function neededLines(finding: Finding, { elements, values = [], isMinimal }: Counterexample): string[] {
+  // Shrinking keeps a fault even if the bug needs none, so the sentence is only true of the key with its classes.
+  const title = finding.faults.length === 0 ? findingTitle(finding) : nameOfEntry(finding);
   const needs = `${title} needs${isMinimal ? '' : ' at most'}`;
   const [first, ...others] = elements.map(({ description }) => description);
   if (first === undefined) return [`${title} needs no fault and no operation`];

@@ -75,7 +75,7 @@ function factsOf({ result, numbered, counterexample, command, file }: PageRun): 
   const { finding } = result;
   const isPlanned = result.planned.length > 0;
   const title = runTitle({ ...result, seed: isPlanned ? undefined : result.seed });
-  const needs = finding && counterexample && neededLines(findingTitle(finding), counterexample).join(' ');
+  const needs = finding && counterexample && neededLines(finding, counterexample).join(' ');
   const accept =
     finding && file && entry?.status !== 'worse' && `${commandLine({ command: 'accept', file })} --reason TEXT`;
   return markup`<dl>

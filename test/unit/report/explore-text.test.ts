@@ -80,7 +80,7 @@ Found: duplicated after crashes
 Findings, worst first:
   #1  duplicated after crashes, in 1 seed (2)   (leader-crash)
       c7 delivered general#41 twice
-      duplicated needs: crash-leader #1 happens
+      duplicated after crashes needs: crash-leader #1 happens
       failures/leader-crash-duplicated-crashes.json
   next        after a fix: npx tutti replay failures
               to accept an entry: npx tutti accept failures/leader-crash-duplicated-crashes.json --reason TEXT`.slice(

@@ -254,12 +254,16 @@ export class Trials {
       const options = runOptionsOf(candidate.prepared, candidate.schedule);
       const { limits } = options.scenario;
       const scenario = { ...options.scenario, limits: { ...limits, events: Math.min(limits.events, this.#maxEvents) } };
-      const run = withRecordedExit(
-        execute({ ...options, scenario, cutOffEvent: this.#cutOffEvent, stopsAt: this.#found, onProgress }),
-        this.#found,
-      );
+      const runUntil = (stopsAt: RunOptions['stopsAt']) => {
+        const run = execute({ ...options, scenario, cutOffEvent: this.#cutOffEvent, stopsAt, onProgress });
+        this.events += run.result.events * (run.details.decisions === undefined ? unrecordedCost : 1);
+        return withRecordedExit(run, this.#found);
+      };
+      const first = runUntil(this.#found);
+      // The key may occur once before the entry's faults, and again after them.
+      const hasStoppedEarly = first.details.stoppedAt !== undefined && this.#findCovering(first.result) === undefined;
+      const run = hasStoppedEarly ? runUntil(undefined) : first;
       this.runs++;
-      this.events += run.result.events * (run.details.decisions === undefined ? unrecordedCost : 1);
       const isCutShort = run.details.end === 'events' && this.#maxEvents < candidate.prepared.scenario.limits.events;
       return isCutShort ? 'runs too long' : run;
     } catch (error) {
