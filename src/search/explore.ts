@@ -132,16 +132,17 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
 
 function searchesOf({ regressions, scenarios }: ExplorePlan, jobs: readonly Jobs[]): readonly SuiteSearch[] {
   const stems = new Set<string>();
-  const searchOf = (prepared: PreparedScenario, own: Partial<Suite>, hasPlan: boolean): SuiteSearch => {
+  const searchOf = (prepared: PreparedScenario, own: Partial<Suite>, ownJobs?: Jobs): SuiteSearch => {
+    const { hasPlan = false, nextSeed = null } = ownJobs ?? {};
     const suite = { ...suiteOf(prepared), ...own };
     let { fileStem } = suite;
     for (let nth = 2; stems.has(fileStem); nth++) fileStem = `${suite.fileStem}-${nth}`;
     stems.add(fileStem);
-    return { prepared, report: emptyReportOf({ ...suite, fileStem }), hasPlan, filesRead: new Set() };
+    return { prepared, report: { ...emptyReportOf({ ...suite, fileStem }), nextSeed }, hasPlan, filesRead: new Set() };
   };
-  const ofScenarios = scenarios.map(({ prepared }, nth) => searchOf(prepared, {}, itemAt(jobs, nth).hasPlan));
+  const ofScenarios = scenarios.map(({ prepared }, nth) => searchOf(prepared, {}, itemAt(jobs, nth)));
   const ofRegressions = regressions.map(({ prepared, name, failureFile: { file } }) =>
-    searchOf(prepared, { file, name, isRegression: true, ...regressionExpectation }, false),
+    searchOf(prepared, { file, name, isRegression: true, ...regressionExpectation }),
   );
   return [...ofRegressions, ...ofScenarios];
 }
@@ -223,6 +224,10 @@ function* jobsOf(
       const allowedMs = jobIndex < shard.of ? Math.max(leftMs, firstRunMs) : leftMs;
       if (allowedMs <= 0) return;
       const job = jobs.take(jobIndex, { finishesIfHealed, deadline: deadline.endingIn(allowedMs) });
+      const { nextSeed } = jobs;
+      loop.order.whenCounted(job, () => {
+        itemAt(loop.searches, jobs.suite).report.nextSeed = nextSeed;
+      });
       if (job.isOwn || job.measuresProfile) yield job;
     }
   }
@@ -257,7 +262,6 @@ function reportOf(plan: ExplorePlan, all: readonly Jobs[], loop: SeedLoop, optio
       ...report,
       plan: jobs?.results(order.lastJobOf(suite)) ?? null,
       notStarted: jobs && isOnlyLimitedByTime ? jobs.notTaken : 0,
-      nextSeed: jobs?.nextSeed ?? null,
       isAborted: setupError !== undefined,
       code: options.hashesCode ? testedCodeOf(prepared, filesRead) : null,
     };

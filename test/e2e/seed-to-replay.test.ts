@@ -36,7 +36,7 @@ it('replay and shrink take a scenario with a seed', async () => {
   for (const command of ['replay', 'shrink']) {
     const { code, out } = await tutti(folder, [command, 'lossy.yaml:3']);
     expect(code).toBe(command === 'replay' ? 1 : 0);
-    expect(out).toMatch(/^ {2}repeat +npx tutti \w+ failures\/lossy-[a-z-]+-network(-shrunk)?\.json$/m);
+    expect(out).toMatch(/^ {2}repeat +npx tutti \w+ failures\/lossy-[a-z-]+-network-3(-shrunk)?\.json$/m);
   }
 });
 
