@@ -13,7 +13,10 @@ it("passes an entry that the base's report covers", async () => {
 });
 
 it("passes an entry that the base shows only in the change's case", async () => {
-  const result = await gate(checkout({ keys: { network: { duplicate: '50%' } } }), checkout());
+  const result = await gate(
+    checkout({ keys: { network: { duplicate: '50%' }, workload: { broadcasts: 20 } } }),
+    checkout(),
+  );
   expect(result).toMatchObject({ code: 0, entries: [{ status: 'old' }] });
 });
 

@@ -49,7 +49,7 @@ it('simulate() loads nothing of explore', () => {
   const files = loadedFiles(temporaryFolder(), '--input-type=module', '--eval', program);
   const sources = files.flatMap(sourcesOf);
   expect(sources).toContain('src/run/run.ts');
-  expect(sources.filter((file) => /^src\/search\/(?!plan\/|load\/|failures\/)/.test(file))).toEqual([]);
+  expect(sources.filter((file) => /^src\/search\/(?!totals\/|plan\/|load\/|failures\/)/.test(file))).toEqual([]);
 });
 
 /** Prints the paths of the properties that an import adds, removes or replaces, three levels deep. */

@@ -15,13 +15,13 @@ it('shrinks an entry whose key occurs earlier in its run, before the fault', asy
     ],
     faults: [{ at: '1s', crash: 'c3' }],
     model: { faulty: 'all' },
-    known: [{ finding: 'threw', after: 'no-fault', reason: 'Ticket 7.' }],
+    known: [{ finding: 'threw', function: 'receive', after: 'no-fault', reason: 'Ticket 7.' }],
   };
   const receive = `${deliver} if (_ === host.id) throw new Error('own message');`;
   const folder = checkout({ receive, keys });
   const { out } = await tutti(folder, ['explore', '--seeds', '1', '--workers', '0']);
-  const file = 'failures/flood-threw-crashes.json';
+  const file = 'failures/flood-threw-receive-crashes.json';
   expect(loadFailure(join(folder, file)).counterexample).toMatchObject({ isMinimal: true });
-  expect(out).toContain('threw after crashes needs');
+  expect(out).toContain('threw in receive after crashes needs');
   expect((await tutti(folder, ['replay', file])).out).toContain('reproduced');
 });
