@@ -13,10 +13,11 @@ const lossy = loadScenario('tutti.yaml', { protocol, set: ['network.loss=1%'] })
 const steady = { summary: 'Six people talk.', protocol: 'chat-server', topology: { clients: 6 }, workload: { broadcasts: 10 } };
 const told = [];
 for (const workers of [0, 2]) {
-  const { report, failures, runsWithoutResult, verdict } = await explore([lossy, steady], { seeds: 3, workers });
-  const runs = report.map(({ runs }) => runs.map(({ seed, digest, notes }) => [seed, digest, notes]));
-  told.push({ runs, verdict, runsWithoutResult, checks: report.map(({ selfChecks }) => selfChecks) });
-  told.at(-1).failures = failures;
+  const { report, failures, verdict } = await explore([lossy, steady], { seeds: 3, workers });
+  const scenarios = report.scenarios.map(({ unfinished, counters: { measured, ...counters } }) => {
+    return { unfinished, counters, isChecked: measured.repeatedRuns > 0 };
+  });
+  told.push({ scenarios, verdict, failures });
 }
 console.log(JSON.stringify(told));
 `;
@@ -27,12 +28,8 @@ describe.concurrent('a program', () => {
     const folder = project(files, onTestFinished);
     const [here, threads] = JSON.parse(await runProgram(folder, 'explores.mjs'));
     expect(threads).toEqual(here);
-    expect(here).toMatchObject({
-      verdict: 'failed',
-      runsWithoutResult: [],
-      checks: [[{ seed: '1' }], [{ seed: '1' }]],
-    });
-    expect(here.runs.map(({ length }: { length: number }) => length)).toEqual([3, 3]);
+    const scenario = { unfinished: [], counters: { runs: 3 }, isChecked: true };
+    expect(here).toMatchObject({ verdict: 'failed', scenarios: [scenario, scenario] });
     expect(here.failures[0]).toMatchObject({ protocol: 'echo-room.ts', violation: { kind: 'stuck' } });
   });
 });
