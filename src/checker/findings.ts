@@ -35,7 +35,7 @@ interface Entry {
 export class ViolationLog {
   readonly #entries: Entry[] = [];
   /**
-   * For each check: a key for each stored violation, to drop repetitions, and the ids of all messages that violated the
+   * For each check and finding key: an id for each stored violation, to drop repetitions, and the ids of all messages that violated the
    * check, including those whose violations were not stored.
    */
   readonly #seen = new Map<string, { readonly keys: Set<string>; readonly messages: Set<MessageId> }>();
@@ -97,8 +97,8 @@ export class ViolationLog {
     return { ...violation, affectedMessageIds: [...this.#seenOf(violation).messages] };
   }
 
-  #seenOf({ property, check }: Violation) {
-    return getOrCreate(this.#seen, `${property}/${check}`, () => ({
+  #seenOf({ property, check, key }: Violation) {
+    return getOrCreate(this.#seen, `${property}/${check} ${idOfKey(key)}`, () => ({
       keys: new Set<string>(),
       messages: new Set<MessageId>(),
     }));

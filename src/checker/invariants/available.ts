@@ -122,7 +122,11 @@ class Available implements Property {
   }
 
   onDeadline(): void {
-    for (const [check, finding] of this.#obligations()) this.#context.report(check, finding);
+    const { messages, report } = this.#context;
+    // A system that answers the probes has not stopped, even if it never answers some earlier request.
+    const hasStopped = [...this.#open.keys()].some((id) => messages.messages.get(id)?.isProbe);
+    for (const [check, finding] of this.#obligations())
+      report(check, check === 'unanswered' && !hasStopped ? { ...finding, kind: 'unresolved' } : finding);
   }
 
   *#obligations(): Iterable<readonly [keyof typeof checks, ViolationDetails]> {

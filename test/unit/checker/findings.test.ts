@@ -66,3 +66,17 @@ it("gives no kind to a user's check with a common name", () => {
   };
   expect(findingsOf('healed', { properties: [cache] }).map(({ kind }) => kind)).toEqual([undefined]);
 });
+
+it.each([
+  ['unresolved', 'c4 wants join j; healed; overdue'],
+  ['stuck', 'c4 wants join j; healed; c1 broadcasts probe-general-c1; overdue'],
+])('calls an unanswered request %s, depending on whether the probes are answered', (name, history) => {
+  expect(findingsOf(history).find(({ check }) => check === 'unanswered')?.key).toEqual({ name });
+});
+
+it('keeps the errors of two functions of one node apart', () => {
+  const checker = checkScript(shared);
+  for (const name of ['receive', 'timer'])
+    checker.contractBroken(1, { check: 'threw', description: 'threw', origin: { function: name } });
+  expect(checker.violations.map(({ key }) => key.function)).toEqual(['receive', 'timer']);
+});
