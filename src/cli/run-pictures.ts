@@ -26,7 +26,7 @@ export function onlyRunToDraw(
   return {
     options: { ...options, cutOffEvent: result.limit?.key === 'memory' ? result.events : undefined },
     folder: prepared.folder ?? dirname(prepared.file),
-    result: { ...result, finding, timeline: [] },
+    result: { ...result, finding, timeline: [], shortTimeline: [] },
     finding,
     command: commandLine(rerunCall(suite, result)),
     file: entry && pathOf(entry, { out }),

@@ -65,9 +65,11 @@ export function explainFinding(trace: Trace, result: ReportedFacts, finding: Fin
   const subject = covers(around, finding.event) ? subjectOf(HopGraph.of(around), finding) : undefined;
   const conflict = subject && conflictOf(subject, result.guarantees);
   const stateTable = conflict && tableOf(HopGraph.of(around), conflict);
+  const timeline = timelineOf(around, finding, isShrunk, conflict);
   return {
     ...failureReportOf(result, withExplanation(around, finding)),
-    timeline: timelineOf(around, finding, isShrunk, conflict),
+    timeline,
+    shortTimeline: timeline.slice(-12),
     ...(stateTable && { stateTable }),
   };
 }
@@ -79,7 +81,7 @@ export function explainRun(
   finding: Finding | undefined,
   isShrunk = false,
 ): RunResult & RunReport {
-  if (finding === undefined) return { ...result, finding, timeline: overviewOf(HopGraph.of(trace)) };
+  if (finding === undefined) return { ...result, finding, timeline: overviewOf(HopGraph.of(trace)), shortTimeline: [] };
   return { ...result, ...explainFinding(trace, result, finding, isShrunk) };
 }
 
@@ -92,7 +94,7 @@ export function timelineOf(
   if (!covers(trace, finding.event)) {
     const text =
       'no timeline: the run is too long to trace up to the violation. `tutti shrink` looks for a shorter run';
-    return [{ atUs: finding.atUs, event: finding.event, text, mark: 'violation' }];
+    return [{ atUs: finding.atUs, event: finding.event, actor: '', text, mark: 'violation' }];
   }
   const subject = subjectOf(HopGraph.of(trace), finding);
   return stepsOf(subject, titleOf(subject), isShrunk, conflict);

@@ -43,6 +43,10 @@ export interface Finding extends Violation {
 export interface Explanation {
   /** One sentence, without a full stop: `server1 read c1-3 from bus, and did not send it to c2`. */
   readonly text: string;
+  /** Replaces the general title of the finding: `c1 and c2 disagree about their first message, c1-1 or c2-1`. */
+  readonly headline?: string | undefined;
+  /** One sentence, without a full stop. Set only if the cause proves its premise, such as an unsynced write. */
+  readonly fix?: string | undefined;
   /** The message that `text` and the finding's timeline are about. */
   readonly messageId?: string | undefined;
   /** Where the message's path went wrong. Undefined if the trace does not show it, as with encrypted traffic. */

@@ -55,7 +55,7 @@ export function runText(run: RunResult & Partial<RunReport>, colors: Colors = no
     runHeadline(run, colors),
     ...waivedLabels(run, colors),
     '',
-    ...violationLines({ finding: findingToShow(run), timeline: [], ...run }, colors),
+    ...violationLines({ finding: findingToShow(run), timeline: [], shortTimeline: [], ...run }, colors),
     ...exercisedSections(countersOf(run), colors, false),
     ...section('generated', generatedLines(run.generatedScenario ?? {}), colors.strong),
     ...section('digest', [run.digest], colors.strong),

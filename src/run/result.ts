@@ -13,13 +13,17 @@ import {
   type UnmetExpectation,
 } from '../judge/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
-import type { NodeOutput, RealUsage, RootCause, SparedVolume } from '../simulator/index.ts';
+import type { NodeOutput, RealUsage, RootCause, SourceLine, SparedVolume } from '../simulator/index.ts';
 
 /** One event that led to a violation: a line of its timeline. */
 export interface TimelineStep {
   readonly atUs: number;
   readonly event: number;
+  /** Such as `server`, `c1 → server` or `redis, app`. Empty if the step has no node. */
+  readonly actor: string;
+  /** Follows the actor, such as `loses power` or `POST /general c1-1`. */
   readonly text: string;
+  readonly source?: SourceLine | undefined;
   /** Why the line is highlighted. */
   readonly mark: 'fault' | 'violation' | undefined;
   /** The event in low-level terms: packets, timers and disk operations. */
@@ -61,7 +65,14 @@ export type ReportedFacts = Pick<
 export interface RunReport extends ReportedFacts {
   /** The finding that the timeline is about. Undefined if the run has none. */
   readonly finding: Finding | undefined;
+  /** The long timeline, which `replay` prints. */
   readonly timeline: readonly TimelineStep[];
+  /** At most 12 steps of `timeline`. */
+  readonly shortTimeline: readonly TimelineStep[];
+  /** The line of the write that the cause names, if that is known. */
+  readonly source?: SourceLine | undefined;
+  /** The lines around `source`, without secrets. */
+  readonly codeFrame?: readonly { readonly line: number; readonly text: string }[] | undefined;
   /** The states of the replicas, if the finding comes from a conflict between them. */
   readonly stateTable?: StateTable | undefined;
 }
@@ -78,7 +89,7 @@ export function hasFinding(report: RunReport): report is FailureReport {
 /** The report has no timeline yet. */
 export function failureReportOf(result: ReportedFacts, finding: Finding): FailureReport {
   const { verdict, questions, stuck, backlogs, findings, counts, guarantees } = result;
-  return { verdict, questions, stuck, backlogs, findings, counts, guarantees, finding, timeline: [] };
+  return { verdict, questions, stuck, backlogs, findings, counts, guarantees, finding, timeline: [], shortTimeline: [] };
 }
 
 /** Identifies a finding in a repetition of its run. If several have the key, its other fields select one. */

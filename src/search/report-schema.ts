@@ -31,10 +31,16 @@ const idSchema = z.object({
   waiver: z.enum(entryWaivers).nullable(),
 });
 
+export const sourceLineSchema = z.object({ file: z.string(), line: countSchema });
+
+export const codeFrameSchema = z.array(z.object({ line: countSchema, text: z.string() }));
+
 export const stepSchema = z.object({
   atUs: countSchema,
   event: countSchema,
+  actor: z.string().describe('such as `server`, or `c1 → server`'),
   text: z.string(),
+  source: sourceLineSchema.optional().describe('the line of the project that caused the step'),
   mark: z.enum(['fault', 'violation']).optional(),
   detail: z.string().optional().describe('the event as the trace describes it'),
   nodes: z.array(countSchema).optional(),
@@ -47,6 +53,9 @@ const failureReportSchema = z.object({
   finding: findingSchema,
   findings: z.array(findingSchema),
   timeline: z.array(stepSchema),
+  shortTimeline: z.array(stepSchema),
+  source: sourceLineSchema.optional(),
+  codeFrame: codeFrameSchema.optional(),
   stateTable: stateTableSchema.optional(),
   stuck: z.looseObject({ cause: z.string(), nodes: textsSchema, output: outputSchema }).nullable(),
   backlogs: z.array(backlogSchema),

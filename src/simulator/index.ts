@@ -39,6 +39,7 @@ export {
   packetOf,
   type SocketCall,
   sidesOf,
+  type SourceLine,
   type TraceEntry,
   type Tracer,
 } from './engine/trace.ts';

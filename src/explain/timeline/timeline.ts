@@ -195,7 +195,7 @@ function toSteps(graph: HopGraph, lines: readonly Line[], faults: readonly numbe
     const text = `${words}${remarks && `  (${remarks})`}${tags.get(index) ?? ''}`;
     const mark = isFault(entry) || entry.what === 'exit-reason' ? 'fault' : undefined;
     const nodes = [node, other].filter((id) => id !== 0).map(Math.abs);
-    return { atUs, event, text, mark, detail: describeEvent(entry, graph.nameOf), nodes, index };
+    return { atUs, event, actor: '', text, mark, detail: describeEvent(entry, graph.nameOf), nodes, index };
   });
   const omitted = faults.filter((index) => !indices.includes(index));
   return omitted.length === 0 ? steps : withStep(steps, omissionOf(graph, omitted));
@@ -207,7 +207,7 @@ function omissionOf(graph: HopGraph, omitted: readonly number[]): TimelineStep {
   const count = omitted.length === 1 ? '1 other fault is' : `${omitted.length} other faults, up to ${until}, are`;
   const names = new Set(omitted.flatMap((index) => (isPacketEntry(graph.at(index)) ? [] : nameOfFault(graph, index))));
   const list = [...[...names].slice(0, maxPerRule - 1), ...(names.size >= maxPerRule ? ['…'] : [])].join('; ');
-  return { atUs, event, text: `(${count} not shown${list && `: ${list}`})`, mark: undefined };
+  return { atUs, event, actor: '', text: `(${count} not shown${list && `: ${list}`})`, mark: undefined };
 }
 
 function withStep(steps: readonly TimelineStep[], step: TimelineStep): readonly TimelineStep[] {
@@ -231,7 +231,7 @@ function connectionTags(graph: HopGraph, indices: readonly number[]): ReadonlyMa
 function withViolation(subject: Subject, steps: readonly TimelineStep[], index: number | undefined) {
   const { graph, finding, path, isMissing } = subject;
   const { atUs, event } = finding;
-  if (index === undefined) return withStep(steps, { atUs, event, text: describeEnd(subject), mark: 'violation' });
+  if (index === undefined) return withStep(steps, { atUs, event, actor: '', text: describeEnd(subject), mark: 'violation' });
   const isSkip = isMissing && path !== undefined && graph.at(index).name === 'delivered';
   const gap = isSkip ? `, without ${path.id} before it` : '';
   return steps.map(

@@ -22,7 +22,7 @@ export function stepOf(entry: TraceEntry, nameOf: NameOf, violating: number | un
   // A fault can itself be the violating event.
   const isViolation = event === violating && (isEvent(entry) || !isFault(entry));
   const mark = isViolation ? 'violation' : isFault(entry) ? 'fault' : undefined;
-  return { atUs, event, text: describeEvent(entry, nameOf), mark };
+  return { atUs, event, actor: '', text: describeEvent(entry, nameOf), mark };
 }
 
 /**

@@ -37,6 +37,8 @@ const pathDifferenceSchema = z
 
 const explanationSchema = z.strictObject({
   text: z.string().describe('where the message stopped'),
+  headline: z.string().optional().describe('replaces the general title of the finding'),
+  fix: z.string().optional().describe('set only if the cause proves its premise'),
   messageId: z.string().optional().describe('the id of the message that the explanation and the timeline are about'),
   difference: pathDifferenceSchema.optional(),
 });

@@ -456,5 +456,5 @@ export function runPrepared(
 ): RunResult & RunReport {
   const { result, explain } = withExplanations(executePrepared(given, schedule, extra));
   const finding = findingToShow(result);
-  return finding === undefined ? { ...result, finding, timeline: [] } : { ...result, ...explain(finding) };
+  return finding === undefined ? { ...result, finding, timeline: [], shortTimeline: [] } : { ...result, ...explain(finding) };
 }

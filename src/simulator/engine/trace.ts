@@ -27,7 +27,16 @@ export type TraceEntry = Happening & {
   readonly node: NodeId;
   /** The other end of a packet; 0 if there is none. */
   readonly other: NodeId;
+  /** The line of the project's code that caused the entry. Only the run that describes a finding records it. */
+  readonly source?: SourceLine | undefined;
 };
+
+export interface SourceLine {
+  /** Relative to the working directory, with forward slashes. */
+  readonly file: string;
+  /** From 1. */
+  readonly line: number;
+}
 
 export type Happening =
   | Unnamed<PacketStep, AnyPacket>
