@@ -1,0 +1,137 @@
+/** The one layout of the terminal. No text has a trailing newline. */
+
+import { escapeLineBreaks, escapeOutput } from '../base/escape.ts';
+import { formatTime } from '../explain/title/title.ts';
+import type { Verdict } from '../judge/index.ts';
+import type { SourceLine } from '../simulator/index.ts';
+import { type Colors, shortDuration } from './format.ts';
+import { stateTableLines } from './state-table.ts';
+import { type Fact, type FindingBlock, fact, type Step, type Summary, type VerdictLine } from './summary.ts';
+import { maxColumns, padEnd, truncate, widestOf, wrap } from './width.ts';
+
+const indent = '   ';
+const gap = '  ';
+
+export function summaryText({ findings, counts, facts, next, verdict }: Summary, colors: Colors): string {
+  return paragraphs([
+    ...findings.map((block, index) => [blockText(block, colors, index + 1)]),
+    countLines(counts),
+    factLines([...facts, ...fact('Next', next === undefined ? [] : [next], 'command')], colors),
+    [verdictText(verdict, colors)],
+  ]);
+}
+
+export function blockText(block: FindingBlock, colors: Colors, number?: number): string {
+  const cause = block.cause.flatMap((text) => wrap(asSentence(safe(text)), maxColumns - indent.length));
+  return paragraphs([
+    titleLines(block, colors, number),
+    cause.map((line) => indent + line),
+    stepLines(block.steps, colors),
+    stateTableLines(block.stateTable, colors),
+    codeFrameLines(block, colors),
+    factLines(block.facts, colors),
+  ]);
+}
+
+function paragraphs(parts: readonly (readonly string[])[]): string {
+  return parts.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n');
+}
+
+/** Any text may come from a program or from a stranger's file. Escaping changes its width, so it precedes the layout. */
+function safe(text: string): string {
+  return escapeLineBreaks(escapeOutput(text)).replaceAll('\t', gap);
+}
+
+function asSentence(text: string): string {
+  return /[.?!…]$/.test(text) ? text : `${text}.`;
+}
+
+function titleLines({ title, guarantee }: FindingBlock, colors: Colors, number: number | undefined): string[] {
+  const start = number === undefined ? '' : `${number}) `;
+  const end = `(${safe(guarantee)})`;
+  const width = Math.max(maxColumns / 2, maxColumns - widestOf([start + gap + end]));
+  return wrap(safe(title), width).map((line, nth) =>
+    nth === 0
+      ? `${colors.bad(start)}${padEnd(colors.strong(line), width)}${gap}${colors.faint(end)}`
+      : ' '.repeat(start.length) + colors.strong(line),
+  );
+}
+
+const maxActorWidth = 24;
+const maxSourceWidth = 32;
+
+/** Each step has one line: mark, time, actor, text and source line. A text that does not fit is cut. */
+export function stepLines(steps: readonly Step[], colors: Colors): string[] {
+  const timeOf = ({ atUs }: Step) => (atUs === undefined ? '' : formatTime(atUs));
+  const timeWidth = widestOf(steps.map(timeOf));
+  const actorWidth = Math.min(maxActorWidth, widestOf(steps.map(({ actor }) => safe(actor))));
+  const marks = { fault: colors.warn('!'), violation: colors.bad('✗') };
+  return steps.map((step) => {
+    const { mark, actor, text, source } = step;
+    const time = timeWidth === 0 ? '' : colors.faint(timeOf(step).padStart(timeWidth)) + gap;
+    const start = `${indent}${mark === undefined ? ' ' : marks[mark]} ${time}`;
+    const end = source === undefined ? '' : gap + colors.faint(shortLocation(source));
+    const width = maxColumns - widestOf([start + end]);
+    const words = truncate((actorWidth === 0 ? '' : padEnd(safe(actor), actorWidth) + gap) + safe(text), width);
+    const painted = mark === 'fault' ? colors.warn(words) : words;
+    return start + (end === '' ? painted : padEnd(painted, width) + end);
+  });
+}
+
+/** Drops leading folders of a long path. */
+function shortLocation({ file, line }: SourceLine): string {
+  const parts = safe(`${file}:${line}`).split('/');
+  const tails = parts.map((_, nth) => (nth === 0 ? '' : '…/') + parts.slice(nth).join('/'));
+  const fitting = tails.find((tail) => widestOf([tail]) <= maxSourceWidth);
+  return fitting ?? truncate(parts.at(-1) ?? '', maxColumns / 2);
+}
+
+function codeFrameLines({ source, codeFrame = [] }: FindingBlock, colors: Colors): string[] {
+  const width = widestOf(codeFrame.map(({ line }) => String(line)));
+  return codeFrame.map(({ line, text }) => {
+    const isBlamed = line === source?.line;
+    const code = truncate(`${String(line).padStart(width)} | ${safe(text)}`, maxColumns - indent.length - 4).trimEnd();
+    return indent + gap + (isBlamed ? `${colors.bad('>')} ${code}` : gap + colors.faint(code));
+  });
+}
+
+function countLines(counts: Summary['counts']): string[] {
+  const nameWidth = widestOf(counts.map(({ name }) => safe(name)));
+  const digitsOf = (text: string) => /^[\d,]*/.exec(text)?.[0] ?? '';
+  const digits = widestOf(counts.map(({ text }) => digitsOf(text)));
+  return counts.map(({ name, text }) => {
+    const padding = digitsOf(text) === '' ? '' : ' '.repeat(digits - digitsOf(text).length);
+    return truncate(indent + padEnd(safe(name), nameWidth) + gap + padding + safe(text), maxColumns);
+  });
+}
+
+export function factLines(facts: readonly Fact[], colors: Colors): string[] {
+  const labelWidth = widestOf(facts.map(({ label }) => label)) + gap.length;
+  const width = maxColumns - indent.length - labelWidth;
+  return facts.flatMap(({ label, lines, kind }) => {
+    const paint = kind === 'warning' ? colors.warn : colors.strong;
+    const wrapped = lines.map(safe).flatMap((line) => (kind === 'command' ? line : wrapIndented(line, width)));
+    return wrapped.map((line, nth) => indent + padEnd(nth === 0 ? paint(label) : '', labelWidth) + line);
+  });
+}
+
+/** Keeps a line that fits as it is, because it may be the row of a table. */
+function wrapIndented(line: string, width: number): string[] {
+  if (widestOf([line]) <= width) return [line];
+  const margin = ' '.repeat(Math.min(width / 2, line.length - line.trimStart().length));
+  return wrap(line, width - margin.length).map((part) => margin + part);
+}
+
+export const verdictStyles = {
+  passed: { mark: '✓', color: 'good', verb: 'passed' },
+  failed: { mark: '✗', color: 'bad', verb: 'failed' },
+  inconclusive: { mark: '?', color: 'warn', verb: 'is inconclusive' },
+} as const satisfies Record<Verdict, { mark: string; color: keyof Colors; verb: string }>;
+
+export function verdictText({ verdict, subject, outcome, wallMs }: VerdictLine, colors: Colors): string {
+  const { mark, color, verb } = verdictStyles[verdict];
+  const start = `${mark} ${truncate(safe(subject), maxColumns / 2)} ${verb}`;
+  const time = wallMs === undefined ? '' : ` (${shortDuration(Math.round(wallMs) * 1000)})`;
+  const rest = outcome === '' ? '' : truncate(`: ${safe(outcome)}`, maxColumns - widestOf([start + time]));
+  return colors[color](start) + rest + colors.faint(time);
+}
