@@ -69,7 +69,7 @@ export function explainFinding(trace: Trace, result: ReportedFacts, finding: Fin
   return {
     ...failureReportOf(result, withExplanation(around, finding)),
     timeline,
-    shortTimeline: timeline.slice(-12),
+    shortTimeline: timeline.filter(({ actor, mark }) => actor !== '' || mark !== undefined).slice(-12),
     ...(stateTable && { stateTable }),
   };
 }

@@ -81,13 +81,18 @@ function describeRow(graph: HopGraph, conflict: Conflict, index: number, hasRiva
   const inEvent = graph.indicesOf(node, graph.endOf(event - 1), graph.endOf(event));
   const isReport = (each: number) =>
     commits.includes(each) || reportsToShow.some((report) => isObservation(graph.at(each), report));
-  const reports = inEvent.filter(isReport).map((each) => describeEntry(graph, each, []));
+  const reports = inEvent.filter(isReport).map((each) => sentenceAt(graph, each));
   if (index >= conflict.lastIndex && reports.length === 0) return 'the check fails';
   const start = conflict.histories.flat().find((each) => each.kind === 'start' && inEvent.includes(each.index));
   const causes = start ? [describeStart(graph, start)] : describeHandler(graph, index, hasRival);
   const withoutName = (text: string) => (text.startsWith(`${name} `) ? text.slice(name.length + 1) : text);
   const [first, ...others] = new Set([...causes, ...reports]);
   return [first, ...others.map(withoutName)].join('; ');
+}
+
+function sentenceAt(graph: HopGraph, index: number): string {
+  const { actor, text } = describeEntry(graph, index, []);
+  return `${actor}${graph.at(index).what === 'timer' ? ':' : ''} ${text}`;
 }
 
 function describeStart(graph: HopGraph, { node, state, crash }: Transition): string {
@@ -108,7 +113,7 @@ function describeHandler(graph: HopGraph, index: number, hasRival: RivalTest): r
   const originIndex = originOf(graph, index);
   const origin = graph.at(originIndex);
   const triggerIndex = handlerOf(graph, index);
-  const trigger = describeEntry(graph, triggerIndex, []);
+  const trigger = sentenceAt(graph, triggerIndex);
   const sends = entry.what === 'send' ? [`sends ${entry.detail.kind} to ${graph.nameOf(entry.other)}`] : [];
   // Under load, one series of disk calls serves many packets, and the first of them explains nothing.
   const isShared = graph

@@ -58,7 +58,7 @@ function linesOf(graph: HopGraph, node: NodeId) {
 
 /** An error is not shortened in the middle, because its name may follow a long prefix. */
 export function quoteOf({ text, namesError }: Act): string {
-  return namesError ? truncateText(text, 200) : shorten(text);
+  return namesError ? truncateText(text, 200) : shorten(text, 96);
 }
 
 /** The commands or replies in a transfer, without heartbeats. */

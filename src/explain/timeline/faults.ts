@@ -1,12 +1,13 @@
 /**
  * Describes the faults and exits in a trace. One timeline line covers a fault, its end, and the data that it destroyed.
  */
-import type { MessageId } from '../../contract/index.ts';
+import type { MessageId, NodeId } from '../../contract/index.ts';
 import { eventKinds, isFault, type LostData, operationOf, sidesOf, type TraceEntry } from '../../simulator/index.ts';
 import { copiesOf, loses } from '../graph/copies.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { formatTime } from '../title/title.ts';
-import { describeEvent, describeLostData } from '../trace/describe.ts';
+import { describeEvent, describeLostData, fileNameOf } from '../trace/describe.ts';
+import type { Phrase } from './lines.ts';
 
 /**
  * Whether the entry is a fault or an exit that gets its own line, and is not just a duplicate or an effect of another
@@ -37,11 +38,30 @@ export function nameOfFault(graph: HopGraph, index: number): string {
   return describeEvent(entry, graph.nameOf) + (isMirror(entry, graph.entries[index + 1]) ? ' and back' : '');
 }
 
-export function describeFault(graph: HopGraph, index: number, followed: readonly MessageId[]): string {
+export function describeFault(graph: HopGraph, index: number, followed: readonly MessageId[]): Phrase {
+  const entry = graph.at(index);
   const endIndex = endOfFault(graph, index);
-  const verb = endsProcess(graph.at(index)) ? 'and restarts at' : 'until';
+  const verb = endsProcess(entry) ? 'and restarts at' : 'until';
   const end = endIndex === undefined ? '' : `, ${verb} ${formatTime(graph.timeOf(endIndex))}`;
-  return nameOfFault(graph, index) + end + describeLosses(graph, index, followed);
+  if (entry.what === 'cut' || entry.what === 'clog' || entry.what === 'grey') {
+    const { from, to, packets } = entry.detail;
+    const namesOf = (nodes: readonly NodeId[]) =>
+      nodes.length > 2 ? `${nodes.length} nodes` : nodes.map(graph.nameOf).join(', ');
+    const arrow = isMirror(entry, graph.entries[index + 1]) ? '↔' : '→';
+    const text = `the link is ${linkStates[entry.what]}${packets === undefined ? '' : ` for ${packets}`}${end}`;
+    return { actor: `${namesOf(from)} ${arrow} ${namesOf(to)}`, text };
+  }
+  const actor = entry.node === 0 ? '' : graph.nameOf(entry.node);
+  const losses = describeLosses(graph, index, followed);
+  if (losses !== '') return { actor, text: `loses power, and ${losses}` };
+  return { actor, text: withoutActor(actor, nameOfFault(graph, index)) + end };
+}
+
+const linkStates = { cut: 'cut', clog: 'clogged', grey: 'slow and lossy' };
+
+export function withoutActor(actor: string, sentence: string): string {
+  const subject = [`${actor} `, `${actor}: `].find((each) => sentence.startsWith(each)) ?? '';
+  return sentence.slice(subject.length);
 }
 
 /** Names one file that a power loss damaged, preferably one with the last copy of a `followed` message. */
@@ -56,8 +76,9 @@ function describeLosses(graph: HopGraph, powerLossIndex: number, followed: reado
   const shown = losses.find(idIn) ?? losses[0];
   if (shown === undefined) return '';
   const id = idIn(shown);
-  const others = losses.length === 1 ? '' : `; ${losses.length} files are damaged`;
-  return `; it has lost ${describeLostData(shown)}${id === undefined ? '' : `, with ${id}`}${others}`;
+  if (id === undefined) return describeLostData(shown);
+  const file = fileNameOf(shown.file);
+  return shown.isNameLost ? `the new file ${file}, with ${id}` : `${id} from ${file}`;
 }
 
 /** Returns the index of the entry that ends the fault, or undefined if the fault has no duration or never ends. */

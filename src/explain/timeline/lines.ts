@@ -4,23 +4,24 @@
  */
 import { escapeInvisible } from '../../base/escape.ts';
 import type { Message, MessageId, Outcome } from '../../contract/index.ts';
+import type { TimelineStep } from '../../run/result.ts';
 import { unusualCharacters } from '../../run/workload/body.ts';
 import { broadcastOf, type EntryOf, isFault } from '../../simulator/index.ts';
 import { type Act, outputOf, quoteOf } from '../graph/acts.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { endsOf } from '../graph/routes.ts';
-import { countBytes, describeEvent } from '../trace/describe.ts';
+import { countBytes, describeEvent, describePacket, fileNameOf, truncateText } from '../trace/describe.ts';
 import { describeStateChanges, dropsItem, stateChanges } from '../trace/state-changes.ts';
-import { promptUs, shorten, textOf } from '../trace/transfer-text.ts';
+import { shorten, textOf } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
-import { describeFault } from './faults.ts';
+import { describeFault, withoutActor } from './faults.ts';
 
 /** A trace entry that a timeline rule has selected. */
 export interface Line {
   readonly index: number;
-  /** Printed in parentheses after the entry's description. */
+  /** Follows the entry's description. */
   readonly remark?: string | undefined;
-  /** Replaces the default description, so that a large entry such as a message list shows only its relevant part. */
+  /** Replaces the default text, so that a large entry such as a message list shows only its relevant part. */
   readonly text?: string | undefined;
 }
 
@@ -28,26 +29,41 @@ export function linesAt(...indices: readonly (number | undefined)[]): readonly L
   return indices.flatMap((index) => (index === undefined ? [] : { index }));
 }
 
+export type Phrase = Pick<TimelineStep, 'actor' | 'text'>;
+
+/** A row of a timeline also has a time, an actor and a source line, within 100 columns. */
+const maxTextLength = 56;
+
 /** Describes one trace entry. If a write carries many messages, the text names only those in `followed`. */
-export function describeEntry(graph: HopGraph, index: number, followed: readonly MessageId[]): string {
+export function describeEntry(graph: HopGraph, index: number, followed: readonly MessageId[]): Phrase {
   const entry = graph.at(index);
-  const name = graph.nameOf(entry.node);
+  const actor = graph.nameOf(entry.node);
+  const route = `${actor} → ${graph.nameOf(entry.other)}`;
   const written = graph.writtenAt(index);
   const broadcast = broadcastOf(entry);
-  if (entry.what === 'disk') return `${name} ${describeDiskCall(graph, entry, followed)}`;
+  if (entry.what === 'disk') return { actor, text: describeDiskCall(graph, entry, followed) };
+  if (entry.what === 'lost')
+    return { actor: route, text: `${lossPhrases[entry.name]}: ${describePacket(entry.detail)}` };
   if (isFault(entry) || entry.what === 'exit-reason') return describeFault(graph, index, followed);
-  if (written !== undefined) return describeWrite(graph, written, followed);
-  if (entry.what === 'socket' && entry.name === 'read') return describeRead(graph, index, followed);
-  if (entry.what === 'state') return `${name}: ${describeState(graph, index, followed)}`;
+  if (written !== undefined) return { actor: route, text: describeWrite(graph, written, followed) };
+  if (entry.what === 'state') return { actor, text: describeState(graph, index, followed) };
   if (broadcast !== undefined) {
-    const remark = broadcast.isProbe
-      ? ', which tests whether the system still works'
-      : describeUnusual(broadcast.message);
-    return `${name} is asked to send ${broadcast.message.id}${remark}`;
+    const what = `${broadcast.isProbe ? 'the probe ' : ''}${broadcast.message.id}`;
+    return { actor, text: `is asked to send ${what}${describeUnusual(broadcast.message)}` };
   }
+  const read = entry.what === 'socket' && entry.name === 'read' ? describeRead(graph, index, followed) : undefined;
   const report = entry.what === 'observe' ? describeReport(graph, entry, index, followed) : undefined;
-  return report === undefined ? describeEvent(entry, graph.nameOf) : `${name} ${report}`;
+  return { actor, text: read ?? report ?? withoutActor(actor, describeEvent(entry, graph.nameOf)) };
 }
+
+const lossPhrases: Readonly<Record<EntryOf<'lost'>['name'], string>> = {
+  drop: 'dropped',
+  cut: 'lost to a partition',
+  down: 'lost, the receiver is down',
+  'sender-down': "lost in the sender's crash",
+  'grey-drop': 'dropped by a grey link',
+  'tail-drop': 'dropped by a full buffer',
+};
 
 /**
  * Describes a change of a node's state. If the change removes one of the `followed` messages, that is said first,
@@ -61,27 +77,32 @@ function describeState(graph: HopGraph, index: number, followed: readonly Messag
   return describeStateChanges([...new Set([...drops, ...changes])]);
 }
 
-/** Returns a text such as `c1 sends c1-2 to server: PUBLISH general c1-2`. */
+/** Returns a text such as `PUBLISH general c1-2`. It names a followed message even if the decoder cuts that off. */
 function describeWrite(graph: HopGraph, transfer: Transfer, followed: readonly MessageId[]): string {
-  const { nameOf, entries } = graph;
-  const { index, from, to, ids, connection, reads, readIndex } = transfer;
-  const text = textOf(graph, transfer);
-  const focus = ids.length > 1 ? ids.find((id) => followed.includes(id)) : undefined;
-  const content = text === ids[0] ? '' : `: ${connection === undefined ? text : shorten(text, focus)}`;
-  const isUnread = readIndex === undefined && graph.timeOf(index) + promptUs < graph.timeOf(entries.length - 1);
-  const fate = isUnread ? `  (${nameOf(to)} ${reads.length === 0 ? 'never reads it' : 'reads only a part'})` : '';
-  return `${nameOf(from)} sends ${ids.length === 0 ? '' : `${listIds(ids, followed)} `}to ${nameOf(to)}${content}${fate}`;
+  const { ids } = transfer;
+  const text = textOf(graph, transfer).replace(/^HTTP (?=\d)/, '') || describeEmpty(transfer);
+  const focus = ids.find((id) => followed.includes(id));
+  const isComplete = new Set(ids).size <= 1 && (focus === undefined || text.includes(focus));
+  const list =
+    isComplete || (text.length <= maxTextLength && ids.every((id) => text.includes(id)))
+      ? ''
+      : ` ${listIds(ids, followed)}`;
+  if (list === '') return shorten(text, maxTextLength, focus);
+  return truncateText(text, Math.max(16, maxTextLength - list.length)) + list;
 }
 
-function describeRead(graph: HopGraph, index: number, followed: readonly MessageId[]): string {
-  const entry = graph.at(index);
+function describeEmpty({ content }: Transfer): string {
+  return content instanceof Uint8Array ? countBytes(content.length) : content.kind;
+}
+
+function describeRead(graph: HopGraph, index: number, followed: readonly MessageId[]): string | undefined {
   const transfers = graph.readAt(index);
   const ids = transfers.flatMap((each) => each.ids);
   const own = transfers.find((each) => each.ids.some((id) => followed.includes(id))) ?? transfers.at(-1);
-  if (own === undefined || ids.length === 0) return describeEvent(entry, graph.nameOf);
+  if (own === undefined || ids.length === 0) return undefined;
   const part = own.readIndex === index ? '' : 'a part of ';
   const pieces = own.readIndex === index && own.reads.length > 1 ? `, in ${own.reads.length} pieces` : '';
-  return `${graph.nameOf(entry.node)} receives ${part}${listIds(ids, followed)} from ${graph.nameOf(entry.other)}${pieces}`;
+  return `reads ${part}${listIds(ids, followed)} from ${graph.nameOf(own.from)}${pieces}`;
 }
 
 const maxListedIds = 3;
@@ -105,13 +126,13 @@ function describeDiskCall(graph: HopGraph, entry: EntryOf<'disk'>, followed: rea
   const { name, detail: error, diskArguments } = entry;
   const ids = name === 'write' ? graph.idsIn(diskArguments[2]) : [];
   const verb = ids.length > 0 ? `writes ${listIds(ids, followed)} to` : (diskVerbs[name] ?? `${name}s`);
-  const files = diskArguments.filter((each) => typeof each === 'string').join(' to ');
+  const files = diskArguments.flatMap((each) => (typeof each === 'string' ? fileNameOf(each) : [])).join(' to ');
   return `${verb} ${files}`.trimEnd() + (error === undefined ? '' : `, which fails (${error})`);
 }
 
 export function outputLine(graph: HopGraph, line: Act): Line {
   const { index } = line;
-  return { index, text: `${graph.nameOf(graph.at(index).node)} ${describeOutput(graph, index, line)}` };
+  return { index, text: describeOutput(graph, index, line) };
 }
 
 /** Quotes one line of a write to the log, by default the first, with its error and that error's root cause. */

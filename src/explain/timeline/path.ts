@@ -62,9 +62,9 @@ export function replicationLines({ graph, finding, endIndex }: Subject, title: T
       .map(([first]) => first);
   const deliveries = firstAtNodes(path.deliveries.filter(({ node }) => finding.nodes.includes(node)));
   const reports = [path.sentIndex, graph.outcomes.get(path.id), ...deliveries.map(({ index }) => index)];
-  const stateLine = ({ node, index }: Transition, verb: string) => ({
+  const stateLine = ({ index }: Transition, verb: string) => ({
     index,
-    text: `${graph.nameOf(node)} ${verb} ${path.id} in its state`,
+    text: `${verb} ${path.id} in its state`,
   });
   return [
     ...linesAt(...reports).filter(({ index }) => index < endIndex),
@@ -147,7 +147,7 @@ function erasureLines(
 ): readonly Line[] {
   const entry = graph.at(endIndex);
   if (entry.what !== 'data-loss')
-    return endIndex === writeIndex ? [] : [{ index: endIndex, remark: `${file} had ${path.id}` }];
+    return endIndex === writeIndex ? [] : [{ index: endIndex, remark: `which had ${path.id}` }];
   const earlier = entry.detail.isNameLost ? graph.indicesOf(node, 0, endIndex) : [];
   const naming = earlier.findLast((index) => {
     const call = graph.at(index);

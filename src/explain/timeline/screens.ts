@@ -38,7 +38,7 @@ export function screenLines(subject: Subject, node: NodeId): readonly Line[] {
     list = [...list.slice(0, keptAbove), ...added, ...list.slice(list.length - keptBelow)];
     const view = finding.check === 'state-differs' ? viewOfState(state) : viewOf(subject, list);
     if (view === undefined) continue;
-    latest = { index, text: `${graph.nameOf(node)} ${view.text}` };
+    latest = { index, text: view.text };
     if (view.key !== shownKey) lines.push(latest);
     shownKey = view.key;
   }
@@ -46,7 +46,7 @@ export function screenLines(subject: Subject, node: NodeId): readonly Line[] {
 }
 
 function viewOfState(state: string | undefined): View | undefined {
-  return state === undefined ? undefined : { key: state, text: `has the state ${shorten(printable(state))}` };
+  return state === undefined ? undefined : { key: state, text: `has the state ${shorten(printable(state), 96)}` };
 }
 
 function viewOf({ graph, finding, path: followed }: Subject, list: readonly ListEntry[]): View | undefined {
@@ -58,7 +58,7 @@ function viewOf({ graph, finding, path: followed }: Subject, list: readonly List
   const key = places.map((place) => names[place]).join();
   if (places.length > 0) return { key, text: `shows ${excerptOf(names, places)}` };
   const gap = list.findLastIndex(({ message }) => (graph.paths.get(message.id)?.sentIndex ?? 0) < path.sentIndex);
-  return { key, text: `shows ${excerptOf(names, [gap, gap + 1])}, without ${path.id}` };
+  return { key, text: `lacks ${path.id}: ${excerptOf(names, [gap, gap + 1])}` };
 }
 
 function nameOf({ message, isPending }: ListEntry, path: MessagePath): string {

@@ -29,7 +29,7 @@ import {
   unusualLines,
 } from './context.ts';
 import { beginsFault, nameOfFault } from './faults.ts';
-import { describeEntry, type Line, linesAt } from './lines.ts';
+import { describeEntry, type Line, linesAt, type Phrase } from './lines.ts';
 import { causeLines, copyLines, exitLines, hopLines, pathLines, replicationLines, violatingIndexOf } from './path.ts';
 import { screenLines } from './screens.ts';
 
@@ -189,13 +189,14 @@ function toSteps(graph: HopGraph, lines: readonly Line[], faults: readonly numbe
   const steps = ofEntries.map((same): TimelineStep => {
     const [{ index }] = same;
     const entry = graph.at(index);
-    const { atUs, event, node, other } = entry;
-    const words = same.find(({ text }) => text)?.text ?? describeEntry(graph, index, followed);
-    const remarks = [...new Set(same.flatMap(({ remark }) => remark ?? []))].join('; ');
-    const text = `${words}${remarks && `  (${remarks})`}${tags.get(index) ?? ''}`;
+    const { atUs, event, node, other, source } = entry;
+    const { actor, text: usual } = describeEntry(graph, index, followed);
+    const remarks = new Set(same.flatMap(({ remark }) => remark ?? []));
+    const text = [same.find(({ text }) => text)?.text ?? usual, ...remarks].join(', ') + (tags.get(index) ?? '');
     const mark = isFault(entry) || entry.what === 'exit-reason' ? 'fault' : undefined;
     const nodes = [node, other].filter((id) => id !== 0).map(Math.abs);
-    return { atUs, event, actor: '', text, mark, detail: describeEvent(entry, graph.nameOf), nodes, index };
+    const detail = describeEvent(entry, graph.nameOf);
+    return { atUs, event, actor, text, ...(source && { source }), mark, detail, nodes, index };
   });
   const omitted = faults.filter((index) => !indices.includes(index));
   return omitted.length === 0 ? steps : withStep(steps, omissionOf(graph, omitted));
@@ -223,7 +224,7 @@ function connectionTags(graph: HopGraph, indices: readonly number[]): ReadonlyMa
   const tags = groupBy(onSockets, pairOf).flatMap((ofPair) => {
     const ofConnections = groupBy(ofPair, (index) => connectionAt(graph, index));
     if (ofConnections.length === 1) return [];
-    return ofConnections.flatMap((own, nth) => own.map((index) => [index, `  [connection ${nth + 1}]`] as const));
+    return ofConnections.flatMap((own, nth) => own.map((index) => [index, ` [connection ${nth + 1}]`] as const));
   });
   return new Map(tags);
 }
@@ -231,7 +232,7 @@ function connectionTags(graph: HopGraph, indices: readonly number[]): ReadonlyMa
 function withViolation(subject: Subject, steps: readonly TimelineStep[], index: number | undefined) {
   const { graph, finding, path, isMissing } = subject;
   const { atUs, event } = finding;
-  if (index === undefined) return withStep(steps, { atUs, event, actor: '', text: describeEnd(subject), mark: 'violation' });
+  if (index === undefined) return withStep(steps, { atUs, event, ...describeEnd(subject), mark: 'violation' });
   const isSkip = isMissing && path !== undefined && graph.at(index).name === 'delivered';
   const gap = isSkip ? `, without ${path.id} before it` : '';
   return steps.map(
@@ -239,11 +240,15 @@ function withViolation(subject: Subject, steps: readonly TimelineStep[], index: 
   );
 }
 
-function describeEnd({ graph, finding, path, target, isMissing, endIndex }: Subject): string {
-  const name = graph.nameOf(target);
-  if (finding.kind === 'diverged') return `${name} still shows that ${path === undefined ? 'state' : 'version'}`;
-  const receivers = path?.deliveries.filter(({ index }) => index < endIndex).map(({ node }) => node) ?? [];
-  if (path === undefined || !isMissing || !graph.isClient(target) || receivers.includes(target))
-    return isStall(finding) || finding.kind === 'late' ? 'tutti stops waiting' : 'the check fails';
-  return receivers.length === 0 ? `no client has got ${path.id}` : `${name} still has not got ${path.id}`;
+function describeEnd({ graph, finding, path, target, isMissing, endIndex }: Subject): Phrase {
+  const actor = graph.nameOf(target);
+  if (finding.kind === 'diverged')
+    return { actor, text: `still shows that ${path === undefined ? 'state' : 'version'}` };
+  const hasArrived = path?.deliveries.some(({ node, index }) => node === target && index < endIndex);
+  if (path === undefined || !isMissing || !graph.isClient(target) || hasArrived)
+    return { actor: '', text: isStall(finding) || finding.kind === 'late' ? 'tutti stops waiting' : 'the check fails' };
+  return {
+    actor,
+    text: graph.isFreshClient(target) ? `reads the history, which lacks ${path.id}` : `still lacks ${path.id}`,
+  };
 }

@@ -152,6 +152,11 @@ export function describeLostData({ file, isNameLost, ranges }: LostData): string
   return `${countBytes(count)} of ${file} (not synced)`;
 }
 
+/** Leaves out the directory of a long path. */
+export function fileNameOf(path: string): string {
+  return path.length <= 20 ? path : path.slice(path.lastIndexOf('/') + 1);
+}
+
 export function countBytes(count: number): string {
   return count === 1 ? '1 byte' : `${count} bytes`;
 }

@@ -4,16 +4,12 @@ import { defined } from '../../base/assert.ts';
 import { printable } from '../../base/escape.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId } from '../../contract/index.ts';
-import { describePacket } from './describe.ts';
+import { describePacket, truncateText } from './describe.ts';
 import { type Decoded, soundsLikeHeartbeat, textOrSize } from './traffic/decoder.ts';
 import { decodeBytes, toLine } from './traffic/describe-bytes.ts';
 import type { Transfer } from './transfers.ts';
 
 const maxDecodedCharacters = 4_096;
-
-/** A long text is shortened in the middle, because a command begins with its name and often ends with a cursor. */
-const headCharacters = 56;
-const tailCharacters = 40;
 
 /** Matches a masked secret, which is shortened because a masked token would fill the line. */
 const longMask = /\*{4,}/g;
@@ -119,18 +115,18 @@ function commonPrefixLength(one: string, other: string): number {
 }
 
 /**
- * Shortens a long text to its start and its end. If the text contains `focus`, keeps the part around it instead of the
- * end.
+ * Shortens a long text in the middle, because a command begins with its name and often ends with a cursor. If the text
+ * contains `focus`, keeps the part around it instead of the end.
  */
-export function shorten(text: string, focus?: string): string {
-  if (text.length <= headCharacters + tailCharacters + 1) return text;
-  const focusOffset = focus === undefined ? -1 : text.indexOf(focus, headCharacters);
-  const tailOffset = Math.min(
-    text.length - tailCharacters,
-    focusOffset < 0 ? text.length : Math.max(headCharacters, focusOffset - 10),
-  );
-  const tail = text.slice(tailOffset, tailOffset + tailCharacters);
-  const short = `${text.slice(0, headCharacters)}…${tail}${tailOffset + tailCharacters < text.length ? '…' : ''}`;
+export function shorten(text: string, maxLength: number, focus?: string): string {
+  if (text.length <= maxLength) return text;
+  const tailLength = Math.max(Math.floor(maxLength / 2) - 2, focus?.length ?? 0);
+  const headLength = Math.max(0, maxLength - tailLength - 2);
+  const focusOffset = focus === undefined ? -1 : text.indexOf(focus);
+  const focusEnd = focusOffset + (focus?.length ?? 0);
+  if (focusOffset >= 0 && focusEnd < maxLength) return truncateText(text, maxLength).replace(/\p{Cs}/gu, '');
+  const end = focusOffset < 0 ? text.length : focusEnd;
+  const short = `${text.slice(0, headLength)}…${text.slice(end - tailLength, end)}${end < text.length ? '…' : ''}`;
   // Truncation may split a surrogate pair, so remove lone surrogates.
   return short.replace(/\p{Cs}/gu, '');
 }
