@@ -1,42 +1,51 @@
-/**
- * The report lines that say what the runs checked: guarantees, fault model, delivery counts, final reads and coverage
- * gaps.
- */
+/** The sentences that say what the runs have checked, and which gaps weaken that. */
 
 import { exemptionReasons, exemptions } from '../checker/index.ts';
 import { changeKinds, completeGuarantees, findingKinds, isAtomicBroadcast } from '../contract/index.ts';
 import type { Counters } from '../search/totals/counters.ts';
-import { exemptedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
-import { pluralize, shortDuration } from './format.ts';
+import { exemptedLines, guaranteesText, ledgerText } from './finding.ts';
+import { formatCount, pluralize, shortDuration } from './format.ts';
 import { modelText } from './model-text.ts';
 
-/**
- * Lists the guarantees, the fault model and the coverage gaps. `isVerbose` adds the delivery counts, and the checks
- * that were fully performed.
- */
+/** Lists the guarantees. `isVerbose` adds the fault model, the ledger, and the checks of the final reads. */
 export function checkedLines(counters: Counters, isVerbose = true): string[] {
-  const { runs, runsWithoutFindings, verdicts, checked } = counters;
-  const { reliableNodes, deliveryDeadlineUs } = checked;
-  const isPass = runsWithoutFindings > 0 && !verdicts.failed;
+  const { models, deliveryDeadlineUs, ledger } = counters.checked;
+  // Under `chaos`, each seed may have its own deadline.
+  const deadline = `delivery within ${rangeText(deliveryDeadlineUs)} unless a fault delays it`;
+  const claims = [...guaranteesLines(counters), ...(deliveryDeadlineUs.min === null ? [] : [deadline])];
+  if (!isVerbose) return claims;
   return [
-    ...guaranteesLines(counters),
-    ...new Set(checked.models.map((model) => `model: ${modelText(model)}`)),
-    reliableNodes.length === 0 ? '' : `assumed never to fail: ${reliableNodes.join(', ')}`,
-    // Under `chaos`, each seed may have its own deadline.
-    deliveryDeadlineUs.min === null ? '' : `delivery within ${rangeText(deliveryDeadlineUs)} unless a fault delays it`,
-    // Skip the delivery counts for a single failed run, because its failure report already prints them.
-    ...(runs > 1 || runsWithoutFindings > 0 ? ledgerLines(counters, isVerbose) : []),
-    ...(isPass ? finalReadsLines(counters, isVerbose) : []),
-    ...uncheckedEntryLines(counters),
-  ].filter(Boolean);
+    ...claims,
+    ...new Set(models.map((model) => `model: ${modelText(model)}`)),
+    ledgerText(ledger),
+    ...exemptedLines(exemptedOf(counters).filter(isNotExpected)),
+    ...(hasPassed(counters) ? finalReadsLines(counters) : []),
+  ];
 }
 
-function ledgerLines({ checked }: Counters, isVerbose: boolean): string[] {
-  const exempted = exemptionReasons.flatMap((reason) =>
+/** Lists the assumptions, exemptions and omitted checks that weaken a pass. */
+export function gapLines(counters: Counters): string[] {
+  const { reliableNodes } = counters.checked;
+  return [
+    ...(reliableNodes.length === 0 ? [] : [`assumed never to fail: ${reliableNodes.join(', ')}`]),
+    ...exemptedLines(exemptedOf(counters).filter((exempted) => !isNotExpected(exempted))),
+    ...(hasPassed(counters) ? finalReadsGaps(counters) : []),
+    ...uncheckedEntryLines(counters),
+  ];
+}
+
+function hasPassed({ runsWithoutFindings, verdicts }: Counters): boolean {
+  return runsWithoutFindings > 0 && !verdicts.failed;
+}
+
+function exemptedOf({ checked }: Counters) {
+  return exemptionReasons.flatMap((reason) =>
     findingKinds.map((kind) => ({ reason, kind, count: checked.exempted[reason]?.[kind] ?? 0 })),
   );
-  if (isVerbose) return [ledgerText(checked.ledger), ...exemptedLines(exempted)];
-  return exemptedLines(exempted.filter(({ reason }) => exemptions[reason].state !== 'not expected'));
+}
+
+function isNotExpected({ reason }: { readonly reason: keyof typeof exemptions }): boolean {
+  return exemptions[reason].state === 'not expected';
 }
 
 const maxExampleLength = 40;
@@ -63,37 +72,60 @@ function guaranteesLines({ checked: { guarantees } }: Counters): string[] {
   return [...new Set(withoutHistory)].map((text) => `${text}, the history that each seed retains`);
 }
 
-function finalReadsLines(counters: Counters, isVerbose: boolean): string[] {
-  const { uncheckedHistory, quietUs } = counters.finalReads;
+const changeNouns = { edit: 'edit', delete: 'deletion', kick: 'removal' };
+
+function finalReadsLines({ runs, checked, finalReads, acknowledgedChanges }: Counters): string[] {
+  const { instancesRead, states, crashedServers, quietUs } = finalReads;
+  const { tested = 0 } = checked.persistence;
+  const { compared = 0 } = states;
+  const changes = changeKinds.flatMap((kind) => {
+    const count = acknowledgedChanges[kind] ?? 0;
+    return count === 0 ? [] : pluralize(count, changeNouns[kind]);
+  });
   return [
-    persistenceText(counters) + untestedServersText(counters),
-    ...sparedVolumeLines(counters),
-    uncheckedHistory > 0
-      ? `history not checked${inRuns(uncheckedHistory, counters.runs)}: ${uncheckedHistoryText}`
-      : '',
-    instancesText(counters, isVerbose),
-    ...changeLines(counters, isVerbose),
-    finalCrashText(counters, isVerbose),
-    isVerbose && quietUs.min !== null ? `waited ${rangeText(quietUs)} for late duplicates` : '',
-  ];
+    tested > 0 && `persistence was tested${inRuns(tested, runs)}`,
+    instancesRead.length > 0 && `instances read one by one: ${instancesRead.join(', ')}`,
+    changes.length > 0 && `acknowledged changes: ${changes.join(', ')}`,
+    compared > 0 && `state compared between devices${inRuns(compared, runs)}`,
+    crashedServers > 0 && `history read again after a crash of all servers${inRuns(crashedServers, runs)}`,
+    quietUs.min !== null && `waited ${rangeText(quietUs)} for late duplicates`,
+  ].filter((line) => line !== false);
 }
 
-/** Says which edits, deletions and member removals were tested, and which could not be. */
-function changeLines({ runs, finalReads, acknowledgedChanges }: Counters, isVerbose: boolean): string[] {
-  const nouns = { edit: 'edit', delete: 'deletion', kick: 'removal' };
-  const acknowledged = changeKinds.flatMap((kind) => {
-    const count = acknowledgedChanges[kind] ?? 0;
-    return count === 0 ? [] : pluralize(count, nouns[kind]);
-  });
+function finalReadsGaps(counters: Counters): string[] {
+  const { runs, finalReads } = counters;
+  const { uncheckedHistory, instancesRead, instancesNotRead, states, crashedServers, couldCrashServers } = finalReads;
+  const notRead = instancesNotRead.filter((name) => !instancesRead.includes(name));
   const lacking = finalReads.undefinedChanges ?? [];
-  // If a device did not report its state, that is reported elsewhere, as the reason for an inconclusive verdict.
-  const { compared = 0, skipped = 0 } = finalReads.states;
-  const state = compared > 0 ? `state compared between devices${inRuns(compared, runs)}` : uncomparedStateText;
   return [
-    isVerbose && acknowledged.length > 0 ? `acknowledged changes: ${acknowledged.join(', ')}` : '',
-    lacking.length > 0 ? `operations not tested, because no client implements them: ${lacking.join(', ')}` : '',
-    compared + skipped > 0 && (isVerbose || compared === 0) ? state : '',
-  ];
+    ...persistenceGaps(counters),
+    uncheckedHistory > 0 && `history not checked${inRuns(uncheckedHistory, runs)}: ${uncheckedHistoryText}`,
+    notRead.length > 0 && `instances not read: ${notRead.join(', ')}`,
+    lacking.length > 0 && `operations not tested, because no client implements them: ${lacking.join(', ')}`,
+    // If a device did not report its state, that is reported elsewhere, as the reason for an inconclusive verdict.
+    states.compared === undefined && states.skipped !== undefined && uncomparedStateText,
+    crashedServers === 0 && couldCrashServers > 0 && 'history not read again after a crash of all servers',
+  ].filter((line) => line !== false);
+}
+
+function persistenceGaps({ checked: { persistence }, finalReads }: Counters): string[] {
+  const { restarted, notRestarted, sparedVolumes } = finalReads;
+  const others = notRestarted.filter((name) => !restarted.includes(name));
+  const ofVolumes = Object.entries(sparedVolumes).map(
+    ([volume, writers]) =>
+      `persistence was not tested for the volume ${volume}: it has several writers (${writers.join(', ')}), so it gets no disk faults`,
+  );
+  if (persistence.tested) {
+    const partial = `persistence was tested only for ${restarted.join(', ')}: ${others.join(', ')} did not restart`;
+    return others.length === 0 ? ofVolumes : [partial, ...ofVolumes];
+  }
+  if (persistence.untestable)
+    return [
+      'persistence could not be tested: no read after a restart could show whether messages survived',
+      ...ofVolumes,
+    ];
+  if (!persistence['not-exercised']) return ofVolumes;
+  return ['persistence was not exercised: no server restarted while it had to keep a message', ...ofVolumes];
 }
 
 const uncomparedStateText =
@@ -103,36 +135,7 @@ const uncheckedHistoryText =
   'a fresh client got no old messages, or only the newest; make it load all pages and report `fromStart`, or set `history: N` in `guarantees`';
 
 function inRuns(count: number, runs: number): string {
-  return count === runs ? '' : ` in ${count} of ${runs} runs`;
-}
-
-function instancesText({ finalReads }: Counters, isVerbose: boolean): string {
-  const read = finalReads.instancesRead;
-  const notRead = finalReads.instancesNotRead.filter((name) => !read.includes(name));
-  return [
-    isVerbose && read.length > 0 ? `instances read one by one: ${read.join(', ')}` : '',
-    notRead.length > 0 ? `instances not read: ${notRead.join(', ')}` : '',
-  ]
-    .filter(Boolean)
-    .join('; ');
-}
-
-function finalCrashText({ runs, finalReads }: Counters, isVerbose: boolean): string {
-  const count = finalReads.crashedServers;
-  if (count > 0) return isVerbose ? `history read again after a crash of all servers${inRuns(count, runs)}` : '';
-  return finalReads.couldCrashServers > 0 ? 'history not read again after a crash of all servers' : '';
-}
-
-function untestedServersText({ finalReads: { restarted, notRestarted } }: Counters): string {
-  const others = notRestarted.filter((name) => !restarted.includes(name));
-  return others.length === 0 ? '' : ` only for ${restarted.join(', ')}: ${others.join(', ')} did not restart`;
-}
-
-function sparedVolumeLines({ finalReads }: Counters): string[] {
-  return Object.entries(finalReads.sparedVolumes).map(
-    ([volume, writers]) =>
-      `persistence was not tested for the volume ${volume}: it has several writers (${writers.join(', ')}), so it gets no disk faults`,
-  );
+  return count === runs ? '' : ` in ${formatCount(count)} of ${formatCount(runs)} runs`;
 }
 
 function rangeText({ min, max }: Counters['finalReads']['quietUs']): string {
