@@ -10,7 +10,7 @@ import {
   type RunResult,
   type TimelineStep,
 } from '../run/result.ts';
-import { covers, type Trace, traceAround } from '../run/trace.ts';
+import { covers, type Trace, traceAround, withCodeFrame } from '../run/trace.ts';
 import { type Conflict, conflictOf } from './conflict/conflict.ts';
 import { HopGraph } from './graph/hop-graph.ts';
 import { tableOf } from './state-table.ts';
@@ -66,12 +66,12 @@ export function explainFinding(trace: Trace, result: ReportedFacts, finding: Fin
   const conflict = subject && conflictOf(subject, result.guarantees);
   const stateTable = conflict && tableOf(HopGraph.of(around), conflict);
   const timeline = timelineOf(around, finding, isShrunk, conflict);
-  return {
+  return withCodeFrame(around, {
     ...failureReportOf(result, withExplanation(around, finding)),
     timeline,
     shortTimeline: timeline.filter(({ actor, mark }) => actor !== '' || mark !== undefined).slice(-12),
     ...(stateTable && { stateTable }),
-  };
+  });
 }
 
 /** Like `explainFinding`. Without a finding, the timeline shows the faults and the messages sent around them. */

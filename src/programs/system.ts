@@ -41,6 +41,7 @@ import { SentTexts } from './machine/sent-texts.ts';
 import { SharedSetup } from './machine/shared-setup.ts';
 import { Usage } from './machine/usage.ts';
 import { UserAdapter } from './machine/user-adapter.ts';
+import { ProgramSources } from './node/modules/program-sources.ts';
 import { NodeGuest } from './node/node-guest.ts';
 import { type Placed, place } from './placement.ts';
 import { ProgramError } from './program-error.ts';
@@ -69,6 +70,7 @@ interface Instance extends Placed<Program> {
   readonly savedOfNext?: SetupResult | undefined;
   /** Shared by all instances of a run. */
   readonly filesRead?: Set<string>;
+  readonly sources?: ProgramSources | undefined;
   readonly shares?: readonly Share[];
 }
 
@@ -95,6 +97,13 @@ export function programSystem(
       },
     ]),
   );
+  const layoutWith =
+    (sources: ProgramSources | undefined): SystemUnderTest['layout'] =>
+    ({ clients, rooms }, needMachines) => {
+      const placed = place(programs, { clients, rooms, to, needMachines });
+      const roomNames = rooms.map(({ name }) => name);
+      return layoutOf(programs, placed, setups, roomNames, sources);
+    };
   const system: SystemUnderTest = {
     name: 'programs',
     cost: costOf(plans),
@@ -113,14 +122,12 @@ export function programSystem(
       return ownFailureOf(defined(failed, 'the program'), scenarioFolder, startDateUs);
     },
     // Each process has its own thread, so none shares a variable.
-    instantiate: () => system,
-    layout: ({ clients, rooms }, needMachines) =>
-      layoutOf(
-        programs,
-        place(programs, { clients, rooms, to, needMachines }),
-        setups,
-        rooms.map(({ name }) => name),
-      ),
+    instantiate({ recordsSources }) {
+      if (!recordsSources || programs.every(({ run }) => run === undefined)) return system;
+      const sources = new ProgramSources();
+      return { ...system, sources, layout: layoutWith(sources) };
+    },
+    layout: layoutWith(undefined),
   };
   return system;
 }
@@ -141,6 +148,7 @@ function layoutOf(
   placed: readonly Placed<Program>[],
   setups: ReadonlyMap<string, Pick<Instance, 'saved' | 'savedOfNext'>>,
   rooms: readonly RoomId[],
+  sources: ProgramSources | undefined,
 ): SystemLayout {
   const instances = placed.filter(({ runsOn }) => runsOn === undefined);
   const hosts = new Hosts(
@@ -169,7 +177,7 @@ function layoutOf(
       // A user with a machine of its own gets the disk of the first instance.
       const setup = setups.get(name) ?? setups.get(itemAt(program.nodes, 0));
       const users = new Map<NodeId, UserAdapter>();
-      const complete = { ...instance, ...setup, filesRead, shares: volumes.sharesOf(program, name) };
+      const complete = { ...instance, ...setup, filesRead, sources, shares: volumes.sharesOf(program, name) };
       return [id, { status, users, spec: nodeOf(complete, status, instances, { ...shared, users, allDiagnostics }) }];
     }),
   );
@@ -376,10 +384,10 @@ function withUser(
   };
 }
 
-function guestOf({ run }: Program, node: string): MachineOptions['createGuest'] {
+function guestOf({ run }: Program, node: string, sources?: ProgramSources): MachineOptions['createGuest'] {
   return (processSpec, calls) => {
     unpinTracer();
-    return run === undefined ? new LinuxGuest(processSpec, calls) : new NodeGuest(processSpec, calls, node);
+    return run === undefined ? new LinuxGuest(processSpec, calls) : new NodeGuest(processSpec, calls, node, sources);
   };
 }
 
@@ -471,7 +479,7 @@ function nodeOf(
       words: command.words?.map((word) => withHostName(word, processSpec.hostName)),
     })),
     mayExit: isFinalReader,
-    createGuest: guestOf(program, name),
+    createGuest: guestOf(program, name, instance.sources),
   };
   const idsOf = (other: string) =>
     instances.filter((each) => each.program.name === other && !each.isFinalReader).map(({ id }) => id);

@@ -62,11 +62,11 @@ const notShown = placeholder(
  */
 export function withStates(options: RunOptions, details: RunDetails, repetition: ExecutionOptions = {}): RunDetails {
   const { hasStates, digest, end, cutOffEvent, trace } = details;
-  if (!hasStates) return details;
-  const observers = { ...repetition, keepsTrace: true, recordsStates: true };
+  const observers = { ...repetition, keepsTrace: true, recordsStates: true, recordsSources: true };
   const { outcome, details: repeated } = observe({ ...options, cutOffEvent }, digest, observers);
   if (outcome === 'cut-off' && cutOffEvent !== undefined) return details;
   if (repeated?.end === (cutOffEvent === undefined ? end : 'cut-off')) return { ...details, trace: repeated.trace };
+  if (!hasStates) return details;
   return { ...details, trace: trace && { ...trace, entries: trace.entries.flatMap(withNoticeAfterBoot) } };
 }
 

@@ -72,6 +72,8 @@ export interface ExecutionOptions {
    * the run.
    */
   readonly recordsStates?: boolean;
+  /** Adds source lines to the trace. That takes a stack for each write, and for each promise of a Node program. */
+  readonly recordsSources?: boolean;
   /** An event that the trace must include. If the run is too long to keep in full, its start is left out instead. */
   readonly focusEvent?: number;
   /**

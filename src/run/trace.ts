@@ -7,7 +7,7 @@
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { Queue } from '../base/queue.ts';
-import type { Secrets } from '../base/secrets.ts';
+import { masked, type Secrets } from '../base/secrets.ts';
 import { groupOf } from '../contract/groups.ts';
 import type { NodeId } from '../contract/index.ts';
 import {
@@ -15,9 +15,11 @@ import {
   isPacketEntry,
   type SimNode,
   type Simulator,
+  type SourceFinder,
   type TraceEntry,
   type Tracer,
 } from '../simulator/index.ts';
+import type { RunReport } from './result.ts';
 
 /** The record of one execution. */
 export interface Trace {
@@ -33,6 +35,8 @@ export interface Trace {
   readonly lastEvent: number;
   /** By node id. */
   readonly nodes: readonly (TracedNode | undefined)[];
+  /** Set if the entries have source lines. */
+  readonly sources?: Pick<SourceFinder, 'textOf'> | undefined;
   /**
    * Reruns the scenario to record the events around `event`. Present only if this trace is incomplete. Returns
    * undefined if the rerun was aborted, or differs from the original run.
@@ -51,6 +55,23 @@ export function traceAround(trace: Trace, event: number): Trace {
 export function covers({ firstEvent, lastEvent }: Trace, event: number): boolean {
   const hasLeadUp = firstEvent === 0 || lastEvent <= lastEventAround(event);
   return hasLeadUp && firstEvent <= event && event <= lastEvent;
+}
+
+/** Adds the line of the report's `source`, with one line before and after it. */
+export function withCodeFrame<Report extends RunReport>({ sources, secrets }: Trace, report: Report): Report {
+  const { source } = report;
+  const text = source && sources?.textOf(source.file)?.trimEnd();
+  if (source === undefined || text === undefined) return report;
+  // The whole file is masked, because a name may stand on the line before its secret. Masks keep the length.
+  const maskedText = masked(secrets, text);
+  const codeFrame = [];
+  let offset = 0;
+  for (const [index, { length }] of text.split('\n', source.line + 1).entries()) {
+    const line = index + 1;
+    if (line >= source.line - 1) codeFrame.push({ line, text: maskedText.slice(offset, offset + length).trimEnd() });
+    offset += length + 1;
+  }
+  return { ...report, codeFrame };
 }
 
 interface TracedNode {
@@ -124,7 +145,7 @@ export class TraceRecorder implements Tracer {
     this.#firstEvent++;
   }
 
-  traceOf(simulator: Pick<Simulator, 'nodes' | 'standbyNodes'>, secrets?: Secrets): Trace {
+  traceOf(simulator: Pick<Simulator, 'nodes' | 'standbyNodes'>, secrets?: Secrets, sources?: SourceFinder): Trace {
     const freshClients = new Set(simulator.standbyNodes.map(({ id }) => id));
     const describe = ({ id, name, spec, runsOn }: SimNode): TracedNode => ({
       name,
@@ -137,7 +158,14 @@ export class TraceRecorder implements Tracer {
     const nodes = simulator.nodes.map((node) => node && describe(node));
     const kept = this.entries;
     const entries = this.#firstEvent === 0 ? kept : this.#outline.followedBy(kept);
-    return { entries, firstEvent: this.#firstEvent, lastEvent: this.lastEvent, nodes, secrets };
+    return {
+      entries,
+      firstEvent: this.#firstEvent,
+      lastEvent: this.lastEvent,
+      nodes,
+      secrets,
+      ...(sources && { sources }),
+    };
   }
 }
 

@@ -28,6 +28,7 @@ export {
   diskArgumentsOf,
   type EffectKind,
   type EntryOf,
+  type HostCall,
   type Interruption,
   isFault,
   isObservation,
@@ -38,10 +39,12 @@ export {
   type PacketEntry,
   packetOf,
   type SocketCall,
-  sidesOf,
+  type SourceFinder,
   type SourceLine,
+  sidesOf,
   type TraceEntry,
   type Tracer,
+  withSources,
 } from './engine/trace.ts';
 export { eventKinds } from './events.ts';
 export type { LinkFault } from './network/link-faults.ts';

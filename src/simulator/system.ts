@@ -4,7 +4,7 @@
  */
 import type { ContractViolation, DiskReader, NodeId, Protocol, Topology } from '../contract/index.ts';
 import type { Diagnosis } from './diagnosis.ts';
-import type { Tracer } from './engine/trace.ts';
+import type { SourceFinder, Tracer } from './engine/trace.ts';
 import type { ProgramStatus } from './nodes/program-status.ts';
 import type { SimNodeSpec } from './nodes/spec.ts';
 
@@ -50,6 +50,8 @@ export interface SystemUnderTest extends Declarations {
   readonly findOwnFailure?: (program: string) => string | undefined;
   /** The real folders whose files its nodes can read. */
   readonly projects?: readonly string[];
+  /** Set after `instantiate` with `recordsSources`, if it runs code of the project whose stack tutti can read. */
+  readonly sources?: SourceFinder | undefined;
   /** The system for one execution, without state from earlier ones. @throws SetupError */
   instantiate(options: InstanceOptions): SystemUnderTest;
   /** Each execution calls this once, so the result may hold state of the run. */
@@ -63,6 +65,7 @@ export interface InstanceOptions {
   readonly mutant?: string | undefined;
   /** No two processes share a variable. This changes a run only if the code is wrong. */
   readonly isolateProcesses?: boolean | undefined;
+  readonly recordsSources?: boolean | undefined;
 }
 
 /** The real cost of one run, as the limits that a search derives from it. */

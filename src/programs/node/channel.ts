@@ -19,6 +19,10 @@ export function memoryMbOf({ memoryMb }: ProcessSpec): number {
   return memoryMb ?? defaultMemoryMb;
 }
 
+export interface ThreadSpec extends ProcessSpec {
+  readonly recordsSources: boolean;
+}
+
 /** The machine's system calls, and the calls of Node's module loader. */
 export interface ThreadCalls extends SystemCalls {
   readonly modules: ModuleCalls;

@@ -10,7 +10,7 @@ import {
   type Topology,
 } from '../../contract/index.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
-import type { InstanceOptions, RunCost, SystemUnderTest } from '../../simulator/index.ts';
+import type { InstanceOptions, RunCost, SourceFinder, SystemUnderTest } from '../../simulator/index.ts';
 import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
 
 /** The file that a protocol came from. */
@@ -19,6 +19,8 @@ export interface ProtocolModule {
   readonly reloadProtocol?: (() => Protocol) | undefined;
   /** The calls of banned APIs, such as `Math.random`, that the protocol's module made while it was loaded. */
   readonly contractViolations?: readonly ContractViolation[];
+  /** Undefined for a protocol that ships with tutti. */
+  readonly newSourceFinder?: (() => SourceFinder) | undefined;
 }
 
 /** A protocol's run takes only milliseconds, and executes in the calling thread. */
@@ -53,7 +55,7 @@ export function protocolSystem(protocol: Protocol, module: ProtocolModule = {}):
     },
   });
 
-  function instantiate({ mutant, isolateProcesses }: InstanceOptions): SystemUnderTest {
+  function instantiate({ mutant, isolateProcesses, recordsSources }: InstanceOptions): SystemUnderTest {
     if (mutant !== undefined && protocol.mutants?.[mutant] === undefined) {
       throw new Error(`${protocol.name} has no mutant "${mutant}"`);
     }
@@ -64,7 +66,8 @@ export function protocolSystem(protocol: Protocol, module: ProtocolModule = {}):
     const runsUserCode = mutant !== undefined || reloadProtocol !== undefined;
     try {
       const instance = runsUserCode ? callUserCodeOrThrow(create, timeLimitMs) : protocol;
-      return adapt(instance, isolateProcesses ? create : undefined);
+      const system = adapt(instance, isolateProcesses ? create : undefined);
+      return recordsSources ? { ...system, sources: module.newSourceFinder?.() } : system;
     } catch (error) {
       if (!(error instanceof UserCodeError)) throw error;
       const what = mutant === undefined ? ' cannot be evaluated again' : `'s mutant "${mutant}" cannot be made`;

@@ -51,6 +51,7 @@ import { builtInProtocolFingerprint, programsFingerprint } from './fingerprint.t
 import { chaosOf, completeProfile, profileOf, withGenerated } from './generated.ts';
 import { loadProtocol } from './load-protocol.ts';
 import { missingPartOf } from './program-files.ts';
+import { ProtocolSources } from './protocol-sources.ts';
 import { type MergeBase, mergeBaseOf } from './scenario-edits.ts';
 import { isTrustedPath, refusalOfCompose, refusalOfProgram, trustFile, trustProgram } from './trust.ts';
 
@@ -198,8 +199,12 @@ type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file' | 'scenario' | 'se
   Pick<ScenarioInput, 'isUntrusted'> & { readonly folder: string };
 
 function loadedProtocol(protocol: Protocol, chosen: ChosenProtocol | undefined): LoadedSystem {
+  const isShipped = registry.get(protocol.name) === protocol;
   return {
-    system: protocolSystem(protocol, chosen),
+    system: protocolSystem(protocol, {
+      ...chosen,
+      newSourceFinder: isShipped ? undefined : () => new ProtocolSources(),
+    }),
     fingerprint: chosen?.fingerprint ?? builtInProtocolFingerprint(protocol.name),
     folder: undefined,
     binaries: () => new Map(),
@@ -456,5 +461,7 @@ export function runPrepared(
 ): RunResult & RunReport {
   const { result, explain } = withExplanations(executePrepared(given, schedule, extra));
   const finding = findingToShow(result);
-  return finding === undefined ? { ...result, finding, timeline: [], shortTimeline: [] } : { ...result, ...explain(finding) };
+  return finding === undefined
+    ? { ...result, finding, timeline: [], shortTimeline: [] }
+    : { ...result, ...explain(finding) };
 }

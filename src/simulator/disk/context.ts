@@ -4,7 +4,7 @@ import type { DiskError, NodeId } from '../../contract/index.ts';
 import { DigestTag } from '../digest/value-hash.ts';
 import type { Counters, EventLog } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent, SlotMap } from '../engine/event-queue.ts';
-import type { DiskArgument, OperationKind } from '../engine/trace.ts';
+import type { DiskArgument, OperationKind, SourceFinder, SourceLine } from '../engine/trace.ts';
 import { type Decisions, type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
 
 /** The services that all simulated disks of a run share. */
@@ -12,6 +12,7 @@ export interface DiskContext {
   readonly decisions: Pick<Decisions, 'decide'>;
   readonly counters: Pick<Counters, 'count'>;
   readonly completions: Pick<DiskCompletions, 'schedule'>;
+  readonly sources?: SourceFinder | undefined;
   readonly durableChangeListener?: DurableChangeListener | undefined;
   /** Called when data is silently corrupted or never written. `file` is set for bit rot. */
   readonly onDamage?: ((node: NodeId, damage: DiskDamage, file?: string) => void) | undefined;
@@ -45,6 +46,7 @@ export interface DiskOutcome {
   readonly contentHash: number;
   /** Why the operation failed; undefined on success. */
   readonly failure: DiskError['code'] | undefined;
+  readonly source: SourceLine | undefined;
   /** Calls the process's callback. */
   readonly done: () => void;
 }

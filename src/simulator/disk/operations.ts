@@ -109,6 +109,7 @@ export class DiskOperations {
     const inFlight = { operationId, operation };
     this.#inFlight.add(inFlight);
     const requestHash = hashAppend(series.kindHash, hashDiskValue(operation.diskArguments));
+    const source = this.#context.sources?.lineOfCall('disk');
     const complete = () => {
       if (this.#stalled !== undefined && !operation.isSpared) {
         this.#stalled.push(completion);
@@ -125,6 +126,7 @@ export class DiskOperations {
           : operation.diskArguments,
         contentHash,
         failure: error?.code,
+        source,
         done: () => done(error, value),
       };
     };

@@ -38,6 +38,17 @@ export interface SourceLine {
   readonly line: number;
 }
 
+/** The calls of a process that may have a source line. A `report` is an observation, such as a delivery. */
+export type HostCall = 'send' | 'report' | 'socket' | 'disk';
+
+/** Finds the lines of the project's code in one execution. */
+export interface SourceFinder {
+  /** The line that is making the current call. Undefined if it is in doubt. */
+  lineOfCall(call: HostCall): SourceLine | undefined;
+  /** The text of a file that `lineOfCall` has named. */
+  textOf(file: string): string | undefined;
+}
+
 export type Happening =
   | Unnamed<PacketStep, AnyPacket>
   | Named<'lost', LossReason | 'down' | 'sender-down', AnyPacket>
@@ -117,6 +128,8 @@ interface DiskCompleted {
   readonly detail: DiskError['code'] | undefined;
   /** The file, and then the new name of a rename, the new size of a truncation, or the offset and the bytes of a write. */
   readonly diskArguments: readonly DiskArgument[];
+  /** The line that issued the operation, in an earlier event. */
+  readonly source?: SourceLine | undefined;
 }
 
 /**
@@ -190,6 +203,24 @@ export interface Tracer {
   /** The entries are not masked. A tracer that shows them applies these secrets, after the end of the run. */
   readonly onSecrets?: ((secrets: Secrets | undefined) => void) | undefined;
   record(entry: TraceEntry): void;
+}
+
+/** Adds its line to each entry that a process causes by a call. The log records such an entry during that call. */
+export function withSources(tracer: Tracer, sources: SourceFinder): Tracer {
+  return {
+    lastEvent: tracer.lastEvent,
+    record(entry) {
+      const call = callOf(entry);
+      const source = call && sources.lineOfCall(call);
+      tracer.record(source === undefined ? entry : { source, ...entry });
+    },
+  };
+}
+
+function callOf({ what, name }: TraceEntry): HostCall | undefined {
+  if (what === 'send' || what === 'lost') return 'send';
+  if (what === 'socket') return name === 'write' ? 'socket' : undefined;
+  return what === 'observe' && name !== 'sometimes' ? 'report' : undefined;
 }
 
 export type PacketEntry = EntryOf<PacketStep | 'lost'>;

@@ -40,6 +40,24 @@ export function callLocation(error: unknown): Frame | undefined {
   return { file: displayPath(frame.file), line, column };
 }
 
+/** Like `callLocation`, but only for the project's own code. */
+export function projectLocation(error: unknown): Frame | undefined {
+  const frame = parseStack(error).find(({ file }) => ownerOfCode(file) === 'project');
+  if (frame === undefined) return undefined;
+  const translate = translations.get(frame.file);
+  const position = translate === undefined ? frame : translate(frame.line, frame.column);
+  return position && { ...position, file: frame.file };
+}
+
+/** `location` is the path or the URL of a running module. `other` is Node, tutti or a package. */
+export function ownerOfCode(location: string): 'project' | 'shipped-protocol' | 'other' {
+  const frame = { file: pathOf(location), line: 0, column: 0 };
+  if (!isUserFrame(frame)) return 'other';
+  const file = withForwardSlashes(frame.file);
+  if (['src/', 'dist/'].some((folder) => file.startsWith(packageRoot + folder))) return 'shipped-protocol';
+  return file.includes('/node_modules/') ? 'other' : 'project';
+}
+
 /** The `callLocation` as `file:line:column`. */
 export function callSite(error: unknown): string | undefined {
   const location = callLocation(error);

@@ -3,6 +3,8 @@
  * caches results across processes.
  */
 
+import type { SourceLine } from '../../../simulator/index.ts';
+
 export type ModuleFormat = 'module' | 'commonjs';
 
 export interface CompiledSource {
@@ -36,6 +38,14 @@ export interface BundleCode {
   readonly bytes: Uint8Array;
 }
 
+/** The code of a stack frame. Undefined if it may be the project's, but its line is in doubt. */
+export type FrameOwner = SourceLine | { readonly library: string } | undefined;
+
+/** The package of a file, or else the file itself, such as a module of Node. */
+export function libraryOf(file: string): string {
+  return /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1] ?? file;
+}
+
 /** Paths are as the simulated process sees them. */
 export interface ModuleCalls {
   /** Without `format`, the result is CommonJS unless the source awaits at its top level. */
@@ -44,6 +54,10 @@ export interface ModuleCalls {
   aliases(specifier: string, importer: string): readonly string[];
   /** Replaces positions in compiled TypeScript with those in the source. */
   applySourceMaps(stack: string): string;
+  /** Only in a run that records source lines. Line and column count from 1. */
+  ownerOfFrame(file: string, line: number, column: number): FrameOwner;
+  /** Sets the line for the system calls that follow. */
+  setSource(source: SourceLine | undefined): void;
   /** Cached module resolutions and sources of installed packages. All are dropped when one of their files changes. */
   loadLookups(): ReadonlyMap<string, unknown>;
   /** `realPath` is the file on the real disk whose change drops the cache. */

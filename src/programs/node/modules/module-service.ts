@@ -1,15 +1,17 @@
 /** Serves the module loader of one process. Compiled TypeScript and V8's code cache are kept for later processes. */
 import { statSync } from 'node:fs';
-import { createRequire, type SourceMap } from 'node:module';
+import { createRequire } from 'node:module';
 import { dirname, join, posix, relative, sep } from 'node:path';
 import type { TsConfigResult } from 'get-tsconfig';
 import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';
+import type { SourceLine } from '../../../simulator/index.ts';
 import { debugHooks } from '../../../simulator/sandbox/debug-hooks.ts';
 import { runUnguarded } from '../../../simulator/sandbox/guard.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
 import { saveBundleCode } from '../threads.ts';
-import type { CachedCode, CompiledSource, CompileError, ModuleCalls, ModuleFormat } from './calls.ts';
+import type { CachedCode, CompiledSource, CompileError, FrameOwner, ModuleCalls, ModuleFormat } from './calls.ts';
+import type { CompiledFile, ProgramSources } from './program-sources.ts';
 import { type Compilation, compileErrorOf, compileTypeScript } from './typescript.ts';
 
 interface ProgramCache {
@@ -45,9 +47,11 @@ export class ModuleService implements ModuleCalls {
   readonly #processSpec: ProcessSpec;
   readonly #cache: ProgramCache;
   readonly #tsconfigs = new Map<string, TsConfigResult | null>();
-  readonly #sourceMaps = new Map<string, SourceMap>();
+  readonly #compiled = new Map<string, CompiledFile>();
+  readonly #sources: ProgramSources | undefined;
 
-  constructor(processSpec: ProcessSpec) {
+  constructor(processSpec: ProcessSpec, sources?: ProgramSources) {
+    this.#sources = sources;
     this.#processSpec = processSpec;
     this.#cache = cacheOf(processSpec);
   }
@@ -62,7 +66,7 @@ export class ModuleService implements ModuleCalls {
           ? known.output
           : runUnguarded(() => compileTypeScript({ file, source, format, options }));
       this.#cache.compilations.set(file, { input, output });
-      this.#sourceMaps.set(file, output.map);
+      this.#compiled.set(file, { source, map: output.map });
       const path = this.#realPathOf(file);
       if (path) debugHooks?.fileCompiled({ path, mappings: output.map.payload.mappings, wrapperLength: 0 });
       return { code: output.code, format: output.format };
@@ -86,10 +90,21 @@ export class ModuleService implements ModuleCalls {
 
   applySourceMaps(stack: string): string {
     return stack.replace(/(?<=\(|at |async |file:\/\/)(\/.+?):(\d+):(\d+)/g, (position, file: string, line, column) => {
-      const entry = this.#sourceMaps.get(file.replaceAll('%20', ' '))?.findEntry(line - 1, column - 1);
+      const entry = this.#compiled.get(file.replaceAll('%20', ' '))?.map.findEntry(line - 1, column - 1);
       if (entry === undefined || !('originalLine' in entry)) return position;
       return `${file}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
     });
+  }
+
+  ownerOfFrame(file: string, line: number, column: number): FrameOwner {
+    const path = this.#realPathOf(file);
+    if (path === undefined) return { library: file };
+    const position = { root: this.#processSpec.sourceRoot, path, line, column };
+    return runUnguarded(() => this.#sources?.ownerOf(position, this.#compiled.get(file)));
+  }
+
+  setSource(source: SourceLine | undefined): void {
+    if (this.#sources !== undefined) this.#sources.current = source;
   }
 
   loadLookups(): ReadonlyMap<string, unknown> {

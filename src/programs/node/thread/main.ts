@@ -13,6 +13,7 @@ import { installMessagePorts } from './messaging.ts';
 import { installModules } from './modules/index.ts';
 import { installNetwork } from './network/index.ts';
 import { emitBeforeExit, exitNaturally, installProcess } from './process.ts';
+import { installSources } from './sources.ts';
 import { receiveProcessSpec } from './system.ts';
 import { installThreadPool } from './thread-pool.ts';
 import { startTime } from './time.ts';
@@ -33,6 +34,7 @@ function start(): void {
   const runProgram = installModules();
   installIsolation();
   installTimerPlaces();
+  installSources();
   runProgram();
 }
 

@@ -4,9 +4,9 @@
  */
 import { readlinkSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
-import type { GuestState, ProcessSpec, ThrownError } from '../../machine/guest.ts';
+import type { GuestState, ThrownError } from '../../machine/guest.ts';
 import type { SocketId, SocketPreview } from '../../machine/network/calls.ts';
-import { Channel, type ThreadCalls, type ThreadMessage, type TimedEvent } from '../channel.ts';
+import { Channel, type ThreadCalls, type ThreadMessage, type ThreadSpec, type TimedEvent } from '../channel.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: Node's internals have no types, and differ between versions.
 export type NodeInternal = any;
@@ -128,12 +128,12 @@ function linuxThreadId(): number {
  * The main file, arguments, environment and seed of the process. Not yet set while this thread's own modules load:
  * threads are started in advance, and assigned a process later.
  */
-export let processSpec: ProcessSpec;
+export let processSpec: ThreadSpec;
 
 /** Blocks until this thread is assigned a process. Returns its first event, with the clock readings. */
 export function receiveProcessSpec(): TimedEvent {
   channel.awaitTurn();
-  processSpec = channel.receive() as ProcessSpec;
+  processSpec = channel.receive() as ThreadSpec;
   return channel.receive() as TimedEvent;
 }
 

@@ -3,6 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import { type Answer, type FileEvent, isPending, type Pending } from '../../../machine/files/calls.ts';
 import { keepAlive, queueWork, subscribe, withAsyncContext } from '../event-loop.ts';
+import { callFrom, sourceOfFileCall } from '../sources.ts';
 import { binding, internal, type NodeInternal } from '../system.ts';
 import { blockUntil } from '../time.ts';
 
@@ -67,13 +68,14 @@ export function* withoutDiskWait<Value>(compute: () => Value): FsCoroutine<Value
 }
 
 export function runNow<Value>(work: FsCoroutine<Value>): Value {
-  let step = work.next();
+  const source = sourceOfFileCall();
+  let step = callFrom(source, () => work.next());
   while (!step.done) {
     const { pending } = step.value;
     const answer = blockUntil(
       (event): event is FileAnswer => event.type === 'file-answer' && event.pending === pending,
     );
-    step = work.next(answer.result);
+    step = callFrom(source, () => work.next(answer.result));
   }
   return step.value;
 }
@@ -87,10 +89,11 @@ export function runInPool<Value>(
   work: FsCoroutine<Value>,
   done: (error: unknown, value?: Value) => void,
 ): void {
+  const source = sourceOfFileCall();
   const advance = (result?: unknown): void => {
     let step: IteratorResult<Pending, Value>;
     try {
-      step = work.next(result);
+      step = callFrom(source, () => work.next(result));
     } catch (error) {
       if (error instanceof Error) withoutFrames(error);
       done(error);

@@ -1,5 +1,6 @@
 /** libuv's `uv_stream_t` (src/unix/stream.c) on a socket of the simulated machine. */
 import { defined } from '../../../../base/assert.ts';
+import type { SourceLine } from '../../../../simulator/index.ts';
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import type {
   Family,
@@ -11,6 +12,7 @@ import type {
 } from '../../../machine/network/calls.ts';
 import { maxReadBytes } from '../../channel.ts';
 import { keepAlive, queueClose, queueTask, runTask, withAsyncContext } from '../event-loop.ts';
+import { callFrom, sourceOfSocketWrite } from '../sources.ts';
 import { closedCount, knownPreview, simulator, simulatorOneWay } from '../system.ts';
 import { type Request, StreamHandle, statusOf, uvError } from './stream-handle.ts';
 
@@ -20,6 +22,12 @@ const maxWriteBytes = 1_048_576;
 const firstDescriptor = 100_000;
 
 type Completion = (status: number) => void;
+
+interface PendingWrite {
+  rest: Uint8Array;
+  readonly source: SourceLine | undefined;
+  readonly complete: Completion;
+}
 
 const handles = new Map<SocketId, SocketHandle>();
 
@@ -43,7 +51,7 @@ export abstract class SocketHandle extends StreamHandle {
   #closedCount = 0;
   #connecting: Completion | undefined;
   #shuttingDown: Completion | undefined;
-  readonly #writes: { rest: Uint8Array; readonly complete: Completion }[] = [];
+  readonly #writes: PendingWrite[] = [];
 
   protected abstract createAcceptedHandle(): SocketHandle;
 
@@ -176,9 +184,12 @@ export abstract class SocketHandle extends StreamHandle {
 
   protected write(request: Request, bytes: Uint8Array): number | 'pending' {
     if (!this.#isWritable) return uvError(this.socket === undefined ? 'EBADF' : 'EPIPE');
-    const rest = this.#writes.length > 0 || this.#connecting !== undefined ? bytes : this.#tryWrite(bytes);
+    const source = sourceOfSocketWrite(this);
+    const mustWait = this.#writes.length > 0 || this.#connecting !== undefined;
+    const rest = mustWait ? bytes : callFrom(source, () => this.#tryWrite(bytes));
     if (typeof rest === 'number') return rest;
-    this.#writes.push({ rest, complete: withAsyncContext((status) => request.oncomplete(status), 'WRITEWRAP') });
+    const complete = withAsyncContext((status: number) => request.oncomplete(status), 'WRITEWRAP');
+    this.#writes.push({ rest, source, complete });
     this.#updateKeepsProcessAlive();
     return 'pending';
   }
@@ -216,7 +227,7 @@ export abstract class SocketHandle extends StreamHandle {
 
   #continueWrites(): void {
     for (let write = this.#writes[0]; write !== undefined; write = this.#writes[0]) {
-      const result = this.#tryWrite(write.rest);
+      const result = callFrom(write.source, () => this.#tryWrite(write.rest));
       if (typeof result !== 'number') {
         write.rest = result;
         return;

@@ -1,0 +1,175 @@
+/**
+ * Finds the line of the project that causes a write, in a run that records source lines. It is the innermost frame of
+ * the project's own code. If a library writes later, the write inherits the line that called the library, through
+ * promises, ticks and immediates. Timers and I/O callbacks inherit nothing, because they serve many callers.
+ */
+import { getOrCreate } from '../../../base/maps.ts';
+import type { SourceLine } from '../../../simulator/index.ts';
+import { type FrameOwner, libraryOf } from '../modules/calls.ts';
+import { internal, type NodeInternal, processSpec, replace, simulator, simulatorOneWay, whenLoaded } from './system.ts';
+
+const { overrideStackTrace } = internal('internal/errors');
+const { createHook, executionAsyncResource } = internal('async_hooks');
+const { owner_symbol: ownerSymbol } = internal('internal/async_hooks').symbols;
+const { captureStackTrace } = Error;
+
+/** An ORM, its driver and Node's streams may all lie above the project's frame. */
+const stackDepth = 60;
+
+const inheritingTypes = new Set(['PROMISE', 'TickObject', 'Immediate', 'Microtask']);
+const hookFiles = /^node:internal\/(?:async|promise)_hooks/;
+
+/** The innermost frame of the project. `source` is undefined if its line is in doubt. */
+interface Caller {
+  readonly source: SourceLine | undefined;
+  /** The package or module of Node that the frame calls, if any. */
+  readonly library: string | undefined;
+}
+
+/** Consecutive calls of one library from one line. */
+interface CallSeries {
+  readonly source: SourceLine;
+  readonly library: string;
+}
+
+/** The call of a library that has led to a promise, a tick or an immediate. */
+interface Origin {
+  readonly series: CallSeries;
+  /** The number of the callback that made the call. */
+  readonly callback: number;
+}
+
+interface LatestWrite {
+  /** The line of all bytes that the socket has not yet passed to the kernel. Undefined if they have several. */
+  readonly source: SourceLine | undefined;
+  readonly callback: number;
+  readonly origin: Origin | undefined;
+}
+
+const owners = new Map<string, FrameOwner>();
+const origins = new WeakMap<object, Origin>();
+/** By library. */
+const latestSeries = new Map<string, CallSeries>();
+const latestWrites = new WeakMap<object, LatestWrite>();
+let callbackCount = 0;
+
+export function installSources(): void {
+  if (!processSpec.recordsSources) return;
+  createHook({ init: noteOrigin, before: () => callbackCount++ }).enable();
+  whenLoaded('net', ({ Socket }) => {
+    for (const name of ['write', 'end']) replace(Socket.prototype, { [name]: watchedWrite(Socket.prototype[name]) });
+  });
+}
+
+/** The line of the bytes that a socket passes to this handle now. */
+export function sourceOfSocketWrite(handle: NodeInternal): SourceLine | undefined {
+  return processSpec.recordsSources ? latestWrites.get(handle[ownerSymbol])?.source : undefined;
+}
+
+/** Only `fs/promises` passes a line on. A package may join the data of several callers, as loggers do. */
+export function sourceOfFileCall(): SourceLine | undefined {
+  if (!processSpec.recordsSources) return undefined;
+  const caller = findCaller();
+  if (caller !== undefined) return caller.source;
+  const series = origins.get(executionAsyncResource())?.series;
+  return series?.library === 'node:internal/fs/promises' ? series.source : undefined;
+}
+
+/** Gives a line to the system calls of `action`, which must not wait for an event. */
+export function callFrom<Value>(source: SourceLine | undefined, action: () => Value): Value {
+  if (source === undefined) return action();
+  simulatorOneWay.modules.setSource(source);
+  try {
+    return action();
+  } finally {
+    simulatorOneWay.modules.setSource(undefined);
+  }
+}
+
+function noteOrigin(_id: number, type: string, _triggerId: number, resource: object): void {
+  if (!inheritingTypes.has(type)) return;
+  const caller = findCaller();
+  const origin = caller === undefined ? origins.get(executionAsyncResource()) : originOf(caller);
+  if (origin !== undefined) origins.set(resource, origin);
+}
+
+function originOf({ source, library }: Caller): Origin | undefined {
+  if (library === undefined) return undefined;
+  if (!isSameLine(latestSeries.get(library)?.source, source)) latestSeries.delete(library);
+  if (source === undefined) return undefined;
+  return { series: getOrCreate(latestSeries, library, () => ({ source, library })), callback: callbackCount };
+}
+
+function watchedWrite(write: (...args: unknown[]) => unknown) {
+  return function (this: NodeInternal, ...args: unknown[]): unknown {
+    if (args[0] && typeof args[0] !== 'function') noteWrite(this);
+    // Stack traces hide this frame, but the limit counts it. A printed error must be the same as in other runs.
+    const { stackTraceLimit } = Error;
+    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit + 1);
+    try {
+      return write.apply(this, args);
+    } finally {
+      Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
+    }
+  };
+}
+
+/** A corked or busy socket joins its writes, so they keep a line only if they all have the same. */
+function noteWrite(socket: NodeInternal): void {
+  const latest = latestWrites.get(socket);
+  const caller = findCaller();
+  const origin = caller === undefined ? origins.get(executionAsyncResource()) : undefined;
+  const own = origin !== undefined && isOnlyCause(origin, latest) ? origin.series.source : caller?.source;
+  const isMixed = socket.writableLength > 0 && !isSameLine(latest?.source, own);
+  latestWrites.set(socket, { source: isMixed ? undefined : own, callback: callbackCount, origin: own && origin });
+}
+
+/**
+ * Whether an inherited line is the only cause of a write. It is not in these two histories:
+ *
+ * 1. Line 5 queues a command, and the library schedules a flush. Line 6 queues another. The flush writes both.
+ * 2. Line 5 sends a packet at once. Line 6 queues another. The library writes it when the first write has ended.
+ */
+function isOnlyCause(origin: Origin, latest: LatestWrite | undefined): boolean {
+  if (latestSeries.get(origin.series.library) !== origin.series) return false;
+  if (latest === undefined || latest.callback < origin.callback) return true;
+  return latest.origin === origin && latest.callback === callbackCount;
+}
+
+function isSameLine(one: SourceLine | undefined, other: SourceLine | undefined): boolean {
+  return one?.line === other?.line && one?.file === other?.file;
+}
+
+function findCaller(): Caller | undefined {
+  const holder: { stack?: readonly NodeJS.CallSite[] } = {};
+  // A program's `Error.prepareStackTrace` must not run: it may read files, which changes the run.
+  overrideStackTrace.set(holder, (_holder: object, frames: readonly NodeJS.CallSite[]) => frames);
+  const { stackTraceLimit } = Error;
+  Reflect.set(Error, 'stackTraceLimit', stackDepth);
+  captureStackTrace(holder, findCaller);
+  Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
+  let library: string | undefined;
+  for (const frame of holder.stack ?? []) {
+    const file = frame.getFileName();
+    // V8 appends the functions that await the running one. They may have called it long ago.
+    if (frame.isAsync()) break;
+    if (!file || hookFiles.test(file)) continue;
+    const owner = ownerOf(file, frame);
+    if (owner === undefined || !('library' in owner)) return { source: owner, library };
+    library = owner.library;
+  }
+  return undefined;
+}
+
+function ownerOf(file: string, frame: NodeJS.CallSite): FrameOwner {
+  if (file.startsWith('node:') || file.includes('/node_modules/')) return { library: libraryOf(file) };
+  const line = frame.getLineNumber() ?? 0;
+  const column = frame.getColumnNumber() ?? 0;
+  const position = `${file}:${line}:${column}`;
+  if (!owners.has(position)) owners.set(position, simulator.modules.ownerOfFrame(pathOf(file), line, column));
+  return owners.get(position);
+}
+
+function pathOf(file: string): string {
+  return file.startsWith('file://') ? decodeURIComponent(file.slice('file://'.length).replace(/[?#].*/, '')) : file;
+}

@@ -1,0 +1,68 @@
+/**
+ * Finds the line of a protocol that calls its host, on the stack of that call. The protocols that ship with tutti get
+ * no lines, because they are not the project's code, and an installed package has only their compiled form.
+ */
+import { relative, resolve } from 'node:path';
+import { withForwardSlashes } from '../../base/files/folders.ts';
+import { calleeAt, isCodeFile, readIfPossible } from '../../base/files/source-text.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { SourceFinder, SourceLine } from '../../simulator/index.ts';
+import { runUnguarded } from '../../simulator/sandbox/guard.ts';
+import { ownerOfCode, projectLocation } from '../../simulator/sandbox/stack-trace.ts';
+import { isTrustedPath } from './trust.ts';
+
+/** Reaches below the frames of the simulator, of the contract's helpers and of a small package. */
+const stackDepth = 16;
+
+/** The script in which the simulator runs. The frames below it belong to the caller of tutti, such as a test. */
+const batchScript = 'tutti-batch';
+
+export class ProtocolSources implements SourceFinder {
+  /** By the position in the running code. */
+  readonly #lines = new Map<string, SourceLine | undefined>();
+  readonly #owners = new Map<string, ReturnType<typeof ownerOfCode>>();
+  readonly #texts = new Map<string, string | undefined>();
+
+  lineOfCall(): SourceLine | undefined {
+    for (const frame of captureStack((_error, frames) => frames) as readonly NodeJS.CallSite[]) {
+      const file = frame.getFileName() ?? '';
+      const owner = getOrCreate(this.#owners, file, () => runUnguarded(() => ownerOfCode(file)));
+      if (file === batchScript || owner === 'shipped-protocol') return undefined;
+      if (owner !== 'project') continue;
+      const position = `${file}:${frame.getLineNumber()}:${frame.getColumnNumber()}`;
+      if (!this.#lines.has(position)) this.#lines.set(position, runUnguarded(this.#translateCaller));
+      return this.#lines.get(position);
+    }
+    return undefined;
+  }
+
+  textOf(file: string): string | undefined {
+    return this.#texts.get(file);
+  }
+
+  /** Test runners apply their source maps only to the text of a stack. That is slow, so each position needs it once. */
+  readonly #translateCaller = (): SourceLine | undefined => {
+    const location = projectLocation({ stack: captureStack(Error.prepareStackTrace) });
+    if (location === undefined || !isCodeFile(location.file) || !isTrustedPath(location.file)) return undefined;
+    const file = withForwardSlashes(relative('.', resolve(location.file)));
+    const text = getOrCreate(this.#texts, file, () => readIfPossible(file));
+    // The file may have been edited since it was loaded, or a loader may have compiled it without a source map.
+    const isCall = calleeAt(text?.split('\n')[location.line - 1] ?? '', location.column) !== undefined;
+    return isCall ? { file, line: location.line } : undefined;
+  };
+}
+
+function captureStack(format: typeof Error.prepareStackTrace): unknown {
+  const { stackTraceLimit } = Error;
+  const hadFormat = Object.hasOwn(Error, 'prepareStackTrace');
+  const { prepareStackTrace } = Error;
+  Error.stackTraceLimit = format === prepareStackTrace ? 2 * stackDepth : stackDepth;
+  Error.prepareStackTrace = format;
+  try {
+    return new Error().stack;
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+    if (hadFormat) Error.prepareStackTrace = prepareStackTrace;
+    else Reflect.deleteProperty(Error, 'prepareStackTrace');
+  }
+}
