@@ -20,7 +20,6 @@ export type {
   Waiver,
 } from '../judge/verdict.ts';
 export type { Colors } from '../report/format.ts';
-export type { CounterexampleTextOptions } from '../report/run-text.ts';
 export type {
   Backlog,
   BacklogSample,
@@ -94,4 +93,4 @@ export {
 } from './inputs.ts';
 export type * from './scenario-types.ts';
 export { type Run, type SimulateOptions, simulate } from './simulate.ts';
-export { counterexampleText, runText } from './texts.ts';
+export { type ReportTextOptions, reportText } from './texts.ts';

@@ -1,34 +1,31 @@
-/** Formats reports as text for API users. Control characters are escaped, as in the output of the commands. */
+/** Formats results as text for API users. Control characters are escaped, as in the output of the commands. */
 
-import type { Colors } from '../report/format.ts';
-import {
-  type CounterexampleTextOptions,
-  counterexampleText as unsafeCounterexampleText,
-  runText as unsafeRunText,
-} from '../report/run-text.ts';
-import type { RunReport, RunResult } from '../run/index.ts';
+import { type Colors, colorsAt } from '../report/format.ts';
+import { failingReports, replaySummary } from '../report/replay-summary.ts';
+import { runSummary } from '../report/run-summary.ts';
+import { summaryText } from '../report/text.ts';
+import { hasFinding, type RunReport, type RunResult } from '../run/index.ts';
 import type { Replay } from '../search/failures/replay.ts';
 import { safeOutput, withTokens } from './safe-output.ts';
 
-/**
- * Formats one run: its verdict, its violations, and what it exercised. The text has no trailing newline.
- *
- * @example
- * console.log(runText(simulate('tutti.yaml')));
- */
-export function runText(run: RunResult & Partial<RunReport>, colors?: Colors): string {
-  return safeOutput(unsafeRunText(run, colors && withTokens(colors)));
+export interface ReportTextOptions {
+  /** Default: no colours. */
+  readonly colors?: Colors | undefined;
+  /** Adds the details that `--verbose` prints. */
+  readonly verbose?: boolean | undefined;
 }
 
 /**
- * A replayed failure: the violation, the events that led to it, what remains after shrinking, and how to repeat it.
+ * Formats the result of `simulate()` or `replay()` as the commands do. The text has no trailing newline.
  *
  * @example
- * console.log(counterexampleText(replay('failures/lost.json')));
+ * console.log(reportText(simulate('tutti.yaml')));
  */
-export function counterexampleText(
-  replayed: Pick<Replay, 'failure' | 'result' | 'report'>,
-  { colors, file }: CounterexampleTextOptions = {},
-): string {
-  return safeOutput(unsafeCounterexampleText(replayed, { colors: colors && withTokens(colors), file }));
+export function reportText(result: (RunResult & RunReport) | Replay, options: ReportTextOptions = {}): string {
+  const { colors = colorsAt(0), verbose: isVerbose } = options;
+  const summary =
+    'hasRecordedFinding' in result
+      ? replaySummary(result, { shown: failingReports(result).map((report) => ({ report })), isVerbose })
+      : runSummary(result, { shown: hasFinding(result) ? [{ report: result }] : [], isVerbose });
+  return safeOutput(summaryText(summary, withTokens(colors)));
 }

@@ -8,8 +8,11 @@ import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { escapeOutput } from '../base/escape.ts';
 import { judgementOf, withoutCoverageGaps } from '../judge/index.ts';
 import { entriesOf, weakerClaimLines } from '../report/entries.ts';
-import { Announcements, colorsAt, explorationText, passText } from '../report/index.ts';
-import type { Pass } from '../report/run-text.ts';
+import { Announcements, colorsAt, explorationText } from '../report/index.ts';
+import { type Pass, passSummary, replayFact, runSummary } from '../report/run-summary.ts';
+import { type Fact, fact, type Summary } from '../report/summary.ts';
+import { summaryText } from '../report/text.ts';
+import type { Failure } from '../search/failures/failure.ts';
 import { failureFileName, fileStemOf } from '../search/failures/file-names.ts';
 import { Deadline } from '../search/load/deadline.ts';
 import { countersOf } from '../search/totals/of-run.ts';
@@ -17,7 +20,7 @@ import type { Exploration } from './explore.ts';
 import { replay, shrink, writeFailureFile } from './failures.ts';
 import { rejectUnknownOptions } from './inputs.ts';
 import type { Run } from './simulate.ts';
-import { counterexampleText, runText } from './texts.ts';
+import { reportText } from './texts.ts';
 import { currentTimeLimit, provideTimeLimit, type TimeLimit, timeToExploreMs } from './time-limit.ts';
 
 export interface PassOptions {
@@ -83,7 +86,7 @@ function reportPass(runs: readonly Pass[]): void {
   const test = TestRunner.getCurrentTest<RunnerTestCase | undefined>();
   // vitest does not know which concurrent test is the current one.
   if (test === undefined || test.concurrent) {
-    console.log(escapeOutput(passText(runs)));
+    console.log(plainText(passSummary(runs)));
     return;
   }
   const passes = passesOfTests.get(test) ?? [];
@@ -91,7 +94,7 @@ function reportPass(runs: readonly Pass[]): void {
   if (passes.push(runs) > 1) return;
   test.context.onTestFinished(({ task }) => {
     passesOfTests.delete(test);
-    if (task.result?.state !== 'fail') console.log(escapeOutput(passText(passes.flat())));
+    if (task.result?.state !== 'fail') console.log(plainText(passSummary(passes.flat())));
   });
 }
 
@@ -134,17 +137,17 @@ function isRun(received: RunOrExploration): received is Run {
 }
 
 function summaryOf(received: RunOrExploration): string {
-  return isRun(received) ? runText(received) : reportText(received, false);
+  return isRun(received) ? reportText(received) : searchText(received, false);
 }
 
 type FailureTextOptions = Required<Pick<PassOptions, 'shrinkRuns' | 'failureFolder'>>;
 
 function failuresText(received: RunOrExploration, options: FailureTextOptions): string {
-  return isRun(received) ? failureText(received, options) : reportText(received, options.failureFolder);
+  return isRun(received) ? failureText(received, options) : searchText(received, options.failureFolder);
 }
 
 /** Writes the failure files, and returns what `tutti explore` prints. */
-function reportText({ report }: Exploration, folder: string | false): string {
+function searchText({ report }: Exploration, folder: string | false): string {
   const entries = entriesOf(report);
   const unwritten = new Set(entries.flatMap(({ file }) => file ?? []));
   const notes = new Set(report.ended === 'interrupted' ? ['interrupted before all seeds were run'] : []);
@@ -166,24 +169,29 @@ function reportText({ report }: Exploration, folder: string | false): string {
 function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions): string {
   const failureFound = run.failure();
   if (failureFound === undefined) {
-    return `${runText(run)}\n\nthe failure did not happen again: does the protocol keep state between runs, for example in a variable of its module?`;
+    return `${reportText(run)}\n\nthe failure did not happen again: does the protocol keep state between runs, for example in a variable of its module?`;
   }
   // `digest` is missing if a wall-time limit ended the run. Every shrinking run would then wait for that limit too.
   const shouldShrink = shrinkRuns > 0 && failureFound.digest !== undefined;
   const failure = shouldShrink ? shrink(run, { runs: shrinkRuns }) : failureFound;
-  const loadedProtocol = run.prepared.chosen;
-  const report = run.finding && { ...run, finding: run.finding };
-  const replayed = shouldShrink ? replay(failure, { protocol: loadedProtocol }) : { failure, result: run, report };
-  if (failureFolder === false) return counterexampleText(replayed);
+  const { result, report } = shouldShrink
+    ? replay(failure, { protocol: run.prepared.chosen })
+    : { result: run, report: run.finding && { ...run, finding: run.finding } };
+  const name = failureFileName(fileStemOf(run.prepared), failureFound.violation);
+  const facts = failureFolder === false ? [] : saveFailure(failure, failureFolder, name);
+  return plainText(runSummary(result, { shown: report === undefined ? [] : [{ report, facts }] }));
+}
+
+/** Returns the fact that says how to replay the file, or why it could not be written. */
+function saveFailure(failure: Failure, folder: string, name: string): Fact[] {
   try {
-    const file = writeFailureFile(
-      failure,
-      failureFolder,
-      failureFileName(fileStemOf(run.prepared), failureFound.violation),
-    );
-    return counterexampleText(replayed, { file });
+    // A protocol that was passed as an object has no fingerprint and no known file, so the command gets a placeholder.
+    return replayFact(writeFailureFile(failure, folder, name), failure.fingerprint === '' ? 'FILE' : undefined);
   } catch (error) {
-    // Return the report even though the failure file could not be written.
-    return `${counterexampleText(replayed)}\n\nno file was written: ${(error as Error).message}`;
+    return fact('Unsaved', [(error as Error).message], 'warning');
   }
+}
+
+function plainText(summary: Summary): string {
+  return escapeOutput(summaryText(summary, colorsAt(0)));
 }

@@ -1,7 +1,8 @@
 /** The events that `replay --until` and `--follow` print in place of the timeline. */
 import { InputError } from '../api/inputs.ts';
 import { type EventFilter, eventListOf } from '../explain/trace/event-list.ts';
-import type { RunOptions, TimelineStep } from '../run/index.ts';
+import { eventLines } from '../report/log-text.ts';
+import type { FailureReport, RunOptions, TimelineStep } from '../run/index.ts';
 import { nearest } from '../scenario/index.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -20,4 +21,16 @@ export function listEvents(
   const near = nearest(follow, nodes);
   const message = `no event concerns ${JSON.stringify(follow)}${near === undefined ? '' : `; did you mean "${near}"?`}`;
   throw InputError.of('--follow', message, "give a node's name, a message's id, or ROOM#POSITION");
+}
+
+export function printEvents(steps: readonly TimelineStep[], terminal: Terminal): void {
+  if (steps.length > 0) terminal.print(`${eventLines(steps, terminal.colors).join('\n')}\n`);
+}
+
+/** The block of a replay has the long timeline, unless a listing replaces it. */
+export function withTimelineOfReplay(
+  report: FailureReport,
+  listing: readonly TimelineStep[] | undefined,
+): FailureReport {
+  return { ...report, shortTimeline: listing === undefined ? report.timeline : [] };
 }

@@ -7,7 +7,8 @@ import { ExitCode, exitCodeOfReplay, mostSevere } from '../judge/exit-codes.ts';
 import { incomplete, merge } from '../judge/index.ts';
 import { commandLine } from '../report/command.ts';
 import { findingJson, findingRecordOf } from '../report/finding-record.ts';
-import { recheckText } from '../report/recheck-text.ts';
+import { recheckSummary } from '../report/recheck-summary.ts';
+import { summaryText } from '../report/text.ts';
 import { defaultOptions } from '../search/explore.ts';
 import type { RecheckChoices } from '../search/failures/recheck.ts';
 import { jsonFilesIn } from '../search/failures/regressions.ts';
@@ -43,8 +44,12 @@ export async function replayFolder(folder: string, request: FolderRequest, termi
   }).finally(stop);
   for (const each of rechecked) if (each.state === 'bug') terminal.log(bugReport(each));
   const exitCode = deadline.isInterrupted ? ExitCode.interrupted : mostSevere(rechecked.map(exitCodeOfFile));
-  if (request.json) terminal.print(JSON.stringify(folderJson(rechecked, choices, exitCode), undefined, 2));
-  else terminal.print(recheckText(folder, rechecked, choices, terminal.colors));
+  const replayed = rechecked.filter((each) => each.state === 'replayed');
+  const { verdict } = merge(...replayed, { questions: exitCode === ExitCode.ok ? [] : [incomplete] });
+  if (request.json) {
+    const report = { toolVersion, verdict, exitCode, files: filesJson(rechecked, choices) };
+    terminal.print(JSON.stringify(report, undefined, 2));
+  } else terminal.print(summaryText(recheckSummary(rechecked, verdict, choices), terminal.colors));
   return exitCode;
 }
 
@@ -61,13 +66,10 @@ function exitCodeOfFile(rechecked: RecheckedFile): ExitCode {
   return rechecked.state === 'replayed' ? exitCodeOfReplay(rechecked) : exitCodesByState[rechecked.state];
 }
 
-function folderJson(rechecked: readonly RecheckedFile[], choices: RecheckChoices, exitCode: ExitCode): object {
-  const replayed = rechecked.filter((each) => each.state === 'replayed');
-  const { verdict } = merge(...replayed, { questions: exitCode === ExitCode.ok ? [] : [incomplete] });
-  const files = rechecked
+function filesJson(rechecked: readonly RecheckedFile[], choices: RecheckChoices): object[] {
+  return rechecked
     .filter(({ state }) => state !== 'no-failure')
     .map((each) => ({ ...fileJson(each, choices), exitCode: exitCodeOfFile(each) }));
-  return { toolVersion, verdict, exitCode, files };
 }
 
 function fileJson(rechecked: RecheckedFile, { protocol, set }: RecheckChoices): object {

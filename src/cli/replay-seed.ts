@@ -10,7 +10,8 @@ import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { judgementOf, judgeRun } from '../judge/index.ts';
 import { findingJson, findingRecordOf, stepsJson } from '../report/finding-record.ts';
 import { commandLine } from '../report/index.ts';
-import { seedReplayText } from '../report/seed-replay-text.ts';
+import { runSummary } from '../report/run-summary.ts';
+import { summaryText } from '../report/text.ts';
 import {
   findingToShow,
   hasFinding,
@@ -21,7 +22,7 @@ import {
   withStates,
 } from '../run/index.ts';
 import { inspectIfAsked, type inspectOptions } from './inspect.ts';
-import { listEvents } from './list-events.ts';
+import { listEvents, printEvents, withTimelineOfReplay } from './list-events.ts';
 import { type OpenedRun, openRun, type RunChoice } from './open-run.ts';
 import type { OptionValues } from './options.ts';
 import { inputFilesOf, pictureFiles, type pictureOptions, requireDistinctFiles, writePictures } from './pictures.ts';
@@ -37,7 +38,7 @@ export async function replaySeed(
   filter: EventFilter,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { protocol, set, json, verbose: isVerbose = false } = request;
+  const { protocol, set, json, verbose: isVerbose } = request;
   const opened = openRun(file, request);
   const { prepared, options } = opened;
   const outputs = [...traceFiles(request), ...pictureFiles(request)];
@@ -49,7 +50,11 @@ export async function replaySeed(
   const listing = listEvents(options, result.finding?.event, filter, terminal);
   const command = commandLine({ command: 'replay', file, options: { protocol, set } });
   const exitCode = exitCodeOf(result);
-  if (!json) terminal.print(seedReplayText(result, { colors: terminal.colors, listing, command, isVerbose }));
+  if (!json) {
+    const shown = hasFinding(result) ? [{ report: withTimelineOfReplay(result, listing) }] : [];
+    printEvents(listing ?? (hasFinding(result) ? [] : result.timeline), terminal);
+    terminal.print(summaryText(runSummary(result, { shown, isVerbose }), terminal.colors));
+  }
   const folder = prepared.folder ?? '.';
   writePictures({ options, folder, command, finding: result.finding }, request, terminal);
   if (json) {

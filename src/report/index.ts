@@ -1,16 +1,11 @@
 /** Formats results as text, JSON and reports for CI. Returns strings, and does no I/O. */
 
-export { changesSinceRecordingSection, editLines } from './changes-text.ts';
-export { checkText } from './check-text.ts';
 export { annotations, jobSummary, junitText } from './ci.ts';
 export { commandLine, pathInFolder, repeatCall } from './command.ts';
 export { Announcements, explorationText } from './explore-text.ts';
 export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
 export { reportJson } from './json.ts';
 export { type ErrorJson, type ReportJson, reportJsonSchema, reportSchema } from './json-schema.ts';
-export { keepText } from './keep-text.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
-export { replayHeadline, replayText, shrinkText } from './replay-text.ts';
-export { passText, runText } from './run-text.ts';
 export { resultTable, tableText } from './table.ts';
 export { traceEndLine, traceHeaderLine, traceLine } from './trace.ts';

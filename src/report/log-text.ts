@@ -1,12 +1,12 @@
-/** The log of a run as text, in the layout of `docker compose logs --timestamps`. */
+/** The listings of `replay`: a run's events, and its log in the layout of `docker compose logs --timestamps`. */
 
-import { printable } from '../base/escape.ts';
+import { escapeLineBreaks, printable } from '../base/escape.ts';
 import { describeEvent } from '../explain/trace/describe.ts';
 import { type LogEntry, printableLines } from '../explain/trace/run-log.ts';
 import type { Finding } from '../judge/index.ts';
-import { findingsByKey, type NameOf, type RunResult } from '../run/index.ts';
+import { findingsByKey, type NameOf, type RunResult, type TimelineStep } from '../run/index.ts';
 import { findingTitle } from './finding.ts';
-import { type Colors, formatTimestamp } from './format.ts';
+import { type Colors, formatCount, formatTimestamp } from './format.ts';
 
 export interface LogLine {
   readonly atUs: number;
@@ -61,4 +61,18 @@ export function logLineFormatter(nodes: readonly string[], endUs: number, colors
     const indent = ' '.repeat(nameWidth);
     return kind === 'fault' ? colors.warn(`${indent} ! ${time} ${text}`) : colors.bad(`${indent} ✗ ${time} ${text}`);
   };
+}
+
+/** One line for each event, with its exact time and its number for `--until`. Unlike a timeline, it cuts no text. */
+export function eventLines(steps: readonly TimelineStep[], colors: Colors): string[] {
+  const timeWidth = formatTimestamp(steps.at(-1)?.atUs ?? 0).length;
+  const eventWidth = formatCount(steps.at(-1)?.event ?? 0).length;
+  return steps.map(({ atUs, event, actor, text, mark }) => {
+    const when = colors.faint(
+      `${formatTimestamp(atUs).padStart(timeWidth)}  ${formatCount(event).padStart(eventWidth)}`,
+    );
+    const words = escapeLineBreaks(actor === '' ? text : `${actor}  ${text}`);
+    if (mark === 'fault') return `   ${colors.warn('!')} ${when}  ${colors.warn(words)}`;
+    return `   ${mark === 'violation' ? colors.bad('✗') : ' '} ${when}  ${words}`;
+  });
 }

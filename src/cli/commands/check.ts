@@ -2,7 +2,8 @@ import { InputError } from '../../api/inputs.ts';
 import { readLines } from '../../base/files/read.ts';
 import { findContradiction, guaranteeValues, type StatedGuarantees } from '../../contract/index.ts';
 import { type ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';
-import { checkText } from '../../report/index.ts';
+import { checkSummary } from '../../report/check-summary.ts';
+import { summaryText } from '../../report/text.ts';
 import { type CheckOptions, type CheckResult, checkHistory, findMissingTime } from '../../run/logs/check.ts';
 import { Recording } from '../../run/logs/recording.ts';
 import { readHistory } from '../../scenario/values/history.ts';
@@ -102,6 +103,6 @@ function checkAndPrint(
   const checked = checkFiles(files, parseOptions(options), terminal);
   const exitCode = exitCodeOf(checked);
   if (options.json) terminal.print(JSON.stringify({ toolVersion, exitCode, files, ...checked }, undefined, 2));
-  else terminal.print(checkText(checked, files, terminal.colors));
+  else terminal.print(summaryText(checkSummary(checked, files), terminal.colors));
   return exitCode;
 }

@@ -3,9 +3,12 @@ import { basename, dirname, join } from 'node:path';
 import { createFolder, writeAtomically } from '../../base/files/write.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../../judge/exit-codes.ts';
 import { covers, isInDoubt, type Judgement, judgeFix, occursIn } from '../../judge/index.ts';
-import { findingJson } from '../../report/finding-record.ts';
-import { commandLine, keepText } from '../../report/index.ts';
-import { keepFindings, type SavedVariation } from '../../report/keep-text.ts';
+import { commandLine } from '../../report/command.ts';
+import { findingJson, findingRecordOf } from '../../report/finding-record.ts';
+import { failingReports, keepSummary } from '../../report/replay-summary.ts';
+import { replayFact, type ShownFinding } from '../../report/run-summary.ts';
+import { fact } from '../../report/summary.ts';
+import { summaryText } from '../../report/text.ts';
 import { changesSinceRecording } from '../../search/failures/changes.ts';
 import { isInRegressionFolder } from '../../search/failures/file.ts';
 import { availableFileName } from '../../search/failures/file-names.ts';
@@ -51,6 +54,7 @@ export async function keepFailures(
   const results: KeepResult[] = [];
   for (const file of files) {
     if (results.at(-1)?.exitCode === ExitCode.interrupted) break;
+    if (results.length > 0 && !request.json) terminal.print('');
     results.push(await keepFailure(file, request, terminal));
   }
   const exitCode = mostSevere(results.map((each) => each.exitCode));
@@ -64,6 +68,8 @@ interface KeepResult extends Pick<Judgement, 'verdict' | 'questions'> {
   readonly hasRecordedFinding: boolean;
   /** The path of the regression file. */
   readonly kept: string | null;
+  /** `change` describes a harder variation. */
+  readonly variations: readonly Pick<TriedVariation, 'change' | 'verdict'>[];
   readonly failures: readonly object[];
 }
 
@@ -85,22 +91,27 @@ async function keepFailure(given: string, { protocol, json }: KeepRequest, termi
   const judgement = judgeFix({ recorded, replayed, variations, harder, isInterrupted, isOnlyEnvironment });
   const files = new RerunFiles(defaultFolder, prepared, terminal);
   const saved = saveFirstOfEachEntry(tried, files);
+  const command = commandLine({ command: 'keep', file, options: { protocol } });
+  const shown = saved.length > 0 ? saved : failingReports(replayed).map((report) => ({ report, command }));
   const kept = judgement.verdict === 'passed' ? writeRegression(opened, protocol) : null;
   const explore = commandLine({ command: 'explore', file: ownScenarioFile(prepared.scenarioFile) ?? 'scenarios' });
-  const next = kept === null ? 'nothing was kept' : `kept as ${kept}: commit it; it runs with ${explore}`;
-  const repeat = commandLine({ command: 'keep', file, options: { protocol } });
-  const report = { judgement, replayed, variations, harder, changes, saved, next, repeat };
-  if (!json) terminal.print(keepText(report, terminal.colors));
+  const summary = keepSummary(replayed, { judgement, variations, harder, changes, shown, kept, explore, command });
+  if (!json) terminal.print(summaryText(summary, terminal.colors));
   const hasRecordedFinding = occursIn(judgement, recorded);
   const exitCode = exitCodeOfReplay(
     { ...judgement, hasRecordedFinding },
     { isInterrupted, hasErrors: files.hasErrors },
   );
-  const { verdict, questions } = judgement;
-  const failures = keepFindings(report).map(({ record }) =>
-    findingJson({ ...record, command: record.command ?? repeat }),
-  );
-  return { file, verdict, questions, exitCode, hasRecordedFinding, kept, failures };
+  return {
+    file,
+    verdict: judgement.verdict,
+    questions: judgement.questions,
+    exitCode,
+    hasRecordedFinding,
+    kept,
+    variations: tried.map(({ change, verdict }) => ({ change, verdict })),
+    failures: shown.map((each) => findingJson(findingRecordOf(each.report, each.command))),
+  };
 }
 
 async function tryUntilInterrupt(opened: PreparedFailure, terminal: Terminal) {
@@ -119,14 +130,19 @@ async function tryUntilInterrupt(opened: PreparedFailure, terminal: Terminal) {
   }
 }
 
+interface SavedVariation extends ShownFinding {
+  readonly command: string;
+}
+
 function saveFirstOfEachEntry(tried: readonly TriedVariation[], files: RerunFiles): readonly SavedVariation[] {
   const saved: SavedVariation[] = [];
-  for (const { found, change } of tried) {
+  for (const { found, change = 'the same faults, with other timing' } of tried) {
     if (found === undefined) continue;
-    const { violation, schedule } = found.failure;
-    if (saved.some(({ failure }) => covers(failure.violation, violation))) continue;
-    const seed = describeSeed(schedule);
-    saved.push({ ...found, source: change ?? `variation ${seed}`, file: files.save(found.failure, seed) });
+    const { failure, report } = found;
+    if (saved.some((earlier) => covers(earlier.report.finding, failure.violation))) continue;
+    const file = files.save(failure, describeSeed(failure.schedule));
+    const facts = [...fact('Variation', [change]), ...replayFact(file)];
+    saved.push({ report, facts, command: commandLine({ command: 'replay', file }) });
   }
   return saved;
 }

@@ -2,9 +2,10 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { withInputErrors } from '../../api/inputs.ts';
+import { escapeLineBreaks } from '../../base/escape.ts';
 import { writeAtomically } from '../../base/files/write.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
-import { editLines } from '../../report/changes-text.ts';
+import { editLines } from '../../report/change-facts.ts';
 import { baseRunOf, requireProtocol } from '../../report/play/base-run.ts';
 import { playPageOf } from '../../report/play/page.ts';
 import type { Setup } from '../../report/play/scene.ts';
@@ -75,7 +76,8 @@ function openSetup(
   const { prepared, failure, options, withErrors } =
     parseScenarioAndSeed(given) === undefined ? openRun(given, request) : openSeed(given, request);
   requireProtocol(prepared);
-  for (const line of editLines(failure?.edits, terminal.colors)) terminal.print(line);
+  for (const line of editLines(failure?.edits))
+    terminal.print(`changed since the recording: ${escapeLineBreaks(line)}`);
   const { name, summary } = prepared.scenario;
   return { prepared, setup: { name, summary, runs: [withErrors(() => baseRunOf(prepared, options))] } };
 }

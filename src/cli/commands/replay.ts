@@ -5,10 +5,10 @@ import { kindOf } from '../../base/files/read.ts';
 import type { EventFilter } from '../../explain/trace/event-list.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../../judge/exit-codes.ts';
 import { judgementOf } from '../../judge/index.ts';
-import { optionFlag } from '../../report/command.ts';
+import { commandLine, optionFlag } from '../../report/command.ts';
 import { findingJson, findingRecordOf, stepsJson } from '../../report/finding-record.ts';
-import { commandLine, replayText } from '../../report/index.ts';
-import { shownFindings } from '../../report/replay-text.ts';
+import { failingReports, replaySummary } from '../../report/replay-summary.ts';
+import { summaryText } from '../../report/text.ts';
 import type { TimelineStep } from '../../run/index.ts';
 import { duration, readQuantity } from '../../scenario/values/units.ts';
 import { type Replay, replay, replayOptionsOf } from '../../search/failures/replay.ts';
@@ -23,7 +23,7 @@ import {
   withErrorsInFile,
 } from '../inputs.ts';
 import { inspectIfAsked, inspectOptions } from '../inspect.ts';
-import { listEvents } from '../list-events.ts';
+import { listEvents, printEvents, withTimelineOfReplay } from '../list-events.ts';
 import { copyFromMachine } from '../machines/copy.ts';
 import { execOnMachine } from '../machines/exec.ts';
 import { pageOptions, writeScreens, writeTraces } from '../machines/pages.ts';
@@ -177,22 +177,11 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   const exitCode = exitCodeOfReplay(result, { hasErrors: files.hasErrors });
   const command = commandLine({ command: 'replay', file, options: { found, protocol, set } });
   if (!json) {
-    const { colors } = terminal;
-    const next =
-      recordedAgain &&
-      `to test a fix, replay the failure as it was recorded again in this environment: ${commandLine({ command: 'replay', file: recordedAgain })}`;
-    terminal.print(
-      replayText(result, {
-        colors,
-        file,
-        protocol,
-        found,
-        toolVersion,
-        listing,
-        next,
-        isVerbose: options.verbose,
-      }),
-    );
+    const shown = failingReports(result).map((report) => ({ report: withTimelineOfReplay(report, listing) }));
+    const keep = commandLine({ command: 'keep', file, options: { protocol } });
+    const summary = replaySummary(result, { shown, command, keep, recordedAgain, isVerbose: options.verbose });
+    printEvents(listing ?? [], terminal);
+    terminal.print(summaryText(summary, terminal.colors));
   }
   // Write the pictures before the JSON result. Drawing repeats the run and may fail, and then the error must be the
   // only object that `--json` prints.
@@ -256,6 +245,6 @@ function replayJson(replayed: Replay, { file, command, exitCode, listing, record
     counterexample,
     timeline: stepsJson(listing ?? report?.timeline ?? []),
     stateTable: report?.stateTable,
-    failures: shownFindings(replayed).map((run) => findingJson(findingRecordOf(run, command))),
+    failures: failingReports(replayed).map((run) => findingJson(findingRecordOf(run, command))),
   };
 }

@@ -2,16 +2,11 @@ import { resolve } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
 import { markOutputFile } from '../../base/files/output-marker.ts';
 import { removeIfPossible, requireWritable } from '../../base/files/write.ts';
-import { describeKey } from '../../checker/index.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
-import {
-  changesSinceRecordingSection,
-  commandLine,
-  editLines,
-  pluralize,
-  shortDuration,
-  shrinkText,
-} from '../../report/index.ts';
+import { changeFacts } from '../../report/change-facts.ts';
+import { pluralize, shortDuration } from '../../report/format.ts';
+import { shrinkSummary, unshrunkSummary } from '../../report/replay-summary.ts';
+import { summaryText } from '../../report/text.ts';
 import { formatError } from '../../scenario/index.ts';
 import { changesSinceRecording } from '../../search/failures/changes.ts';
 import type { ExplainedFailure, Failure } from '../../search/failures/failure.ts';
@@ -85,7 +80,7 @@ function shrinkAndReport(
   // Check the output file now, so that the command does not fail after minutes of shrinking.
   requireWritable(target);
   markOutputFile(target, prepared.system.projects ?? []);
-  const changes = { failure, toolVersion, ...changesSinceRecording(failure, prepared) };
+  const changes = changesSinceRecording(failure, prepared);
   const common = { toolVersion, file, codeChanged: changes.isChanged, edits: changes.edits };
   const shrunk = shrinkUntilInterrupted(opened, { runs, target, interrupts, terminal });
   if (shrunk === undefined) {
@@ -95,12 +90,8 @@ function shrinkAndReport(
     if (options.json) {
       printJson({ ...common, exitCode: ExitCode.diverged, counterexample: null }, terminal);
     } else {
-      const advice = `to see where the run differs: ${commandLine({ command: 'replay', file })}`;
-      const lines = [
-        ...editLines(changes.edits, terminal.colors),
-        `${file} no longer has the finding "${describeKey(failure.violation.key)}"; ${advice}`,
-      ];
-      terminal.print([...lines, ...changesSinceRecordingSection(changes, terminal.colors)].join('\n'));
+      const summary = unshrunkSummary(file, 'the run no longer has the finding', changeFacts(changes, failure));
+      terminal.print(summaryText(summary, terminal.colors));
     }
     return ExitCode.diverged;
   }
@@ -116,8 +107,7 @@ function shrinkAndReport(
     const result = { out: problem ? null : out, violation, digest, counterexample };
     printJson({ ...common, exitCode, ...result }, terminal);
   } else {
-    const state = problem ? 'unwritten' : out === target ? 'new' : 'existing';
-    terminal.print(shrinkText(shrunk, { colors: terminal.colors, out, file: state, isInterrupted, changes }));
+    terminal.print(summaryText(shrinkSummary(shrunk, { changes, out: problem ? undefined : out }), terminal.colors));
   }
   if (problem !== undefined) terminal.log(formatError(problem));
   return exitCode;
@@ -126,7 +116,7 @@ function shrinkAndReport(
 function reportUnchanged(file: string, { json }: ShrinkRequest, terminal: Terminal): ExitCode {
   const exitCode = ExitCode.interrupted;
   if (json) printJson({ toolVersion, file, exitCode, counterexample: null }, terminal);
-  else terminal.print(`interrupted before shrinking began; ${file} is unchanged`);
+  else terminal.print(summaryText(unshrunkSummary(file, 'interrupted before shrinking began'), terminal.colors));
   return exitCode;
 }
 

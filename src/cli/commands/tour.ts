@@ -14,14 +14,9 @@ import { assert, defined } from '../../base/assert.ts';
 import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { entryLines } from '../../report/entries.ts';
-import {
-  Announcements,
-  formatCount,
-  replayHeadline,
-  resultTable,
-  shortDuration,
-  tableText,
-} from '../../report/index.ts';
+import { Announcements, formatCount, resultTable, shortDuration, tableText } from '../../report/index.ts';
+import { replaySummary } from '../../report/replay-summary.ts';
+import { verdictText as verdictLine } from '../../report/text.ts';
 import { verdictText } from '../../report/verdict.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { defaultOptions, explore } from '../../search/explore.ts';
@@ -139,7 +134,7 @@ async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
 
 async function showReplay(folder: string, failure: Failure, terminal: Terminal): Promise<void> {
   await showTitle('4. A replay repeats the failure exactly.', terminal);
-  terminal.print(`  ${replayHeadline(replay(failure), terminal.colors)}\n`);
+  terminal.print(`  ${verdictLine(replaySummary(replay(failure), { shown: [] }).verdict, terminal.colors)}\n`);
   terminal.print(`  To try a fix, pass { flush: true } to appendFileSync in ${join(folder, 'server.mjs')}.`);
   terminal.print('  Then run the replay command above. If it passes, it names the command that proves the fix.\n');
 }

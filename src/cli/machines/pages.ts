@@ -1,12 +1,12 @@
 /** `replay --screens` and `replay --playwright`: screenshots and Playwright traces of the browser clients. */
 
 import { InputError } from '../../api/inputs.ts';
+import { escapeLineBreaks } from '../../base/escape.ts';
 import { markOutputFile } from '../../base/files/output-marker.ts';
 import { requireWritable, writeAtomically } from '../../base/files/write.ts';
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
 import { explainFinding, withExplanations } from '../../explain/index.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
-import { findingHeadline } from '../../report/finding.ts';
 import { findingToShow, type RunResult, traceOf, withRecordedExit } from '../../run/index.ts';
 import { tracePages } from '../../run/screens.ts';
 import type { StopPoint } from '../../run/stop-point.ts';
@@ -90,14 +90,14 @@ export function writeTraces(
       terminal.print(`wrote ${output.pathOf(name)}`);
     }
   }
-  terminal.print(outcomeText(result, failure?.violation.key, terminal));
+  terminal.print(outcomeText(result, failure?.violation.key));
   terminal.print('to open a trace: npx playwright-core show-trace FILE');
   return ExitCode.ok;
 }
 
-function outcomeText(result: RunResult, key: FindingKey | undefined, { colors }: Terminal): string {
+function outcomeText(result: RunResult, key: FindingKey | undefined): string {
   const shown = findingToShow(result, key && { key });
-  const found = shown === undefined ? 'no finding' : `this finding:\n  ${findingHeadline(shown, colors).join('\n  ')}`;
+  const found = shown === undefined ? 'no finding' : `this finding: ${escapeLineBreaks(shown.description)}`;
   if (key === undefined) return `the traced run has ${found}`;
   if (isSameKey(shown?.key, key)) return `the traced run still has ${found}`;
   return `tracing changed the timing of the run; use --until to start tracing later. The traced run has ${shown ? 'only ' : ''}${found}`;

@@ -1,0 +1,55 @@
+/** The summary of `tutti check`. The steps of a finding are the lines of the log that show it. */
+
+import { exemptions } from '../checker/index.ts';
+import type { Guarantees } from '../contract/index.ts';
+import type { Finding } from '../judge/index.ts';
+import type { CheckResult, LogEvidence } from '../run/logs/check.ts';
+import { titleOf } from './block.ts';
+import { questionFacts } from './checked-facts.ts';
+import { exemptedLines, guaranteesText } from './finding.ts';
+import { pluralize } from './format.ts';
+import { type FindingBlock, fact, type Summary } from './summary.ts';
+
+export function checkSummary(checked: CheckResult, files: readonly string[]): Summary {
+  const { verdict, nodes, messages, deliveries, guarantees, counts, skippedChecks } = checked;
+  const findings = checked.findings.filter(({ causedBy }) => causedBy === undefined);
+  const exempted = counts.exempted.filter(({ reason }) => exemptions[reason].state !== 'not expected');
+  const figures = [
+    ...(findings.length === 0 ? [] : [pluralize(findings.length, 'finding')]),
+    pluralize(nodes, 'node'),
+    pluralize(messages, 'message'),
+    pluralize(deliveries, 'delivery', 'deliveries'),
+  ];
+  return {
+    findings: findings.map((finding) => blockOfLog(finding, guarantees)),
+    counts: [],
+    facts: [
+      ...fact('Checked', [guaranteesText(guarantees), ...exemptedLines(exempted)]),
+      ...fact('Unchecked', skippedChecks, 'warning'),
+      ...questionFacts(checked),
+    ],
+    verdict: {
+      verdict,
+      subject: files.length === 1 ? files.join('') : pluralize(files.length, 'file'),
+      outcome: figures.join(', '),
+    },
+  };
+}
+
+function blockOfLog(finding: Finding & LogEvidence, guarantees: Guarantees): FindingBlock {
+  const { property, description, notes = [], affectedMessageIds = [], remedy, at, lines } = finding;
+  const { length } = affectedMessageIds;
+  return {
+    title: titleOf(finding, guarantees),
+    guarantee: property,
+    cause: [description, ...notes],
+    steps: lines.map(({ file, line, description: text }) => {
+      const isViolation = file === at?.file && line === at.line;
+      return { actor: '', text, source: { file, line }, mark: isViolation ? 'violation' : undefined };
+    }),
+    facts: [
+      ...fact('Affects', length > 1 ? [pluralize(length, 'message')] : []),
+      ...fact('Note', remedy === null ? [] : [remedy]),
+    ],
+  };
+}

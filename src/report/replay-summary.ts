@@ -1,0 +1,189 @@
+/** The summaries of the commands that repeat a failure file: `replay`, `keep` and `shrink`. */
+
+import { groupBy } from '../base/lists.ts';
+import { describeKeyUnder } from '../checker/index.ts';
+import { type EntryId, isInDoubt, type Judgement, judgementOf, occursIn } from '../judge/index.ts';
+import type { FailureReport } from '../run/index.ts';
+import type { Changes } from '../search/failures/changes.ts';
+import type { Counterexample, ExplainedFailure } from '../search/failures/failure.ts';
+import type { Replay } from '../search/failures/replay.ts';
+import type { TriedVariation } from '../search/failures/variations.ts';
+import { blockOf, titleOf } from './block.ts';
+import { changeFacts, restoreFacts } from './change-facts.ts';
+import { commandLine } from './command.ts';
+import { formatCount, pluralize } from './format.ts';
+import { replayFact, runSummary, type ShownFinding } from './run-summary.ts';
+import { type Fact, fact, type Summary } from './summary.ts';
+
+interface ReplayParts {
+  readonly shown: readonly ShownFinding[];
+  /** The command of this replay. */
+  readonly command?: string | undefined;
+  /** The command that proves a fix. */
+  readonly keep?: string | undefined;
+  /** The path of the file for `Replay.recordedAgain`. */
+  readonly recordedAgain?: string | undefined;
+  readonly isVerbose?: boolean | undefined;
+}
+
+export function replaySummary(replay: Replay, parts: ReplayParts): Summary {
+  const { shown, command, keep, recordedAgain, isVerbose } = parts;
+  const { failure, hasRecordedFinding } = replay;
+  const hasDiverged = replay.questions.some(({ kind }) => kind === 'diverged');
+  const facts = [
+    ...recordedFacts(replay, replay),
+    ...changeFacts(replay, failure),
+    ...(hasRecordedFinding || command === undefined ? [] : restoreFacts(replay, command)),
+    ...fact('Saved', recordedAgain === undefined ? [] : [`${recordedAgain} has this run; test a fix with that file`]),
+    ...fact('Differs', hasDiverged || isVerbose ? divergenceLines(replay) : [], 'warning'),
+    ...fact('Unused', isVerbose ? firstLines(replay.unusedDecisions) : []),
+    ...(isVerbose ? neededFacts(failure.counterexample) : []),
+  ];
+  const next = hasRecordedFinding || isInDoubt(replay) || replay.verdict === 'failed' ? undefined : keep;
+  const run = { ...replay.result, ...judgementOf(replay) };
+  return runSummary(run, { shown, facts, next, outcome: outcomeOfReplay(replay), isVerbose });
+}
+
+/** The findings that get a block: the recorded one, or else all that fail the run. */
+export function failingReports({ report, otherReports }: Replay): readonly FailureReport[] {
+  return report?.verdict === 'failed' ? [report, ...otherReports] : [];
+}
+
+const onlyAnotherFinding = 'the recorded finding does not occur, but another one does';
+
+function outcomeOfReplay({ verdict, hasRecordedFinding, failure, result }: Replay): string {
+  if (verdict === 'passed') return 'this run no longer fails, but one run proves little';
+  if (verdict === 'inconclusive') return 'this run does not show that the bug is gone';
+  if (!hasRecordedFinding) return onlyAnotherFinding;
+  return result.digest === failure.digest ? 'reproduced exactly' : 'the recorded finding still occurs';
+}
+
+/** Names the recorded finding if no block shows it. */
+function recordedFacts(judgement: Judgement, { failure, result, isKnown }: Replay): Fact[] {
+  const { violation, otherKeys = [], found } = failure;
+  if (occursIn(judgement, violation))
+    return fact('Note', isKnown ? ['`known` accepts this finding in a search, but not in a replay'] : []);
+  const recorded = titleOf({ key: violation.key, faults: violation.faults }, result.guarantees);
+  if (judgement.verdict !== 'failed') return fact('Recorded', [recorded]);
+  const others = [...otherKeys, ...(found?.otherKeys ?? [])].map((key) => describeKeyUnder(result.guarantees.to, key));
+  return [
+    ...fact('Recorded', [recorded, ...[...new Set(others)].map((other) => `and ${other}`)]),
+    ...fact('Note', ['A bad fix can turn one symptom into another, so fix or accept each other finding too.']),
+  ];
+}
+
+function divergenceLines({ divergence }: Replay): string[] {
+  if (divergence === undefined) return [];
+  const { after, by, steps } = divergence;
+  if (by - after > 1) return [`between events ${formatCount(after)} and ${formatCount(by)}`];
+  return [`from event ${formatCount(by)}`, ...firstLines(steps.map(({ actor, text }) => `${actor} ${text}`.trim()))];
+}
+
+/** The faults, operations and random choices that remain after shrinking. */
+function neededFacts(counterexample: Counterexample | undefined): Fact[] {
+  if (!counterexample?.isMinimal) return [];
+  const { elements, values = [] } = counterexample;
+  const lines = [...elements.map(({ description }) => description), ...values];
+  return fact('Needs', lines.length === 0 ? ['no fault and no operation'] : firstLines(lines));
+}
+
+const maxLines = 10;
+
+function firstLines(lines: readonly string[]): readonly string[] {
+  if (lines.length <= maxLines) return lines;
+  return [...lines.slice(0, maxLines), `and ${formatCount(lines.length - maxLines)} more`];
+}
+
+interface KeepParts {
+  /** The judgement of all runs together. */
+  readonly judgement: Judgement;
+  readonly variations: readonly TriedVariation[];
+  readonly harder: readonly TriedVariation[];
+  readonly changes: Changes;
+  readonly shown: readonly ShownFinding[];
+  /** The path of the regression file. */
+  readonly kept: string | null;
+  /** The command that runs the regressions. */
+  readonly explore: string;
+  readonly command: string;
+}
+
+export function keepSummary(replay: Replay, parts: KeepParts): Summary {
+  const { judgement, variations, harder, changes, shown, kept, explore, command } = parts;
+  const recorded = replay.failure.violation;
+  const counts = Object.entries({ replay: [replay], 'other timing': variations, harder })
+    .filter(([, runs]) => runs.length > 0)
+    .map(([name, runs]) => ({ name, text: tally(runs.map((run) => resultOfVariation(run, recorded))) }));
+  const isInconclusive = judgement.verdict === 'inconclusive';
+  const gaps = new Set(variations.flatMap(({ questions }) => questions.map(({ reason }) => reason)));
+  const facts = [
+    ...recordedFacts(judgement, replay),
+    ...changeFacts(changes, replay.failure),
+    ...(isInconclusive ? [...restoreFacts(changes, command), ...fact('Untested', [...gaps], 'warning')] : []),
+    ...fact('Commit', kept === null ? [] : [kept], 'command'),
+  ];
+  const next = kept === null ? undefined : explore;
+  const outcome = outcomeOfKeep(judgement, replay);
+  return runSummary({ ...replay.result, ...judgement }, { shown, counts, facts, next, outcome });
+}
+
+function resultOfVariation(run: Judgement, recorded: EntryId): string {
+  if (occursIn(run, recorded)) return 'failed';
+  return run.verdict === 'failed' ? 'with another finding' : run.verdict;
+}
+
+function outcomeOfKeep(judgement: Judgement, { hasRecordedFinding, failure }: Replay): string {
+  if (judgement.verdict === 'passed') return 'fixed, and kept as a regression';
+  if (judgement.verdict === 'inconclusive') return 'the runs do not show that the bug is gone';
+  if (hasRecordedFinding) return 'not fixed';
+  return occursIn(judgement, failure.violation) ? 'not fixed, as a variation shows' : onlyAnotherFinding;
+}
+
+/** Such as `7 passed, 1 failed`. */
+export function tally(words: readonly string[]): string {
+  return groupBy(words, (word) => word)
+    .map((group) => `${formatCount(group.length)} ${group[0]}`)
+    .join(', ');
+}
+
+interface ShrinkParts {
+  readonly changes: Changes;
+  /** The file with the shrunk failure, unless it could not be written. */
+  readonly out: string | undefined;
+}
+
+/** An interrupted shrinker has no `report`. */
+export function shrinkSummary(
+  { failure, report }: Pick<ExplainedFailure, 'failure'> & Partial<ExplainedFailure>,
+  { changes, out }: ShrinkParts,
+): Summary {
+  const { counterexample, scenario } = failure;
+  const facts = [...neededFacts(counterexample), ...(out === undefined ? [] : replayFact(out))];
+  const canContinue = out !== undefined && counterexample?.isMinimal === false;
+  return {
+    findings: report === undefined ? [] : [blockOf(report, facts)],
+    counts: [],
+    facts: [...(report === undefined ? facts : []), ...changeFacts(changes, failure)],
+    next: canContinue ? commandLine({ command: 'shrink', file: out }) : undefined,
+    verdict: { verdict: 'failed', subject: String(scenario.name), outcome: outcomeOfShrink(counterexample) },
+  };
+}
+
+function outcomeOfShrink(counterexample: Counterexample | undefined): string {
+  if (counterexample === undefined) return 'not shrunk';
+  const { elements, size = elements.length, sizeBeforeShrinking, runs, isMinimal } = counterexample;
+  const sizes = `from ${pluralize(sizeBeforeShrinking, 'element')} to ${formatCount(size)}`;
+  return `${isMinimal ? 'shrunk' : 'partly shrunk'} ${sizes}, in ${pluralize(runs, 'run')}`;
+}
+
+/** `tutti shrink` has no result, because the run has changed or Ctrl-C came first. */
+export function unshrunkSummary(file: string, reason: string, facts: readonly Fact[] = []): Summary {
+  const next = commandLine({ command: 'replay', file });
+  return {
+    findings: [],
+    counts: [],
+    facts,
+    next,
+    verdict: { verdict: 'inconclusive', subject: 'shrink', outcome: reason },
+  };
+}
