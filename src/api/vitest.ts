@@ -7,8 +7,8 @@
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { escapeOutput } from '../base/escape.ts';
 import { judgementOf, withoutCoverageGaps } from '../judge/index.ts';
-import { entriesOf, weakerClaimLines } from '../report/entries.ts';
-import { Announcements, colorsAt, explorationText } from '../report/index.ts';
+import { entriesOf } from '../report/entries.ts';
+import { colorsAt, searchSummary } from '../report/index.ts';
 import { type Pass, passSummary, replayFact, runSummary } from '../report/run-summary.ts';
 import { type Fact, fact, type Summary } from '../report/summary.ts';
 import { summaryText } from '../report/text.ts';
@@ -150,20 +150,19 @@ function failuresText(received: RunOrExploration, options: FailureTextOptions): 
 function searchText({ report }: Exploration, folder: string | false): string {
   const entries = entriesOf(report);
   const unwritten = new Set(entries.flatMap(({ file }) => file ?? []));
-  const notes = new Set(report.ended === 'interrupted' ? ['interrupted before all seeds were run'] : []);
+  const notes = new Set<string>();
   for (const { file, failure } of entries) {
     if (file === null || folder === false) continue;
     try {
       writeFailureFile(failure, folder, file);
       unwritten.delete(file);
     } catch (error) {
-      notes.add(`no file was written: ${(error as Error).message}`);
+      notes.add((error as Error).message);
     }
   }
-  const options = { colors: colorsAt(0), out: folder || '.', unwritten };
-  const found = new Announcements(options).textsOf(entries);
-  const text = [...weakerClaimLines(report.scenarios), ...found, explorationText(report, options)].join('\n');
-  return escapeOutput([text, ...notes].join('\n\n'));
+  const summary = searchSummary(report, { out: folder || '.', unwritten });
+  const facts = [...summary.facts, ...fact('Unsaved', [...notes], 'warning')];
+  return plainText({ ...summary, facts });
 }
 
 function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions): string {

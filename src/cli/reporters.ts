@@ -3,7 +3,7 @@
  * as files in the folder of the failure files. Also finds out which shard of the seeds this machine runs.
  */
 
-import { dirname, join } from 'node:path';
+import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { InputError } from '../api/inputs.ts';
 import { appendText } from '../base/files/write.ts';
 import { groupBy } from '../base/lists.ts';
@@ -11,14 +11,17 @@ import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import {
   commandOf,
   entriesOf,
+  type FailureFiles,
   numberedEntriesOf,
   pathOf,
   screensFileOf,
   shownScenarios,
   weakerClaimLines,
 } from '../report/entries.ts';
-import { annotations, type ErrorJson, explorationText, jobSummary, junitText, reportJson } from '../report/index.ts';
+import { annotations, type ErrorJson, jobSummary, junitText, reportJson, searchSummary } from '../report/index.ts';
 import type { Markup } from '../report/pictures/markup.ts';
+import { fact } from '../report/summary.ts';
+import { summaryText } from '../report/text.ts';
 import type { RunResult } from '../run/index.ts';
 import { nameOfRun } from '../run/index.ts';
 import { formatError, type ScenarioError } from '../scenario/index.ts';
@@ -63,8 +66,8 @@ export interface ReportRequest {
   readonly environment: Environment;
   /** The scenario that `chaos` has generated, if the command makes only one run. */
   readonly generatedScenario?: RunResult['generatedScenario'] | undefined;
-  /** Says how far an interrupted command got. */
-  readonly interruption?: string;
+  /** Whether lines precede the summary. */
+  readonly hasAnnounced?: () => boolean;
   /** The screenshots of browser clients that were written, by file name. */
   readonly screens?: ReadonlyMap<string, Markup> | undefined;
   /** The command's only run. The HTML report shows it if it has no entry to show. */
@@ -79,30 +82,26 @@ export interface ReportRequest {
 export function writeReports(report: JudgedReport, request: ReportRequest): ExitCode {
   const { reporters: wanted, output, terminal, json, environment } = request;
   const files = reportFiles(report.shard);
+  const failureFiles = { out: output.path, unwritten: output.failedFiles };
   const bug = report.bug === null ? [] : [usageError('tutti', bugReport(report.bug))];
   const errors = () => distinctErrors([...report.errors, ...output.problems, ...bug]).map(errorJson);
   const mishaps = { isInterrupted: report.ended === 'interrupted', hasBug: report.bug !== null };
   const exitCode = () => exitCodeOf(report, { ...mishaps, hasErrors: errors().length > 0 });
   const jsonText = (isSaved: boolean) => {
-    const options = {
-      exitCode: exitCode(),
-      errors: errors(),
-      out: output.path,
-      unwritten: output.failedFiles,
-      isSaved,
-    };
+    const options = { exitCode: exitCode(), errors: errors(), ...failureFiles, isSaved };
     return JSON.stringify(reportJson(report, options), undefined, 2);
   };
-  if (wanted.has('junit')) output.write(files.junit, junitText(report, errors(), output.path));
+  if (wanted.has('junit')) output.write(files.junit, junitText(report, errors(), failureFiles));
   // The JSON report comes later, because it lists the files that could not be written.
   if (wanted.has('json')) output.write(files.json, `${jsonText(true)}\n`);
-  if (json) terminal.print(jsonText(false));
-  else printReport(report, request);
   if (wanted.has('github')) {
-    for (const line of annotations(report, errors(), output.path)) terminal.annotate(json ? 'stderr' : 'stdout', line);
+    const options = { ...failureFiles, pathInRepository: (file: string) => pathInRepository(file, environment) };
+    for (const line of annotations(report, errors(), options)) terminal.annotate(json ? 'stderr' : 'stdout', line);
     const summary = environment.GITHUB_STEP_SUMMARY;
-    if (summary) appendSummary(summary, jobSummary(report, errors(), output.path), terminal);
+    if (summary) appendSummary(summary, jobSummary(report, errors(), failureFiles), terminal);
   }
+  if (json) terminal.print(jsonText(false));
+  else printReport(report, request, failureFiles);
   // The HTML report comes last, because drawing its pictures repeats the failing runs, which is slow.
   if (wanted.has('html')) {
     for (const version of htmlPages(report, errors(), request)) {
@@ -110,7 +109,6 @@ export function writeReports(report: JudgedReport, request: ReportRequest): Exit
       if (output.failedFiles.has(files.html)) break;
       request.beforeDrawing?.();
     }
-    if (!output.failedFiles.has(files.html)) terminal.log(`wrote ${output.pathOf(files.html)}`);
   }
   return exitCode();
 }
@@ -120,18 +118,26 @@ function distinctErrors(errors: readonly ScenarioError[]): readonly ScenarioErro
   return groupBy(errors, formatError).map(([first]) => first);
 }
 
-function printReport(report: JudgedReport, request: ReportRequest): void {
-  const { terminal, output, interruption = 'while running seeds or shrinking failures' } = request;
-  const hasErrors = report.errors.length > 0 || report.bug !== null;
-  // Print the summary even if nothing ran, unless an error already explains why nothing ran.
-  if (shownScenarios(report).length > 0 || !hasErrors) {
-    const options = { ...request, colors: terminal.colors, out: output.path, unwritten: output.failedFiles };
-    const text = explorationText(report, options);
-    if (text !== '') terminal.print(text);
-  }
-  if (report.ended === 'interrupted') terminal.print(`interrupted ${interruption}`);
+/** Prints errors first, so that the verdict is the last line. */
+function printReport(report: JudgedReport, request: ReportRequest, files: FailureFiles): void {
+  const { terminal, output, reporters: wanted } = request;
   for (const error of distinctErrors(report.errors)) terminal.log(formatError(error));
   if (report.bug !== null) terminal.log(bugReport(report.bug));
+  const hasErrors = report.errors.length > 0 || report.bug !== null;
+  // An error explains why nothing has run.
+  if (hasErrors && shownScenarios(report).length === 0) return;
+  const summary = searchSummary(report, { ...request, ...files });
+  const page = fact('Page', wanted.has('html') ? [output.pathOf(reportFiles(report.shard).html)] : [], 'command');
+  // `SearchOutput` has printed the preface before the first entry.
+  const text = summaryText({ ...summary, preface: [], facts: [...summary.facts, ...page] }, terminal.colors);
+  terminal.print(request.hasAnnounced?.() ? `\n${text}` : text);
+}
+
+/** GitHub resolves the file of an annotation from the root of the checkout, and not from the working directory. */
+function pathInRepository(file: string, { GITHUB_WORKSPACE: root = '.' }: Environment): string | undefined {
+  const path = relative(root, file);
+  const parts = path.split(sep);
+  return parts[0] === '..' || isAbsolute(path) ? undefined : parts.join('/');
 }
 
 /** Returns successive versions of the HTML report, each with one more picture. */

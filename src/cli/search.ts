@@ -1,7 +1,8 @@
 /** The search of `tutti run` and `tutti explore`, with its failure files and its announcements. */
 
-import { weakerClaimLines } from '../report/entries.ts';
-import { Announcements, colorsAt } from '../report/index.ts';
+import { isOpen, locationOf, weakerClaimLines } from '../report/entries.ts';
+import { type Colors, colorsAt } from '../report/index.ts';
+import { announcementText, prefaceLines } from '../report/text.ts';
 import { formatError } from '../scenario/index.ts';
 import { type ExplorationOptions, type ExplorePlan, explore } from '../search/explore.ts';
 import type { Report, ScenarioReport } from '../search/report.ts';
@@ -26,7 +27,10 @@ export class SearchOutput implements ReportRequest {
   readonly reporters: ReadonlySet<Reporter>;
   readonly json: boolean;
   readonly isVerbose: boolean;
-  readonly #announcements: Announcements;
+  readonly #colors: Colors;
+  /** The weaker claims and the entries that have been printed. */
+  readonly #announced = new Set<string>();
+  readonly hasAnnounced = () => this.#announced.size > 0;
 
   /**
    * `projects` are the folders of the simulated programs.
@@ -41,8 +45,7 @@ export class SearchOutput implements ReportRequest {
     this.reporters = reportersOf(reporter, environment);
     this.json = json;
     this.isVerbose = verbose;
-    const colors = json ? colorsAt(0) : terminal.colors;
-    this.#announcements = new Announcements({ colors, out, unwritten: this.output.failedFiles });
+    this.#colors = json ? colorsAt(0) : terminal.colors;
     if (options.out !== undefined) this.output.requireWritable();
   }
 
@@ -56,7 +59,8 @@ export class SearchOutput implements ReportRequest {
         options.listener.onBaseSearched?.(scenarios);
       },
       onEntry: (entry) => {
-        this.#saveAndAnnounce(entry);
+        this.#saveEntry(entry);
+        if (isOpen(entry)) this.#announceEntry(entry);
         options.listener.onEntry?.(entry);
       },
     };
@@ -64,7 +68,7 @@ export class SearchOutput implements ReportRequest {
   }
 
   announceWeakerClaims(scenarios: readonly ScenarioReport[]): void {
-    for (const line of weakerClaimLines(scenarios)) this.#print(this.json ? line : this.terminal.colors.warn(line));
+    for (const line of weakerClaimLines(scenarios)) this.#announce(line, prefaceLines([line], this.#colors).join('\n'));
   }
 
   /** Writes the files of the final entries, and removes those of entries that were superseded or turned out to be old. */
@@ -72,18 +76,26 @@ export class SearchOutput implements ReportRequest {
     const errors = searched.errors.map((error) => withSavedScreenshot(error, this.output));
     const report = judgeReport({ ...searched, errors });
     const entries = report.scenarios.flatMap((scenario) => scenario.entries);
-    for (const entry of entries) this.#saveAndAnnounce(entry);
+    for (const entry of entries) this.#saveEntry(entry);
     this.output.removeFailuresExcept(new Set(entries.flatMap(({ file }) => file ?? [])));
     return report;
   }
 
-  #saveAndAnnounce(entry: JudgedEntry): void {
-    if (entry.file !== null) this.output.saveFailure(entry.file, entry.failure);
-    for (const text of this.#announcements.textsOf([entry])) this.#print(text);
+  #saveEntry({ file, failure }: JudgedEntry): void {
+    if (file !== null) this.output.saveFailure(file, failure);
+  }
+
+  #announceEntry(entry: JudgedEntry): void {
+    const { suite, name, status } = entry;
+    const location = locationOf(entry, { out: this.output.path, unwritten: this.output.failedFiles });
+    const verdict = status === 'undecided' ? 'inconclusive' : 'failed';
+    this.#announce(`${suite.fileStem} ${name}`, announcementText(verdict, name, location, this.#colors));
   }
 
   /** With `--json`, stdout is reserved for the report. */
-  #print(text: string): void {
+  #announce(id: string, text: string): void {
+    if (this.#announced.has(id)) return;
+    this.#announced.add(id);
     this.terminal[this.json ? 'log' : 'print'](text);
   }
 }

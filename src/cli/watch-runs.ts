@@ -13,14 +13,12 @@ import type { TraceFile } from './trace-file.ts';
 interface WatchContext {
   readonly terminal: Terminal;
   readonly trace: TraceFile | undefined;
-  /** Called with the virtual time that the current run has reached, and with 0 once that run has finished. */
-  readonly onReached: (virtualUs: number) => void;
 }
 
 export function watchRuns({ regressions, scenarios, runCount }: RunPlan, context: WatchContext): TaskWrapper {
   const names = [...regressions, ...scenarios.map(({ prepared }) => prepared.scenario)].map(({ name }) => name);
   let started = 0;
-  const { terminal, trace, onReached } = context;
+  const { terminal, trace } = context;
   return (task, perform) => {
     const name = itemAt(names, task.suite);
     const isRun = task.kind === 'run';
@@ -31,16 +29,8 @@ export function watchRuns({ regressions, scenarios, runCount }: RunPlan, context
     );
     const tracer = isRun && trace !== undefined ? beginTrace(trace, itemAt(scenarios, 0)) : undefined;
     terminal.progress(`${name}  ${status}`);
-    const reply = perform({
-      tracer,
-      onProgress: (reached) => {
-        if (isRun) onReached(reached.virtualUs);
-        progress.update(reached);
-      },
-    });
-    if (reply.kind !== 'ran') return reply;
-    onReached(0);
-    trace?.end(reply.result);
+    const reply = perform({ tracer, onProgress: (reached) => progress.update(reached) });
+    if (reply.kind === 'ran') trace?.end(reply.result);
     return reply;
   };
 }

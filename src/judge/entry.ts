@@ -61,7 +61,7 @@ export function nameOfEntry({ key, faults }: EntryId): string {
   return `${words.join(' ')} ${describeFaults(faults)}`;
 }
 
-function describeFaults(faults: EntryId['faults']): string {
+export function describeFaults(faults: EntryId['faults']): string {
   if (faults === 'any') return 'with or without faults';
   return faults.length === 0 ? 'without a fault' : `after ${faults.join('+')}`;
 }

@@ -15,20 +15,34 @@ export function checkedFacts(counters: Counters, isVerbose: boolean): Fact[] {
   if (counters.runs === 0) return [];
   return [
     ...fact('Checked', checkedLines(counters, isVerbose)),
-    ...fact('Faults', [countsText(counters.faults) || 'none']),
-    ...fact('Gaps', [...gapLines(counters), ...missedFaults(counters)], 'warning'),
+    ...faultFacts(counters),
+    ...gapFacts(counters),
     ...warningFacts(counters),
     ...(isVerbose ? verboseFacts(counters) : []),
   ];
+}
+
+export function faultFacts({ faults }: Counters): Fact[] {
+  return fact('Faults', [countsText(faults) || 'none']);
+}
+
+export function gapFacts(counters: Counters): Fact[] {
+  return fact('Gaps', [...gapLines(counters), ...missedFaults(counters)], 'warning');
 }
 
 /** The facts that need attention whatever the verdict. */
 export function warningFacts(counters: Counters): Fact[] {
   return [
     ...fact('Crashed', crashLines(counters), 'warning'),
-    ...fact('Warning', counters.warnings, 'warning'),
+    ...fact('Warning', [...outsideModelLines(counters), ...counters.warnings], 'warning'),
     ...fact('Note', counters.notes, 'warning'),
   ];
+}
+
+function outsideModelLines({ runs, outsideModel }: Counters): string[] {
+  if (outsideModel.runs === 0) return [];
+  const inRuns = runs === 1 ? '' : ` in ${formatCount(outsideModel.runs)} of ${pluralize(runs, 'run')}`;
+  return [`more faults than the system claims to survive${inRuns}: ${outsideModel.faults.join(', ')}`];
 }
 
 /**
@@ -41,7 +55,7 @@ export function questionFacts({ verdict, questions }: Omit<Judgement, 'findings'
     .flatMap(({ reason, remedy }) => [...fact('Open', [reason], 'warning'), ...fact('Remedy', [remedy])]);
 }
 
-function verboseFacts(counters: Counters): Fact[] {
+export function verboseFacts(counters: Counters): Fact[] {
   const { runs, sometimes, unreached, checked, measured, coverage, digest } = counters;
   const hasRepeated = measured.repeatedRuns > 0 && coverage.diverged.count === 0;
   const repeated = `${pluralize(measured.repeatedRuns, 'run')}, with the same result`;

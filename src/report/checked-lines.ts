@@ -1,7 +1,7 @@
 /** The sentences that say what the runs have checked, and which gaps weaken that. */
 
 import { exemptionReasons, exemptions } from '../checker/index.ts';
-import { changeKinds, completeGuarantees, findingKinds, isAtomicBroadcast } from '../contract/index.ts';
+import { changeKinds, completeGuarantees, findingKinds } from '../contract/index.ts';
 import type { Counters } from '../search/totals/counters.ts';
 import { exemptedLines, guaranteesText, ledgerText } from './finding.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
@@ -54,7 +54,7 @@ const maxExampleLength = 40;
  * Reports the entries on a web page that have no message id. These may be harmless dates and notices, or messages that
  * the page failed to render, so the line includes an example.
  */
-export function uncheckedEntryLines({ checked: { uncheckedEntries: most } }: Counters): string[] {
+function uncheckedEntryLines({ checked: { uncheckedEntries: most } }: Counters): string[] {
   if (most === null) return [];
   const entries = pluralize(most.count, 'entry', 'entries');
   const example = JSON.stringify(most.example.slice(0, maxExampleLength));
@@ -140,10 +140,4 @@ function inRuns(count: number, runs: number): string {
 
 function rangeText({ min, max }: Counters['finalReads']['quietUs']): string {
   return [...new Set([shortDuration(min ?? max), shortDuration(max)])].join(' to ');
-}
-
-/** `checkedLines` as one line, for lists of scenarios. Shortens the guarantees to "atomic broadcast" if they match. */
-export function checkedText(counters: Counters, isVerbose = true): string {
-  const [guarantees, ...rest] = checkedLines(counters, isVerbose);
-  return [counters.checked.guarantees.every(isAtomicBroadcast) ? 'atomic broadcast' : guarantees, ...rest].join('; ');
 }

@@ -1,11 +1,10 @@
 /**
- * Reports of a search for CI: annotations and a job summary for GitHub Actions, and JUnit XML. Each scenario is
- * one JUnit test case, and so is each test of a plan.
+ * Prints the parts of a search for CI: annotations and a job summary for GitHub Actions, and JUnit XML. Each scenario
+ * is one JUnit test case, and so is each test of a plan.
  */
 
 import { failsSearch } from '../judge/gate.ts';
 import { type OpenQuestion, withoutCoverageGaps } from '../judge/index.ts';
-import type { Suite } from '../search/report.ts';
 import {
   type JudgedEntry,
   type JudgedReport,
@@ -13,115 +12,86 @@ import {
   type JudgedTest,
   joinedByCause,
 } from '../search/verdicts.ts';
-import { checkedText, uncheckedEntryLines } from './checked-lines.ts';
-import {
-  alsoLine,
-  comparisonText,
-  type EntryOptions,
-  entryLines,
-  entryRecordOf,
-  entryTitle,
-  extentText,
-  shownScenarios,
-  waivedEntryLines,
-  weakerClaimLines,
-} from './entries.ts';
-import { findingTitle } from './finding.ts';
-import { colorsAt, pluralize } from './format.ts';
-import { gapsOfPass } from './gaps.ts';
+import type { SourceLine } from '../simulator/index.ts';
+import { protocolLabel } from './command.ts';
+import { entryBlock, entryTitle, type FailureFiles, shownScenarios } from './entries.ts';
+import { colorsAt } from './format.ts';
 import type { ErrorJson } from './json-schema.ts';
-import { protocolLabel } from './run-text.ts';
-import { planExtentText, type ResultTable, resultTable } from './table.ts';
-import { questionText, verdictInWords, verdictStyles } from './verdict.ts';
-import { counterexampleSection, recordLines } from './violation.ts';
+import { searchSummary } from './search-summary.ts';
+import { type Fact, fact, type ResultTable } from './summary.ts';
+import { resultTable } from './table.ts';
+import { blockText, summaryText, verdictText } from './text.ts';
+import { questionText } from './verdict.ts';
 
-/** One GitHub Actions workflow command for each problem. `out` is the folder of failure files. */
-export function annotations(report: JudgedReport, errors: readonly ErrorJson[], out: string): readonly string[] {
-  const problemCommands = problemsOf(report, out).map(({ suite, title, description, details }) => {
-    return workflowCommand(
-      { file: suite.file, title: `${suite.name}: ${title}` },
-      [description, ...details].join('\n'),
-    );
-  });
+interface AnnotationOptions extends FailureFiles {
+  /** Returns the path from the repository's root, or undefined for a file outside of it. */
+  pathInRepository(file: string): string | undefined;
+}
+
+/** One GitHub Actions workflow command for each problem. A finding is shown at its source line, or else at its scenario. */
+export function annotations(report: JudgedReport, errors: readonly ErrorJson[], options: AnnotationOptions): string[] {
+  const pathOf = (file: string) => options.pathInRepository(file) ?? file;
+  const problemCommands = report.scenarios.flatMap((scenario) =>
+    problemsOf(scenario, options).map(({ title, text, source }) => {
+      const { name, file } = scenario.suite;
+      const sourceFile = source && options.pathInRepository(source.file);
+      const location = sourceFile ? { file: sourceFile, line: source.line } : { file: pathOf(file) };
+      return workflowCommand({ ...location, title: `${name}: ${title}` }, text);
+    }),
+  );
   const errorCommands = errors.map(({ file, line, column, message, remedy }) => {
     const hasLocation = line !== null;
-    const location = { file: hasLocation ? file : undefined, line: line ?? undefined, col: column ?? undefined };
+    const location = {
+      file: hasLocation ? pathOf(file) : undefined,
+      line: line ?? undefined,
+      col: column ?? undefined,
+    };
     const text = hasLocation ? message : `${file}: ${message}`;
     return workflowCommand({ ...location, title: 'tutti' }, remedy === null ? text : `${text}\n${remedy}`);
   });
   return [...errorCommands, ...problemCommands];
 }
 
-/** Markdown for `$GITHUB_STEP_SUMMARY`. */
-export function jobSummary(report: JudgedReport, errors: readonly ErrorJson[], out: string): string {
-  const scenarios = shownScenarios(report);
-  const problems = problemsOf(report, out);
-  const rows = scenarios.map((scenario) => {
-    const { suite, verdict, plan, counters } = scenario;
-    const cells = [
-      cellMarks[verdictStyles[verdict].color],
-      suite.name,
-      protocolLabel(suite),
-      [verdictInWords(scenario), ...gapsOfPass(scenario)].join(', '),
-      plan ? planExtentText(scenario) : pluralize(counters.runs, 'seed'),
-      checkedText(counters),
-    ];
-    return `| ${cells.map(tableCell).join(' | ')} |`;
-  });
-  const { shard } = report;
-  const title = shard === null ? '## tutti' : `## tutti, shard ${shard.index} of ${shard.of}`;
-  return [
-    title,
-    '',
-    ...weakerClaimLines(report.scenarios).flatMap((line) => [`${cellMarks.warn} ${escapeMarkdown(line)}`, '']),
-    ...entriesMarkdown(report, out),
-    '| | scenario | protocol | verdict | | checked |',
-    '|---|---|---|---|---|---|',
-    ...rows,
-    '',
-    ...scenarios.flatMap((scenario) => (scenario.plan ? tableMarkdown(resultTable(scenario, report, out)) : [])),
-    ...errors.map(({ file, message }) => `- ${escapeMarkdown(`${file}: ${message}`)}`),
-    ...problems.flatMap(problemMarkdown),
-    '',
-  ].join('\n');
+/** Markdown for `$GITHUB_STEP_SUMMARY`. A page is read from its top, so the verdict comes first. */
+export function jobSummary(report: JudgedReport, errors: readonly ErrorJson[], files: FailureFiles): string {
+  const { preface = [], findings, counts, facts, next, verdict } = searchSummary(report, files);
+  const planned = shownScenarios(report).filter(({ plan }) => plan !== null);
+  const ofErrors = fact(
+    'Errors',
+    errors.map(({ file, message }) => `${file}: ${message}`),
+  );
+  const paragraphs = [
+    ...preface.map((line) => [`${cellMarks.warn} ${escapeMarkdown(line)}`]),
+    [`## ${escapeMarkdown(verdictText(verdict, noColors))}`],
+    ...findings.map((block, index) => ['```text', escapeFence(blockText(block, noColors, index + 1)), '```']),
+    gridMarkdown(
+      ['', 'result'],
+      counts.map(({ name, text }) => [name, text]),
+    ),
+    [...ofErrors, ...facts, ...fact('Next', next === undefined ? [] : [next], 'command')].flatMap(factMarkdown),
+    ...planned.map((scenario) => tableMarkdown(resultTable(scenario, report, files.out))),
+  ];
+  return `${paragraphs.flatMap((lines) => lines.join('\n') || []).join('\n\n')}\n`;
 }
 
-function entriesMarkdown(report: JudgedReport, out: string): string[] {
-  const lines = [...entryLines(report, plainOptions(out)), ...waivedEntryLines(report, plainOptions(out))];
-  return lines.length === 0 ? [] : ['```text', ...lines.map(escapeFence), '```', ''];
-}
-
-function plainOptions(out: string): EntryOptions {
-  return { colors: noColors, out };
+function factMarkdown({ label, lines }: Fact): string[] {
+  return lines.map((line) => `- **${label}** ${escapeMarkdown(line)}`);
 }
 
 const cellMarks = { good: '✅', warn: '⚠️', bad: '❌', faint: '' };
 
-function tableMarkdown({ title, columns, rows, facts, advice }: ResultTable): string[] {
-  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
-  const body = rows.map(({ name, cells }) => {
-    const marks = cells.map(({ text, mark }) =>
-      `${cellMarks[mark]} ${mark === 'good' ? text.replace('✓', '') : text}`.trim(),
-    );
-    return line([name, ...marks]);
-  });
-  return [
-    `### ${escapeMarkdown(title)}`,
-    '',
-    line(['', ...columns]),
-    line(['---', ...columns.map(() => '--:')]),
-    ...body,
-    '',
-    ...facts.flatMap(({ label, lines }) => lines.map((text) => `- **${label}** ${escapeMarkdown(text)}`)),
-    ...advice.map(({ text, command }) => `- ${text}${command === undefined ? '' : ` \`${command}\``}`),
-    '',
-  ];
+function tableMarkdown({ title, columns, rows }: ResultTable): string[] {
+  const body = rows.map(({ name, cells }) => [
+    name,
+    ...cells.map(({ text, mark }) => `${cellMarks[mark]} ${mark === 'good' ? text.replace('✓ ', '') : text}`.trim()),
+  ]);
+  const summary = `<details><summary>${escapeXml(title.replace(/\s+/g, ' '))}</summary>`;
+  return [summary, '', ...gridMarkdown(['', ...columns], body), '', '</details>'];
 }
 
-function problemMarkdown({ suite, title, description, details }: SuiteProblem): string[] {
-  const heading = `${suite.name}, ${protocolLabel(suite)}: ${title}`;
-  const lines = ['', `### ${escapeMarkdown(heading)}`, '', escapeMarkdown(description)];
-  return details.length === 0 ? lines : [...lines, '', '```text', ...details.map(escapeFence), '```'];
+function gridMarkdown(header: readonly string[], rows: readonly (readonly string[])[]): string[] {
+  if (rows.length === 0) return [];
+  return [header, header.map(() => '---'), ...rows].map((cells) => `| ${cells.map(tableCell).join(' | ')} |`);
 }
 
 interface CommandProperties {
@@ -167,56 +137,43 @@ interface JUnitCase {
 /**
  * JUnit XML with a test case for each scenario over all its runs, and for each test of its plan. A scenario that has
  * `failed` is a `failure`, and one that is `inconclusive` an `error`. A test that is `inconclusive` is `skipped`,
- * because its scenario says whether that matters. A test that passed with waived findings is also `skipped`. `out` is
- * the folder of failure files.
+ * because its scenario says whether that matters. A test that passed with waived findings is also `skipped`.
  */
-export function junitText(report: JudgedReport, errors: readonly ErrorJson[], out: string): string {
+export function junitText(report: JudgedReport, errors: readonly ErrorJson[], files: FailureFiles): string {
   const shown = shownScenarios(report);
   const cases = report.scenarios.flatMap((scenario): JUnitCase[] => {
     const { suite, counters } = scenario;
-    const problems = problemsOfScenario(scenario, out);
+    const problems = problemsOf(scenario, files);
     if (problems.length === 0 && !shown.includes(scenario)) return [];
     return [{ name: suite.name, classname: protocolLabel(suite), wallMs: counters.measured.wallMs, problems }];
   });
-  cases.push(...shown.flatMap((scenario) => junitCasesOfTests(scenario, report.shard !== null, out)));
+  cases.push(...shown.flatMap((scenario) => junitCasesOfTests(scenario, report.shard !== null, files)));
   for (const { file, message } of errors) {
-    const problem = { kind: 'error', title: 'inconclusive', description: message, details: [] } as const;
+    const problem = { kind: 'error', title: message, text: message } as const;
     cases.push({ name: file, classname: 'tutti', wallMs: 0, problems: [problem] });
   }
-  const notes = [
-    ...weakerClaimLines(report.scenarios),
-    ...waivedEntryLines(report, plainOptions(out)),
-    ...gapLines(report),
-  ];
-  return documentOf(cases, notes, report.measured.wallMs);
-}
-
-/** The gaps in coverage that have no test case. */
-function gapLines({ scenarios }: JudgedReport): readonly string[] {
-  return scenarios.flatMap(({ suite, plan, counters }) => {
-    const { omissions = [] } = plan ?? {};
-    const lines = [...omissions.map((omission) => `reduced: ${omission}`), ...uncheckedEntryLines(counters)];
-    return lines.map((line) => `${suite.name}: ${line}`);
-  });
+  const output = summaryText({ ...searchSummary(report, files), findings: [] }, noColors);
+  return documentOf(cases, output, report.measured.wallMs);
 }
 
 /** A shard leaves out the tests that it has not run, because they are those of other shards. */
-function junitCasesOfTests({ suite, tests }: JudgedScenario, isShard: boolean, out: string): readonly JUnitCase[] {
+function junitCasesOfTests(
+  { suite, tests }: JudgedScenario,
+  isShard: boolean,
+  files: FailureFiles,
+): readonly JUnitCase[] {
   const caseOf = (test: JudgedTest): JUnitCase => {
-    const { name, verdict, findings, questions, wallMs } = test;
+    const { name, verdict, findings, questions, entries, wallMs } = test;
     const own = { name, classname: suite.name, wallMs, problems: [] };
-    const entries = verdict === 'failed' ? test.entries.filter(failsSearch) : test.entries;
-    const title = entries.map(entryTitle).join(', ');
     if (verdict === 'inconclusive')
       return { ...own, skipped: `inconclusive: ${questions.map(questionText).join('. ')}` };
-    if (verdict === 'passed') return findings.length === 0 ? own : { ...own, skipped: title };
-    const details = joinedByCause(entries).flatMap((joined) => problemOfEntries(joined, out).details);
-    return { ...own, problems: [{ kind: 'failure', title, description: `${name} fails: ${title}`, details }] };
+    if (verdict === 'failed') return { ...own, problems: problemsOfEntries(entries, files) };
+    return findings.length === 0 ? own : { ...own, skipped: entries.map(entryTitle).join(', ') };
   };
   return tests.filter(({ hasRun }) => hasRun || !isShard).map(caseOf);
 }
 
-function documentOf(cases: readonly JUnitCase[], output: readonly string[], wallMs: number): string {
+function documentOf(cases: readonly JUnitCase[], output: string, wallMs: number): string {
   const countOf = (kind: Problem['kind']) => cases.filter(({ problems }) => leadingOf(problems)?.kind === kind).length;
   const errors = countOf('error');
   const failures = countOf('failure');
@@ -227,7 +184,7 @@ function documentOf(cases: readonly JUnitCase[], output: readonly string[], wall
     `<testsuites name="tutti" ${counts} time="${seconds(wallMs)}">`,
     `  <testsuite name="tutti" ${counts} skipped="${skipped}" time="${seconds(wallMs)}">`,
     ...cases.flatMap(caseLines),
-    ...(output.length === 0 ? [] : [`    <system-out>${escapeXml(output.join('\n'))}</system-out>`]),
+    `    <system-out>${escapeXml(output)}</system-out>`,
     '  </testsuite>',
     '</testsuites>',
     '',
@@ -239,14 +196,9 @@ function caseLines({ name, classname, wallMs, problems, skipped }: JUnitCase): s
   const first = leadingOf(problems);
   if (skipped !== undefined) return [`${head}>`, `      <skipped message="${escapeXml(skipped)}"/>`, '    </testcase>'];
   if (first === undefined) return [`${head}/>`];
-  const element = first.kind;
-  const message = `${element === 'failure' ? 'failed' : 'inconclusive'}: ${first.description}`;
-  const text = problems.map(({ title, description, details }) => [`${title}: ${description}`, ...details].join('\n'));
-  return [
-    `${head}>`,
-    `      <${element} message="${escapeXml(message)}" type="${escapeXml(first.title)}">${escapeXml(text.join('\n\n'))}</${element}>`,
-    '    </testcase>',
-  ];
+  const { kind, title } = first;
+  const text = escapeXml(problems.map((problem) => problem.text).join('\n\n'));
+  return [`${head}>`, `      <${kind} message="${escapeXml(title)}">${text}</${kind}>`, '    </testcase>'];
 }
 
 function leadingOf(problems: readonly Problem[]): Problem | undefined {
@@ -272,47 +224,27 @@ interface Problem {
   /** `failure` for a finding, and `error` for the reason for an inconclusive verdict. */
   readonly kind: 'failure' | 'error';
   readonly title: string;
-  readonly description: string;
-  /** The shrunk failure, and the command that repeats it. */
-  readonly details: readonly string[];
-}
-
-interface SuiteProblem extends Problem {
-  readonly suite: Suite;
-}
-
-function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
-  return { kind: 'error', title: 'inconclusive', description: reason, details: [remedy] };
+  readonly text: string;
+  readonly source?: SourceLine | undefined;
 }
 
 const noColors = colorsAt(0);
 
-function problemOfEntries([entry, ...others]: readonly [JudgedEntry, ...JudgedEntry[]], out: string): Problem {
-  const record = entryRecordOf(entry, { out });
-  return {
-    kind: 'failure',
-    title: findingTitle(record.finding),
-    description: record.finding.description,
-    details: [
-      `${entryTitle(entry)}, ${extentText(entry)}`,
-      ...[comparisonText(entry)].filter(Boolean),
-      ...recordLines(record, noColors),
-      ...counterexampleSection(entry.failure, noColors),
-      ...others.map((other) => alsoLine(other, { out })),
-    ],
-  };
+function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
+  return { kind: 'error', title: `inconclusive: ${reason}`, text: remedy };
 }
 
-function problemsOf({ scenarios }: JudgedReport, out: string): readonly SuiteProblem[] {
-  return scenarios.flatMap((scenario) => problemsOfScenario(scenario, out));
+function problemsOfEntries(entries: readonly JudgedEntry[], files: FailureFiles): Problem[] {
+  return joinedByCause(entries.filter(failsSearch)).map((joined) => {
+    const block = entryBlock(joined, files);
+    return { kind: 'failure', title: block.title, text: blockText(block, noColors), source: block.source };
+  });
 }
 
-function problemsOfScenario(scenario: JudgedScenario, out: string): readonly SuiteProblem[] {
-  const { suite, entries, verdict, isAborted } = scenario;
-  const ofEntries = joinedByCause(entries.filter(failsSearch)).map((joined) => problemOfEntries(joined, out));
+function problemsOf(scenario: JudgedScenario, files: FailureFiles): readonly Problem[] {
+  const { entries, verdict, isAborted } = scenario;
   // A finding can end its run early and so cause coverage gaps. Do not report those gaps for a scenario that failed.
   const { questions } = verdict === 'failed' ? withoutCoverageGaps(scenario) : scenario;
   // The error of an aborted scenario is reported by itself.
-  const ofQuestions = isAborted ? [] : questions.map(problemOfQuestion);
-  return [...ofEntries, ...ofQuestions].map((problem) => ({ suite, ...problem }));
+  return [...problemsOfEntries(entries, files), ...(isAborted ? [] : questions.map(problemOfQuestion))];
 }

@@ -66,3 +66,8 @@ export function shellQuoted(word: string): string {
   if (/^[A-Za-z0-9_@%+=:,./-]+$/.test(word)) return word;
   return isWindows ? `"${word.replaceAll('"', '\\"')}"` : `'${word.replaceAll("'", `'\\''`)}'`;
 }
+
+/** The protocol, and its mutant if there is one: `rooms`, `rooms+ack-before-sync`. */
+export function protocolLabel({ protocol, mutant }: Pick<Suite, 'protocol' | 'mutant'>): string {
+  return mutant === null ? protocol : `${protocol}+${mutant}`;
+}

@@ -1,10 +1,10 @@
-/** The list of entries with which the report of a search ends. */
+/** Describes the entries of a search: a block for each open one, and a fact for those that are waived. */
 
-import { escapeLineBreaks } from '../base/escape.ts';
 import { isSameKey } from '../contract/finding-key.ts';
-import { differenceOf, isOtherDifference } from '../explain/groups.ts';
+import { isLivenessKind } from '../contract/guarantees.ts';
+import { describeFaults } from '../judge/entry.ts';
 import { failsSearch } from '../judge/gate.ts';
-import { nameOfEntry } from '../judge/index.ts';
+import { type Finding, nameOfEntry } from '../judge/index.ts';
 import type { RunIdentity } from '../run/index.ts';
 import type { Extent } from '../search/entries.ts';
 import { isVariationSeed } from '../search/failures/variations.ts';
@@ -16,12 +16,11 @@ import {
   joinedByCause,
   type KnownLine,
 } from '../search/verdicts.ts';
+import { backlogLines } from './backlogs.ts';
+import { blockOf } from './block.ts';
 import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOptionsOf, shellQuoted } from './command.ts';
-import { explanationLines } from './finding.ts';
-import { type FindingRecord, findingRecordOf, usualFixLines } from './finding-record.ts';
-import { type Colors, formatCount, pluralize } from './format.ts';
-import { section } from './sections.ts';
-import { neededLines } from './violation.ts';
+import { formatCount, pluralize } from './format.ts';
+import { type Fact, type FindingBlock, fact } from './summary.ts';
 
 export interface FailureFiles {
   /** The folder of failure files. */
@@ -31,7 +30,6 @@ export interface FailureFiles {
 }
 
 export interface EntryOptions extends FailureFiles {
-  readonly colors: Colors;
   readonly isVerbose?: boolean | undefined;
   /** The names of the screenshot files that were written. */
   readonly screens?: Pick<ReadonlySet<string>, 'has'> | undefined;
@@ -74,10 +72,6 @@ export function screensFileOf(failureFile: string): string {
   return failureFile.replace(/(\.json)?$/, '.svg');
 }
 
-export function entryRecordOf(entry: JudgedEntry, files: FailureFiles): FindingRecord {
-  return findingRecordOf(entry.report, commandOf(entry, files));
-}
-
 export function commandOf(entry: JudgedEntry, files: FailureFiles): string {
   const file = pathOf(entry, files);
   return commandLine(file === undefined ? rerunCall(entry.suite, entry.run) : { command: 'replay', file });
@@ -92,7 +86,7 @@ export function rerunCall(suite: Suite, run: RunIdentity): CommandCall {
 
 /** Such as `lost after power-loss`, or `new: lost after power-loss`. */
 export function entryTitle({ status, name }: JudgedEntry): string {
-  return escapeLineBreaks(status === 'failed' ? name : `${status}: ${name}`);
+  return status === 'failed' ? name : `${status}: ${name}`;
 }
 
 /** One line for each scenario that claims less than in the base revision. */
@@ -104,21 +98,29 @@ export function weakerClaimLines(scenarios: readonly ScenarioReport[]): string[]
   });
 }
 
-/** Lists the entries that do not fail the search, and the stale lines of `known`. */
-export function waivedEntryLines(report: JudgedReport, options: EntryOptions): string[] {
-  const { warn } = options.colors;
-  const withStatus = (wanted: JudgedEntry['status']) => entriesOf(report).filter(({ status }) => status === wanted);
-  const exits = joinedByCause(withStatus('allowed')).flatMap(([exit]) => {
-    const { finding } = exit.report;
-    return [finding.description, ...explanationLines(finding), commandOf(exit, options)];
-  });
-  const known = shownScenarios(report)
-    .filter(({ suite }) => !suite.isRegression)
-    .flatMap(({ known, suite }) => known.flatMap(knownLines).map((line) => line + scenarioSuffix(suite, report)));
-  const old = withStatus('old').map(
-    (entry) => `${entry.name}: ${comparisonText(entry)}${scenarioSuffix(entry.suite, report)}`,
-  );
-  return [...section('allowed', exits, warn), ...section('known', known, warn), ...section('old', old, warn)];
+/** The entries that do not fail the search, and the stale lines of `known`. */
+export function waivedFacts({ suite, entries, known }: JudgedScenario, files: FailureFiles): Fact[] {
+  const withStatus = (wanted: JudgedEntry['status']) => entries.filter(({ status }) => status === wanted);
+  const exits = joinedByCause(withStatus('allowed')).map(([exit]) => exit);
+  const old = withStatus('old').map((entry) => `${entry.name}: ${comparisonText(entry)}`);
+  return [
+    ...fact('Known', suite.isRegression ? [] : known.flatMap(knownLines), 'warning'),
+    ...fact('Old', old, 'warning'),
+    ...fact(
+      'Allowed',
+      exits.flatMap(({ report }) => exitLines(report.finding)),
+      'warning',
+    ),
+    ...fact(
+      'Replay',
+      exits.map((exit) => commandOf(exit, files)),
+      'command',
+    ),
+  ];
+}
+
+function exitLines({ description, explanation, notes = [] }: Finding): string[] {
+  return [description, explanation?.text ?? [], notes].flat();
 }
 
 function knownLines(line: KnownLine): string[] {
@@ -127,50 +129,29 @@ function knownLines(line: KnownLine): string[] {
   return [`${nameOfEntry(line)}, ${extentText(line)}: ${line.reason.replace(/\s+/g, ' ').trim()}`];
 }
 
-function scenarioSuffix({ name }: Suite, report: JudgedReport): string {
-  return shownScenarios(report).length > 1 ? `   (${name})` : '';
-}
+const statusLabels: Partial<Record<JudgedEntry['status'], string>> = { new: 'New', worse: 'Worse', undecided: 'Open' };
 
-const labelWidth = 4;
-
-/** The list is an index: each entry has already been printed with its timeline. */
-export function entryLines(report: JudgedReport, options: EntryOptions): string[] {
-  const { colors } = options;
-  const numbered = numberedEntriesOf(report);
-  if (numbered.length === 0) return [];
-  const lines = numbered.flatMap(({ label, entries: [entry, ...others] }) => {
-    const title = `${colors.strong(entryTitle(entry))}, ${extentText(entry)}${scenarioSuffix(entry.suite, report)}`;
-    const details = [...detailLines(entry, options), ...others.map((other) => alsoLine(other, options))];
-    return [
-      `  ${colors.bad(`${label} `.padEnd(labelWidth))}${title}`,
-      ...details.map((line) => `  ${' '.repeat(labelWidth)}${escapeLineBreaks(line)}`),
-    ];
-  });
-  return ['Findings, worst first:', ...lines, ...nextStepLines(numbered, options)];
-}
-
-function detailLines(entry: JudgedEntry, options: EntryOptions): string[] {
-  const record = entryRecordOf(entry, options);
-  const { finding } = record;
-  const { counterexample, found: unshrunk } = entry.failure;
-  const before = unshrunk?.violation.explanation;
-  const hasChanged = before !== undefined && isOtherDifference(before.difference, differenceOf(finding));
-  const hasNamesake =
-    entry.status === 'failed' && entry.file !== null && entry.suite.known.some(({ key }) => isSameKey(key, entry.key));
-  return [
-    comparisonText(entry),
-    [finding.description, finding.explanation?.text ?? []].flat().join('; '),
-    hasChanged ? `before shrinking (replay --found): ${before.text}` : '',
-    ...(counterexample?.isMinimal ? neededLines(finding, counterexample) : []),
-    ...usualFixLines(record),
-    hasNamesake ? '`known` accepts it only after other faults' : '',
-    locationOf(entry, options),
-    ...screensLines(entry, options).map((line) => `screens: ${line}`),
-  ].filter(Boolean);
-}
-
-export function alsoLine(entry: JudgedEntry, files: FailureFiles): string {
-  return `also ${entry.name}: ${locationOf(entry, files)}`;
+/** Shows the first entry, and names the others. */
+export function entryBlock([entry, ...others]: NumberedEntries['entries'], options: EntryOptions): FindingBlock {
+  const { status, suite, key } = entry;
+  const file = pathOf(entry, options);
+  const hasNamesake = status === 'failed' && file !== undefined && suite.known.some((line) => isSameKey(line.key, key));
+  const accept =
+    status === 'new' && file !== undefined ? [`${commandLine({ command: 'accept', file })} --reason TEXT`] : [];
+  return blockOf(entry.report, [
+    ...fact('Backlog', isLivenessKind(entry.report.finding.kind) ? backlogLines(entry.report.backlogs) : [], 'warning'),
+    ...fact(statusLabels[status] ?? 'Base', [comparisonText(entry)].filter(Boolean), 'warning'),
+    ...fact('Note', hasNamesake ? ['`known` accepts it only after other faults'] : []),
+    ...fact('Occurs', options.isVerbose ? [extentText(entry)] : []),
+    ...fact('Replay', [commandOf(entry, options)], 'command'),
+    ...fact('Screens', screensLines(entry, options), 'command'),
+    ...fact('Accept', accept, 'command'),
+    ...fact(
+      'Also',
+      others.map((other) => `${describeFaults(other.faults)}: ${locationOf(other, options)}`),
+      'command',
+    ),
+  ]);
 }
 
 /** The entry's file, or else the command that repeats it. */
@@ -186,22 +167,6 @@ function screensLines(entry: JudgedEntry, options: EntryOptions): string[] {
   const picture = screensFileOf(file);
   if (options.screens?.has(screensFileOf(entry.file))) return [picture];
   return [commandLine({ command: 'replay', file, options: { screens: picture } })];
-}
-
-function nextStepLines(numbered: readonly NumberedEntries[], options: EntryOptions): string[] {
-  const shown = numbered.map(({ entries: [first] }) => first);
-  const firstFile = (entries: readonly JudgedEntry[]) =>
-    entries.flatMap((entry) => pathOf(entry, options) ?? []).slice(0, 1);
-  if (firstFile(shown).length === 0) return [];
-  // Neither command helps with a worse entry: `known` does not waive it, and a smaller run may show only the old bug.
-  const others = shown.filter(({ status }) => status !== 'worse');
-  const unshrunk = others.filter(({ failure }) => !failure.counterexample?.isMinimal);
-  const lines = [
-    `after a fix: ${commandLine({ command: 'replay', file: options.out })}`,
-    ...firstFile(unshrunk).map((file) => `for a smaller run: ${commandLine({ command: 'shrink', file })}`),
-    ...firstFile(others).map((file) => `to accept an entry: ${commandLine({ command: 'accept', file })} --reason TEXT`),
-  ];
-  return section('next', lines, options.colors.strong);
 }
 
 const trialTexts = {

@@ -13,7 +13,6 @@ import {
 } from '../contract/index.ts';
 import type { Finding } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
-import type { Counters } from '../search/totals/counters.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 
 type Counts = RunResult['counts'];
@@ -165,16 +164,4 @@ function historyTexts({ history, ...others }: Guarantees): string[] {
   if (typeof history === 'number') return [`history of the newest ${formatCount(history)}`];
   if (typeof history === 'object') return [`history of ${shortDuration(history.ageUs)}`];
   return [history === 'all' ? 'whole history' : 'no history'];
-}
-
-/** Says whether the runs tested persistence. Returns an empty string if the guarantees do not include persistence. */
-export function persistenceText({ runs, checked: { persistence } }: Counters): string {
-  const { tested = 0 } = persistence;
-  const inRuns = tested === runs ? '' : ` in ${formatCount(tested)} of ${formatCount(runs)} runs`;
-  if (tested > 0) return `persistence was tested${inRuns}`;
-  if (persistence.untestable)
-    return 'persistence could not be tested: no read after a restart could show whether messages survived';
-  return persistence['not-exercised']
-    ? 'persistence was not exercised: no server restarted while it had to keep a message'
-    : '';
 }

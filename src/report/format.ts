@@ -2,6 +2,7 @@
 
 import { Chalk } from 'chalk';
 import { escapeLineBreaks } from '../base/escape.ts';
+import { widestOf } from './width.ts';
 
 /** `1234567` as `1,234,567`. Integers only. */
 export function formatCount(count: number): string {
@@ -50,7 +51,7 @@ export function columnWidths(rows: readonly (readonly string[])[]): number[] {
   const widths: number[] = [];
   for (const row of rows) {
     row.forEach((cell, index) => {
-      widths[index] = Math.max(widths[index] ?? 0, cell.length);
+      widths[index] = Math.max(widths[index] ?? 0, widestOf([cell]));
     });
   }
   return widths;
@@ -63,7 +64,7 @@ export function formatRow(row: readonly string[], widths: readonly number[], col
     const width = widths[index] ?? 0;
     if (width === 0) return;
     const column = columns[index];
-    const padding = ' '.repeat(Math.max(0, width - cell.length));
+    const padding = ' '.repeat(Math.max(0, width - widestOf([cell])));
     const painted = column?.paint === undefined || cell === '' ? cell : column.paint(cell);
     cells.push(column?.align === 'right' ? padding + painted : painted + padding);
   });

@@ -1,7 +1,6 @@
 /** Prints the scenario that `chaos` generated for a seed. */
 
 import type { RunResult } from '../run/index.ts';
-import { wrapItems } from './sections.ts';
 
 const generatedSections = [
   'topology',
@@ -23,7 +22,7 @@ export function generatedLines(scenario: NonNullable<RunResult['generatedScenari
     // Omit `at-least`, because every fault of a random run has `at-least: 0` (the fault need not happen).
     if (Array.isArray(value))
       return [`${key}:`, ...value.map(({ 'at-least': _, ...entry }) => `  - ${flowYaml(entry)}`)];
-    return wrapItems(`${key}: ${flowYaml(value)}`.split(', ')).map((line, nth) => (nth === 0 ? line : `  ${line}`));
+    return `${key}: ${flowYaml(value)}`;
   });
 }
 

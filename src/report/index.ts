@@ -2,10 +2,9 @@
 
 export { annotations, jobSummary, junitText } from './ci.ts';
 export { commandLine, pathInFolder, repeatCall } from './command.ts';
-export { Announcements, explorationText } from './explore-text.ts';
 export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
 export { reportJson } from './json.ts';
 export { type ErrorJson, type ReportJson, reportJsonSchema, reportSchema } from './json-schema.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
-export { resultTable, tableText } from './table.ts';
+export { searchSummary } from './search-summary.ts';
 export { traceEndLine, traceHeaderLine, traceLine } from './trace.ts';

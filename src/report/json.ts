@@ -2,9 +2,9 @@
 
 import { failureText } from '../search/failures/file-text.ts';
 import type { JudgedEntry, JudgedReport, JudgedScenario } from '../search/verdicts.ts';
-import { checkedLines } from './checked-lines.ts';
-import { entryRecordOf, type FailureFiles, pathOf } from './entries.ts';
-import { findingJson } from './finding-record.ts';
+import { checkedLines, gapLines } from './checked-lines.ts';
+import { commandOf, type FailureFiles, pathOf } from './entries.ts';
+import { findingJson, findingRecordOf } from './finding-record.ts';
 import type { ErrorJson, ReportJson } from './json-schema.ts';
 
 interface JsonOptions extends FailureFiles {
@@ -40,7 +40,7 @@ function scenarioJson(scenario: JudgedScenario, options: JsonOptions): ReportJso
     name: scenario.suite.name,
     verdict,
     questions,
-    checked: checkedLines(scenario.counters, false),
+    checked: [...checkedLines(scenario.counters), ...gapLines(scenario.counters)],
     entries: entries.map((entry) => entryJson(entry, options)),
     tests: tests.map(({ name, row, program, stage, job, hasRun, verdict, questions, rejected, entries }) => {
       const names = entries.map((entry) => entry.name);
@@ -60,7 +60,7 @@ function entryJson(entry: JudgedEntry, options: JsonOptions) {
     status,
     ...rest,
     file: pathOf(entry, options) ?? null,
-    ...findingJson(entryRecordOf(entry, options)),
+    ...findingJson(findingRecordOf(report, commandOf(entry, options))),
     counterexample: failure.counterexample ?? null,
     ...(options.isSaved && { report, failure: JSON.parse(failureText(failure)) as unknown }),
   };

@@ -3,12 +3,11 @@ import { escapeControls, escapeLineBreaks } from '../base/escape.ts';
 import { formatTime } from '../explain/title/title.ts';
 import type { StateRow, StateTable } from '../run/result.ts';
 import type { Colors } from './format.ts';
-import { section, wrapLine } from './sections.ts';
+import { maxColumns, padEnd, widestOf, wrap } from './width.ts';
 
-const maxColumns = 118;
 const maxLabelWidth = 20;
 const minCellWidth = 8;
-const indent = ' '.repeat(6);
+const indent = ' '.repeat(5);
 const gap = '  ';
 
 /** The signs of the first and the second rival. They work without colours. */
@@ -46,7 +45,7 @@ export function stateTableLines(table: StateTable | undefined, colors: Colors): 
   if (table === undefined) return [];
   const { nodes, fields, rows } = table;
   const widths = widthsOf(table);
-  const legend = 'An omitted field is unchanged. (x): the last value of a node that is down. ‹3›: three other items.';
+  const legend = 'An omitted field is unchanged. (x): the last value of a node that is down. ‹3›: 3 other items.';
   const body = rows.flatMap((row, nth) => {
     const isLast = nth === rows.length - 1;
     const values = fields.flatMap((name, field) => {
@@ -61,7 +60,10 @@ export function stateTableLines(table: StateTable | undefined, colors: Colors): 
     return [...captionLines(table, row, isLast, colors), ...values];
   });
   return [
-    ...section('states', [paintRivals(table, headingOf(table), colors), colors.faint(legend)], colors.strong),
+    ...wrap(escaped(headingOf(table)), maxColumns - indent.length).map(
+      (line) => indent + paintRivals(table, line, colors),
+    ),
+    indent + colors.faint(legend),
     ...gridLines(['', ...nodes], widths, (text) => colors.strong(text)),
     ...body,
   ];
@@ -69,9 +71,9 @@ export function stateTableLines(table: StateTable | undefined, colors: Colors): 
 
 function captionLines(table: StateTable, { atUs, text }: StateRow, isLast: boolean, colors: Colors): string[] {
   const time = formatTime(atUs);
-  const margin = ' '.repeat(`    ${time}${gap}`.length);
-  const start = `  ${isLast ? colors.bad('✗') : ' '} ${colors.faint(time)}${gap}`;
-  return wrapLine(escaped(withSigns(table, text)), maxColumns - margin.length).map(
+  const margin = ' '.repeat(`${indent}${time}${gap}`.length);
+  const start = `   ${isLast ? colors.bad('✗') : ' '} ${colors.faint(time)}${gap}`;
+  return wrap(escaped(withSigns(table, text)), maxColumns - margin.length).map(
     (line, nth) => (nth === 0 ? start : margin) + paintRivals(table, line, colors),
   );
 }
@@ -86,7 +88,7 @@ function valuesOf(table: StateTable, { cells }: StateRow, field: number): readon
 /** Returns the width of the labels, and then that of each node's column. */
 function widthsOf(table: StateTable): readonly number[] {
   const { nodes, fields, rows } = table;
-  const longest = (texts: readonly string[]) => Math.max(minCellWidth, ...texts.map(({ length }) => length));
+  const longest = (texts: readonly string[]) => Math.max(minCellWidth, widestOf(texts.map(escaped)));
   const labelWidth = Math.min(longest(fields), maxLabelWidth);
   const available = Math.floor((maxColumns - indent.length - labelWidth) / nodes.length) - gap.length;
   const values = rows.flatMap((row) => fields.flatMap((_, field) => valuesOf(table, row, field)));
@@ -100,12 +102,11 @@ function gridLines(
   widths: readonly number[],
   paint: (text: string, column: number) => string,
 ): string[] {
-  const columns = widths.map((width, column) => ({ width, lines: wrapLine(escaped(texts[column] ?? ''), width) }));
+  const columns = widths.map((width, column) => ({ width, lines: wrap(escaped(texts[column] ?? ''), width) }));
   return Array.from({ length: Math.max(...columns.map(({ lines }) => lines.length)) }, (_, nth) => {
-    const parts = columns.map(({ width, lines }, column) => {
-      const text = lines[nth] ?? '';
-      return paint(text, column) + ''.padEnd(width - text.length);
-    });
+    const parts = columns.map(({ width, lines }, column) =>
+      padEnd(lines[nth] ?? '', width, (text) => paint(text, column)),
+    );
     return (indent + parts.join(gap)).trimEnd();
   });
 }

@@ -8,14 +8,35 @@ import type { FailureReport, TimelineStep } from '../run/index.ts';
 
 /** The fields are in the order in which they are printed. */
 export interface Summary {
+  /** Warnings that change the meaning of all other parts, such as a weaker claim than the base's. */
+  readonly preface?: readonly string[] | undefined;
   readonly findings: readonly FindingBlock[];
   /** The results of the tests, such as `network` and `21 passed`. */
   readonly counts: readonly { readonly name: string; readonly text: string }[];
+  readonly tables?: readonly ResultTable[] | undefined;
   /** Says what was checked, and which gaps weaken that. */
   readonly facts: readonly Fact[];
   /** A command that works when pasted. */
   readonly next?: string | undefined;
   readonly verdict: VerdictLine;
+}
+
+/** The results of a test plan in full. */
+export interface ResultTable {
+  readonly title: string;
+  /** `all` for tests of the whole system, and then the programs. */
+  readonly columns: readonly string[];
+  /** A row is a traffic pattern, a condition or an event. Rows in which no test has run are omitted. */
+  readonly rows: readonly { readonly name: string; readonly cells: readonly TableCell[] }[];
+}
+
+export interface TableCell {
+  /** Such as `✓ 3` or `#1 #2`. Empty if the plan has no test for this row and column. */
+  readonly text: string;
+  /** `warn`: some results are inconclusive, or all findings are waived. `faint`: no test of this cell has run. */
+  readonly mark: 'good' | 'warn' | 'bad' | 'faint';
+  /** The failure files of the findings whose numbers `text` has, in the same order. */
+  readonly files: readonly string[];
 }
 
 export interface Fact {

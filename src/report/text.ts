@@ -1,24 +1,51 @@
-/** The one layout of the terminal. No text has a trailing newline. */
+/**
+ * The one layout of the terminal. No text has a trailing newline. A text is measured before it is coloured, because
+ * the colour codes of `api/safe-output.ts` have a width until they are printed.
+ */
 
 import { escapeLineBreaks, escapeOutput } from '../base/escape.ts';
 import { formatTime } from '../explain/title/title.ts';
 import type { Verdict } from '../judge/index.ts';
 import type { SourceLine } from '../simulator/index.ts';
-import { type Colors, shortDuration } from './format.ts';
+import { type Colors, type Column, columnWidths, formatRow, shortDuration } from './format.ts';
 import { stateTableLines } from './state-table.ts';
-import { type Fact, type FindingBlock, fact, type Step, type Summary, type VerdictLine } from './summary.ts';
+import {
+  type Fact,
+  type FindingBlock,
+  fact,
+  type ResultTable,
+  type Step,
+  type Summary,
+  type VerdictLine,
+} from './summary.ts';
 import { maxColumns, padEnd, truncate, widestOf, wrap } from './width.ts';
 
 const indent = '   ';
 const gap = '  ';
 
-export function summaryText({ findings, counts, facts, next, verdict }: Summary, colors: Colors): string {
+export function summaryText(summary: Summary, colors: Colors): string {
+  const { preface = [], findings, counts, tables = [], facts, next, verdict } = summary;
   return paragraphs([
+    prefaceLines(preface, colors),
     ...findings.map((block, index) => [blockText(block, colors, index + 1)]),
     countLines(counts),
+    ...tables.map((table) => tableLines(table, colors)),
     factLines([...facts, ...fact('Next', next === undefined ? [] : [next], 'command')], colors),
     [verdictText(verdict, colors)],
   ]);
+}
+
+export function prefaceLines(preface: readonly string[], colors: Colors): string[] {
+  return preface.flatMap((text) => wrap(safe(text), maxColumns)).map((line) => colors.warn(line));
+}
+
+/** Later names are not known yet, so this width aligns the usual ones. */
+const announcedNameWidth = 32;
+
+/** The line that a search prints when it finds an entry. An `inconclusive` entry may still turn out to be old. */
+export function announcementText(verdict: Verdict, name: string, location: string, colors: Colors): string {
+  const { mark, color } = verdictStyles[verdict];
+  return `${gap}${colors[color](mark)} ${padEnd(safe(name) + gap, announcedNameWidth)}${colors.faint(safe(location))}`;
 }
 
 export function blockText(block: FindingBlock, colors: Colors, number?: number): string {
@@ -52,7 +79,7 @@ function titleLines({ title, guarantee }: FindingBlock, colors: Colors, number: 
   const width = Math.max(maxColumns / 2, maxColumns - widestOf([start + gap + end]));
   return wrap(safe(title), width).map((line, nth) =>
     nth === 0
-      ? `${colors.bad(start)}${padEnd(colors.strong(line), width)}${gap}${colors.faint(end)}`
+      ? `${colors.bad(start)}${padEnd(line, width, colors.strong)}${gap}${colors.faint(end)}`
       : ' '.repeat(start.length) + colors.strong(line),
   );
 }
@@ -68,13 +95,12 @@ export function stepLines(steps: readonly Step[], colors: Colors): string[] {
   const marks = { fault: colors.warn('!'), violation: colors.bad('✗') };
   return steps.map((step) => {
     const { mark, actor, text, source } = step;
-    const time = timeWidth === 0 ? '' : colors.faint(timeOf(step).padStart(timeWidth)) + gap;
-    const start = `${indent}${mark === undefined ? ' ' : marks[mark]} ${time}`;
-    const end = source === undefined ? '' : gap + colors.faint(shortLocation(source));
-    const width = maxColumns - widestOf([start + end]);
+    const time = timeWidth === 0 ? '' : timeOf(step).padStart(timeWidth) + gap;
+    const end = source === undefined ? '' : gap + shortLocation(source);
+    const width = maxColumns - widestOf([`${indent}! ${time}${end}`]);
     const words = truncate((actorWidth === 0 ? '' : padEnd(safe(actor), actorWidth) + gap) + safe(text), width);
-    const painted = mark === 'fault' ? colors.warn(words) : words;
-    return start + (end === '' ? painted : padEnd(painted, width) + end);
+    const painted = padEnd(words, end === '' ? 0 : width, mark === 'fault' ? colors.warn : undefined);
+    return `${indent}${mark === undefined ? ' ' : marks[mark]} ${colors.faint(time)}${painted}${colors.faint(end)}`;
   });
 }
 
@@ -96,12 +122,25 @@ function codeFrameLines({ source, codeFrame = [] }: FindingBlock, colors: Colors
 }
 
 function countLines(counts: Summary['counts']): string[] {
-  const nameWidth = widestOf(counts.map(({ name }) => safe(name)));
+  const nameOf = (name: string) => truncate(safe(name), maxColumns / 2);
+  const nameWidth = widestOf(counts.map(({ name }) => nameOf(name)));
   const digitsOf = (text: string) => /^[\d,]*/.exec(text)?.[0] ?? '';
   const digits = widestOf(counts.map(({ text }) => digitsOf(text)));
-  return counts.map(({ name, text }) => {
+  return counts.flatMap(({ name, text }) => {
     const padding = digitsOf(text) === '' ? '' : ' '.repeat(digits - digitsOf(text).length);
-    return truncate(indent + padEnd(safe(name), nameWidth) + gap + padding + safe(text), maxColumns);
+    const lines = wrapIndented(padding + safe(text), maxColumns - indent.length - nameWidth - gap.length);
+    return lines.map((line, nth) => indent + padEnd(nth === 0 ? nameOf(name) : '', nameWidth) + gap + line);
+  });
+}
+
+function tableLines({ columns, rows }: ResultTable, colors: Colors): string[] {
+  const header = { name: '', cells: columns.map((text) => ({ text, mark: 'faint' as const })) };
+  const grid = rows.length === 0 ? [] : [header, ...rows];
+  const textsOf = ({ name, cells }: (typeof grid)[number]) => [name, ...cells.map(({ text }) => text)].map(safe);
+  const widths = columnWidths(grid.map(textsOf));
+  return grid.map((row) => {
+    const ofCells = row.cells.map(({ mark }): Column => ({ align: 'right', paint: colors[mark] }));
+    return indent + formatRow(textsOf(row), widths, [{ align: 'left' }, ...ofCells]);
   });
 }
 
@@ -111,7 +150,7 @@ export function factLines(facts: readonly Fact[], colors: Colors): string[] {
   return facts.flatMap(({ label, lines, kind }) => {
     const paint = kind === 'warning' ? colors.warn : colors.strong;
     const wrapped = lines.map(safe).flatMap((line) => (kind === 'command' ? line : wrapIndented(line, width)));
-    return wrapped.map((line, nth) => indent + padEnd(nth === 0 ? paint(label) : '', labelWidth) + line);
+    return wrapped.map((line, nth) => indent + padEnd(nth === 0 ? label : '', labelWidth, paint) + line);
   });
 }
 

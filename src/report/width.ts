@@ -1,4 +1,4 @@
-/** Fits text into the columns of a terminal. A width counts what is displayed, so a colour has none and an emoji two. */
+/** Fits text into the columns of a terminal. A width counts what is displayed, so an emoji has two. */
 
 import stringWidth from 'string-width';
 import wrapAnsi from 'wrap-ansi';
@@ -10,8 +10,8 @@ export function widestOf(texts: readonly string[]): number {
   return texts.reduce((widest, text) => Math.max(widest, stringWidth(text)), 0);
 }
 
-export function padEnd(text: string, width: number): string {
-  return text + ' '.repeat(Math.max(0, width - stringWidth(text)));
+export function padEnd(text: string, width: number, paint = (plain: string) => plain): string {
+  return paint(text) + ' '.repeat(Math.max(0, width - stringWidth(text)));
 }
 
 /** Splits a line at spaces. A word that is wider than a line is split too. */

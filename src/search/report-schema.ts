@@ -110,7 +110,7 @@ export const plannedTestSchema = z.object({
   row: z.string().describe('the row of the test in the result table'),
   program: z.string().nullable().describe('its column; null for the whole system'),
   stage: z.enum(stages),
-  hasFaults: z.boolean(),
+  faults: faultsSchema.describe('the fault classes that the test injects'),
   hasVirtualUsers: z.boolean(),
   job: countSchema.describe('tests with the same job share a run'),
   costUs: z.number(),

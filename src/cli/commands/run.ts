@@ -5,10 +5,8 @@
 import { markOutputFile } from '../../base/files/output-marker.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
-import { pluralize, shortDuration } from '../../report/index.ts';
 import type { RunResult } from '../../run/index.ts';
 import { defaultOptions } from '../../search/explore.ts';
-import type { Report } from '../../search/report.ts';
 import { largeRunFlags } from '../../search/workers/engine-options.ts';
 import { fileProblem } from '../errors.ts';
 import { rerunWithMoreHeap } from '../heap.ts';
@@ -80,7 +78,6 @@ async function runAndReport(
   const only = plan.runCount === 1 ? plan.scenarios[0] : undefined;
   const trace = only && openTrace(options, only.prepared.system);
   if (given.skippedNote !== undefined && !json) terminal.log(given.skippedNote);
-  let reachedUs = 0;
   let result: RunResult | undefined;
   const report = await searchOutput.search(plan, {
     ...defaultOptions,
@@ -91,7 +88,7 @@ async function runAndReport(
     timeoutMs: Number.POSITIVE_INFINITY,
     deadline,
     withInterrupts,
-    wrapTask: watchRuns(plan, { terminal, trace, onReached: (virtualUs) => (reachedUs = virtualUs) }),
+    wrapTask: watchRuns(plan, { terminal, trace }),
     listener: { onRun: (ran) => (result = only && ran) },
   });
   const errors = [...report.errors, trace?.close() ?? []].flat();
@@ -113,17 +110,10 @@ async function runAndReport(
       screens,
       onlyRun,
       generatedScenario: result?.generatedScenario,
-      interruption: interruptionText(report, plan.runCount, reachedUs),
       deadline,
       beforeDrawing: interrupts.stop,
     },
   );
-}
-
-function interruptionText({ scenarios }: Report, runCount: number, reachedUs: number): string {
-  const done = scenarios.reduce((total, { counters }) => total + counters.runs, 0);
-  const reached = reachedUs ? `; the next run had reached ${shortDuration(reachedUs)} of virtual time` : '';
-  return `after ${done} of ${pluralize(runCount, 'run')}${reached}`;
 }
 
 /** Returns the V8 flags for a new process with more heap, or undefined if no scenario is marked `large`. */

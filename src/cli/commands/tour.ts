@@ -13,11 +13,9 @@ import { simulate } from '../../api/simulate.ts';
 import { assert, defined } from '../../base/assert.ts';
 import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
-import { entryLines } from '../../report/entries.ts';
-import { Announcements, formatCount, resultTable, shortDuration, tableText } from '../../report/index.ts';
+import { formatCount, searchSummary } from '../../report/index.ts';
 import { replaySummary } from '../../report/replay-summary.ts';
-import { verdictText as verdictLine } from '../../report/text.ts';
-import { verdictText } from '../../report/verdict.ts';
+import { summaryText, verdictText } from '../../report/text.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { defaultOptions, explore } from '../../search/explore.ts';
 import type { Failure } from '../../search/failures/failure.ts';
@@ -83,8 +81,8 @@ async function showNewsfeed(terminal: Terminal): Promise<void> {
   );
   for (const protocol of ['newsfeed', 'channel-servers', 'rooms']) {
     const run = simulate({ ...gatewayCrash, protocol });
-    const result = run.finding?.description ?? `${formatCount(run.deliveries)} deliveries checked`;
-    terminal.print(`  ${protocol.padEnd(17)}${verdictText(run, terminal.colors)}  ${result}`);
+    const outcome = run.finding?.description ?? `${formatCount(run.deliveries)} deliveries`;
+    terminal.print(verdictText({ verdict: run.verdict, subject: protocol, outcome }, terminal.colors));
   }
   terminal.print('');
 }
@@ -118,23 +116,19 @@ async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
   const loss = defined(scenario.entries[0], 'the lost message of the tour');
   const { failure } = loss;
   assert(failure.violation.kind === 'lost', `the tour finds a lost message, and not: ${failure.violation.description}`);
-  const table = resultTable(scenario, report, output.path);
-  const options = { colors, out: output.path, unwritten: output.failedFiles };
-  for (const text of new Announcements(options).textsOf([loss])) terminal.print(text);
-  terminal.print(tableText({ ...table, facts: [] }, colors));
-  terminal.print(entryLines(report, options).join('\n'));
+  terminal.print(summaryText(searchSummary(report, { out: output.path, unwritten: output.failedFiles }), colors));
   const page = join(output.path, 'lost.html');
   writeFileSync(
     page,
     runPage(failureToDraw(failure, withGenerated(prepared, { data: failure.scenario }), 'tutti tour')),
   );
-  terminal.print(`\n  See the run of #1 in a browser: ${page}\n`);
+  terminal.print(`\n  See the run in a browser: ${page}\n`);
   return failure;
 }
 
 async function showReplay(folder: string, failure: Failure, terminal: Terminal): Promise<void> {
   await showTitle('4. A replay repeats the failure exactly.', terminal);
-  terminal.print(`  ${verdictLine(replaySummary(replay(failure), { shown: [] }).verdict, terminal.colors)}\n`);
+  terminal.print(`${verdictText(replaySummary(replay(failure), { shown: [] }).verdict, terminal.colors)}\n`);
   terminal.print(`  To try a fix, pass { flush: true } to appendFileSync in ${join(folder, 'server.mjs')}.`);
   terminal.print('  Then run the replay command above. If it passes, it names the command that proves the fix.\n');
 }
@@ -142,10 +136,9 @@ async function showReplay(folder: string, failure: Failure, terminal: Terminal):
 async function showLargeRoom(terminal: Terminal): Promise<void> {
   const { colors } = terminal;
   await showTitle('2. A room of channel-servers has 10,000 members, and loses its channel server.', terminal);
-  const startedMs = performance.now();
-  const run = simulate(largeRoom);
-  const duration = shortDuration((performance.now() - startedMs) * 1_000);
-  terminal.print(`  ${verdictText(run, colors)}  ${formatCount(run.deliveries)} deliveries checked in ${duration}\n`);
+  const { verdict, scenario, deliveries, wallMs } = simulate(largeRoom);
+  const outcome = `${formatCount(deliveries)} deliveries`;
+  terminal.print(`${verdictText({ verdict, subject: scenario, outcome, wallMs }, colors)}\n`);
 }
 
 /** Prints a title and yields to the event loop, so that a pipe gets the title before a synchronous run blocks it. */

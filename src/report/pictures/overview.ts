@@ -4,15 +4,14 @@
  */
 
 import type { Judgement } from '../../judge/index.ts';
-import type { JudgedReport, JudgedScenario } from '../../search/verdicts.ts';
-import { shownScenarios, waivedEntryLines } from '../entries.ts';
+import type { JudgedReport } from '../../search/verdicts.ts';
+import { shownScenarios } from '../entries.ts';
 import { pluralize } from '../format.ts';
-import { gapsOfPass } from '../gaps.ts';
-import { exercisedSections } from '../run-sections.ts';
 import { protocolLabel } from '../run-text.ts';
-import { verdictCounts } from '../scenario-text.ts';
-import { section } from '../sections.ts';
-import { type ResultTable, resultTable } from '../table.ts';
+import { searchSummary } from '../search-summary.ts';
+import type { ResultTable } from '../summary.ts';
+import { resultTable } from '../table.ts';
+import { factLines } from '../text.ts';
 import { questionText, verdictInWords, verdictStyles } from '../verdict.ts';
 import { type Markup, markup } from './markup.ts';
 import { colors, terminalText } from './terminal-text.ts';
@@ -33,15 +32,12 @@ export function answerOf(name: string, { report, notes }: Overview): Markup {
   const only = scenarios.length === 1 ? scenarios[0] : undefined;
   const title = only
     ? markup`${verdictOf(only)}  <span class="faint">${pluralize(only.counters.runs, 'run')}</span>`
-    : verdictCounts(scenarios);
+    : verdictOf(report);
   const questions = scenarios.flatMap(({ suite, questions }) =>
     questions.map((question) => `${only ? '' : `${suite.name}: `}${questionText(question)}`),
   );
-  const gaps = scenarios.flatMap((scenario) =>
-    gapsOfPass(scenario).map((gap) => (only ? gap : `${scenario.suite.name}: ${gap}`)),
-  );
   return markup`<header>
-<h1>${name}  ${title}${gaps.length > 0 && markup`  <span class="warn">${gaps.join('; ')}</span>`}</h1>
+<h1>${name}  ${title}</h1>
 ${[...notes, ...questions].map((note) => markup`<p class="warn">${note}</p>`)}
 </header>`;
 }
@@ -53,15 +49,13 @@ export function coverageOf({ report, out }: Overview, linkTo: LinkTo): Markup {
   const others = scenarios.filter(({ verdict }) => verdict !== 'passed');
   const parts = [...others, ...passed].map((scenario) => {
     const table = scenario.plan && resultTable(scenario, report, out);
-    const bounds = table
-      ? [tableOf(table, linkTo), factsOf(table, scenario)]
-      : terminalText(exercisedSections(scenario.counters, colors, false));
+    const bounds = table !== null && tableOf(table, linkTo);
     if (scenarios.length === 1) return bounds;
     const runs = `${protocolLabel(scenario.suite)}, ${pluralize(scenario.counters.runs, 'run')}`;
     return markup`<details${(table !== null || scenario.verdict !== 'passed') && ' open'}>
 <summary>${verdictOf(scenario)} <b>${scenario.suite.name}</b> <span class="faint">${runs}</span></summary>${bounds}</details>`;
   });
-  const waivedLines = waivedEntryLines(report, { colors, out });
+  const waivedLines = factLines(searchSummary(report, { out, isVerbose: true }).facts, colors);
   return markup`${terminalText(waivedLines)}${parts.length > 0 && markup`<h2>Coverage</h2>`}${parts}`;
 }
 
@@ -89,14 +83,4 @@ function linked(text: string, files: readonly string[], linkTo: LinkTo): Markup[
     const link = file === undefined ? undefined : linkTo(file);
     return markup`${nth > 0 && ' '}${link === undefined ? part : markup`<a href="${link}">${part}</a>`}`;
   });
-}
-
-function factsOf({ facts, advice }: ResultTable, { counters }: JudgedScenario): Markup {
-  const items = advice.map(({ text, command }) => {
-    const parts = text.split('`').map((part, nth) => (nth % 2 === 0 ? part : markup`<code>${part}</code>`));
-    return markup`<li>${parts} ${command && markup`<code>${command}</code>`}`;
-  });
-  return markup`${terminalText(facts.flatMap(({ label, lines }) => section(label, lines, colors.strong)))}
-<ul>${items}</ul>
-${terminalText(section('warning', counters.warnings, colors.warn))}`;
 }

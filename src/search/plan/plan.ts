@@ -7,7 +7,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
-import type { GeneratedScenario } from '../../scenario/index.ts';
+import type { FaultClass, GeneratedScenario } from '../../scenario/index.ts';
 import { changes } from './generators/changes.ts';
 import { causes, injectionsOf, pairsRow, type Test, testsAt, trafficTests } from './generators/combine.ts';
 import { conditions } from './generators/conditions.ts';
@@ -20,6 +20,7 @@ import { type Group, groupingOf, groupsOf, runCostOf } from './groups.ts';
 import { omissionsOf } from './omissions.ts';
 import { maxRandomRunCost } from './random-run.ts';
 import type { ScenarioBuilder } from './scenario-builder.ts';
+import { injectedClassesOf } from './script-data.ts';
 
 export const stages = ['smoke', 'steps', 'pairs'] as const;
 
@@ -37,7 +38,8 @@ export interface PlanEntry {
   /** The program that the test targets, and its column in the result table. Null if it targets none or several. */
   readonly program: string | null;
   readonly stage: Stage;
-  readonly hasFaults: boolean;
+  /** The fault classes that the test injects. */
+  readonly faults: readonly FaultClass[];
   /** Whether virtual users take part in the test. */
   readonly hasVirtualUsers: boolean;
   /** The zero-based index of the worker job that runs the test. */
@@ -216,7 +218,7 @@ export class Plan {
         const { name, row, program = null } = test;
         const script = builder.scriptOf(test);
         const costUs = this.#usOf(builder.costOf(script) + this.#runCost / group.length);
-        const traits = { hasFaults: script.faults.length > 0, hasVirtualUsers: script.world.clients !== undefined };
+        const traits = { faults: injectedClassesOf(script), hasVirtualUsers: script.world.clients !== undefined };
         return { name, row, program, stage: this.#stageOf(test), ...traits, job, costUs };
       }),
     );

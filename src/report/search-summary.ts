@@ -1,0 +1,177 @@
+/** Fills the summary of `run`, `explore` and `merge`. */
+
+import { groupBy } from '../base/lists.ts';
+import { formatOrder } from '../contract/guarantees.ts';
+import { incomplete } from '../judge/index.ts';
+import { nameOfRun, type RunResult } from '../run/index.ts';
+import { roomsRow, type UnfinishedRun } from '../search/report.ts';
+import { sumOfCounters } from '../search/totals/counters.ts';
+import { type JudgedEntry, type JudgedReport, type JudgedScenario, joinedByCause } from '../search/verdicts.ts';
+import { weakerGuarantees } from '../search/weaker-guarantees.ts';
+import { faultFacts, gapFacts, questionFacts, verboseFacts, warningFacts } from './checked-facts.ts';
+import { checkedLines } from './checked-lines.ts';
+import { protocolLabel } from './command.ts';
+import {
+  type EntryOptions,
+  entryBlock,
+  numberedEntriesOf,
+  shownScenarios,
+  waivedFacts,
+  weakerClaimLines,
+} from './entries.ts';
+import { pluralize } from './format.ts';
+import { generatedLines } from './generated-text.ts';
+import { inconclusiveTestFacts, planFacts } from './plan-facts.ts';
+import { lacksSmokeTests, nextStepOf, outcomeOf, searchVerdict } from './search-verdict.ts';
+import { slowestRunLines, slownessLines } from './slowness.ts';
+import { type Fact, fact, type Summary } from './summary.ts';
+import { countsByClass, resultTable } from './table.ts';
+import { verdictStyles } from './text.ts';
+
+export interface SearchSummaryOptions extends EntryOptions {
+  /** The scenario that `chaos` has generated, if the command makes only one run. */
+  readonly generatedScenario?: RunResult['generatedScenario'] | undefined;
+}
+
+export function searchSummary(report: JudgedReport, options: SearchSummaryOptions): Summary {
+  const { out, isVerbose = false, generatedScenario } = options;
+  const scenarios = shownScenarios(report);
+  const planned = scenarios.filter(({ plan }) => plan !== null);
+  const joined = [...numberedEntriesOf(report).map(({ entries }) => entries), ...shownExpected(report, isVerbose)];
+  const inBlocks = joined.flat();
+  return {
+    preface: weakerClaimLines(report.scenarios),
+    findings: joined.map((entries) => entryBlock(entries, options)),
+    counts: [
+      ...countsByClass(planned),
+      ...(scenarios.length > 1 ? scenarios.map((each) => countOf(each, report)) : []),
+    ],
+    tables: isVerbose ? planned.map((scenario) => resultTable(scenario, report, out)) : [],
+    facts: [
+      ...(report.verdict === 'passed' || isVerbose ? coverageFacts(scenarios, isVerbose) : []),
+      ...mergedFacts(scenarios, (scenario) => [
+        ...expectedFacts(scenario, inBlocks, scenarios.length === 1 || isVerbose),
+        ...waivedFacts(scenario, options),
+        ...warningFacts(scenario.counters),
+        ...fact('Base', baseLines(scenario)),
+        ...fact('Note', scenario.verdict === 'failed' ? adviceLines(scenario) : [], 'warning'),
+      ]),
+      ...openFacts(report, isVerbose),
+      ...fact('Generated', isVerbose ? generatedLines(generatedScenario ?? {}) : []),
+    ],
+    next: nextStepOf(report),
+    verdict: searchVerdict(report),
+  };
+}
+
+/** A scenario that expects a finding exists to show it. So its worst one gets a block, unless others would crowd it. */
+function shownExpected(report: JudgedReport, isVerbose: boolean) {
+  const scenarios = shownScenarios(report);
+  const joined = scenarios.flatMap(({ entries }) => joinedByCause(entries.filter(isExpected)));
+  if (isVerbose) return joined;
+  return scenarios.length === 1 && report.verdict !== 'failed' ? joined.slice(0, 1) : [];
+}
+
+function isExpected({ status }: JudgedEntry): boolean {
+  return status === 'expected';
+}
+
+function expectedFacts({ entries }: JudgedScenario, inBlocks: readonly JudgedEntry[], isShown: boolean): Fact[] {
+  const names = entries.filter((entry) => isExpected(entry) && !inBlocks.includes(entry)).map(({ name }) => name);
+  return fact('Expected', isShown && names.length > 0 ? [names.join('; ')] : []);
+}
+
+function countOf(scenario: JudgedScenario, report: JudgedReport) {
+  const { suite, verdict } = scenario;
+  return { name: suite.name, text: `${verdictStyles[verdict].mark} ${verdict}: ${outcomeOf(scenario, report)}` };
+}
+
+/** Says what the scenarios have checked, and what weakens that. */
+function coverageFacts(scenarios: readonly JudgedScenario[], isVerbose: boolean): Fact[] {
+  const sumOf = (some: readonly JudgedScenario[]) => sumOfCounters(some.map(({ counters }) => counters));
+  // The counts by fault class replace the faults of a plan.
+  const hasFaults = scenarios.some(({ plan }) => plan === null || isVerbose);
+  // A coverage point is unreached if no scenario of its protocol reaches it.
+  const byProtocol = groupBy(isVerbose ? scenarios : [], ({ suite }) => protocolLabel(suite));
+  return [
+    ...mergedFacts(scenarios, ({ counters }) => fact('Checked', checkedLines(counters, isVerbose))),
+    ...(hasFaults ? faultFacts(sumOf(scenarios)) : []),
+    ...mergedFacts(scenarios, (scenario) => [...gapFacts(scenario.counters), ...planFacts(scenario, isVerbose)]),
+    ...byProtocol.flatMap((group) => [
+      ...fact('Protocol', byProtocol.length > 1 ? [protocolLabel(group[0].suite)] : []),
+      ...verboseFacts(sumOf(group)),
+    ]),
+  ];
+}
+
+const maxNames = 3;
+
+/** Gives each label once, and each line once. A line that is not true of all scenarios names its own. */
+function mergedFacts(scenarios: readonly JudgedScenario[], factsOf: (scenario: JudgedScenario) => Fact[]): Fact[] {
+  const lines = scenarios.flatMap((scenario) =>
+    factsOf(scenario).flatMap(({ label, kind, lines }) => lines.map((text) => ({ label, kind, text, scenario }))),
+  );
+  return groupBy(lines, ({ label }) => label).map((ofLabel) => {
+    const { label, kind } = ofLabel[0];
+    const texts = groupBy(ofLabel, ({ text }) => text).map((equal) => {
+      const names = [...new Set(equal.map(({ scenario }) => scenario))].map(({ suite }) => suite.name);
+      if (names.length === scenarios.length || kind === 'command') return equal[0].text;
+      return `${equal[0].text} (${names.length > maxNames ? pluralize(names.length, 'scenario') : names.join(', ')})`;
+    });
+    return { label, kind, lines: texts };
+  });
+}
+
+function baseLines({ base, verdict }: JudgedScenario): string[] {
+  if (base === null || verdict === 'failed') return [];
+  return [`compared with ${pluralize(base.runs, base.isCached ? 'cached run' : 'run')} of the base`];
+}
+
+function adviceLines({ plan, tests, counters }: JudgedScenario): string[] {
+  if (plan === null) return [];
+  const claims = Object.entries(weakerGuarantees(counters) ?? {}).map(
+    ([key, value]) => `\`${key}: ${Array.isArray(value) ? formatOrder(value) : value}\``,
+  );
+  const failsWithRooms = tests.some(({ row, verdict }) => row === roomsRow && verdict === 'failed');
+  return [
+    claims.length > 0 && `if these findings are by design, claim ${claims.join(' and ')} in \`guarantees\``,
+    failsWithRooms && 'if the service has only certain rooms, or ignores rooms, list them in `topology.rooms`',
+  ].filter((line) => line !== false);
+}
+
+/** Says why scenarios, tests and runs have no verdict, unless the verdict's line says it. */
+function openFacts(report: JudgedReport, isVerbose: boolean): Fact[] {
+  const { scenarios, ended, errors, bug } = report;
+  const isExplained = ended === 'interrupted' || ended === 'first-failure' || errors.length > 0 || bug !== null;
+  return scenarios.flatMap((scenario) => {
+    const { suite, verdict, unfinished } = scenario;
+    const isOutOfTime = lacksSmokeTests(scenario, report);
+    const questions = scenario.questions
+      .filter((question) => !(isExplained && question === incomplete))
+      .filter(({ kind }) => !(isOutOfTime && kind === 'no-smoke-tests'));
+    const needsTime = verdict === 'inconclusive' && ended !== 'interrupted';
+    const cutOff = unfinished.filter(({ isAtDeadline }) => !isAtDeadline || needsTime || isVerbose);
+    const facts = [
+      ...questionFacts({ verdict, questions }),
+      ...(verdict !== 'failed' || isVerbose ? inconclusiveTestFacts(scenario) : []),
+      ...fact(
+        'Cut off',
+        cutOff.flatMap((run) => cutOffLines(run, verdict === 'inconclusive')),
+        'warning',
+      ),
+      ...fact('Slow', needsTime && !isVerbose ? slowestRunLines(scenario.counters) : [], 'warning'),
+    ];
+    return [...fact('Scenario', scenarios.length > 1 && facts.length > 0 ? [suite.name] : []), ...facts];
+  });
+}
+
+/** With `hasQuestion`, an open question has already named a run without a result. */
+function cutOffLines(run: UnfinishedRun, hasQuestion: boolean): string[] {
+  const { why, isAtDeadline, output = [], traffic = [], spent } = run;
+  return [
+    ...(hasQuestion && !isAtDeadline ? [] : [`${nameOfRun(run)}: ${why}`]),
+    ...traffic,
+    ...(spent ? slownessLines(spent) : []),
+    ...output.flatMap(({ node, lines }) => [`last output of ${node}:`, ...lines.map((line) => `  ${line}`)]),
+  ];
+}

@@ -1,0 +1,149 @@
+/** The last parts of the summary of a search: its next step, and its verdict. */
+
+import { failsSearch } from '../judge/gate.ts';
+import { nameOfRun } from '../run/index.ts';
+import { type JudgedReport, type JudgedScenario, joinedByCause, unitOf } from '../search/verdicts.ts';
+import { type CommandCall, commandLine, scenarioOptionsOf } from './command.ts';
+import { isOpen, rerunCall, shownScenarios } from './entries.ts';
+import { formatCount, pluralize } from './format.ts';
+import { inconclusiveTestsOf } from './plan-facts.ts';
+import type { VerdictLine } from './summary.ts';
+
+export function searchVerdict(report: JudgedReport): VerdictLine {
+  const { verdict, shard, ended, errors, measured } = report;
+  const scenarios = shownScenarios(report);
+  const [only, ...others] = scenarios.length > 0 ? scenarios : report.scenarios;
+  const isSingle = only !== undefined && others.length === 0;
+  const name = isSingle ? only.suite.name : 'the search';
+  const mishaps = [ended === 'interrupted' && 'interrupted', errors.length > 0 && pluralize(errors.length, 'error')];
+  return {
+    verdict,
+    subject: shard === null ? name : `shard ${shard.index} of ${shard.of} of ${name}`,
+    outcome: listOf([...mishaps, isSingle ? outcomeOf(only, report) : outcomeOfSeveral(scenarios)]),
+    wallMs: measured.wallMs,
+  };
+}
+
+function listOf(parts: readonly (string | false)[]): string {
+  return parts.filter(Boolean).join(', ');
+}
+
+function outcomeOfSeveral(scenarios: readonly JudgedScenario[]): string {
+  const countOf = (wanted: string) => scenarios.filter(({ verdict }) => verdict === wanted).length;
+  const all = pluralize(scenarios.length, 'scenario');
+  if (countOf('failed') > 0) return `${findingsText(scenarios)}, in ${countOf('failed')} of ${all}`;
+  if (countOf('inconclusive') > 0) return `${countOf('passed')} of ${all} passed`;
+  return listOf([...waiversOf(scenarios), all]);
+}
+
+/** Such as `2 findings, in 4 of 71 tests`, or `40 deliveries, seed 1`. */
+export function outcomeOf(scenario: JudgedScenario, report: JudgedReport): string {
+  const { verdict, plan, counters, notStarted } = scenario;
+  if (verdict === 'failed') return `${findingsText([scenario])}, ${failedRunsText(scenario)}`;
+  if (counters.runs === 0) return 'no run has finished';
+  if (lacksSmokeTests(scenario, report)) {
+    const { done, all } = smokeTestsOf(scenario);
+    return `the time ran out after ${done.length} of ${pluralize(all.length, 'smoke test')}`;
+  }
+  const inconclusive =
+    plan === null
+      ? (counters.verdicts.inconclusive ?? 0)
+      : inconclusiveTestsOf(scenario).length + counters.randomRuns.inconclusive.count;
+  return listOf([
+    ...waiversOf([scenario]),
+    plan === null && pluralize(counters.deliveries, 'delivery', 'deliveries'),
+    runsText(scenario),
+    counters.runs > 1 && inconclusive > 0 && `${formatCount(inconclusive)} inconclusive`,
+    notStarted > 0 && `${pluralize(notStarted, 'run')} not started`,
+  ]);
+}
+
+function findingsText(scenarios: readonly JudgedScenario[]): string {
+  const entries = scenarios.flatMap((scenario) => scenario.entries);
+  return pluralize(joinedByCause(entries.filter(isOpen)).length, 'finding');
+}
+
+/** These come first, because many readers stop at the verdict, and a long line is cut. */
+function waiversOf(scenarios: readonly JudgedScenario[]): (string | false)[] {
+  const entries = scenarios.flatMap((scenario) => scenario.entries);
+  const waived = ['expected', 'known', 'old'].map((wanted) => {
+    const { length } = entries.filter(({ status }) => status === wanted);
+    return length > 0 && pluralize(length, `${wanted} finding`);
+  });
+  return [scenarios.some(({ base }) => base?.weakerClaims.length) && 'a weaker claim', ...waived];
+}
+
+function runsText(scenario: JudgedScenario): string {
+  const { plan, tests, counters } = scenario;
+  const { runs, firstRun, randomRuns } = counters;
+  if (plan === null) return runs === 1 && firstRun !== null ? nameOfRun(firstRun) : pluralize(runs, unitOf(scenario));
+  const ofTests = pluralize(tests.filter(({ hasRun }) => hasRun).length, 'test');
+  return randomRuns.count === 0 ? ofTests : `${ofTests} and ${pluralize(randomRuns.count, 'random run')}`;
+}
+
+function failedRunsText(scenario: JudgedScenario): string {
+  const { plan, tests, counters, entries } = scenario;
+  const all = runsText(scenario);
+  const { failed = 0 } = counters.verdicts;
+  if (plan === null && counters.runs <= 1) return counters.runs === 0 ? 'in an unfinished run' : all;
+  const seeds = new Set(entries.filter(failsSearch).flatMap((entry) => entry.seeds));
+  const failedTests = tests.filter(({ verdict }) => verdict === 'failed');
+  // The runs' own verdicts also count old findings.
+  const count = plan === null && scenario.base === null ? failed : failedTests.length + seeds.size;
+  return count === 0 ? `after ${all}` : `in ${formatCount(count)} of ${all}`;
+}
+
+function smokeTestsOf({ tests }: JudgedScenario) {
+  const all = tests.filter(({ stage }) => stage === 'smoke');
+  return { all, done: all.filter(({ hasRun }) => hasRun) };
+}
+
+/** Whether `--for` has ended the search before its smoke tests. */
+export function lacksSmokeTests(scenario: JudgedScenario, { isTimeLimited }: JudgedReport): boolean {
+  const { all, done } = smokeTestsOf(scenario);
+  const isAsked = scenario.questions.some(({ kind }) => kind === 'no-smoke-tests');
+  const fitsLimits = scenario.plan?.smokeBeyondLimits.length === 0;
+  return isTimeLimited && isAsked && fitsLimits && done.length < all.length;
+}
+
+/** The command that answers the most important open question. A finding has its command in its block. */
+export function nextStepOf(report: JudgedReport): string | undefined {
+  const scenarios = shownScenarios(report);
+  const ofDoubts = report.verdict === 'failed' ? [] : scenarios.flatMap((scenario) => doubtCalls(scenario, report));
+  const [call] = [...scenarios.flatMap(divergenceCalls), ...ofDoubts];
+  return call && commandLine(call);
+}
+
+/** The command has to execute the run twice. `tutti run` repeats its first seed only if it has several seeds. */
+function divergenceCalls({ suite, counters }: JudgedScenario): CommandCall[] {
+  return counters.coverage.diverged.examples.map((run) => {
+    const call = rerunCall(suite, run);
+    const twice = call.command === 'explore' ? { selfCheck: '100%' } : { seeds: '2' };
+    return { ...call, options: { ...call.options, ...twice } };
+  });
+}
+
+function doubtCalls(scenario: JudgedScenario, report: JudgedReport): CommandCall[] {
+  const { suite, verdict, plan, counters } = scenario;
+  const { file } = suite;
+  const options = scenarioOptionsOf(suite);
+  if (lacksSmokeTests(scenario, report)) {
+    const time = { for: `${minutesForSmokeTests(scenario, report)}m` };
+    return [{ command: 'explore', file, options: { test: plan?.selection, ...time, ...options } }];
+  }
+  const hasOneRun = counters.runs === 1 && plan === null;
+  if (hasOneRun) return [];
+  const doubts = verdict === 'inconclusive' ? Object.values(counters.coverage.doubts) : [];
+  const smokeTests = inconclusiveTestsOf(scenario).filter(({ stage }) => stage === 'smoke');
+  return [
+    ...doubts.flatMap(({ examples }) => examples).map((run) => rerunCall(suite, run)),
+    ...smokeTests.map(({ name }): CommandCall => ({ command: 'run', file, options: { test: name, ...options } })),
+    ...counters.randomRuns.inconclusive.examples.map((run) => rerunCall(suite, run)),
+  ];
+}
+
+/** Doubles the estimate, because shrinking and later tests share the time. */
+function minutesForSmokeTests(scenario: JudgedScenario, { measured }: JudgedReport): number {
+  const { all, done } = smokeTestsOf(scenario);
+  return Math.ceil((2 * measured.wallMs * all.length) / Math.max(1, done.length) / 60_000);
+}
