@@ -7,6 +7,7 @@ import type { Finding } from '../judge/index.ts';
 import { findingsByKey, type NameOf, type RunResult, type TimelineStep } from '../run/index.ts';
 import { findingTitle } from './finding.ts';
 import { type Colors, formatCount, formatTimestamp } from './format.ts';
+import { padEnd, widestOf } from './width.ts';
 
 export interface LogLine {
   readonly atUs: number;
@@ -67,11 +68,12 @@ export function logLineFormatter(nodes: readonly string[], endUs: number, colors
 export function eventLines(steps: readonly TimelineStep[], colors: Colors): string[] {
   const timeWidth = formatTimestamp(steps.at(-1)?.atUs ?? 0).length;
   const eventWidth = formatCount(steps.at(-1)?.event ?? 0).length;
+  const actorWidth = widestOf(steps.map(({ actor }) => actor));
   return steps.map(({ atUs, event, actor, text, mark }) => {
     const when = colors.faint(
       `${formatTimestamp(atUs).padStart(timeWidth)}  ${formatCount(event).padStart(eventWidth)}`,
     );
-    const words = escapeLineBreaks(actor === '' ? text : `${actor}  ${text}`);
+    const words = escapeLineBreaks(actorWidth === 0 ? text : `${padEnd(actor, actorWidth)}  ${text}`);
     if (mark === 'fault') return `   ${colors.warn('!')} ${when}  ${colors.warn(words)}`;
     return `   ${mark === 'violation' ? colors.bad('✗') : ' '} ${when}  ${words}`;
   });

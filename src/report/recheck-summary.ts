@@ -7,6 +7,7 @@ import type { RecheckChoices } from '../search/failures/recheck.ts';
 import type { RecheckedFile } from '../search/recheck-files.ts';
 import { editLines } from './change-facts.ts';
 import { commandLine } from './command.ts';
+import { pluralize } from './format.ts';
 import { tally } from './replay-summary.ts';
 import { fact, type Summary } from './summary.ts';
 
@@ -22,13 +23,14 @@ export function recheckSummary(files: readonly RecheckedFile[], verdict: Verdict
   const closed = files.map(({ state }) => state).filter((state) => state === 'kept' || state === 'accepted');
   const edits = new Set(files.flatMap((each) => (each.state === 'replayed' ? editLines(each.edits) : [])));
   const reasons = open.flatMap(({ file, reason }) => (reason === undefined ? [] : `${basename(file)}: ${reason}`));
-  const results = open.length === 0 ? 'no open failures' : tally(open.map(({ result }) => result));
+  const results = `${pluralize(open.length, 'open failure')} (${tally(open.map(({ result }) => result))})`;
+  const outcome = [open.length === 0 ? 'no open failures' : results, tally(closed)].filter(Boolean).join(', ');
   return {
     findings: [],
     counts: open.map(({ file, result }) => ({ name: basename(file), text: result })),
     facts: [...fact('Changed', [...edits], 'warning'), ...fact('Why', reasons, 'warning')],
     next: nextCommand(open, choices),
-    verdict: { verdict, subject: 'replay', outcome: closed.length === 0 ? results : `${results}; ${tally(closed)}` },
+    verdict: { verdict, subject: 'replay', outcome },
   };
 }
 

@@ -8,6 +8,8 @@ import type { Changes } from '../search/failures/changes.ts';
 import type { Counterexample, ExplainedFailure } from '../search/failures/failure.ts';
 import type { Replay } from '../search/failures/replay.ts';
 import type { TriedVariation } from '../search/failures/variations.ts';
+import { sumOfCounters } from '../search/totals/counters.ts';
+import { countersOf } from '../search/totals/of-run.ts';
 import { blockOf, titleOf } from './block.ts';
 import { changeFacts, restoreFacts } from './change-facts.ts';
 import { commandLine } from './command.ts';
@@ -51,11 +53,11 @@ export function failingReports({ report, otherReports }: Replay): readonly Failu
 
 const onlyAnotherFinding = 'the recorded finding does not occur, but another one does';
 
-function outcomeOfReplay({ verdict, hasRecordedFinding, failure, result }: Replay): string {
+function outcomeOfReplay({ verdict, hasRecordedFinding, isReproduced }: Replay): string {
   if (verdict === 'passed') return 'this run no longer fails, but one run proves little';
   if (verdict === 'inconclusive') return 'this run does not show that the bug is gone';
   if (!hasRecordedFinding) return onlyAnotherFinding;
-  return result.digest === failure.digest ? 'reproduced exactly' : 'the recorded finding still occurs';
+  return isReproduced ? 'reproduced' : 'the recorded finding still occurs';
 }
 
 /** Names the recorded finding if no block shows it. */
@@ -124,7 +126,9 @@ export function keepSummary(replay: Replay, parts: KeepParts): Summary {
   ];
   const next = kept === null ? undefined : explore;
   const outcome = outcomeOfKeep(judgement, replay);
-  return runSummary({ ...replay.result, ...judgement }, { shown, counts, facts, next, outcome });
+  const results = [replay, ...variations, ...harder].flatMap(({ result }) => result ?? []);
+  const counters = sumOfCounters(results.map((result) => countersOf(result)));
+  return runSummary({ ...replay.result, ...judgement }, { shown, counts, counters, facts, next, outcome });
 }
 
 function resultOfVariation(run: Judgement, recorded: EntryId): string {

@@ -31,13 +31,15 @@ interface RunParts extends Partial<Pick<Summary, 'counts' | 'facts' | 'next'>> {
   readonly shown: readonly ShownFinding[];
   /** Replaces the run's figures in the verdict line. */
   readonly outcome?: string | undefined;
+  /** Default: those of the run. */
+  readonly counters?: Counters;
   readonly isVerbose?: boolean | undefined;
 }
 
 export function runSummary(run: RunResult, parts: RunParts): Summary {
   const { shown, counts = [], facts = [], next, outcome = figuresOf(run), isVerbose = false } = parts;
   const { verdict, scenario } = run;
-  const counters = countersOf(run);
+  const counters = parts.counters ?? countersOf(run);
   return {
     findings: shown.map((each) => blockOf(each.report, each.facts)),
     counts,

@@ -56,8 +56,8 @@ describe('tutti compare', () => {
     expect(verdicts(1, 'reliable')).toEqual(['passed', 'passed', 'failed']);
     expect(verdicts(1, 'uniform')).toEqual(['passed', 'failed', 'failed']);
     expect(protocols.map(({ costs }) => costs?.packetsPerBroadcast)).toEqual([4, 20]);
-    const replayed = await tutti(folder, ['replay', protocols[0]?.models[1]?.claims.reliable?.file ?? '']);
-    expect(replayed.out).toMatch(/failed +reproduced/);
+    const replayed = await tutti(folder, ['replay', protocols[0]?.models[1]?.claims.reliable?.file ?? '', '-v']);
+    expect(replayed.out).toContain('reproduced');
     expect(replayed.out).toContain('at-least-once, any order');
   });
 

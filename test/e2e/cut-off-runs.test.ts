@@ -139,7 +139,7 @@ describe('with a small heap', () => {
     const folder = folderWith(`${repeatsAt(1)}; ${leak}`);
     expect((await tutti(folder, ['run'], options)).code).toBe(1);
     const file = readdirSync(join(folder, 'failures')).find((name) => name.includes('duplicated'));
-    expect((await tutti(folder, ['replay', `failures/${file}`], options)).out).toMatch(/failed +reproduced/);
+    expect((await tutti(folder, ['replay', `failures/${file}`], options)).out).toContain('reproduced');
   });
 
   it('the garbage of a run does not cut off the next one', async () => {

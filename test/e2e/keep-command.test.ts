@@ -16,21 +16,25 @@ const luckySeed = seeds.find((seed) => failureOfSeed(found.prepared, seed) === u
 /** The code has changed and still has the race, but the recorded run misses it. */
 const hidden: Failure = { ...failure, fingerprint: '0'.repeat(16), schedule: scheduleOfSeed(luckySeed) };
 
+const atEachStep = expect.stringContaining('during the delivery of');
+
 function projectWith(given: Failure, file = 'failure.json') {
   const folder = temporaryFolder({ 'package.json': '{}', [file]: failureText(given) });
   return {
     folder,
     command: (name: string, ...options: string[]) => tutti(folder, [name, file, ...options]),
+    keep: async () => JSON.parse((await tutti(folder, ['keep', file, '--json'])).out).files[0],
     isKept: () => existsSync(join(folder, 'scenarios/regressions', file)),
   };
 }
 
 it('keeps a fix that passes all variations', async () => {
   const { mutant: _, ...fixed } = failure;
-  const { command, isKept } = projectWith(fixed);
-  const { code, out } = await command('keep');
-  expect(out).toMatch(/passed {2}fixed.*other timing: passed \(8 runs\).*during the delivery of/s);
-  expect([code, isKept()]).toEqual([0, true]);
+  const { keep, isKept } = projectWith(fixed);
+  const { exitCode, variations } = await keep();
+  expect(variations.slice(0, 8)).toEqual(Array(8).fill({ verdict: 'passed' }));
+  expect(variations.slice(8)).toContainEqual({ change: atEachStep, verdict: 'passed' });
+  expect([exitCode, isKept()]).toEqual([0, true]);
 });
 
 it('refuses a change that only hides a race from the replay, and saves the variation that shows it', async () => {
@@ -38,18 +42,19 @@ it('refuses a change that only hides a race from the replay, and saves the varia
   expect((await command('replay')).code).toBe(0);
   const { code, out } = await command('keep');
   expect([code, isKept()]).toEqual([1, false]);
-  const again = await tutti(folder, ['replay', /tutti replay (\S+)/.exec(out)![1]!]);
-  expect(again.out).toMatch(/^✗ {2}failed {2}reproduced .* seed \d+-v\d/);
+  const again = await tutti(folder, ['replay', /tutti replay (\S+)/.exec(out)![1]!, '--json']);
+  expect(JSON.parse(again.out)).toMatchObject({ isReproduced: true, seed: expect.stringMatching(/^\d+-v\d/) });
 });
 
 it('refuses a weaker guarantee that hides the race from the variations', async () => {
-  const { folder, command } = projectWith({ ...hidden, scenarioFile: 'tutti.yaml' });
+  const { folder, keep } = projectWith({ ...hidden, scenarioFile: 'tutti.yaml' });
   writeFileSync(
     join(folder, 'tutti.yaml'),
     'protocol: chat-server\nguarantees: { delivery: at-most-once, order: none }',
   );
-  const { code, out } = await command('keep');
-  expect([code, out]).toEqual([1, expect.stringContaining('with the recorded guarantees and time limits: failed')]);
+  const { exitCode, variations } = await keep();
+  expect(exitCode).toBe(1);
+  expect(variations.at(-1)).toEqual({ change: 'with the recorded guarantees and time limits', verdict: 'failed' });
 });
 
 it('prints one object under --json, with the record of the finding', async () => {
@@ -60,18 +65,18 @@ it('prints one object under --json, with the record of the finding', async () =>
 
 it('finds the bug at another step if its fault no longer happens', async () => {
   const faults = [{ ...(failure.scenario.faults as object[])[0], nth: 999 }];
-  const { code, out } = await projectWith({ ...failure, scenario: { ...failure.scenario, faults } }).command('keep');
-  expect([code, out]).toEqual([1, expect.stringMatching(/during the delivery of \S+: failed/)]);
+  const { exitCode, variations } = await projectWith({ ...failure, scenario: { ...failure.scenario, faults } }).keep();
+  expect([exitCode, variations.at(-1)]).toEqual([1, { change: atEachStep, verdict: 'failed' }]);
 });
 
-it('exits with 4 if a variation has only another finding, and names the remedy', async () => {
-  const { command, isKept } = projectWith({
+it('exits with 4 if a variation has only another finding', async () => {
+  const { keep, isKept } = projectWith({
     ...hidden,
     violation: { ...hidden.violation, key: { name: 'ordered/gap' } },
   });
-  const { code, out } = await command('keep');
-  expect(out).toMatch(/but there is another finding.*✗ lost .*not known: .*tutti accept/s);
-  expect([code, isKept()]).toEqual([4, false]);
+  const { exitCode, hasRecordedFinding, failures } = await keep();
+  expect(failures[0].key).toEqual({ name: 'lost' });
+  expect([exitCode, hasRecordedFinding, isKept()]).toEqual([4, false, false]);
 });
 
 it('is the command that repeats a regression whose race returns only in a variation', async () => {

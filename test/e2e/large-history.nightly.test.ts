@@ -2,6 +2,7 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import type { Judgement } from '../../src/judge/index.ts';
 import { tutti } from '../support/command.ts';
 import { checkLogs } from '../support/history-shorthand.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -42,16 +43,17 @@ it.each([
   const folder = temporaryFolder();
   writeLog(join(folder, 'log.jsonl'), readers, messages);
   const environment = { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(tellMemory)}` };
-  const { code, out, err } = await tutti(folder, ['check', 'log.jsonl'], { environment });
+  const { code, out, err } = await tutti(folder, ['check', 'log.jsonl', '--json'], { environment });
   expect(code).toBe(1);
   const last = `n${readers}`;
-  expect(out.match(/^✗ \S.*$/gm)).toEqual([
-    `✗ not delivered to ${last}  ${last} never got m5000, which n1 got   (all-or-nothing)`,
-    `✗ out of order  ${last} got m6000 after m6001, but n1 sent m6000 first   (ordered)`,
-    `✗ out of order  ${last} got m6000 after m6001, but m6000 was acknowledged or delivered before m6001 was sent   (ordered)`,
-    `✗ out of order  ${last} got m6000 after m6001, but n1 got m6000 first   (ordered)`,
-    `✗ duplicated  ${last} got m7000 twice   (exactly-once)`,
-    `✗ altered  ${last} got m8000 as "no text" instead of "text 8000" (7 characters instead of 9; the first difference is at 1)   (exactly-once)`,
+  const { findings } = JSON.parse(out) as Judgement;
+  expect(findings.flatMap(({ causedBy, description }) => (causedBy ? [] : description))).toEqual([
+    `${last} never got m5000, which n1 got`,
+    `${last} got m6000 after m6001, but n1 sent m6000 first`,
+    `${last} got m6000 after m6001, but m6000 was acknowledged or delivered before m6001 was sent`,
+    `${last} got m6000 after m6001, but n1 got m6000 first`,
+    `${last} got m7000 twice`,
+    `${last} got m8000 as "no text" instead of "text 8000" (7 characters instead of 9; the first difference is at 1)`,
   ]);
   expect(Number(/peak (\d+)/.exec(err)?.[1])).toBeLessThan(512 * 1024);
 });

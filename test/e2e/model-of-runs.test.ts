@@ -4,7 +4,6 @@ import { simulate } from '../../src/api/index.ts';
 import { defineProtocol, type Model } from '../../src/contract/index.ts';
 import { modelValues } from '../../src/contract/model.ts';
 import uniformReliable from '../../src/protocols/textbook/uniform-reliable.ts';
-import { runText } from '../../src/report/index.ts';
 import loggedBroadcast from '../fixtures/logged-broadcast.ts';
 
 const sent = Array.from({ length: 30 }, (_, index) => index);
@@ -108,8 +107,8 @@ describe('faulty', () => {
   ])('%s limits a repeated crash, and the report says so', (faulty, crashes) => {
     const run = simulate(scenario, { set: ['faults=[{ every: 100ms, crash: client }]', `model.faulty=${faulty}`] });
     expect([run.verdict, run.faults.get('crash')]).toEqual(['passed', crashes]);
-    expect(runText(run)).toContain(`was skipped whenever it would exceed \`faulty: ${faulty}\``);
-    expect(runText(run)).toContain('model: reliable links, crash-stop of');
+    expect(run.notes.join()).toContain(`was skipped whenever it would exceed \`faulty: ${faulty}\``);
+    expect(run.model).toMatchObject({ links: 'reliable', failures: 'crash-stop' });
   });
 
   it.each(['crash', 'power-loss', 'wipe'])('gives no pass if a written %s is outside the model', (verb) => {

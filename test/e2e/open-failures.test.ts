@@ -10,6 +10,7 @@ function project(files: Readonly<Record<string, string>>) {
   return {
     path: (file: string) => join(folder, file),
     command: (...words: string[]) => tutti(folder, words),
+    recheck: async () => JSON.parse((await tutti(folder, ['replay', '--json', '--workers', '0'])).out),
     failures: () =>
       readdirSync(join(folder, 'failures'))
         .filter((name) => name.endsWith('.json'))
@@ -28,7 +29,7 @@ programs:
 guarantees: { to: connected }
 topology: { rooms: [general] }
 workload: { broadcasts: 1 }`;
-  const { path, command, failures } = project({
+  const { path, command, failures, recheck } = project({
     'tutti.yaml': scenario,
     'web.cjs': `require('http').createServer((request, response) => {
       if (process.env.MODE === 'broken') throw new Error('broken');
@@ -53,15 +54,15 @@ workload: { broadcasts: 1 }`;
   writeFileSync(path('tutti.yaml'), scenario.replace('broken', 'fixed'));
   for (const files of [[file], []]) {
     const { code, out } = await command('replay', ...files);
-    expect(out).toMatch(/^applied the edits of tutti.yaml: programs.web.env.MODE\n✓ .*no longer fails/);
+    expect(out).toContain('tutti.yaml: programs.web.env.MODE');
     expect([code, out]).toEqual([0, expect.stringContaining(`npx tutti keep ${file}`)]);
   }
   expect((await command('keep', file)).code).toBe(0);
-  expect(await command('replay')).toMatchObject({ code: 0, out: expect.stringMatching(/no open failures .*1 kept/) });
+  expect(await recheck()).toMatchObject({ exitCode: 0, files: [{ state: 'kept' }] });
 });
 
 it('a broken or untrusted file stops no other, and an accepted failure is closed', async () => {
-  const { path, command, failures } = project({ 'tutti.yaml': feed });
+  const { path, command, failures, recheck } = project({ 'tutti.yaml': feed });
   await command(...search, '--no-shrink');
   const [file = ''] = failures();
   const outside = join(temporaryFolder({ 'evil.js': '' }), 'evil.js');
@@ -69,11 +70,12 @@ it('a broken or untrusted file stops no other, and an accepted failure is closed
   writeFileSync(path('failures/0.json'), '{');
   writeFileSync(path('failures/1.json'), JSON.stringify(untrusted));
   writeFileSync(path('failures/2.json'), '{}');
-  const { code, out } = await command('replay');
-  expect(out).toMatch(/^\? .*incomplete\n\? .*may not use .*\n(✗ {2}still fails .*\n){2}\n4 open failures/);
-  expect(code).toBe(2);
+  expect(await command('replay')).toMatchObject({
+    code: 2,
+    out: expect.stringMatching(/incomplete.*may\s+not\s+use/s),
+  });
   await command('accept', file, '--reason', 'later');
-  const { files } = JSON.parse((await command('replay', '--json', '--workers', '0')).out);
+  const { files } = await recheck();
   expect(files).toMatchObject([
     { state: 'invalid' },
     { state: 'invalid' },
@@ -90,7 +92,7 @@ it('a weaker guarantee is no fix, and an unrelated claim hides nothing', async (
   expect((await command('replay')).code).toBe(1);
   writeFileSync(path('tutti.yaml'), feed.replace('none', 'none, delivery: at-most-once'));
   for (const name of ['replay', 'keep'])
-    expect(await command(name, ...failures())).toMatchObject({ code: 3, out: expect.stringContaining('not fixed') });
+    expect(await command(name, ...failures())).toMatchObject({ code: 3, out: expect.stringMatching(/not\s+fixed/) });
 });
 
 it('a repeated search keeps its shrunk file, and another run moves it to previous/', async () => {
@@ -150,7 +152,7 @@ it('a failure and its regression follow the protocol of the scenario, but only i
   await command('run', 'sub/a.yaml');
   const outside = join(temporaryFolder({ 'evil.mjs': echo(1) }), 'evil.mjs');
   write('sub/a.yaml', scenarioOf(relative(path('sub'), outside)));
-  expect(await replay()).toMatchObject({ code: 1, out: expect.stringContaining('may not use') });
+  expect(await replay()).toMatchObject({ code: 1, out: expect.stringMatching(/may\s+not\s+use/) });
   write('sub/a.yaml', scenarioOf('./good.mjs'));
   expect((await command('keep', ...failures())).code).toBe(0);
   renameSync(path('sub/bad.mjs'), path('sub/renamed.mjs'));
@@ -161,16 +163,17 @@ it('a failure and its regression follow the protocol of the scenario, but only i
 });
 
 it('a kept failure is closed only for its scenario, and only while that scenario passes', async () => {
-  const { command, failures, write, replay } = echoProject('./bad.mjs');
+  const { command, failures, write, recheck } = echoProject('./bad.mjs');
   write('sub/b.yaml', scenarioOf('./bad.mjs'));
   await command('run', 'sub');
   write('sub/bad.mjs', echo(1));
   await command('keep', ...failures().slice(0, 1));
-  expect.soft((await replay()).out).toContain('1 open failure: 1 passed (1 kept)');
+  expect.soft((await recheck()).files).toMatchObject([{ state: 'kept' }, { verdict: 'passed' }]);
   write('sub/b.yaml', 'protocol: [');
-  expect.soft(await replay()).toMatchObject({ code: 3, out: expect.stringContaining('was not tested') });
+  const untested = { verdict: 'inconclusive', edits: { problem: expect.any(String) } };
+  expect.soft(await recheck()).toMatchObject({ exitCode: 3, files: [{ state: 'kept' }, untested] });
   write('sub/bad.mjs', echo(2));
-  expect((await replay()).out).toContain('2 open failures: 2 failed');
+  expect((await recheck()).files).toMatchObject([{ verdict: 'failed' }, { verdict: 'failed' }]);
 });
 
 it('reports a missing folder, and a failure file without its schedule', async () => {

@@ -3,10 +3,12 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
 import { InputError } from '../../src/api/inputs.ts';
-import { describeKey } from '../../src/checker/index.ts';
 import { type ReplayRequest, replayFailure, replayFailures } from '../../src/cli/commands/replay.ts';
 import { runScenarios } from '../../src/cli/commands/run.ts';
 import { toolVersion } from '../../src/cli/terminal.ts';
+import { nameOfEntry } from '../../src/judge/index.ts';
+import { maxColumns } from '../../src/report/width.ts';
+import type { TimelineStep } from '../../src/run/index.ts';
 import { formatError } from '../../src/scenario/index.ts';
 import type { Failure } from '../../src/search/failures/failure.ts';
 import { failureText } from '../../src/search/failures/file-text.ts';
@@ -36,6 +38,13 @@ async function replayed(given: string | Failure, options: ReplayRequest = {}) {
   return { code, printed: printed.join('\n') };
 }
 
+async function recordOf(given: string | Failure, options: ReplayRequest = {}) {
+  const { code, printed } = await replayed(given, { ...options, json: true });
+  const record = JSON.parse(printed);
+  expect(record.exitCode).toBe(code);
+  return record;
+}
+
 /** What is wrong with a file, without its folder. */
 async function refused(given: string | Failure, options: ReplayRequest = {}): Promise<string> {
   const file = written(given);
@@ -59,38 +68,35 @@ describe('tutti replay', () => {
       found: { scenario, schedule, violation, digest },
     };
     expect(await replayed(shrunk)).toMatchObject({ code: 4 });
-    const { code, printed } = await replayed(shrunk, { found: true });
-    expect(code).toBe(1);
-    expect(printed).toMatch(/repeat +npx tutti replay \S+failure\.json --found$/);
+    expect(await recordOf(shrunk, { found: true })).toMatchObject({
+      exitCode: 1,
+      failures: [{ command: expect.stringMatching(/ --found$/) }],
+    });
   });
 
   it('replays with the protocol of --protocol', async () => {
     const { mutant: _, ...sound } = failure;
-    const { code, printed } = await replayed(sound, { protocol: 'newsfeed' });
     // The newsfeed sends no acknowledgement, so the power never fails.
-    expect(code).toBe(3);
-    expect(printed).toMatch(/power-loss {2}newsfeed /);
-    expect(printed).toMatch(/repeat +npx tutti replay \S+failure\.json --protocol newsfeed$/);
+    expect(await recordOf(sound, { protocol: 'newsfeed' })).toMatchObject({ exitCode: 3, protocol: 'newsfeed' });
     expect(await refused(failure, { protocol: 'newsfed' })).toMatch(/^--protocol: there is no protocol "newsfed"/);
   });
 
   it.each([
-    ['the finding is gone', 'faults=[]', 0, /^✓ {2}passed {2}this run no longer fails.*copy the --set values/s],
-    ['the finding is still there', 'faults.0.restart=40ms', 1, /^✗ {2}failed {2}still fails /],
-    ['a limit ends the run', 'limits.events=30', 3, /^\? {2}inconclusive .*the limit of 30 events/s],
-  ])('changes the scenario under --set, and says that %s', async (_, setting, exitCode, message) => {
+    ['the finding is gone', 'faults=[]', { exitCode: 0, hasRecordedFinding: false }],
+    ['the finding is still there', 'faults.0.restart=40ms', { exitCode: 1, hasRecordedFinding: true }],
+    ['a limit ends the run', 'limits.events=30', { exitCode: 3, questions: [{ kind: 'limit' }] }],
+  ])('changes the scenario under --set, and says that %s', async (_, setting, record) => {
     const file = written(failure);
     const { terminal, printed } = fakeTerminal();
-    expect(await replayFailure(file, { set: [setting] }, terminal)).toBe(exitCode);
-    expect(printed[0]).toMatch(message);
-    expect(printed[0]).toContain(setting);
+    await replayFailure(file, { set: [setting], json: true }, terminal);
+    expect(JSON.parse(printed.join(''))).toMatchObject({ ...record, set: [setting] });
     expect(readFileSync(file, 'utf8')).toBe(text);
   });
 
   it('is no pass if the fault never happens', async () => {
-    expect(await replayed(failure, { set: ['faults.0.nth=999'] })).toMatchObject({
-      code: 3,
-      printed: expect.stringMatching(/none of the faults.*tutti keep /s),
+    expect(await recordOf(failure, { set: ['faults.0.nth=999'] })).toMatchObject({
+      exitCode: 3,
+      questions: [{ kind: 'expectation' }],
     });
   });
 
@@ -111,10 +117,10 @@ describe('tutti replay', () => {
     const findings = files.map((content) => (JSON.parse(content) as Failure).violation);
     expect(files.length).toBeGreaterThan(1);
     for (const [at, content] of files.entries()) {
-      const { code, printed } = await replayed(content);
-      expect([code, printed.match(/^ {2}✗ +\d/gm)?.length]).toEqual([1, 1]);
-      expect(printed.match(/also in the recorded run/g)).toHaveLength(files.length - 1);
-      expect(printed.split('\n')[2]).toContain(findings[at]!.description);
+      const record = await recordOf(content);
+      expect(record).toMatchObject({ exitCode: 1, failures: [{ description: findings[at]!.description }] });
+      const { printed } = await replayed(content);
+      for (const other of findings.toSpliced(at, 1)) expect(printed).toContain(nameOfEntry(other));
     }
     const first = findings.reduce((one, other) => (one.event < other.event ? one : other));
     const last = await replayed(files[findings.indexOf(first)]!, { follow: 'c1', json: true });
@@ -133,125 +139,88 @@ describe('tutti replay', () => {
       /^F:\d+:15: sound-relay was passed as an object when this failure was found, so its source file is unknown\n {2}name the file: --protocol FILE$/,
     );
     const protocol = 'test/fixtures/protocols/sound-relay.ts';
-    expect((await replayed(ofValue, { protocol })).printed).toMatch(/^✗ {2}failed {2}reproduced/);
+    expect(await recordOf(ofValue, { protocol })).toMatchObject({ isReproduced: true });
   });
 
   it('names the first unused decisions', async () => {
     const overrides = [1, 2, 3, 4, 5].map((nth) => overrideOf(`send c9>chat1 send #${nth} loss`, 1));
     const vain = { ...failure, schedule: { ...failure.schedule, overrides } };
-    const { code, printed } = await replayed(vain);
-    expect(code).toBe(1);
-    expect(printed).toContain(`
-  unused      this run never used 5 decisions in the failure file:
-              send c9>chat1 send #1 loss
-              send c9>chat1 send #2 loss
-              send c9>chat1 send #3 loss
-              and 2 more
-`);
-    const { unusedDecisions } = JSON.parse((await replayed(vain, { json: true })).printed);
+    expect((await replayed(vain)).printed).not.toContain('c9');
+    expect((await replayed(vain, { verbose: true })).printed).toContain('send c9>chat1 send #1 loss');
+    const { unusedDecisions } = await recordOf(vain);
     expect(unusedDecisions).toEqual({ count: 5, first: overrides.slice(0, 3).map(({ decision }) => idOf(decision)) });
   });
 
-  it('exits with 1 for a reproduced failure, and shows the events that led to it', async () => {
-    const { code, printed } = await replayed(failure);
-    expect(code).toBe(1);
-    expect(printed).toMatch(/^✗ {2}failed {2}reproduced {2}power-loss {2}chat-server\+ack-before-sync {2}seed 1\n/);
-    expect(printed).toContain('  ! 0.060s  chat1 loses power');
-    expect(printed).toContain(`finding     ${describeKey(failure.violation.key)}\n`);
-    expect(printed).not.toMatch(/^ {2}(recorded|differs|changed) |, was /m);
-  });
+  const otherHash = '0'.repeat(16);
 
-  it('exits with 4 if the same code gives another run', async () => {
-    const otherwise = await replayed({ ...failure, digest: '0'.repeat(16) });
-    expect(otherwise).toMatchObject({
-      code: 4,
-      printed: expect.stringMatching(/^✗ {2}failed {2}reproduced, but the run differs {2}/),
-    });
-    const { schedule, violation } = failure;
-    const lost = await replayed({ ...failure, schedule: { ...schedule, base: 'defaults' } });
-    expect(lost.code).toBe(4);
-    expect(lost.printed).toMatch(/^\? {2}inconclusive {2}not reproduced, the run differs from event \d+ /);
-    expect(lost.printed).toContain(`recorded    ${describeKey(violation.key)} at 0.080893s, event 42`);
+  it('exits with 4 if the same code gives another run, and says where it differs', async () => {
+    const diverged = { exitCode: 4, isReproduced: false, questions: [{ kind: 'diverged' }] };
+    expect(await recordOf({ ...failure, digest: otherHash })).toMatchObject({ ...diverged, verdict: 'failed' });
+    const lost = { ...failure, schedule: { ...failure.schedule, base: 'defaults' as const } };
+    const record = await recordOf(lost);
+    expect(record).toMatchObject({ exitCode: 4, verdict: 'inconclusive', hasRecordedFinding: false });
+    expect((await replayed(lost)).printed).toContain(`from event ${record.divergence.by}`);
   });
 
   it('names the range of events in which the runs begin to differ', async () => {
-    const checkpoints = { every: 64, digests: '' };
-    const { printed } = await replayed({ ...failure, digest: '0'.repeat(16), checkpoints });
-    expect(printed).toMatch(/^✗ {2}failed {2}reproduced, but the run differs between events \d+ and \d+ /);
+    const { divergence } = await recordOf({ ...failure, digest: otherHash, checkpoints: { every: 64, digests: '' } });
+    expect(divergence.by - divergence.after).toBeGreaterThan(1);
   });
 
   it('exits with 1 if changed code has the same violation in another run', async () => {
-    const { code, printed } = await replayed({ ...failure, fingerprint: '0'.repeat(16), digest: '0'.repeat(16) });
-    expect([code, printed]).toEqual([1, expect.stringContaining('reproduced, but the run differs')]);
+    const record = await recordOf({ ...failure, fingerprint: otherHash, digest: otherHash });
+    expect(record).toMatchObject({ exitCode: 1, hasRecordedFinding: true, isReproduced: false, codeChanged: true });
   });
 
   it('exits with 4 if changed code has another violation', async () => {
     const violation = { ...failure.violation, key: { name: 'ordered/gap' }, kind: 'out-of-order' as const };
-    const { code, printed } = await replayed({ ...failure, fingerprint: '0'.repeat(16), violation });
-    expect([code, printed]).toEqual([
-      4,
-      expect.stringMatching(/but another one does.*tutti accept.*now there is another violation/s),
-    ]);
+    const record = await recordOf({ ...failure, fingerprint: otherHash, violation });
+    expect(record).toMatchObject({ exitCode: 4, verdict: 'failed', hasRecordedFinding: false });
+    expect(record.failures[0].key).toEqual(failure.violation.key);
   });
 
-  const { mutant: _, ...repaired } = { ...failure, fingerprint: '0'.repeat(16) };
+  const { mutant: _, ...repaired } = { ...failure, fingerprint: otherHash };
 
-  it('exits with 0 if the code has changed, and says that one run proves little', async () => {
-    const { code, printed } = await replayed(repaired);
-    expect(code).toBe(0);
-    expect(printed).toMatch(/^✓ {2}passed {2}this run no longer fails {2}power-loss /);
-    expect(printed).toMatch(/one run proves little.*npx tutti keep \S+failure\.json/s);
-    expect(printed).not.toMatch(/^ {2}(differs|variations) /m);
+  it('exits with 0 if the code has changed, and names the command that proves the fix', async () => {
+    expect(await replayed(repaired)).toEqual({ code: 0, printed: expect.stringContaining('npx tutti keep ') });
   });
 
   it('is no pass if only the environment has changed', async () => {
-    const { code, printed } = await replayed({ ...repaired, fingerprint: failure.fingerprint, machine: 'Plan 9' });
-    expect([code, printed]).toEqual([3, expect.stringContaining('only the environment has changed')]);
+    const record = await recordOf({ ...repaired, fingerprint: failure.fingerprint, machine: 'Plan 9' });
+    expect(record).toMatchObject({ exitCode: 3, recordedOn: 'Plan 9', questions: [{ kind: 'undecided' }] });
   });
 
   it('is no pass if one of the recorded faults does not happen', async () => {
     const pause = { at: '1ms', pause: 'chat1', for: '1ms' };
     const powerLoss = { ...(failure.scenario.faults as object[])[0], nth: 999, 'at-least': 0 };
     const scenario = { ...failure.scenario, faults: [pause, powerLoss] };
-    const { code, printed } = await replayed({ ...repaired, scenario });
-    expect(code).toBe(3);
-    expect(printed).toMatch(/fault "power-loss.*" did not happen/);
+    const questions = [{ reason: expect.stringMatching(/fault "power-loss.*" did not happen/) }];
+    expect(await recordOf({ ...repaired, scenario })).toMatchObject({ exitCode: 3, questions });
   });
 
   it('replays several files, and exits with the most severe code', async () => {
     const files = [written(repaired), written(failure)];
     const { terminal, printed } = fakeTerminal();
     expect(await replayFailures(files, {}, terminal)).toBe(1);
-    expect(printed.join('\n')).toMatch(/^✓ {2}passed {2}this run no longer fails.*\n✗ {2}failed {2}reproduced/s);
+    expect(printed.join('\n').match(/^[✓✗?]/gm)).toEqual(['✓', '✗']);
     await expect(replayFailures(files, { logs: true }, terminal)).rejects.toThrow('needs one failure file, found 2');
   });
 
-  it('exits with 1 for a regression file that fails, and says so', async () => {
-    const { code, printed } = await replayed({ ...failure, expect: 'passed' });
-    expect(code).toBe(1);
-    expect(printed).toMatch(/^✗ {2}failed {2}fails again {2}/);
+  it('exits with 1 for a regression file that fails, and with 0 for one that passes', async () => {
+    expect((await replayed({ ...failure, expect: 'passed' })).code).toBe(1);
+    expect((await replayed({ ...repaired, expect: 'passed' })).code).toBe(0);
   });
 
-  it('exits with 0 for a regression file that passes, and says so', async () => {
-    const { code, printed } = await replayed({ ...repaired, expect: 'passed' });
-    expect(code).toBe(0);
-    expect(printed).toMatch(/^✓ {2}passed {2}this run no longer fails {2}/);
+  it('names the version of tutti that has recorded the failure, if it is another one', async () => {
+    expect((await replayed({ ...failure, toolVersion: 'tutti 0.0.9' })).printed).toContain('tutti 0.0.9');
+    expect((await replayed(failure)).printed).not.toContain(toolVersion);
   });
 
-  it('says what changed since the failure was recorded', async () => {
-    const { printed } = await replayed({ ...failure, toolVersion: 'tutti 0.0.9', fingerprint: '0'.repeat(16) });
-    expect(printed).toContain('changed     the code under test has changed since the failure was recorded');
-    expect(printed).toContain(`the failure was recorded by tutti 0.0.9; this is ${toolVersion}`);
-  });
-
-  it('prints the counterexample, and for each element the result without it', async () => {
-    const elements = [{ kind: 'fault', description: 'chat1 loses power', resultWithout: 'passed' }] as const;
-    const { printed } = await replayed({
-      ...failure,
-      counterexample: { elements, sizeBeforeShrinking: 96, runs: 40, isMinimal: true },
-    });
-    expect(printed).toContain('shrunk      from 96 elements to 1, and each one is needed');
-    expect(printed).toContain('chat1 loses power (without this: passed)');
+  it('cuts no line of a listing', async () => {
+    const { timeline } = await recordOf(failure, { follow: 'chat1' });
+    const { printed } = await replayed(failure, { follow: 'chat1' });
+    expect(timeline.some((step: TimelineStep) => step.text.length > maxColumns)).toBe(true);
+    for (const step of timeline) expect(printed).toContain(step.text);
   });
 
   it('lists the events up to an event or a time, or those of a node or a message', async () => {

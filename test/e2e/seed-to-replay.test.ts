@@ -14,13 +14,15 @@ workload: { broadcasts: 4, every: 5ms }
 network: { loss: 40% }
 `;
 
+async function replayJson(folder: string, given: string) {
+  return JSON.parse((await tutti(folder, ['replay', given, '--json'])).out);
+}
+
 it('leads from a seed to a file, and from there to the same failure', async () => {
   const folder = temporaryFolder({ 'lossy.yaml': lossy });
   const run = await tutti(folder, ['run', 'lossy.yaml', '--seed', '3']);
-  const [, file = ''] = /npx tutti shrink (failures\/\S+\.json)$/m.exec(run.out) ?? [];
-  expect((await tutti(folder, ['replay', file])).out).toMatch(
-    /^✗ {2}failed {2}reproduced {2}lossy {2}newsfeed {2}seed 3\n/,
-  );
+  const [file = ''] = /failures\/\S+\.json/.exec(run.out) ?? [];
+  expect(await replayJson(folder, file)).toMatchObject({ isReproduced: true, scenario: 'lossy', seed: '3' });
 
   const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '-n', '3', '--json']);
   const { suite, entries } = scenarioOf(parseReport(out));
@@ -31,13 +33,11 @@ it('leads from a seed to a file, and from there to the same failure', async () =
 
 it('replay and shrink take a scenario with a seed', async () => {
   const folder = temporaryFolder({ 'lossy.yaml': lossy, 'calm.yaml': lossy.replace('40%', '0%') });
-  const passed = await tutti(folder, ['replay', 'calm.yaml:3']);
-  expect(passed).toMatchObject({ code: 0, out: expect.stringMatching(/^✓ {2}passed {2}.*seed 3\n/) });
-  for (const command of ['replay', 'shrink']) {
-    const { code, out } = await tutti(folder, [command, 'lossy.yaml:3']);
-    expect(code).toBe(command === 'replay' ? 1 : 0);
-    expect(out).toMatch(/^ {2}repeat +npx tutti \w+ failures\/lossy-[a-z-]+-network-3(-shrunk)?\.json$/m);
-  }
+  expect(await replayJson(folder, 'calm.yaml:3')).toMatchObject({ exitCode: 0, seed: '3' });
+  const { exitCode, file } = await replayJson(folder, 'lossy.yaml:3');
+  expect([exitCode, file]).toEqual([1, expect.stringMatching(/^failures.lossy-[a-z-]+-network-3\.json$/)]);
+  const shrunk = JSON.parse((await tutti(folder, ['shrink', 'lossy.yaml:3', '--json'])).out);
+  expect(shrunk).toMatchObject({ exitCode: 0, out: file.replace('.json', '-shrunk.json') });
 });
 
 it('run writes the failure and the page to --out', async () => {
@@ -45,11 +45,10 @@ it('run writes the failure and the page to --out', async () => {
   const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '--seed', '3', '--reporter', 'html', '--out', 'o']);
   const [failure, ...others] = readdirSync(join(folder, 'o')).sort();
   expect([code, others.at(-1)]).toEqual([1, 'report.html']);
-  expect(out).toContain(`npx tutti shrink o/${failure}`);
+  expect(out).toContain(`o/${failure}`);
 });
 
 it('replay of a seed that reaches a limit is no pass', async () => {
   const folder = temporaryFolder({ 'short.yaml': '{ protocol: chat-server, limits: { events: 60 } }' });
-  const { code, out } = await tutti(folder, ['replay', 'short.yaml:3']);
-  expect([code, out]).toEqual([3, expect.stringMatching(/inconclusive .*seed 3.*raise `limits.events`/s)]);
+  expect(await replayJson(folder, 'short.yaml:3')).toMatchObject({ exitCode: 3, questions: [{ kind: 'limit' }] });
 });

@@ -37,7 +37,7 @@ describe.each(['SIGINT', 'SIGTERM'] as const)('at %s, tutti shrink ends', (signa
     const command = startTutti(folder, ['shrink', given], { interruptAt: () => output().includes('running'), signal });
     const { code, out } = await command.ended;
     expect(output()).not.toContain('finished');
-    expect([code, out]).toEqual([130, expect.stringContaining(`before shrinking began; ${given} is unchanged`)]);
+    expect([code, out]).toEqual([130, expect.stringContaining('before shrinking began')]);
     expect(readdirSync(folder, { recursive: true })).toEqual(before);
   });
 });

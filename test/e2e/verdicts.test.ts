@@ -1,8 +1,7 @@
 /** Inputs on which a verdict or a count was once wrong. */
 
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../src/api/index.ts';
-import { runText } from '../../src/report/index.ts';
+import { reportText, simulate } from '../../src/api/index.ts';
 import { checkHistory } from '../../src/run/logs/check.ts';
 import { Recording } from '../../src/run/logs/recording.ts';
 import { lateCrash, oneSender, outcomeOf, runChat } from '../support/fixture-chat.ts';
@@ -89,7 +88,7 @@ describe('a subscriber that misses a message without an acknowledgement', () => 
   it('is undecided if only the sender got it, and the report says how to decide', () => {
     const run = runChat('live forget skip', keys);
     expect(run.counts.exempted).toEqual([{ kind: 'lost', reason: 'echo', count: 1 }]);
-    expect(runText(run)).toMatch(/undecided: 1 message has not arrived .*report `acknowledged`/);
+    expect(reportText(run)).toMatch(/report\s+`acknowledged`/);
   });
 });
 
@@ -116,6 +115,6 @@ describe('a run is inconclusive', () => {
     const run = runChat('silent echo', { ...oneSender, guarantees: { to: 'connected', order: 'none' } });
     expect(run.deliveries).toBeGreaterThan(0);
     expect(causesOf(run.findings).map(({ kind }) => kind)).toEqual(['lost', 'stuck']);
-    expect(runText(run)).not.toContain('nothing was delivered');
+    expect(run.questions.map(({ kind }) => kind)).not.toContain('no-delivery');
   });
 });

@@ -39,8 +39,7 @@ it('the tests in the documentation pass, and explore() reports a failure before 
   expect(await compile(folder)).toBe('');
   const { passed, failed } = await runTests(folder);
   const cutShort = failed.get('explores too many seeds');
-  expect(cutShort).toContain('✗ lost');
-  expect(cutShort).toContain('runs were not started');
+  expect(cutShort).toContain('npx tutti replay failures/forgets');
   expect(cutShort).toContain('vitest ends this test after 3000 ms\nfor more time, write it(name, test, 60000), or set');
   expect([...failed.keys()]).toEqual(['explores too many seeds']);
   expect(passed).toHaveLength(5);

@@ -96,7 +96,8 @@ describeLinux('images', [...imageTools, 'skopeo', 'docker-registry', 'zstd'], ()
     expect(Object.values(failure.binaries)).toEqual([imageOf(main.image, folder).digest]);
 
     appendFileSync(join(folder, 'Dockerfile'), 'ENV A=1');
-    expect((await command('replay', file)).out).toMatch(/another build of the image of main/);
+    const { changedBinaries } = JSON.parse((await command('replay', file, '--json')).out);
+    expect(changedBinaries).toMatchObject([{ name: 'the image of main' }]);
 
     writeFileSync(join(folder, 'moved.json'), JSON.stringify({ ...failure, folder: 'other', expect: 'passed' }));
     const { code, err } = await command('run', 'tutti.yaml', 'moved.json');

@@ -70,9 +70,7 @@ describeLinux('a replay in another environment', [], () => {
     install('sleep', 'server');
     for (const name of ['replay', 'keep']) {
       const { code, out } = await command(name, 'old.json');
-      expect(out).toMatch(
-        /only the environment has changed, so the bug is not fixed.*sudo apt-get install server=1\.2-3/s,
-      );
+      expect(out).toMatch(/sudo apt-get install server=1\.2-3.*only the environment/s);
       expect(code).toBe(3);
     }
   });
@@ -83,11 +81,11 @@ describeLinux('a replay in another environment', [], () => {
       binaries: { 'Node.js': 'v1.2.3' },
       digest: '0'.repeat(16),
     });
-    const { code, out } = await command('replay', 'old.json');
-    expect(out).toMatch(/Node v1\.2\.3.*Plan 9.*npx --package node@1\.2\.3 tutti replay old\.json/s);
-    expect(code).toBe(1);
-    const again = await command('replay', /this environment: npx tutti replay (\S+)/.exec(out)![1]!);
-    expect(again).toMatchObject({ code: 1, out: expect.not.stringContaining('environment') });
+    const replayed = JSON.parse((await command('replay', 'old.json', '--json')).out);
+    expect(replayed).toMatchObject({ exitCode: 1, recordedOn: 'Plan 9', changedBinaries: [{ recorded: 'v1.2.3' }] });
+    const again = JSON.parse((await command('replay', replayed.recordedAgain, '--json')).out);
+    expect(again).toMatchObject({ exitCode: 1, changedBinaries: [] });
+    expect(again).not.toHaveProperty('recordedOn');
   });
 
   it('counts a change of the source as a possible fix', () => {

@@ -6,7 +6,7 @@ digests() { grep -hE '"(digest|verdict)":' "$@"; }
 
 windows 0 npm start
 expect 'a power loss took it before a sync'
-expect 'failed +reproduced'
+expect 'failed: reproduced'
 
 # Protocols, and programs in CommonJS, ES modules and TypeScript, with packages and addons.
 scenarios='test/fixtures/programs/portable/portable.yaml test/fixtures/chats/socketio-restart.yaml leader-crash'
@@ -26,6 +26,6 @@ windows 1 "$tutti $search chats\\program\\tutti.yaml chats\\protocol\\tutti.yaml
 linux $search chats/*/tutti.yaml --out linux >/dev/null
 diff <(digests linux/*.json) <(digests windows/*.json)
 windows 1 "$tutti replay linux\\*.json"
-expect 'failed +reproduced'
-diff <(linux replay windows/*.json | grep ' failed ') <(grep ' failed ' "$output")
+expect 'failed: reproduced'
+diff <(linux replay windows/*.json | grep ' failed: ') <(grep ' failed: ' "$output")
 echo 'All checks have passed under Wine.'

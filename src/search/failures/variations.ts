@@ -179,6 +179,8 @@ export interface TriedVariation extends Judgement {
   readonly change: string | undefined;
   /** Set if the variation failed: with the recorded finding if present, or else with another one. */
   readonly found: ExplainedFailure | undefined;
+  /** Undefined if the variation could not run. */
+  readonly result?: RunResult;
 }
 
 /**
@@ -205,7 +207,8 @@ export function* tryVariations(failure: Failure, prepared: PreparedScenario): Ge
 
 function asTried(ran: VariationRun, failure: Failure, change?: string): TriedVariation {
   const { result } = ran;
-  return { ...judgementOf(result), change, found: result.verdict === 'failed' ? explain(ran, failure) : undefined };
+  const found = result.verdict === 'failed' ? explain(ran, failure) : undefined;
+  return { ...judgementOf(result), change, found, result };
 }
 
 function* allRuns(failure: Failure, prepared: PreparedScenario): Generator<TriedVariation, void> {

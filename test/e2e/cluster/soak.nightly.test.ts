@@ -43,9 +43,9 @@ describe('a real cluster under kills, pauses and partitions', { timeout: forMs +
     const soaking = soak({ folder, forMs: 60_000, mutant: 'applies-repeats', signal: stop.signal });
     await vi.waitUntil(hasDuplicateAndPause, { timeout: 180_000 }).finally(() => stop.abort());
     const { history } = await soaking;
-    const { code, out, err } = await tutti(folder, ['check', history, '--unfinished']);
+    const { code, out, err } = await tutti(folder, ['check', history, '--unfinished', '--json']);
     expect(code, out + err).toBe(1);
-    expect(out).toContain('✗ duplicated');
+    expect(JSON.parse(out).counts.violated.duplicated).toBeGreaterThan(0);
     const pids = matches(read(folder, 'soak.log'), /runs as process (\d+)/g);
     expect(pids.length).toBeGreaterThanOrEqual(5);
     for (const pid of pids) expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH');

@@ -51,10 +51,8 @@ it('shrinking keeps only the extreme value that a finding needs, and the report 
       { at: '1s', 'clock-step': 'server', by: '7d' },
     ],
   });
-  const { out } = await tutti(folder, ['shrink', 'chat.yaml:1']);
-  expect(out.match(/ a (fault|text|clock) .*/g)).toEqual([
-    ' a fault or an idle period longer than 30s (without this: passed)',
-  ]);
+  const { out } = await tutti(folder, ['shrink', 'chat.yaml:1', '--json']);
+  expect(JSON.parse(out).counterexample.values).toEqual(['a fault or an idle period longer than 30s']);
 });
 
 it('explore lists the events of programs that happened, and those that never did', async () => {

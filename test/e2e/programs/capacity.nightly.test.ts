@@ -2,8 +2,7 @@
 
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../src/api/index.ts';
-import { runText } from '../../../src/report/index.ts';
+import { reportText, simulate } from '../../../src/api/index.ts';
 import { countersOf } from '../../../src/search/totals/of-run.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
 import { causesOf } from '../../support/results.ts';
@@ -32,7 +31,7 @@ describe('a small capacity', () => {
     const run = burst({ deadlines: { delivery: '500ms' } });
     expect(outcomeOf(run)).toBe('late');
     expect(run.faults.size).toBe(0);
-    expect(runText(run)).toContain('events waiting for server');
+    expect(reportText(run)).toContain('events waiting for server');
   });
 
   it.each([
@@ -42,7 +41,7 @@ describe('a small capacity', () => {
     { slow: 'server', cost: '1ms', for: '30s' },
   ])('still applies with %j', (fault) => {
     const run = burst({ faults: [{ at: '1s', ...fault }] });
-    expect(outcomeOf(run), runText(run)).toBe('passed');
+    expect(outcomeOf(run), reportText(run)).toBe('passed');
     expect(run.latencyUs.max).toBeGreaterThan(1_000_000);
   });
 
@@ -53,7 +52,7 @@ describe('a small capacity', () => {
     });
     const programs = { server: { ...server, capacity: 8 }, job: { run: resolve(folder, 'job.mjs') } };
     const run = burst({ workload: { broadcasts: 1 }, heal: { within: '15s' } }, programs);
-    expect(outcomeOf(run), runText(run)).toBe('passed');
+    expect(outcomeOf(run), reportText(run)).toBe('passed');
     expect(run.backlogs[0]!.busyUs).toBeGreaterThan(45_000_000);
   });
 });
@@ -71,7 +70,7 @@ describe('after the crash of a server', () => {
     expect(samples.at(-1)!.waiting).toBeGreaterThan(2 * samples[0]!.waiting);
     expect(samples.at(-1)!.unsubscribed).toBeGreaterThan(20);
     expect(countersOf(run).busiest?.backlog).toEqual(run.backlogs[0]);
-    expect(runText(run)).toMatch(/events waiting for accounts( +\d+){5}\n +clients subscribed, of 50( +\d+){5}\n/);
+    expect(reportText(run)).toMatch(/events waiting for accounts( +\d+){5}\n +clients subscribed, of 50( +\d+){5}\n/);
   });
 
   it('virtual users that return too slowly miss the deadline, but are not overloaded for good', () => {

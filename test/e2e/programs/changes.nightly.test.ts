@@ -47,9 +47,8 @@ it('follows a missed edit in the timeline, and shrinks to one message and its ch
     /is asked to edit (c\d-s[\d-]+) \((c\d-edit-s[\d-]+)\)[^#]*sends \1, \2 to server[^#]*still shows that version/,
   );
   const [file = ''] = /\S+-diverged-\S+\.json/.exec(out) ?? [];
-  const shrunk = await tutti(folder, ['shrink', file]);
-  expect(shrunk.out).toMatch(/is asked to (edit|delete)/);
-  const [shrunkFile = ''] = /\S+-shrunk\.json/.exec(shrunk.out) ?? [file];
+  const { counterexample, out: shrunkFile } = JSON.parse((await tutti(folder, ['shrink', file, '--json'])).out);
+  expect(JSON.stringify(counterexample.elements)).toMatch(/is asked to (edit|delete)/);
   expect(JSON.parse(readFileSync(resolve(folder, shrunkFile), 'utf8')).scenario).not.toHaveProperty('phases');
   expect((await tutti(folder, ['replay', file])).code).toBe(1);
 });

@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { writeFailureFile } from '../../../src/api/failures.ts';
@@ -43,7 +43,16 @@ it('a failure of programs repeats from any folder, and reports that their code h
 
 it('the matcher of vitest shrinks a failure of programs to what it needs', () => {
   const run = simulate('scenarios/examples/node/http-chat.yaml', { set: ['expect=passed'] });
-  expect(() => expect(run).toPass({ failureFolder: false })).toThrow(
-    /to 2, and each one is needed\n.*c1 is asked to disconnect.*\n.*is asked to broadcast/,
+  const failureFolder = temporaryFolder();
+  expect(() => expect(run).toPass({ failureFolder })).toThrow('the verdict is failed');
+  const { counterexample } = JSON.parse(
+    readFileSync(join(failureFolder, readdirSync(failureFolder).sort().at(-1)!), 'utf8'),
   );
+  expect(counterexample).toMatchObject({
+    isMinimal: true,
+    elements: [
+      { description: expect.stringContaining('c1 is asked to disconnect') },
+      { description: expect.stringContaining('is asked to broadcast') },
+    ],
+  });
 });

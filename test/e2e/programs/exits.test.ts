@@ -104,7 +104,9 @@ it.each([['run'], ['explore', '--seeds', '1', '--workers', '1', '--no-shrink']])
     });
     const { code, out } = await tutti(folder, [command, 'chat.yaml', ...options]);
     expect(code).toBe(0);
-    const replay = await tutti(folder, ['replay', /replay (\S+)/.exec(out)![1]!]);
-    expect(replay.out).toMatch(/reproduced.*allowed-exit\/exit-after-fault.*server crashes.*lost the server/s);
+    const replay = await tutti(folder, ['replay', /replay (\S+)/.exec(out)![1]!, '--json']);
+    const { isReproduced, recorded, timeline } = JSON.parse(replay.out);
+    expect([isReproduced, recorded.check]).toEqual([true, 'exit-after-fault']);
+    expect(JSON.stringify(timeline)).toMatch(/crashes.*lost the server/);
   },
 );

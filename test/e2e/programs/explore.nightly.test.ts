@@ -16,9 +16,8 @@ it('a run with two kinds of findings is shrunk, and has a failure file for each'
     expect(counterexample?.elements.length).toBeLessThan(10);
     // The random decisions count as one element.
     expect(counterexample?.sizeBeforeShrinking).toBeLessThan(100);
-    expect((await tutti(folder, ['replay', `${file}`])).out).toMatch(
-      new RegExp(`reproduced.*✗ ${key.name.replace('-', ' ')} `, 's'),
-    );
+    const { out } = await tutti(folder, ['replay', `${file}`, '--json']);
+    expect(JSON.parse(out)).toMatchObject({ isReproduced: true, failures: [{ key }] });
   }
 });
 

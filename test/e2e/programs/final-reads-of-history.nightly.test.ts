@@ -151,8 +151,10 @@ describe('the crash of all servers', () => {
     const search = await tutti(folder, ['explore', '--test', 'write-fails', '--workers', '1', '--no-shrink']);
     expect(search.out).toMatch(/lost .* lacks it after the final crash of all servers/);
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.json'));
-    const replay = await tutti(folder, ['replay', `${files[0]}`]);
-    expect(replay.out).toMatch(/lacks it after the final crash of all servers/);
+    const replay = await tutti(folder, ['replay', `${files[0]}`, '--json']);
+    expect(JSON.parse(replay.out).replayed.violation.description).toMatch(
+      /lacks it after the final crash of all servers/,
+    );
   });
 
   it('stays in later runs if the first run has failed at a crash', async () => {

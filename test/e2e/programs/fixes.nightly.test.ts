@@ -71,9 +71,8 @@ it('a change of any file that the run has read counts, also in a package', async
   ]);
 
   writeFileSync(join(folder, packageFile), 'module.exports = 1;');
-  const { code, out } = await tutti(folder, ['replay', file]);
-  expect(out).toContain(`has changed since the failure was recorded: ${packageFile}`);
-  expect(code).toBe(0);
+  const { out } = await tutti(folder, ['replay', file, '--json']);
+  expect(JSON.parse(out)).toMatchObject({ exitCode: 0, changedFiles: [packageFile] });
 });
 
 it('a regression is kept with one command, and runs with the current programs wherever the project is', async () => {
@@ -84,7 +83,7 @@ it('a regression is kept with one command, and runs with the current programs wh
 
   writeFileSync(join(folder, 'tutti.yaml'), programs('on') + crash);
   const kept = await tutti(folder, ['keep', file]);
-  expect(kept.out).toMatch(/kept as regressions\/\S+\.json: commit it; it runs with npx tutti explore tutti\.yaml/);
+  expect(kept.out).toMatch(/regressions\/\S+\.json.*npx tutti explore tutti\.yaml/s);
   expect(kept.code).toBe(0);
 
   // The folder gives the scenario its name. Only the regression has the crash now.
@@ -153,8 +152,8 @@ faults: [{ after: { sent: data, from: server }, from: 1s, until: 2s, crash: it, 
 it('a failure is replayed with its own project, also from a folder that has files of the same names', async () => {
   const buggy = projectWith(`${programs('on')}workload: { broadcasts: 2 }`, 2);
   const fixed = projectWith(`${programs('on')}workload: { broadcasts: 2 }`);
-  const { code, out } = await tutti(fixed, ['replay', join(buggy, await failureIn(buggy))]);
-  expect([code, out]).toEqual([1, expect.stringMatching(/^✗ {2}failed {2}reproduced /)]);
+  const { code, out } = await tutti(fixed, ['replay', join(buggy, await failureIn(buggy)), '--json']);
+  expect([code, JSON.parse(out).isReproduced]).toEqual([1, true]);
 });
 
 it('a known finding exempts a new one in a replay only under its classes of faults', async () => {

@@ -27,19 +27,29 @@ ${keys}
   expect((await tutti(folder, ['run'])).code).toBe(1);
   const file = join(out, readdirSync(out).find((name) => name.endsWith('.json'))!);
   return {
-    keepWith: (env: object) => {
+    keepWith: async (env: object) => {
       const line = `env: ${JSON.stringify({ BUGS: bug, EXTENT: extent, ...env })}`;
       writeFileSync(scenario, readFileSync(scenario, 'utf8').replace(/env: .*/, line));
-      return tutti(folder, ['keep', file]);
+      return JSON.parse((await tutti(folder, ['keep', file, '--json'])).out).files[0];
     },
     addToScenario: (line: string) => writeFileSync(scenario, `${readFileSync(scenario, 'utf8')}${line}\n`),
   };
 }
 
+const variation = (change: string, verdict: string) => ({ change: expect.stringMatching(change), verdict });
+
 const notFixed = (change: string) => ({
-  code: 1,
-  out: expect.stringMatching(new RegExp(`not fixed.*other timing: passed \\(8 runs\\).*${change}: failed`, 's')),
+  exitCode: 1,
+  variations: expect.arrayContaining([variation(change, 'failed')]),
 });
+
+const fixed = {
+  exitCode: 0,
+  variations: expect.arrayContaining([
+    variation('during the delivery of', 'passed'),
+    variation('10 times the message counts and durations', 'passed'),
+  ]),
+};
 
 const message = 'operations: [{ at: 1s, client: c1, broadcast: general, text: hi }]';
 
@@ -52,12 +62,7 @@ it.each([
 ])('a fault %s moves to each step of the message', async (_, fault) => {
   const { keepWith } = await failureWith('saves-late', 500, `${message}\nfaults: [${fault}]`);
   expect(await keepWith({ EXTENT: 1 })).toMatchObject(notFixed('crash-\\w+ during the delivery of c1-s1'));
-  expect(await keepWith({ BUGS: 'none' })).toMatchObject({
-    code: 0,
-    out: expect.stringMatching(
-      /during the delivery of c1-s1: passed \(\d runs\).*10 times the message counts and durations: passed/s,
-    ),
-  });
+  expect(await keepWith({ BUGS: 'none' })).toMatchObject(fixed);
 });
 
 it('a fault moves into the phase of the message, and the later phases still end', async () => {
@@ -71,12 +76,7 @@ operations: [{ in: late, phase: 2, at: 0s, trips: 2, client: c1, broadcast: gene
 faults: [{ in: late, phase: 3, at: 200ms, trips: 1, crash: server, restart: 100ms, through: 3 }]`;
   const { keepWith } = await failureWith('saves-late', 500, script);
   expect(await keepWith({ EXTENT: 1 })).toMatchObject(notFixed('crash-server during the delivery of c1-s1-2-1'));
-  expect(await keepWith({ BUGS: 'none' })).toMatchObject({
-    code: 0,
-    out: expect.stringMatching(
-      /during the delivery of \S+: passed \(\d runs\).*10 times the message counts and durations: passed/s,
-    ),
-  });
+  expect(await keepWith({ BUGS: 'none' })).toMatchObject(fixed);
 });
 
 it('counts and lengths grow, also default ones, within the limits of the current scenario', async () => {
@@ -84,7 +84,7 @@ it('counts and lengths grow, also default ones, within the limits of the current
   const { keepWith, addToScenario } = await failureWith('replays-only-the-newest', 2, backlog);
   expect(await keepWith({ EXTENT: 45 })).toMatchObject(notFixed('10 times the message counts and durations'));
   addToScenario('limits: { absence: 1s }');
-  expect((await keepWith({ EXTENT: 45 })).code).toBe(0);
+  expect((await keepWith({ EXTENT: 45 })).exitCode).toBe(0);
 });
 
 it('a large size grows, up to the one that the current scenario states', async () => {
@@ -95,7 +95,7 @@ it('a large size grows, up to the one that the current scenario states', async (
   const refused = await keepWith({ EXTENT: 16000 });
   expect(refused).toMatchObject(notFixed('larger messages'));
   // The message comes after a silence of one second.
-  expect(refused.out).toContain('3 times the message counts and durations: passed');
+  expect(refused.variations).toContainEqual(variation('3 times the message counts and durations', 'passed'));
   addToScenario('workload: { size: 16B..12kB }');
-  expect((await keepWith({ EXTENT: 16000 })).code).toBe(0);
+  expect((await keepWith({ EXTENT: 16000 })).exitCode).toBe(0);
 });

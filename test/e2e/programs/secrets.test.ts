@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { constants, inflateRawSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { runText, simulate } from '../../../src/api/index.ts';
+import { reportText, simulate } from '../../../src/api/index.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -94,7 +94,7 @@ it('masks them in the results and errors of the API', () => {
   const run = simulate(file);
   expect(run.verdict).toBe('failed');
   expect(Object.keys(run)).not.toContain('prepared');
-  expect.soft(leaksIn(runText(run) + JSON.stringify(run))).toEqual([]);
+  expect.soft(leaksIn(reportText(run, { verbose: true }) + JSON.stringify(run))).toEqual([]);
   expect(() => simulate(file, { set: ['programs.client.env.BROKEN=yes'] })).toThrow(
     /cannot use \{"API_TOKEN":"\*+","PASSWORD":"\*+"\}/,
   );

@@ -52,7 +52,7 @@ describe('a failure file', () => {
     const { failure } = await projects().record();
     const kept = { ...failure, scenario: protocolRun, folder: undefined, scenarioFile: '../other/tutti.yaml' };
     write('mine/edited.json', JSON.stringify(kept));
-    expect((await command(['keep', 'edited.json'])).out).toContain('kept as scenarios/regressions/edited.json');
+    expect((await command(['keep', 'edited.json'])).out).toContain(' scenarios/regressions/edited.json');
     expect(existsSync(join(home, 'other/regressions'))).toBe(false);
   });
 
@@ -76,7 +76,7 @@ describe('a failure file', () => {
   it('names the new and the removed files of a folder that the run has listed', async () => {
     const { home, write, command, record } = projects("console.log(require('fs').readdirSync('.')); process.exit(3);");
     const { file } = await record();
-    expect((await command(['replay', file])).out).not.toContain('changed');
+    expect((await command(['replay', file])).out).not.toContain('Changed');
     write('mine/notes.txt', '');
     rmSync(join(home, 'mine/settings.cjs'));
     const changed = { code: 1, out: expect.stringContaining('notes.txt is new, settings.cjs is gone') };

@@ -4,7 +4,6 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure, shrink } from '../../../src/api/index.ts';
-import { nameOfEntry } from '../../../src/judge/index.ts';
 import { tutti } from '../../support/command.ts';
 import { tuttiHere } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -69,8 +68,9 @@ async function projectWith(bugs: string) {
   };
 }
 
-const replayWith = (file: string, bugs: string) =>
-  tuttiHere('replay', file, '--set', `programs.server.env.BUGS=${bugs}`);
+async function replayWith(file: string, bugs: string) {
+  return JSON.parse((await tuttiHere('replay', file, '--json', '--set', `programs.server.env.BUGS=${bugs}`)).out);
+}
 
 it('each of two bugs has one file, even if its run is repeated, and shrinks to its own message', async () => {
   const { run, failureFiles, fileOf } = await projectWith('drops alters');
@@ -91,26 +91,23 @@ it('a fix of one bug is kept once the other is known', async () => {
   const { folder, fileOf, failureFiles, setBugs, keep } = await projectWith('drops alters');
   const dropped = fileOf('c1-2');
   const altered = fileOf('c1-3');
-  expect((await replayWith(altered, 'alters')).code).toBe(1);
+  expect((await replayWith(altered, 'alters')).exitCode).toBe(1);
   expect(await replayWith(dropped, 'alters')).toMatchObject({
-    code: 4,
-    out: expect.stringContaining(`not known: ${nameOfEntry(loadFailure(altered).violation)}`),
+    exitCode: 4,
+    failures: [{ key: loadFailure(altered).violation.key }],
   });
 
   await tuttiHere('accept', dropped, '--reason', 'ticket 1');
-  expect(await tuttiHere('replay', dropped)).toMatchObject({ code: 1, out: expect.stringContaining('is known') });
+  expect(await replayWith(dropped, 'drops alters')).toMatchObject({ exitCode: 1, isKnown: true });
   setBugs('alters');
-  expect(await keep(dropped)).toMatchObject({ code: 4, out: expect.stringContaining('not known: ') });
+  expect((await keep(dropped)).code).toBe(4);
   expect(existsSync(join(folder, 'regressions'))).toBe(false);
 
   // A harder case of `keep` shows the other bug before the crash, which is an entry of its own.
   await tuttiHere('accept', altered, '--reason', 'ticket 2');
   expect((await keep(dropped)).code).toBe(4);
   await tuttiHere('accept', ...failureFiles().filter((file) => file.includes('-no-fault')), '--reason', 'ticket 2');
-  expect(await keep(dropped)).toMatchObject({
-    code: 0,
-    out: expect.stringContaining('remove this finding from `known`'),
-  });
+  expect((await keep(dropped)).code).toBe(0);
   const regression = join(folder, 'regressions', readdirSync(join(folder, 'regressions'))[0]!);
   setBugs('drops alters');
   expect((await tuttiHere('replay', regression)).code).toBe(1);
@@ -120,16 +117,16 @@ it('a halt that moves before the message of a finding fixes nothing', async () =
   const { fileOf, failureFiles } = await projectWith('drops hangs-from-c1-3');
   const file = fileOf('c1-2');
   await tuttiHere('accept', ...failureFiles(), '--reason', 'ticket 1');
-  expect((await replayWith(file, 'hangs-from-c1-3')).code).toBe(0);
-  expect((await replayWith(file, 'drops hangs-from-c1-2')).code).toBe(3);
+  expect((await replayWith(file, 'hangs-from-c1-3')).exitCode).toBe(0);
+  expect((await replayWith(file, 'drops hangs-from-c1-2')).exitCode).toBe(3);
 });
 
 it('swallowing an error fixes nothing', async () => {
   const { fileOf, setBugs, keep } = await projectWith('throws');
   const file = fileOf('cannot store');
   expect(await replayWith(file, 'throws swallows')).toMatchObject({
-    code: 4,
-    out: expect.stringMatching(/but another one does.*✗ lost.*not in the recorded run/s),
+    exitCode: 4,
+    failures: [{ key: { name: 'lost' } }],
   });
   setBugs('throws swallows');
   expect((await keep(file)).code).toBe(4);

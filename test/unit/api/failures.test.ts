@@ -2,11 +2,11 @@ import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { writeFailureFile } from '../../../src/api/failures.ts';
 import {
-  counterexampleText,
   loadFailure,
   loadProtocol,
   loadScenario,
   replay,
+  reportText,
   shrink,
   simulate,
 } from '../../../src/api/index.ts';
@@ -77,15 +77,9 @@ describe('shrink()', () => {
 
   it('gives a counterexample that can be printed', () => {
     const small = shrink(simulate(forgets), { runs: 300 });
-    const printed = counterexampleText(replay(small), { file: 'failures/a b.json' });
-    expect(printed).toMatch(/^failed {2}forgets {2}chat-server\+ack-before-sync\n\n {2}✗ lost /);
-    expect(printed).toMatch(
-      /\n {2}shrunk {6}from \d+ elements to \d, .*\n(?: {14}.* \(without this: \w+\)\n)+ {2}cluster {5}1 replica and .*\n {2}unshrunk {4}c2-3 .*\n {2}repeat {6}/,
-    );
-    expect(printed).toMatch(/npx tutti replay ['"]failures\/a b.json['"]$/);
-    expect(
-      counterexampleText(replay({ ...small, fingerprint: '' }, { protocol: 'chat-server' }), { file: 'a.json' }),
-    ).toMatch(/npx tutti replay a.json --protocol FILE$/);
+    const { description } = small.counterexample!.elements[0]!;
+    expect(reportText(replay(small))).toMatch(/^1\) .*\n✗ forgets failed/s);
+    expect(reportText(replay(small), { verbose: true })).toContain(description);
   });
 
   it('refuses a run that does not fail', () => {

@@ -1,12 +1,13 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, type RunnerTestCase, TestRunner, vi } from 'vitest';
-import { explore, loadFailure, replay, simulate } from '../../../src/api/index.ts';
+import { explore, loadFailure, replay, reportText, simulate } from '../../../src/api/index.ts';
 import { withForwardSlashes } from '../../../src/base/files/folders.ts';
 import { reportOf } from '../../support/exploration-results.ts';
 import '../../../src/api/vitest.ts';
 import { judgementOf } from '../../../src/judge/index.ts';
 import countsRuns from '../../fixtures/protocols/counts-runs.ts';
+import relay from '../../fixtures/protocols/sound-relay.ts';
 import { forgets, twoPeople } from '../../support/failures.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -25,10 +26,7 @@ describe('toPass()', () => {
     const run = simulate(twoPeople);
     expect(run).toPass();
     const complaint = complaintOf(() => expect(run).not.toPass());
-    expect(complaint).toMatch(
-      /^expected not to pass, but the verdict is passed\n\npassed {2}two-people {2}chat-server {2}seed 1\n/,
-    );
-    expect(complaint).toContain('  exercised   ');
+    expect(complaint).toBe(`expected not to pass, but the verdict is passed\n\n${reportText(run)}`);
   });
 
   it('prints once at the end of a test what its passes exercised', async ({ onTestFinished }) => {
@@ -37,9 +35,7 @@ describe('toPass()', () => {
     onTestFinished(() => {
       const printed = log.mock.calls.flat();
       log.mockRestore();
-      expect(printed).toEqual([
-        expect.stringMatching(/^passed {2}two-people {2}3 runs .*\n {2}checked +atomic.*\n {2}faults +duplicate \d+$/s),
-      ]);
+      expect(printed).toEqual([expect.stringMatching(/duplicate.*\n✓ two-people passed.* 3 runs$/s)]);
     });
     const set = ['network.duplicate=50%'];
     expect(simulate(twoPeople, { set })).toPass();
@@ -55,13 +51,8 @@ describe('toPass()', () => {
     const [file = ''] = readdirSync(failures);
     expect(file).toBe('forgets+ack-before-sync-lost-power-loss.json');
     const path = join(failures, file);
-    expect(complaint).toMatch(
-      /^expected to pass, but the verdict is failed\n\nfailed {2}forgets {2}chat-server\+ack-before-sync\n/,
-    );
-    expect(complaint).toContain('✗ lost');
-    expect(complaint).toMatch(/\n {2}shrunk {6}from \d+ elements to \d, and each one is needed\n/);
-    expect(complaint).toContain('(without this: passed)');
-    expect(complaint).toContain(`repeat      npx tutti replay ${withForwardSlashes(path)}`);
+    expect(complaint).toMatch(/^expected to pass, but the verdict is failed\n\n1\) .*\n✗ forgets failed/s);
+    expect(complaint).toContain(`npx tutti replay ${withForwardSlashes(path)}`);
     expect(replay(path).isReproduced).toBe(true);
     expect(loadFailure(path).counterexample?.isMinimal).toBe(true);
   });
@@ -69,22 +60,26 @@ describe('toPass()', () => {
   it('passes for a finding that the scenario expects, and names it', () => {
     const run = simulate(forgets, { seed: 1 });
     expect(run).toPass();
-    expect(complaintOf(() => expect(run).not.toPass())).toContain('\n   expected: lost\n');
+    expect(complaintOf(() => expect(run).not.toPass())).toMatch(/Expected +lost after power-loss/);
   });
 
   it('neither shrinks the failure nor writes a file if the options say so', () => {
     const run = simulate(forgets, { seed: 1, set: ['expect=passed'] });
     const complaint = complaintOf(() => expect(run).toPass({ shrinkRuns: 0, failureFolder: false }));
-    expect(complaint).toContain('failed  forgets  chat-server+ack-before-sync  seed 1');
-    expect(complaint).not.toContain('  shrunk');
-    expect(complaint).not.toContain('  repeat ');
+    expect(complaint).toBe(`expected to pass, but the verdict is failed\n\n${reportText(run)}`);
   });
 
   it('prints the failure if no file can be written', () => {
     const run = simulate(forgets, { seed: 1, set: ['expect=passed'] });
     const complaint = complaintOf(() => expect(run).toPass({ shrinkRuns: 0, failureFolder: 'package.json/failures' }));
-    expect(complaint).toContain('✗ lost');
-    expect(complaint).toMatch(/\n\nno file was written: .*package.json\S*: cannot be written/);
+    expect(complaint).toMatch(/^1\) .*package.json\S*: cannot be written/ms);
+  });
+
+  it('asks for the file of a protocol that was passed as a value', () => {
+    const lossy = { protocol: relay.name, topology: { clients: 2, rooms: 1 }, network: { loss: '10%' } } as const;
+    const run = simulate(lossy, { protocol: relay });
+    const options = { shrinkRuns: 0, failureFolder: temporaryFolder() };
+    expect(complaintOf(() => expect(run).toPass(options))).toContain('--protocol FILE');
   });
 
   it('fails, also with not, for a run that is inconclusive, unless allowed', () => {

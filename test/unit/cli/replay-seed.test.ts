@@ -28,8 +28,7 @@ describe('the replay of a scenario that passes', () => {
   it('shows the fault, and only the messages next to it', async () => {
     const { code, text } = await replayed();
     expect(code).toBe(0);
-    expect(text).toMatch(/^✓ {2}passed/);
-    expect(text).toMatch(/c2 delivers c1-s2[\s\S]*! 1\.500s {2}c2 goes offline[\s\S]*c2 delivers c1-s3/);
+    expect(text).toMatch(/c2 +delivers c1-s2.*! 1\.500000s .* c2 +goes offline.*c2 +delivers c1-s3/s);
     expect(text).not.toMatch(/c1-s[14]/);
   });
 
@@ -47,7 +46,7 @@ describe('the replay of a scenario that passes', () => {
   });
 
   it('runs with the values of --set', async () => {
-    const { text } = await replayed(() => ({ set: ['faults=[{ at: 3s, disconnect: c2, for: 1s }]'] }));
-    expect(text).toContain('3.000s  c2 goes offline');
+    const { text } = await replayed(() => ({ set: ['faults=[{ at: 3s, disconnect: c2, for: 1s }]'], json: true }));
+    expect(JSON.parse(text).timeline).toContainEqual(expect.objectContaining({ mark: 'fault', atUs: 3_000_000 }));
   });
 });

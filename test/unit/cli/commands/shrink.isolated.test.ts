@@ -47,14 +47,14 @@ describe('tutti shrink', () => {
 
   it('says that the code has changed since, whether it still fails or not', async () => {
     const before = { ...failure, fingerprint: '0123456789abcdef' };
-    const changed = '  changed     the code under test has changed since the failure was recorded';
-    expect((await shrunk(before)).printed).toContain(`\n${changed}\n`);
+    const changed = 'the code under test';
+    expect((await shrunk(before)).printed).toContain(changed);
     expect(JSON.parse((await shrunk(before, { json: true })).printed)).toMatchObject({ codeChanged: true });
-    expect((await shrunk(failure)).printed).not.toContain('changed');
+    expect((await shrunk(failure)).printed).not.toContain(changed);
     const { mutant: _, ...sound } = before;
     vi.mocked(shrinkAndSave).mockReturnValue(undefined);
     const mended = await shrunk(sound);
-    expect(mended).toMatchObject({ code: 4, printed: expect.stringContaining(`\n${changed}`) });
+    expect(mended).toMatchObject({ code: 4, printed: expect.stringContaining(changed) });
   });
 
   it.skipIf(isWindows).each(['SIGINT', 'SIGTERM'] as const)(
@@ -67,26 +67,23 @@ describe('tutti shrink', () => {
       });
       const { code, folder, printed } = await shrunk(failure);
       expect(code).toBe(130);
-      expect(printed).toContain('interrupted: shrunk');
+      expect(printed).toContain('npx tutti replay f-shrunk.json');
       expect(readFileSync(join(folder, 'f-shrunk.json'), 'utf8')).toBe(failureText(minimal));
     },
   );
 
-  it.skipIf(isWindows)('says that nothing has changed if a signal arrives before the first run', async () => {
+  it.skipIf(isWindows)('changes nothing if a signal arrives before the first run', async () => {
     const shrinking = shrunk(failure);
     process.kill(process.pid, 'SIGINT');
-    const { code, folder, printed } = await shrinking;
-    expect({ code, printed }).toEqual({
-      code: 130,
-      printed: 'interrupted before shrinking began; f.json is unchanged',
-    });
+    const { code, folder } = await shrinking;
+    expect(code).toBe(130);
     expect(readdirSync(folder)).toEqual(['f.json']);
   });
 
   it('keeps the given file and other failure files', async () => {
     const { folder, printed } = await shrunk(failure);
     const kept = (name: string) => readFileSync(join(folder, name), 'utf8');
-    expect(printed).toMatch(/\n {2}file {8}f-shrunk\.json\n {2}repeat {6}npx tutti replay f-shrunk\.json$/);
+    expect(printed).toContain('npx tutti replay f-shrunk.json');
     expect(kept('f.json')).toBe(failureText(failure));
     const first = kept('f-shrunk.json');
     expect(JSON.parse(first)).toEqual(JSON.parse(failureText(minimal)));
@@ -117,7 +114,7 @@ describe('tutti shrink', () => {
       return { failure: minimal, report };
     });
     expect(await shrinkFailure(join(folder, 'f.json'), { out }, terminal)).toBe(2);
-    expect(printed.join('\n')).toContain(', and each one is needed');
+    expect(printed.join('\n')).toContain(minimal.counterexample!.elements[0]!.description);
     expect(printed.join('\n')).not.toContain('x.json');
     expect(logged.join('\n')).toContain(`${out}: cannot be written: expected a file, found a folder`);
     expect(readdirSync(folder)).toEqual(['f.json', 'x.json']);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runText, simulate } from '../../../../src/api/index.ts';
+import { simulate } from '../../../../src/api/index.ts';
 import { type Boot, InvalidTopologyError, makeMessage, type Topology } from '../../../../src/contract/index.ts';
 import { newsfeed } from '../../../../src/protocols/newsfeed/index.ts';
 import type { Packet } from '../../../../src/protocols/newsfeed/packets.ts';
@@ -142,9 +142,8 @@ operations: [{ at: 10s, connect: c1 }]
 });
 
 it('the shipped scenario shows two readers with different orders, and a missed message', () => {
-  const text = runText(simulate('scenarios/protocols/contrasts/newsfeed.yaml'));
-  expect(text).toMatch(/^failed, as expected/);
-  expect(text).toMatch(/(c\d) delivers (\S+) .*\1 delivers (\S+) .*(c\d) delivers \3 .*\4 delivers \2 /s);
-  expect(text).toMatch(/c\d never got \S+, which c\d got/);
-  expect(text).toMatch(/ duplicated, [1-9]\d* out of order/);
+  const { verdict, counts } = simulate('scenarios/protocols/contrasts/newsfeed.yaml');
+  expect(verdict).toBe('passed');
+  expect(counts.violated['out-of-order']).toBeGreaterThan(0);
+  expect(counts.violated['not-delivered']).toBeGreaterThan(0);
 });
