@@ -6,12 +6,19 @@ import { requireWritable, writeAtomically } from '../base/files/write.ts';
 import { describeKey } from '../checker/index.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import type { DiagramData } from '../report/pictures/diagram-data.ts';
-import type { PageRun } from '../report/pictures/findings.ts';
-import type { Overview } from '../report/pictures/overview.ts';
-import { pictureOf, reportPageOf, runPageOf } from '../report/pictures/page.ts';
+import { type PageRun, pictureOf, reportPageOf, runPageOf } from '../report/pictures/page.ts';
 import { type DiagramLimits, recordDiagram } from '../report/pictures/record.ts';
 import { svgOf } from '../report/pictures/svg.ts';
-import { type RecordedFinding, type RunOptions, type RunReport, type RunResult, SetupError } from '../run/index.ts';
+import { runSummary } from '../report/run-summary.ts';
+import { fact, type Summary } from '../report/summary.ts';
+import {
+  hasFinding,
+  type RecordedFinding,
+  type RunOptions,
+  type RunReport,
+  type RunResult,
+  SetupError,
+} from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { Failure } from '../search/failures/failure.ts';
 import { replayOptionsOf } from '../search/failures/replay.ts';
@@ -35,21 +42,24 @@ type Format = keyof typeof pictureOptions;
 /** Size limits for the diagram in an HTML page. They allow about 100,000 events, in a page of a few megabytes. */
 const pageLimits: DiagramLimits = { rows: 300_000, nodes: 40, payloadLength: 32_000_000 };
 
-export interface RunToDraw extends Omit<PageRun, 'result'> {
+export interface RunToDraw extends Pick<PageRun, 'command'> {
   /** The folder of the run's scenario. The project name in the page's title is derived from it. */
   readonly folder: string;
   readonly options: RunOptions;
   /** Undefined if the run passed. Drawing repeats the run, and checks that the result still has this finding. */
   readonly finding: RecordedFinding | undefined;
+  /** Whether the finding needs every fault and operation of the run. */
+  readonly isShrunk?: boolean | undefined;
 }
 
-/** A run in the HTML report, with its result from the search. It can be drawn if it also is a `RunToDraw`. */
+/** A run in the HTML report, with its block from the search. It can be drawn if it also is a `RunToDraw`. */
 export type ReportedRun = PageRun | (PageRun & RunToDraw);
 
 interface RecordedRun extends RunToDraw {
   readonly result: RunResult & RunReport;
   readonly diagram: DiagramData;
   readonly hasPages: boolean;
+  readonly warning?: string;
 }
 
 /** The requested formats with their files. */
@@ -105,17 +115,20 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
 function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
   const { options, finding } = run;
   const key = finding?.key;
-  const recorded = { ...run, ...recordDiagram(options, limits, finding, run.counterexample?.isMinimal) };
+  const recorded = { ...run, ...recordDiagram(options, limits, finding, run.isShrunk) };
   if (isSameKey(recorded.result.finding?.key, key)) return recorded;
   const warning = `This is not the original run, which ${key === undefined ? 'passed' : `had the finding "${describeKey(key)}"`}: the code has changed, or is not deterministic.`;
-  return { ...recorded, counterexample: undefined, file: undefined, warning };
+  return { ...recorded, warning };
 }
 
 function pageOfRun(run: RecordedRun): string {
-  const { options, result, diagram, hasPages } = run;
+  const { options, result, diagram, hasPages, command } = run;
   const stopPoint = result.findings.length === 0 ? { event: result.events } : undefined;
   const screens = hasPages ? drawScreens(options, result, stopPoint) : undefined;
-  return runPageOf(projectNameOf(run.folder), { ...run, picture: pictureOf(diagram), screens });
+  const shown = hasFinding(result) ? [{ report: result, facts: fact('Replay', [command], 'command') }] : [];
+  const summary = runSummary(result, { shown, isVerbose: true });
+  const page = { ...run, block: summary.findings[0], timeline: result.timeline, picture: pictureOf(diagram), screens };
+  return runPageOf(projectNameOf(run.folder), page, summary);
 }
 
 export function runPage(run: RunToDraw): string {
@@ -142,7 +155,7 @@ interface ReportOptions {
  */
 export function* reportPages(
   runs: readonly ReportedRun[],
-  overview: Overview,
+  summary: Summary,
   { folder, terminal, deadline }: ReportOptions,
 ): Generator<string> {
   const project = projectNameOf(folder);
@@ -150,7 +163,7 @@ export function* reportPages(
   const { rows, nodes, payloadLength } = pageLimits;
   const limits = { rows: Math.ceil(rows / toDraw.length), nodes, payloadLength: payloadLength / toDraw.length };
   const pages: PageRun[] = [...runs];
-  yield reportPageOf(project, pages, overview);
+  yield reportPageOf(project, pages, summary);
   for (const [nth, run] of toDraw.entries()) {
     if (deadline?.isInterrupted) return;
     const limit = nth === 0 ? undefined : deadline;
@@ -158,7 +171,7 @@ export function* reportPages(
     terminal.progress(`drawing failure ${nth + 1} of ${toDraw.length}; Ctrl-C skips the remaining pictures`);
     const options = { ...run.options, onProgress: () => limit?.abortIfPassed() };
     pages[nth] = unlessAborted(() => withPicture({ ...run, options }, limits)) ?? run;
-    yield reportPageOf(project, pages, overview);
+    yield reportPageOf(project, pages, summary);
   }
 }
 
@@ -170,9 +183,11 @@ function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
   try {
     const { diagram, warning, result, hasPages } = record(run, limits);
     if (warning !== undefined) return { ...run, warning: 'Not drawn: the replay has a different result.' };
-    const { timeline, stateTable } = result;
+    // The viewer needs the steps of this very run. It also has source lines if the search had no time to record them.
+    const { timeline, shortTimeline: steps, stateTable, source, codeFrame } = result;
+    const block = run.block && { ...run.block, steps, stateTable, source, codeFrame };
     const screens = run.screens ?? (hasPages ? drawScreens(run.options, result) : undefined);
-    return { ...run, result: { ...run.result, timeline, stateTable }, screens, picture: pictureOf(diagram) };
+    return { ...run, block, timeline, screens, picture: pictureOf(diagram) };
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
     return { ...run, warning: `Not drawn: ${error.message}` };
@@ -188,7 +203,7 @@ export function failureToDraw(failure: Failure, prepared: PreparedScenario, comm
     folder: prepared.folder ?? '.',
     command,
     finding,
-    counterexample: finding === undefined ? undefined : counterexample,
+    isShrunk: counterexample?.isMinimal,
   };
 }
 

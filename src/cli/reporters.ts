@@ -6,31 +6,22 @@
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { InputError } from '../api/inputs.ts';
 import { appendText } from '../base/files/write.ts';
-import { groupBy } from '../base/lists.ts';
+import { groupBy, itemAt } from '../base/lists.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
-import {
-  commandOf,
-  entriesOf,
-  type FailureFiles,
-  numberedEntriesOf,
-  pathOf,
-  screensFileOf,
-  shownScenarios,
-  weakerClaimLines,
-} from '../report/entries.ts';
+import { commandOf, type FailureFiles, pathOf, screensFileOf, shownScenarios } from '../report/entries.ts';
 import { annotations, type ErrorJson, jobSummary, junitText, reportJson, searchSummary } from '../report/index.ts';
 import type { Markup } from '../report/pictures/markup.ts';
-import { fact } from '../report/summary.ts';
+import { entriesOfBlocks } from '../report/search-summary.ts';
+import { type FindingBlock, fact } from '../report/summary.ts';
 import { summaryText } from '../report/text.ts';
 import type { RunResult } from '../run/index.ts';
-import { nameOfRun } from '../run/index.ts';
 import { formatError, type ScenarioError } from '../scenario/index.ts';
 import { prepareFailure } from '../search/failures/file.ts';
 import { failureText } from '../search/failures/file-text.ts';
 import type { Deadline } from '../search/load/deadline.ts';
 import { isTrustedPath } from '../search/load/trust.ts';
 import type { Shard } from '../search/report.ts';
-import { type JudgedEntry, type JudgedReport, joinedByCause } from '../search/verdicts.ts';
+import type { JudgedEntry, JudgedReport } from '../search/verdicts.ts';
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from './errors.ts';
 import type { OutputFolder } from './output-folder.ts';
 import { failureToDraw, type ReportedRun, reportPages } from './pictures.ts';
@@ -143,30 +134,25 @@ function pathInRepository(file: string, { GITHUB_WORKSPACE: root = '.' }: Enviro
 /** Returns successive versions of the HTML report, each with one more picture. */
 function htmlPages(report: JudgedReport, errors: readonly ErrorJson[], request: ReportRequest): Iterable<string> {
   const { output, terminal, onlyRun, deadline } = request;
-  const withoutResult = report.scenarios.flatMap(({ unfinished }) => unfinished).filter((run) => !run.isAtDeadline);
-  const notes = [
-    ...weakerClaimLines(report.scenarios),
-    ...(report.ended === 'interrupted' ? ['The command was interrupted.'] : []),
-    ...errors.map(({ file, message }) => `${file}: ${message}`),
-    ...withoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`),
-  ];
-  const expected = entriesOf(report).filter(({ status }) => status === 'expected');
-  const runs = [
-    ...numberedEntriesOf(report).map((numbered) => ({ ...reportedRunOf(numbered.entries[0], request), numbered })),
-    ...joinedByCause(expected).map(([entry]) => reportedRunOf(entry, request)),
-  ];
+  const options = { ...request, out: output.path, unwritten: output.failedFiles, isVerbose: true };
+  const summary = searchSummary(report, options);
+  const preface = [...(summary.preface ?? []), ...errors.map(({ file, message }) => `${file}: ${message}`)];
+  const runs = entriesOfBlocks(report, options.isVerbose).map(([entry], index) =>
+    reportedRunOf(entry, itemAt(summary.findings, index), request),
+  );
   // This path may come from a stranger's report, so it is checked below.
   const folder = dirname(report.scenarios.at(-1)?.suite.file ?? '.');
-  const options = { folder: isTrustedPath(folder) ? folder : '.', terminal, deadline };
-  return reportPages(runs.length === 0 && onlyRun ? [onlyRun] : runs, { report, out: output.path, notes }, options);
+  const drawing = { folder: isTrustedPath(folder) ? folder : '.', terminal, deadline };
+  return reportPages(runs.length === 0 && onlyRun ? [onlyRun] : runs, { ...summary, preface }, drawing);
 }
 
-function reportedRunOf(entry: JudgedEntry, { output: { path: out }, screens }: ReportRequest): ReportedRun {
-  const { suite, failure, report, run } = entry;
+function reportedRunOf(entry: JudgedEntry, block: FindingBlock, request: ReportRequest): ReportedRun {
+  const { failure, report } = entry;
+  const out = request.output.path;
   const file = pathOf(entry, { out });
   const command = commandOf(entry, { out });
-  const result = { ...report, ...run, scenario: suite.name, protocol: suite.protocol, mutant: suite.mutant };
-  const reported = { result, file, command, screens: screens?.get(screensFileOf(entry.file ?? '')) };
+  const screens = request.screens?.get(screensFileOf(entry.file ?? ''));
+  const reported = { block, timeline: report.timeline, file, command, screens };
   const prepared = prepareFailure({ file: file ?? join(out, reportFiles().json), failure, text: failureText(failure) });
   if ('errors' in prepared) return { ...reported, warning: `Not drawn: ${prepared.errors.map(formatError).join(' ')}` };
   return { ...failureToDraw(failure, prepared, command), ...reported };

@@ -2,9 +2,9 @@
 
 import { dirname } from 'node:path';
 import { itemAt } from '../base/lists.ts';
-import { pathOf, rerunCall } from '../report/entries.ts';
+import { commandOf, rerunCall } from '../report/entries.ts';
 import { commandLine } from '../report/index.ts';
-import type { PageRun } from '../report/pictures/findings.ts';
+import type { PageRun } from '../report/pictures/page.ts';
 import { findingToShow, type RunResult } from '../run/index.ts';
 import { runOptionsOf } from '../search/load/prepare.ts';
 import type { JudgedScenario } from '../search/verdicts.ts';
@@ -26,9 +26,9 @@ export function onlyRunToDraw(
   return {
     options: { ...options, cutOffEvent: result.limit?.key === 'memory' ? result.events : undefined },
     folder: prepared.folder ?? dirname(prepared.file),
-    result: { ...result, finding, timeline: [], shortTimeline: [] },
+    block: undefined,
+    timeline: [],
     finding,
-    command: commandLine(rerunCall(suite, result)),
-    file: entry && pathOf(entry, { out }),
+    command: entry ? commandOf(entry, { out }) : commandLine(rerunCall(suite, result)),
   };
 }

@@ -37,7 +37,7 @@ export function searchSummary(report: JudgedReport, options: SearchSummaryOption
   const { out, isVerbose = false, generatedScenario } = options;
   const scenarios = shownScenarios(report);
   const planned = scenarios.filter(({ plan }) => plan !== null);
-  const joined = [...numberedEntriesOf(report).map(({ entries }) => entries), ...shownExpected(report, isVerbose)];
+  const joined = entriesOfBlocks(report, isVerbose);
   const inBlocks = joined.flat();
   return {
     preface: weakerClaimLines(report.scenarios),
@@ -62,6 +62,11 @@ export function searchSummary(report: JudgedReport, options: SearchSummaryOption
     next: nextStepOf(report),
     verdict: searchVerdict(report),
   };
+}
+
+/** Returns the entries of each block of the summary. */
+export function entriesOfBlocks(report: JudgedReport, isVerbose: boolean) {
+  return [...numberedEntriesOf(report).map(({ entries }) => entries), ...shownExpected(report, isVerbose)];
 }
 
 /** A scenario that expects a finding exists to show it. So its worst one gets a block, unless others would crowd it. */

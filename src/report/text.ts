@@ -69,7 +69,7 @@ function safe(text: string): string {
   return escapeLineBreaks(escapeOutput(text)).replaceAll('\t', gap);
 }
 
-function asSentence(text: string): string {
+export function asSentence(text: string): string {
   return /[.?!…]$/.test(text) ? text : `${text}.`;
 }
 

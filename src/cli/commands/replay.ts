@@ -185,7 +185,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   }
   // Write the pictures before the JSON result. Drawing repeats the run and may fail, and then the error must be the
   // only object that `--json` prints.
-  writePictures({ ...failureToDraw(failure, prepared, command), file }, options, terminal);
+  writePictures(failureToDraw(failure, prepared, command), options, terminal);
   if (json)
     terminal.print(
       JSON.stringify(replayJson(result, { file, command, exitCode, listing, recordedAgain }), undefined, 2),

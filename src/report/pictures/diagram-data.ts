@@ -5,8 +5,10 @@ export interface DiagramData {
   readonly nodes: readonly string[];
   /** The rows in trace order. The viewer's panes share one selected index into this list. */
   readonly rows: readonly Row[];
-  /** The lines of the timeline, as the terminal prints them. */
+  /** The long timeline. */
   readonly timeline: readonly TimelineLine[];
+  /** The row of each step of the short timeline, which the finding's block shows. */
+  readonly mainRows: readonly number[];
   /** The rows that `replay --logs` prints, and the violation. */
   readonly log: readonly number[];
   readonly spans: readonly Span[];
@@ -17,7 +19,7 @@ export interface DiagramData {
 }
 
 /** The viewer's levels of detail, from least to most. Each level also shows the rows of the levels before it. */
-export const levels = ['timeline', 'traffic', 'all'] as const;
+export const levels = ['main', 'timeline', 'traffic', 'all'] as const;
 
 export type Level = (typeof levels)[number];
 
@@ -47,7 +49,9 @@ export interface Row {
 
 export interface TimelineLine {
   readonly row: number;
+  readonly actor: string;
   readonly text: string;
+  readonly source?: { readonly file: string; readonly line: number } | undefined;
 }
 
 /**

@@ -1,66 +1,97 @@
 /**
- * Builds a report as one self-contained HTML file: the findings, the result table, and a page for each finding. The URL
- * fragment selects the visible page. A script replaces that page's static diagram with the interactive viewer in
- * `browser/`.
+ * Builds a report as one self-contained HTML file: its summary, and a page for each finding. The URL fragment selects
+ * the visible page. A script replaces that page's static diagram with the interactive viewer in `browser/`.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import type { RunResult } from '../../run/index.ts';
-import { countersOf } from '../../search/totals/of-run.ts';
-import { exercisedSections } from '../run-sections.ts';
+import type { FindingBlock, Step, Summary } from '../summary.ts';
 import type { DiagramData } from './diagram-data.ts';
-import { cardOf, findingPageOf, type PageRun } from './findings.ts';
 import { Markup, markup } from './markup.ts';
-import { answerOf, coverageOf, type Overview } from './overview.ts';
+import { blockMarkup, resultsMarkup, stepsMarkup, verdictMarkup } from './parts.ts';
 import { pageStyle } from './style.ts';
 import { svgOf } from './svg.ts';
-import { colors, terminalText } from './terminal-text.ts';
+
+export interface PageRun {
+  /** Undefined for a run without a finding. */
+  readonly block: FindingBlock | undefined;
+  /** The long timeline. */
+  readonly timeline: readonly Step[];
+  /** The command line that repeats the run. */
+  readonly command: string;
+  /** The path of the run's failure file. */
+  readonly file?: string | undefined;
+  /** If the picture is missing, the page shows the command that draws it. */
+  readonly picture?: Picture | undefined;
+  /** The screenshots, from `screensSvg`. Only a run with browser clients has them. */
+  readonly screens?: Markup | undefined;
+  /** Says that the run could not be executed again for its diagram, or that it ended differently the second time. */
+  readonly warning?: string | undefined;
+}
+
+/** A diagram, as an SVG for overviews, for printing and for browsers without JavaScript, and as data for the viewer. */
+interface Picture {
+  readonly svg: Markup;
+  readonly packed: string;
+}
+
+export function pictureOf(diagram: DiagramData): Picture {
+  return { svg: svgOf(diagram, 'The main steps'), packed: gzipSync(JSON.stringify(diagram)).toString('base64') };
+}
 
 /** A page about one run. */
-export function runPageOf(project: string, run: PageRun & { readonly result: RunResult }): string {
-  const title = titleOf(project, [run.result.scenario]);
-  const bounds = terminalText(exercisedSections(countersOf(run.result), colors, false));
-  return documentOf(title, markup`<main class="run">${findingPageOf(run, markup`<nav>${title}</nav>`, bounds)}</main>`);
+export function runPageOf(project: string, run: PageRun, summary: Summary): string {
+  const title = titleOf(project, summary);
+  const body = markup`<nav>${verdictMarkup(summary.verdict)}</nav>${runMarkup(run, undefined, resultsMarkup(summary))}`;
+  return documentOf(title, markup`<main class="run">${body}</main>`);
 }
 
-/**
- * Builds the report of many runs. `runs` are the runs to list, worst first. A run that is not `numbered` has a waived
- * finding or no finding.
- */
-export function reportPageOf(project: string, runs: readonly PageRun[], overview: Overview): string {
-  const idOf = (run: PageRun) => `finding-${runs.indexOf(run) + 1}`;
+/** The report of a search. `runs` are those of `summary.findings`, or else the only run of the command. */
+export function reportPageOf(project: string, runs: readonly PageRun[], summary: Summary): string {
+  const title = titleOf(project, summary);
+  const idOf = (index: number) => `finding-${index + 1}`;
   const linkTo = (file: string) => {
-    const run = runs.find((each) => each.file === file);
-    return run && `#${idOf(run)}`;
+    const index = runs.findIndex((run) => run.file === file);
+    return index < 0 ? undefined : `#${idOf(index)}`;
   };
-  const listOf = (heading: string, listed: readonly PageRun[]) =>
-    listed.length > 0 && markup`<h2>${heading}</h2>${listed.map((run) => cardOf(run, `#${idOf(run)}`))}`;
-  const findings = runs.filter(({ numbered }) => numbered !== undefined);
-  const others = runs.filter(({ numbered }) => numbered === undefined);
-  const scenarios = overview.report.scenarios.map(({ suite }) => suite.name);
-  const title = titleOf(project, scenarios);
-  const back = markup`<nav><a href="#">← ${title}: all findings</a></nav>`;
+  const cards = runs.map(({ block, picture, screens, warning }, index) => {
+    const link = `#${idOf(index)}`;
+    return markup`<div class="finding">
+<div>${warningMarkup(warning)}${block && blockMarkup(block, index + 1, link)}${screensMarkup(screens)}</div>
+<a class="picture" href="${link}">${picture?.svg}See the whole run</a></div>\n`;
+  });
   const pages = runs.map(
-    (run) => markup`<section class="run" id="${idOf(run)}">${findingPageOf(run, back)}</section>\n`,
+    (run, index) =>
+      markup`<section class="run" id="${idOf(index)}"><nav><a href="#">← ${title}: all findings</a></nav>${runMarkup(run, index + 1)}</section>\n`,
   );
-  const lists = [listOf('Findings, worst first', findings), listOf('Other runs', others)];
-  const body = markup`<main class="overview">${answerOf(title, overview)}${lists}${coverageOf(overview, linkTo)}</main>`;
-  return documentOf(title, markup`${body}\n${pages}`);
+  const overview = markup`<h1>${verdictMarkup(summary.verdict)}</h1>
+${summary.preface?.map(warningMarkup)}${cards}${resultsMarkup(summary, linkTo)}`;
+  return documentOf(title, markup`<main class="overview">${overview}</main>\n${pages}`);
 }
 
-/**
- * Embeds a diagram twice: as data for the viewer, and as a static SVG for printing and for browsers without JavaScript.
- */
-export function pictureOf(diagram: DiagramData): Markup {
-  const packed = gzipSync(JSON.stringify(diagram)).toString('base64');
-  return markup`<div class="static">${svgOf(diagram, 'The timeline')}</div><div class="viewer" data-diagram="${packed}"></div>`;
+function runMarkup(run: PageRun, number: number | undefined, results?: Markup): Markup {
+  const { block, timeline, command, picture, screens, warning } = run;
+  const diagram = picture
+    ? markup`<div class="picture static">${picture.svg}</div><div class="viewer" data-diagram="${picture.packed}"></div>`
+    : markup`<p class="picture faint">For the diagram and the logs: <code>${command} --html run.html</code></p>`;
+  return markup`<div class="finding">
+<div>${warningMarkup(warning)}${block ? blockMarkup(block, number) : results}${screensMarkup(screens)}</div>
+${diagram}
+<div class="static"><h3>Timeline</h3>${stepsMarkup(timeline)}</div>
+</div>${block && results}`;
+}
+
+function warningMarkup(warning: string | undefined): Markup | undefined {
+  return warning === undefined ? undefined : markup`<p class="warn">${warning}</p>`;
+}
+
+function screensMarkup(screens: Markup | undefined): Markup | undefined {
+  return screens && markup`<div class="scroll">${screens}</div>`;
 }
 
 /** Returns the page title. Omits the scenario name `tutti` (from `tutti/tutti.yaml`), because it is uninformative. */
-function titleOf(project: string, scenarios: readonly string[]): string {
-  const [only = project] = scenarios.length === 1 ? scenarios : [];
-  return only === project || only === 'tutti' ? project : `${project}: ${only}`;
+function titleOf(project: string, { verdict: { subject } }: Summary): string {
+  return subject === project || subject === 'tutti' ? project : `${project}: ${subject}`;
 }
 
 function documentOf(title: string, body: Markup): string {

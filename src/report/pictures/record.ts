@@ -20,7 +20,7 @@ import {
 } from '../../run/index.ts';
 import { eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
 import { formatCount, pluralize } from '../format.ts';
-import { type DiagramData, levels, type Row, type Span } from './diagram-data.ts';
+import { type DiagramData, type Level, levels, type Row, type Span } from './diagram-data.ts';
 import { payloadOf } from './payloads.ts';
 import { type Draft, Narrator } from './rows.ts';
 import { spansOf } from './spans.ts';
@@ -57,9 +57,8 @@ export function recordDiagram(
   const trace = traceAround(traceOf(details), finding?.event ?? 0);
   const result = explainRun(trace, ran.result, finding, isShrunk);
   const nodes = shownNodes(details, result, limits.nodes);
-  const { timeline } = result;
-  const lastEvent = finding ? Math.max(finding.event, timeline.at(-1)?.event ?? 0) : result.events;
-  const diagram = diagramOf({ trace, timeline, lastEvent, nodes, log: new RunLog(options) }, limits);
+  const lastEvent = finding ? Math.max(finding.event, result.timeline.at(-1)?.event ?? 0) : result.events;
+  const diagram = diagramOf({ trace, report: result, lastEvent, nodes, log: new RunLog(options) }, limits);
   return { diagram, result, hasPages: details.pages.length > 0 };
 }
 
@@ -82,7 +81,7 @@ function shownNodes(details: RunDetails, result: RunReport, maxCount: number): r
 
 interface RecordedRun {
   readonly trace: Trace;
-  readonly timeline: readonly TimelineStep[];
+  readonly report: RunReport;
   readonly lastEvent: number;
   readonly nodes: readonly NodeId[];
   readonly log: RunLog;
@@ -98,7 +97,8 @@ interface Placed {
   readonly step?: TimelineStep;
 }
 
-export function diagramOf({ trace, timeline, lastEvent, nodes, log }: RecordedRun, limits: DiagramLimits): DiagramData {
+export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun, limits: DiagramLimits): DiagramData {
+  const { finding, timeline, shortTimeline } = report;
   const graph = HopGraph.of(trace);
   const entries = graph.entries.filter(({ event }) => event <= lastEvent);
   const narrator = new Narrator(graph);
@@ -109,16 +109,19 @@ export function diagramOf({ trace, timeline, lastEvent, nodes, log }: RecordedRu
 
   const spans = spansOf(entries, isShown);
   const steps = timeline.map((step) => placeStep(step, entries, narrator));
-  const context = contextOf(steps, spans, narrator).filter((index) => index < entries.length);
+  const main = finding === undefined ? steps : shortTimeline.map((step) => placeStep(step, entries, narrator));
+  const timelineLevels = timelineLevelsOf(main, steps, spans, narrator);
+  const context = [...timelineLevels.keys()].filter((index) => index in entries);
   const faults = spans.flatMap(({ from, to = from }) => [from, to]);
   const events = entries
     .flatMap((entry, index) => (isShown(entry) && !isOutput(entry) ? index : []))
     .filter((index) => narrator.hasRow(index));
   const kept = new Set([...events.slice(-limits.rows), ...faults, ...context]);
   for (const { index } of steps) kept.delete(index);
-  const others = Array.from(kept, (index): Placed => {
-    const draft = narrator.rowOf(index);
-    return { index, draft: context.includes(index) ? { ...draft, level: 'timeline' } : draft };
+  const others = Array.from(kept, (index): Placed => ({ index, draft: narrator.rowOf(index) }));
+  const withLevel = ({ draft, ...rest }: Placed): Placed => ({
+    ...rest,
+    draft: { ...draft, level: timelineLevels.get(rest.index) ?? draft.level },
   });
 
   const lines = outputLines(entries, isShown, log);
@@ -126,7 +129,7 @@ export function diagramOf({ trace, timeline, lastEvent, nodes, log }: RecordedRu
   const output = lines
     .slice(-limits.rows)
     .map(({ index, entry, line }) => ({ index, draft: narrator.outputOf(entry, line) }));
-  const placed = [...output, ...steps, ...others].sort((one, other) => one.index - other.index);
+  const placed = [...output, ...[...steps, ...others].map(withLevel)].sort((one, other) => one.index - other.index);
   const isInLog = ({ index, draft }: Placed) =>
     ['output', 'violation'].includes(draft.kind) || logged.has(entries[index]);
   const numbered = renumber(placed, spans, columns, limits);
@@ -147,6 +150,7 @@ export function diagramOf({ trace, timeline, lastEvent, nodes, log }: RecordedRu
   return {
     ...numbered,
     nodes: columns.map(graph.nameOf),
+    mainRows: main.map((each) => placed.findLastIndex(({ index }) => index <= each.index)),
     log: placed.flatMap((each, row) => (isInLog(each) ? row : [])),
     states,
     omitted,
@@ -168,7 +172,9 @@ function renumber(placed: readonly Placed[], spans: readonly Span[], nodes: read
         payload: payloads.get(draft),
       };
     }),
-    timeline: placed.flatMap(({ step }, row) => (step === undefined ? [] : { row, text: step.text })),
+    timeline: placed.flatMap(({ step }, row) =>
+      step ? { row, actor: step.actor, text: step.text, source: step.source } : [],
+    ),
     spans: spans.map((span) => ({
       kind: span.kind,
       nodes: [...new Set(span.nodes.map((id) => nodes.indexOf(id)))],
@@ -183,25 +189,35 @@ function renumber(placed: readonly Placed[], spans: readonly Span[], nodes: read
  * sent.
  */
 function placeStep(step: TimelineStep, entries: readonly TraceEntry[], narrator: Narrator): Placed {
-  const { index, event, atUs, text, mark } = step;
+  const { index, event, atUs, actor, text, mark } = step;
+  const label = `${actor} ${text}`.trimStart();
   if (index === undefined) {
-    const draft: Draft = { event, atUs, node: 0, kind: mark ?? 'step', level: 'timeline', label: text, messageIds: [] };
+    const draft: Draft = { event, atUs, node: 0, kind: mark ?? 'step', level: 'timeline', label, messageIds: [] };
     return { index: entries.findLastIndex((entry) => entry.event <= event) + 0.5, draft, step };
   }
   const row = narrator.rowOf(index);
-  const words = row.to === undefined && { label: text, kind: mark ?? row.kind };
-  return { index, draft: { ...row, ...words, level: 'timeline' }, step };
+  const words = row.to === undefined && { label, kind: mark ?? row.kind };
+  return { index, draft: { ...row, ...words }, step };
 }
 
 /**
- * Returns the indices of the extra trace entries that are needed to draw a timeline: for each read, the write that sent
- * its data, and for each fault, its end.
+ * Returns the level of each trace entry that is needed to draw a timeline: its steps, the write that sent the data of
+ * each read, and the end of each fault.
  */
-function contextOf(steps: readonly Placed[], spans: readonly Span[], narrator: Narrator) {
-  return [
-    ...steps.flatMap(({ index }) => narrator.arrowOf(index) ?? []),
-    ...steps.flatMap(({ index }) => spans.find(({ from }) => from === index)?.to ?? []),
-  ];
+function timelineLevelsOf(
+  main: readonly Placed[],
+  steps: readonly Placed[],
+  spans: readonly Span[],
+  narrator: Narrator,
+): ReadonlyMap<number, Level> {
+  const withLevel = (level: Level, placed: readonly Placed[]) =>
+    placed
+      .flatMap(({ index }) => [index, narrator.arrowOf(index), spans.find(({ from }) => from === index)?.to])
+      .flatMap((index) => (index === undefined ? [] : [[index, level] as const]));
+  // One step of the short timeline may stand for simultaneous faults of several nodes.
+  const faultTimes = main.flatMap(({ draft }) => (draft.kind === 'fault' ? draft.atUs : []));
+  const faults = steps.filter(({ draft }) => draft.kind === 'fault' && faultTimes.includes(draft.atUs));
+  return new Map([...withLevel('timeline', steps), ...withLevel('main', [...main, ...faults])]);
 }
 
 function isOutput(entry: TraceEntry): boolean {

@@ -6,7 +6,7 @@ import { itemAt } from '../../base/lists.ts';
 import type { PageScreen, Screens } from '../../run/screens.ts';
 import type { Box, Sighting } from '../../simulator/index.ts';
 import { formatTimestamp } from '../format.ts';
-import { wrapLine } from '../sections.ts';
+import { wrap } from '../width.ts';
 import { type Markup, markup } from './markup.ts';
 import { palette } from './style.ts';
 
@@ -29,8 +29,8 @@ export function screensSvg({ pages, atUs, event }: Screens, headline: string | u
   const columns = Math.min(maxColumns, pages.length);
   const wholeWidth = columns * (width + margin) + margin;
   const when = `at ${formatTimestamp(atUs)}, event ${event}`;
-  const title = wrap([headline ?? [], when].flat(), wholeWidth - 2 * margin);
-  const captions = pages.map((page) => wrap(captionOf(page), width));
+  const title = wrapAll([headline ?? [], when].flat(), wholeWidth - 2 * margin);
+  const captions = pages.map((page) => wrapAll(captionOf(page), width));
   const captionHeight = Math.max(...captions.map((lines) => lines.length)) * lineHeight + margin / 2;
   const top = title.length * lineHeight + 2 * margin;
   const rowHeight = captionHeight + height + margin;
@@ -99,8 +99,8 @@ function textAt(x: number, y: number, lines: readonly string[]): readonly Markup
   );
 }
 
-function wrap(lines: readonly string[], width: number): readonly string[] {
-  return lines.flatMap((line) => wrapLine(line, Math.floor(width / characterWidth)));
+function wrapAll(lines: readonly string[], width: number): readonly string[] {
+  return lines.flatMap((line) => wrap(line, Math.floor(width / characterWidth)));
 }
 
 /** The header of a PNG has its size in bytes 16 to 23. */

@@ -42,47 +42,63 @@ const reportStyle = `
 @media screen and (prefers-color-scheme: dark) { :root { ${variables(1)} } }
 * { box-sizing: border-box; }
 body { margin: 0; background: var(--paper); color: var(--ink); font: 14px/1.45 system-ui, sans-serif; overflow-wrap: anywhere; }
-h1 { font-size: 22px; margin: 8px 0; white-space: pre-wrap; }
-h1 .faint { font-size: 14px; font-weight: normal; }
-h2 { font-size: 17px; margin: 24px 0 8px; }
+h1 { font-size: 20px; margin: 8px 0; }
+h2 { font-size: 17px; margin: 0 0 4px; }
 h3 { font-size: 16px; margin: 0; }
+:is(h1, h2) small { font-size: 14px; font-weight: normal; }
 p, pre, dd { margin: 0; }
 a { color: var(--packet); }
-pre, code, .terminal, .rows, .nodes, .time-bar { font: ${font}; line-height: 1.4; }
-pre, code, .terminal, .summary, .label { white-space: pre-wrap; }
+pre, code, figure, .steps, .rows, .nodes, .time-bar { font: ${font}; line-height: 1.4; }
+pre, code, dd, .cause, .label { white-space: pre-wrap; }
 code { background: ${tint('rule', 30)}; padding: 1px 4px; border-radius: 3px; }
-summary, button, .row, .track { cursor: pointer; }
+summary, button, .row, .track, .steps [tabindex] { cursor: pointer; }
 svg { display: block; max-width: 100%; height: auto; }
-small, dt, nav, time, .faint { color: var(--faint); }
-dl { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: 3px 12px; margin: 8px 0 0; }
-ul { padding-left: 18px; }
-.command { user-select: all; }
+small, nav, time, .faint { color: var(--faint); }
+dl { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: 3px 12px; margin: 12px 0 0; }
+dt { font-weight: bold; }
+.picture { justify-self: center; text-align: center; }
 .good { color: var(--observation); }
 .bad { color: var(--violation); }
 .warn { color: var(--fault); }
-.strong, td.bad, td.warn { font-weight: bold; }
-.overview { max-width: 1040px; margin: auto; padding: 12px 16px; }
-.card { margin: 10px 0; padding: 10px 14px; border: 1px solid var(--rule); border-radius: 6px; }
-.screens { width: auto; max-height: 60vh; margin: 8px 0; }
-.terminal { margin: 10px 0; }
-.terminal > div { min-height: 6px; padding-left: var(--margin); text-indent: calc(-1 * var(--margin)); }
-.table { overflow: auto; }
-table { border-collapse: collapse; width: 100%; font-size: 13px; overflow-wrap: normal; }
+td.bad, td.warn { font-weight: bold; }
+.overview, .run { max-width: 1700px; margin: auto; padding: 8px 16px; }
+.finding { display: grid; gap: 12px 20px; grid-template-columns: minmax(0, 1fr); align-items: start; margin: 8px 0; }
+.overview .finding { padding: 12px; border: 1px solid var(--rule); border-radius: 6px; }
+.steps { display: grid; grid-template-columns: max-content max-content fit-content(24ch) minmax(0, 1fr) fit-content(26ch); margin: 12px 0; padding: 0; }
+.steps li { display: grid; grid-template-columns: subgrid; grid-column: 1 / -1; outline-offset: -2px; }
+.steps li > *, .steps li::before { padding: 3px 5px; font-size: inherit; }
+.steps li::before { content: ""; }
+.steps .fault::before { content: "!"; }
+.steps .violation::before { content: "✗"; }
+.steps span:last-child { grid-column: 4 / -1; }
+.steps :is(time, small) { text-align: right; }
+.code-frame { margin: 12px 0; border: 1px solid var(--rule); border-radius: 6px; overflow: hidden; }
+.code-frame figcaption { padding: 3px 8px; background: ${tint('rule', 25)}; }
+.code-frame pre > * { display: block; padding: 1px 8px; color: inherit; }
+.code-frame small { font-size: inherit; user-select: none; }
+.code-frame mark { background: ${tint('violation', 12)}; box-shadow: inset 3px 0 var(--violation); }
+.screens { width: auto; max-width: none; max-height: 60vh; }
+.scroll { overflow: auto; margin: 12px 0; }
+table { border-collapse: collapse; font-size: 13px; overflow-wrap: normal; }
 th, td { border-bottom: 1px solid var(--rule); padding: 2px 6px; font-weight: normal; text-align: left; }
-tr:first-child th { color: var(--faint); }
+caption { text-align: left; font: 14px/1.6 system-ui, sans-serif; }
+.results { min-width: min(100%, 560px); }
 .results tr > * + * { text-align: center; }
 .results th { white-space: nowrap; }
 td.bad { background: ${tint('violation', 12)}; }
 td a { color: inherit; }
-.conflict { margin: 10px 0; font: ${font}; line-height: 1.4; }
-.conflict caption { text-align: left; font: 14px/2 system-ui, sans-serif; }
-.conflict :is(th, td) { vertical-align: top; border-right: 1px solid var(--rule); }
-.conflict th:first-child { width: 30%; }
+.conflict { width: 100%; font: ${font}; line-height: 1.4; }
+.conflict [scope=col] { font-weight: bold; }
+.conflict [scope=rowgroup] { padding-top: 6px; background: ${tint('rule', 20)}; }
+.conflict td { vertical-align: top; }
+.conflict td + td { border-left: 1px solid var(--rule); }
 .conflict .field { display: inline-block; margin-right: 1ch; }
-.conflict .down { background: ${tint('rule', 30)}; }
-.conflict tr:last-child { background: ${tint('violation', 12)}; }
-.run { padding: 8px 16px; }
-.run h2 { margin: 0; }
+.conflict .down { opacity: 0.7; }
+.conflict tbody:last-child th { background: ${tint('violation', 12)}; }
+@media (max-width: 600px) {
+  .steps { grid-template-columns: max-content max-content fit-content(14ch) minmax(0, 1fr); }
+  .steps li > small { grid-column: 4; padding-block: 0; text-align: left; }
+}
 @media screen {
   section.run:not(:target), .overview:has(~ .run:target), .run:has(.viewer > *) .static { display: none; }
 }
@@ -91,8 +107,12 @@ td a { color: inherit; }
 
 const viewerStyle = `
 ${kindStyle.join('\n')}
-.viewer { display: none; gap: 8px; margin-top: 8px; grid-template-columns: minmax(0, 1fr); }
-@media screen { .viewer:not(:empty) { display: grid; } }
+.viewer { display: none; }
+@media screen { .viewer { display: contents; } }
+.beside, .below { display: grid; gap: 8px; grid-template-columns: minmax(0, 1fr); }
+.below .pane { max-height: 45vh; }
+.below .time-bar { margin-top: 12px; }
+.timeline .label small { font-size: inherit; }
 .viewer i { position: absolute; }
 .pane { display: flex; flex-direction: column; min-height: 0; max-height: 70vh; border: 1px solid var(--rule); border-radius: 6px; overflow: hidden; }
 .pane h3, .pane :is(input, select, button), output { font-size: 12px; }
@@ -106,9 +126,9 @@ ${kindStyle.join('\n')}
 .nodes mark, .conflict mark { background: ${tint('packet', 22)}; color: inherit; font-weight: bold; }
 .nodes .change { color: var(--packet); }
 .row { display: flex; background: var(--paper); }
-.row:hover { background: ${tint('rule', 20)}; }
+.row:hover, .steps [tabindex]:hover { background: ${tint('rule', 20)}; }
 .row[aria-selected=true] { box-shadow: inset 0 -1px var(--packet); }
-.row.exact { background: ${tint('packet', 14)}; box-shadow: inset 3px 0 var(--packet); }
+.row.exact, .steps [tabindex][aria-current=true] { background: ${tint('packet', 14)}; box-shadow: inset 3px 0 var(--packet); }
 .row time { flex: 0 0 76px; min-width: 0; padding: 2px 8px 0 0; text-align: right; }
 .row > .label { min-width: 0; padding: 2px 8px 2px 0; }
 .row.violation { font-weight: bold; }
@@ -137,10 +157,11 @@ ${kindStyle.join('\n')}
 .cursor { top: -2px; bottom: -2px; border-left: 2px solid var(--ink); }
 .scale { display: flex; justify-content: space-between; }
 @media (min-width: 1000px) {
-  .viewer { height: calc(100vh - 96px); min-height: 560px; grid-template: auto minmax(0, 5fr) minmax(0, 2fr) auto / minmax(0, 2fr) minmax(0, 3fr); }
-  .viewer:has(.states) { min-height: 680px; grid-template-rows: auto minmax(0, 4fr) minmax(0, 2fr) minmax(0, 1.5fr) auto; }
-  .time-bar, .states, .viewer > small { grid-column: 1 / 3; }
-  .pane { max-height: none; }
+  .finding { grid-template: auto 1fr / minmax(0, 6fr) minmax(0, 5fr); }
+  .finding > *, .below { grid-column: 1; }
+  .finding > .picture, .beside { grid-area: 1 / 2 / 3; }
+  .beside { position: sticky; top: 8px; height: calc(100vh - 44px); grid-template-rows: minmax(0, 4fr) minmax(0, 1fr); }
+  .beside .pane { max-height: none; }
 }
 `;
 

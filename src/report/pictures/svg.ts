@@ -1,20 +1,20 @@
 /**
- * Draws the timeline of a run as a small sequence diagram. Rows are stacked, so vertical distance shows order and not
+ * Draws the main steps of a run as a small sequence diagram. Rows are stacked, so vertical distance shows order and not
  * elapsed time.
  */
 
-import { wrapLine } from '../sections.ts';
+import { wrap } from '../width.ts';
 import { columnsOf, type DiagramData, faultAt, formatTime, type Row } from './diagram-data.ts';
 import { Markup, markup } from './markup.ts';
 import { type Color, colorOfKind, font, palette } from './style.ts';
 
-const width = 760;
+const minWidth = 560;
+const minLaneWidth = 88;
 const gutterWidth = 76;
 const headerHeight = 28;
 const lineHeight = 16;
 const markHeight = 16;
 const letterWidth = 7.25;
-const maxLineLength = Math.floor((width - gutterWidth) / letterWidth) - 1;
 
 /**
  * CSS overrides for dark mode. The light colours are SVG attributes, so that they work in viewers without CSS support.
@@ -30,8 +30,10 @@ const darkStyle = Object.values(palette)
 const style = `.timeline-picture text{font:${font};white-space:pre;paint-order:stroke;stroke-width:4}@media screen and (prefers-color-scheme:dark){${darkStyle}}`;
 
 export function svgOf(diagram: DiagramData, title: string): Markup {
-  const shown = [...diagram.rows.entries()].filter(([, { level }]) => level === 'timeline');
+  const shown = [...diagram.rows.entries()].filter(([, { level }]) => level === 'main');
   const columns = columnsOf(shown.map(([, row]) => row));
+  const width = Math.max(minWidth, gutterWidth + columns.length * minLaneWidth);
+  const maxLineLength = Math.floor((width - gutterWidth) / letterWidth) - 1;
   const xOf = (node: number) =>
     node < 0 ? gutterWidth : gutterWidth + ((columns.indexOf(node) + 0.5) * (width - gutterWidth)) / columns.length;
   const shapes = columns.map((node) => {
@@ -40,7 +42,7 @@ export function svgOf(diagram: DiagramData, title: string): Markup {
   });
   let top = headerHeight;
   for (const [index, row] of shown) {
-    const lines = wrapLine(row.kind === 'violation' ? `✗ ${row.label}` : row.label, maxLineLength);
+    const lines = wrap(row.kind === 'violation' ? `✗ ${row.label}` : row.label, maxLineLength);
     const bottom = top + lines.length * lineHeight + markHeight;
     const labelWidth = Math.max(0, ...lines.map(({ length }) => length + 1)) * letterWidth;
     const left = Math.min(xOf(row.node) + 6, xOf(row.to ?? row.node) + 6, width - labelWidth);

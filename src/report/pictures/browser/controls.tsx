@@ -4,6 +4,7 @@ import { type DiagramData, type Level, levels } from '../diagram-data.ts';
 import { type Filter, matchesOf, next, previous, type RowSelection } from './selection.ts';
 
 const levelNames: Readonly<Record<Level, string>> = {
+  main: 'the main steps',
   timeline: 'the timeline',
   traffic: 'all traffic',
   all: 'also disks, timers and TCP',
@@ -20,10 +21,9 @@ export function Filters({ diagram, filter, onFilter }: FiltersProps) {
     const ids = new Set(diagram.rows.flatMap(({ messageIds }) => messageIds));
     return Array.from(ids, (id) => <option key={id}>{id}</option>);
   }, [diagram]);
-  // The viewer's "timeline" view has only a few events per message or node. So switch to the view with all traffic when
-  // the user filters by one.
+  // A timeline has only a few events per message or node. So switch to all traffic when the user filters by one.
   const follow = (change: Partial<Filter>) =>
-    onFilter({ ...filter, ...change, level: filter.level === 'timeline' ? 'traffic' : filter.level });
+    onFilter({ ...filter, ...change, level: filter.level === 'all' ? 'all' : 'traffic' });
   return (
     <>
       <select
@@ -84,7 +84,7 @@ export function Search({ diagram, selected, select, query, onQuery }: SearchProp
         ref={field}
         type="search"
         aria-label="Search"
-        placeholder="Search payloads and logs"
+        placeholder="Search"
         onInput={({ currentTarget }) => onQuery(currentTarget.value)}
         onKeyDown={onKeyDown}
       />

@@ -13,7 +13,8 @@ async function showViewer(): Promise<void> {
   current = box;
   if (box === undefined) return;
   const diagram = await unpack<DiagramData>(box.dataset.diagram ?? '');
-  if (current === box) render(<Viewer diagram={diagram} />, box);
+  const steps = Array.from(page?.querySelectorAll<HTMLElement>('.block .steps li') ?? []);
+  if (current === box) render(<Viewer diagram={diagram} steps={steps} />, box);
 }
 
 addEventListener('hashchange', showViewer);

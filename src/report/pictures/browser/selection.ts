@@ -43,7 +43,7 @@ export function logOf({ rows, log }: DiagramData, { node }: Filter): readonly nu
 export function matchesOf(diagram: DiagramData, query: string): readonly number[] {
   if (query === '') return [];
   const pattern = patternOf(query);
-  const timeline = new Map(diagram.timeline.map(({ row, text }) => [row, text]));
+  const timeline = new Map(diagram.timeline.map(({ row, actor, text }) => [row, `${actor} ${text}`]));
   return indicesOf(diagram, ({ label, payload }, index) =>
     [label, payload, timeline.get(index)].some((text = '') => pattern.test(text)),
   );

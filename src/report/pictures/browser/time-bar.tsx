@@ -116,7 +116,7 @@ function withLabel(bar: Bar): Bar {
  */
 function arrangeFaults(diagram: DiagramData, { percentOf }: TimeScale) {
   const ends = new Map(diagram.spans.map(({ from, to = diagram.rows.length - 1 }) => [from, to]));
-  const faults = ['timeline', 'traffic'].flatMap((wanted) =>
+  const faults = ['main', 'timeline', 'traffic'].flatMap((wanted) =>
     indicesOf(diagram, ({ kind, level }) => kind === 'fault' && level === wanted),
   );
   const lanes: Bar[][] = Array.from({ length: maxLanes }, () => []);

@@ -5,9 +5,9 @@
 import { useMemo, useState } from 'preact/hooks';
 import { EventDetails } from '../../pictures/browser/event-details.tsx';
 import { NodeStates } from '../../pictures/browser/node-states.tsx';
-import { RowList } from '../../pictures/browser/row-list.tsx';
 import { indicesOf, previous } from '../../pictures/browser/selection.ts';
 import { Sequence } from '../../pictures/browser/sequence.tsx';
+import { Timeline } from '../../pictures/browser/timeline.tsx';
 import type { Action } from '../actions.ts';
 import type { FaultSwitch } from '../scene.ts';
 import type { Frame } from './frame.ts';
@@ -54,7 +54,6 @@ export function ActionList({ runs, actions, onAction }: ListProps) {
 export function Details({ frame, seek }: Pick<Playback, 'seek'> & { readonly frame: Frame }) {
   const { diagram } = frame.scene;
   const [showsAll, setShowsAll] = useState(false);
-  const steps = useMemo(() => diagram.timeline.map(({ row }) => row), [diagram]);
   const shown = useMemo(() => indicesOf(diagram, (row) => showsAll || isNotable(row)), [diagram, showsAll]);
   const rowSelection = { ...rowSelectionOf(frame, seek), selected: previous(shown, frame.row + 1) ?? 0 };
   // Memoized, because the diagram has thousands of elements and does not change in most animation frames.
@@ -62,12 +61,7 @@ export function Details({ frame, seek }: Pick<Playback, 'seek'> & { readonly fra
   if (diagram.rows.length === 0) return null;
   return (
     <>
-      <section class="pane timeline">
-        <h3>Timeline</h3>
-        <RowList name="Timeline" indices={steps} {...rowSelection}>
-          {(_, index) => <span class="label">{diagram.timeline[steps.indexOf(index)]?.text}</span>}
-        </RowList>
-      </section>
+      <Timeline {...rowSelection} />
       <NodeStates nodes={diagram.nodes} states={diagram.states} event={frame.event} />
       <section class="pane sequence">
         <div class="controls">

@@ -66,7 +66,7 @@ function cursorAt({ scene }: Frame, row: number): Cursor {
 
 /** Whether stepping stops at this row. It skips timers, reads, disk operations, and packets that carry no message. */
 export function isNotable({ level, kind, to, messageIds }: Row): boolean {
-  if (level === 'timeline') return true;
+  if (level === 'main' || level === 'timeline') return true;
   return to === undefined ? kind !== 'step' : messageIds.length > 0;
 }
 

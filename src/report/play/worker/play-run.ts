@@ -74,10 +74,13 @@ function reportExplanations(options: RunOptions, judged: FinishedRun, report: (r
   report({ kind: 'explaining' });
   const trace = traceOf(details);
   const { result } = withExplanations({ ...judged, details });
-  const { timeline, findings } = explainRun(trace, result, findingToShow(result));
+  const explained = explainRun(trace, result, findingToShow(result));
   const nodes = nodesOf(details).map(({ id }) => id);
-  const diagram = diagramOf({ trace, timeline, lastEvent: events, nodes, log: new RunLog(options) }, diagramLimits);
-  report({ kind: 'explained', diagram, findings });
+  const diagram = diagramOf(
+    { trace, report: explained, lastEvent: events, nodes, log: new RunLog(options) },
+    diagramLimits,
+  );
+  report({ kind: 'explained', diagram, findings: explained.findings });
 }
 
 function pictureOf(judged: FinishedRun, saved: SavedRun, protocol: Protocol, flights: FlightRecorder): Picture {
