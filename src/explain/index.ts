@@ -8,16 +8,14 @@ import {
   type ReportedFacts,
   type RunReport,
   type RunResult,
-  type TimelineStep,
 } from '../run/result.ts';
 import { covers, type Trace, traceAround, withCodeFrame } from '../run/trace.ts';
-import { type Conflict, conflictOf } from './conflict/conflict.ts';
+import { causeOf } from './cause/find-cause.ts';
+import { subjectOf } from './cause/subject.ts';
+import { conflictOf } from './conflict/conflict.ts';
 import { HopGraph } from './graph/hop-graph.ts';
 import { tableOf } from './state-table.ts';
-import { overviewOf, stepsOf } from './timeline/timeline.ts';
-import { titleOf } from './title/first-difference.ts';
-import { subjectOf } from './title/subject.ts';
-import { sentenceOf } from './title/title.ts';
+import { overviewOf, timelinesOf } from './timeline/timeline.ts';
 
 /**
  * Adds an explanation to each finding, which costs one pass over the trace. A run without a trace is returned
@@ -45,11 +43,13 @@ export function explanationOf(trace: Trace, finding: Violation): Explanation | u
   if (!covers(trace, finding.event)) return undefined;
   const graph = HopGraph.of(trace);
   const subject = subjectOf(graph, finding);
-  const title = titleOf(subject);
-  const { step, node, output } = title;
-  if (title.clauses.length === 0) return undefined;
+  const cause = causeOf(subject);
+  if (cause === undefined) return undefined;
+  const { step, node, text, headline, fix, output } = cause;
   return {
-    text: sentenceOf(title),
+    text,
+    ...(headline && { headline }),
+    ...(fix && { fix }),
     ...(subject.path && { messageId: subject.path.id }),
     ...(step && { difference: { step, program: graph.programOf(node), ...(output && { output }) } }),
   };
@@ -62,14 +62,22 @@ export function explanationOf(trace: Trace, finding: Violation): Explanation | u
  */
 export function explainFinding(trace: Trace, result: ReportedFacts, finding: Finding, isShrunk = false): FailureReport {
   const around = traceAround(trace, finding.event);
-  const subject = covers(around, finding.event) ? subjectOf(HopGraph.of(around), finding) : undefined;
-  const conflict = subject && conflictOf(subject, result.guarantees);
-  const stateTable = conflict && tableOf(HopGraph.of(around), conflict);
-  const timeline = timelineOf(around, finding, isShrunk, conflict);
+  const report = failureReportOf(result, withExplanation(around, finding));
+  if (!covers(around, finding.event)) {
+    const text = 'the run is too long to trace; `tutti shrink` shortens it';
+    const timeline = [{ atUs: finding.atUs, event: finding.event, actor: '', text, mark: 'violation' } as const];
+    return { ...report, timeline, shortTimeline: timeline };
+  }
+  const graph = HopGraph.of(around);
+  const subject = subjectOf(graph, finding);
+  const cause = causeOf(subject);
+  const conflict = conflictOf(subject);
+  const stateTable = conflict && tableOf(graph, conflict);
+  const source = graph.entries[cause?.writeIndex ?? -1]?.source;
   return withCodeFrame(around, {
-    ...failureReportOf(result, withExplanation(around, finding)),
-    timeline,
-    shortTimeline: timeline.filter(({ actor, mark }) => actor !== '' || mark !== undefined).slice(-12),
+    ...report,
+    ...timelinesOf(subject, cause, isShrunk, conflict),
+    ...(source && { source }),
     ...(stateTable && { stateTable }),
   });
 }
@@ -83,19 +91,4 @@ export function explainRun(
 ): RunResult & RunReport {
   if (finding === undefined) return { ...result, finding, timeline: overviewOf(HopGraph.of(trace)), shortTimeline: [] };
   return { ...result, ...explainFinding(trace, result, finding, isShrunk) };
-}
-
-export function timelineOf(
-  trace: Trace,
-  finding: Violation,
-  isShrunk = false,
-  conflict?: Conflict,
-): readonly TimelineStep[] {
-  if (!covers(trace, finding.event)) {
-    const text =
-      'no timeline: the run is too long to trace up to the violation. `tutti shrink` looks for a shorter run';
-    return [{ atUs: finding.atUs, event: finding.event, actor: '', text, mark: 'violation' }];
-  }
-  const subject = subjectOf(HopGraph.of(trace), finding);
-  return stepsOf(subject, titleOf(subject), isShrunk, conflict);
 }

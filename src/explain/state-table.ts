@@ -18,8 +18,7 @@ import {
 import { rowsOf } from './conflict/rows.ts';
 import type { HopGraph } from './graph/hop-graph.ts';
 import { describeEntry } from './timeline/lines.ts';
-import { formatTime } from './title/title.ts';
-import { describeEvent } from './trace/describe.ts';
+import { describeEvent, formatTime } from './trace/describe.ts';
 import { describeStateChanges, stateChanges } from './trace/state-changes.ts';
 
 const maxColumns = 7;

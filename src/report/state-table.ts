@@ -1,6 +1,6 @@
 /** The table of a conflict between replicas, as text. The HTML report shares its wording and its marks. */
 import { escapeControls, escapeLineBreaks } from '../base/escape.ts';
-import { formatTime } from '../explain/title/title.ts';
+import { formatTime } from '../explain/trace/describe.ts';
 import type { StateRow, StateTable } from '../run/result.ts';
 import type { Colors } from './format.ts';
 import { maxColumns, padEnd, widestOf, wrap } from './width.ts';

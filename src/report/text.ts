@@ -4,7 +4,7 @@
  */
 
 import { escapeLineBreaks, escapeOutput } from '../base/escape.ts';
-import { formatTime } from '../explain/title/title.ts';
+import { formatTime } from '../explain/trace/describe.ts';
 import type { Verdict } from '../judge/index.ts';
 import type { SourceLine } from '../simulator/index.ts';
 import { type Colors, type Column, columnWidths, formatRow, shortDuration } from './format.ts';

@@ -3,7 +3,7 @@
  * the choice is only a hint. A finding that no pattern fits gets none.
  */
 import { manualPath } from '../base/installation/shipped-files.ts';
-import type { Step } from '../explain/title/title.ts';
+import type { Step } from '../explain/cause/cause.ts';
 import type { Finding } from '../judge/index.ts';
 import type { FailureReport } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';

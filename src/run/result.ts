@@ -89,7 +89,18 @@ export function hasFinding(report: RunReport): report is FailureReport {
 /** The report has no timeline yet. */
 export function failureReportOf(result: ReportedFacts, finding: Finding): FailureReport {
   const { verdict, questions, stuck, backlogs, findings, counts, guarantees } = result;
-  return { verdict, questions, stuck, backlogs, findings, counts, guarantees, finding, timeline: [], shortTimeline: [] };
+  return {
+    verdict,
+    questions,
+    stuck,
+    backlogs,
+    findings,
+    counts,
+    guarantees,
+    finding,
+    timeline: [],
+    shortTimeline: [],
+  };
 }
 
 /** Identifies a finding in a repetition of its run. If several have the key, its other fields select one. */

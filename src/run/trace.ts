@@ -33,6 +33,8 @@ export interface Trace {
   readonly firstEvent: number;
   /** The last event whose entries were kept. */
   readonly lastEvent: number;
+  /** Whether the system claims that all receivers get the messages in one order. */
+  readonly hasTotalOrder?: boolean;
   /** By node id. */
   readonly nodes: readonly (TracedNode | undefined)[];
   /** Set if the entries have source lines. */
@@ -79,6 +81,7 @@ interface TracedNode {
   /** The name of the node's program. For a protocol, the node's tier, or else its role. */
   readonly program: string;
   readonly isClient: boolean;
+  readonly isPeer?: boolean | undefined;
   /** Set only for a replica of a protocol. */
   readonly shard?: number | undefined;
   /** Whether this client starts only at the end of the run, to read the history. */
@@ -151,6 +154,7 @@ export class TraceRecorder implements Tracer {
       name,
       program: groupOf(spec),
       isClient: spec.role === 'client',
+      isPeer: spec.isPeer,
       shard: spec.role === 'replica' ? (spec.shard ?? 1) : undefined,
       isFreshClient: freshClients.has(id),
       machine: runsOn.otherUsers.length > 0 ? runsOn.id : undefined,

@@ -2,6 +2,7 @@ import { type LedgerEntry, type MessageFindings, mergeViolations } from '../../s
 import { completeGuarantees, type Violation } from '../../src/contract/index.ts';
 import { defaultModel } from '../../src/contract/model.ts';
 import { type Finding, judgeRun } from '../../src/judge/index.ts';
+import type { ReportedFacts } from '../../src/run/result.ts';
 import { findingToShow, type RunResult } from '../../src/run/result.ts';
 import { type KnownFinding, lineOfKnown } from '../../src/scenario/known.ts';
 import type { Scenario } from '../../src/scenario/types.ts';
@@ -215,3 +216,6 @@ export function ruleOf(result: Pick<RunResult, 'findings'>): string | undefined 
   const finding = findingToShow(result);
   return finding && `${finding.property}/${finding.check}`;
 }
+
+/** The facts of a run whose findings do not matter. */
+export const reportedFacts = {} as ReportedFacts;

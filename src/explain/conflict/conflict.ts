@@ -3,14 +3,14 @@
  * position, a wrong order or a lost message, so the conflict comes from the trace, and not from the finding's check.
  */
 import { getOrCreate } from '../../base/maps.ts';
-import type { Guarantees, MessageId, NodeId } from '../../contract/index.ts';
-import { isObservation } from '../../simulator/index.ts';
+import type { MessageId, NodeId } from '../../contract/index.ts';
+import { isObservation, operationOf } from '../../simulator/index.ts';
+import type { Subject } from '../cause/subject.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
-import type { Subject } from '../title/subject.ts';
 import { type History, historyOf, type Presence, presenceOf } from './history.ts';
 
 export interface Conflict {
-  /** One for each replica that has a `state()`. */
+  /** One for each replica, peer or server beside peers that has a `state()`. */
   readonly histories: readonly History[];
   /** Two messages that compete for a position, one message that is lost, or none if two leaders compete. */
   readonly rivals: readonly Rival[];
@@ -25,22 +25,24 @@ export interface Rival extends Presence {
 }
 
 /** A node applies or delivers a message at a position. */
-interface Commit {
+export interface Commit {
+  readonly node: NodeId;
   readonly path: MessagePath;
   readonly index: number;
   readonly position: number;
 }
 
-export function conflictOf(subject: Subject, { order }: Pick<Guarantees, 'order'>): Conflict | undefined {
+export function conflictOf(subject: Subject): Conflict | undefined {
   const { graph, finding, endIndex } = subject;
-  const peers = order.includes('total') || finding.check === 'two-leaders' ? graph.peers : [];
+  const peers = graph.trace.hasTotalOrder || finding.check === 'two-leaders' ? graph.peers : [];
   if (peers.length === 0 && graph.trace.nodes.every((node) => node?.shard === undefined)) return undefined;
-  const commits = commitsOf(subject, peers);
-  const dispute = disputeAmong(commits, [finding.messageId, finding.related]);
+  const commits = commitsOf(subject);
+  const dispute = disputeOf(subject);
   const paths = dispute?.map(({ path }) => path) ?? namedRivalsOf(subject);
   if (paths === undefined) return undefined;
   const readers = paths.flatMap(({ hops }) => hops.map(({ to }) => to));
-  const replicas = peers.length > 0 ? peers : replicasBeside(graph, [...finding.nodes, ...readers]);
+  const servers = graph.trace.nodes.flatMap((node, id) => (node?.isClient === false ? id : []));
+  const replicas = peers.length > 0 ? [...peers, ...servers] : replicasBeside(graph, [...finding.nodes, ...readers]);
   if (replicas.length < 2 || endIndex === 0) return undefined;
   const lastIndex = dispute?.[1].index ?? endIndex - 1;
   const room = peers.length > 0 ? paths[0]?.room : undefined;
@@ -71,28 +73,36 @@ function replicasBeside({ trace }: HopGraph, nodes: readonly NodeId[]): readonly
  * Returns the commits in the finding's room. Deliveries count only if no replica reports `applied`. Peers report no
  * positions, so their messages are counted, except those that a peer delivers again after a restart.
  */
-function commitsOf({ graph, path: named, endIndex }: Subject, peers: readonly NodeId[]): readonly Commit[] {
+function commitsOf({ graph, finding, path: named, endIndex }: Subject): readonly Commit[] {
   const report = graph.entries.some((entry) => isObservation(entry, 'applied')) ? 'applied' : 'delivered';
-  const countable = graph.trace.firstEvent === 0 ? peers : [];
+  const countable = graph.trace.firstEvent === 0 && graph.trace.hasTotalOrder ? graph.peers : [];
   const delivered = new Map(countable.map((peer) => [peer, new Set<MessageId>()]));
   return graph.entries.slice(0, endIndex).flatMap((entry, index) => {
+    const { node } = entry;
+    // A peer that joins or leaves may skip messages.
+    if (['join', 'leave'].includes(operationOf(entry)?.kind ?? '')) delivered.delete(node);
     if (!isObservation(entry, report)) return [];
     const [room, position, { id }] = entry.detail;
     const path = graph.paths.get(id);
-    if (path === undefined || room !== named?.room) return [];
-    if (position > 0) return { path, index, position };
-    const ids = delivered.get(entry.node);
-    return ids === undefined || ids.has(id) ? [] : { path, index, position: ids.add(id).size };
+    if (path === undefined || room !== (named?.room ?? finding.room)) return [];
+    if (position > 0) return { node, path, index, position };
+    const ids = delivered.get(node);
+    return ids === undefined || ids.has(id) ? [] : { node, path, index, position: ids.add(id).size };
   });
 }
 
-/** Returns the first two commits of different messages at one position, of which one has one of the ids. */
-function disputeAmong(commits: readonly Commit[], ids: readonly (MessageId | undefined)[]) {
+/**
+ * Returns the first two commits of different messages at one position. Peers whose orders have forked may fail in any
+ * way later. For replicas, the finding must name one of the two messages.
+ */
+export function disputeOf(subject: Subject): readonly [Commit, Commit] | undefined {
+  const { graph, finding } = subject;
   const firstAt = new Map<number, Commit>();
-  for (const commit of commits) {
+  for (const commit of commitsOf(subject)) {
     const first = getOrCreate(firstAt, commit.position, () => commit);
     const pair = [first, commit] as const;
-    if (first.path !== commit.path && pair.some(({ path }) => ids.includes(path.id))) return pair;
+    const isNamed = pair.some(({ path }) => path.id === finding.messageId || path.id === finding.related);
+    if (first.path !== commit.path && (isNamed || graph.peers.includes(commit.node))) return pair;
   }
   return undefined;
 }

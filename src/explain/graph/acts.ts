@@ -12,7 +12,7 @@ import type { HopGraph } from './hop-graph.ts';
 export interface Act {
   readonly index: number;
   readonly text: string;
-  /** A key for comparing similar acts: the text without numbers, ids and a logged payload, or a packet's kind. */
+  /** A key for comparing similar acts: the text without numbers and ids, or a packet's kind. */
   readonly pattern: string;
   readonly namesError?: boolean;
 }
@@ -36,7 +36,7 @@ export function outputOf(graph: HopGraph, node: NodeId, fromIndex: number, endIn
     if (index < fromIndex || index >= endIndex || isRoutine(line)) return [];
     const namesError = endsTraceback || errorLine.test(line);
     const text = printable(line).trim();
-    const pattern = templateOf(shapeOf(namesError ? text : text.replace(/: \{".*/, '')));
+    const pattern = templateOf(shapeOf(text));
     return namesError || !stackLine.test(line) ? { index, text, pattern, namesError } : [];
   });
 }
@@ -69,7 +69,7 @@ export function actsIn(graph: HopGraph, transfer: Transfer): readonly Act[] {
     .map(({ text }) => ({ index, text, pattern: content instanceof Uint8Array ? shapeOf(text) : content.kind }));
 }
 
-export type Input = Pick<Transfer, 'to' | 'readIndex'>;
+type Input = Pick<Transfer, 'to' | 'readIndex'>;
 
 /** Returns the range in which a node reacts to a read or a request: for `promptUs`, or until a fault hits the node. */
 function reactionOf(graph: HopGraph, { to, readIndex }: Input): readonly [fromIndex: number, endIndex: number] {
@@ -79,8 +79,9 @@ function reactionOf(graph: HopGraph, { to, readIndex }: Input): readonly [fromIn
   return [readIndex, graph.indicesOf(to, readIndex, promptIndex).find(isInjected) ?? promptIndex];
 }
 
-export function outputAfter(graph: HopGraph, input: Input): readonly Act[] {
-  return outputOf(graph, input.to, ...reactionOf(graph, input));
+/** Returns the last error that a node prints in reaction to a read. */
+export function errorAfter(graph: HopGraph, input: Input): Act | undefined {
+  return outputOf(graph, input.to, ...reactionOf(graph, input)).findLast(({ namesError }) => namesError);
 }
 
 /** Returns the receiver's next write back to the sender, except for heartbeats and writes about other messages. */
@@ -90,16 +91,6 @@ export function answerTo(graph: HopGraph, input: Transfer): Transfer | undefined
     const isAboutOthers = each.ids.length > 0 && ids.length > 0 && !each.ids.some((id) => ids.includes(id));
     return each.to === from && each.connection === connection && !isAboutOthers && actsIn(graph, each).length > 0;
   });
-}
-
-/** Finds a reaction that may be an encoded message: a socket write to `next`, of a new kind and without any id. */
-export function newWriteAfter(graph: HopGraph, input: Input, next: NodeId, usual?: Transfer): Act | undefined {
-  const acts = writesOf(graph, input.to, ...reactionOf(graph, input))
-    .filter(({ to, ids, connection }) => graph.isAt(to, next) && ids.length === 0 && connection !== undefined)
-    .flatMap((each) => actsIn(graph, each));
-  const known = writesOf(graph, input.to, 0, input.readIndex ?? 0).concat(usual ?? []);
-  const isLike = (act: Act, each: Transfer) => actsIn(graph, each).some(({ pattern }) => pattern === act.pattern);
-  return acts.find((act) => !known.some((each) => each.ids.length === 0 && isLike(act, each)));
 }
 
 export function writesOf(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): readonly Transfer[] {

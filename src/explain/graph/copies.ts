@@ -40,19 +40,6 @@ export function diskWritesOf(graph: HopGraph, id: MessageId): readonly number[] 
   return getOrCreate(writesByGraph, graph, index).get(id) ?? [];
 }
 
-/**
- * Looks for proof that the node did not write the message to disk before `endIndex`. Seeing no write is not enough,
- * because the node's files may be compressed or encrypted. So the proof is a visible write of any message by the same
- * node. Returns the trace index of that write, or undefined if there is no proof.
- */
-export function proofOfNoWrite(graph: HopGraph, path: MessagePath, node: NodeId, endIndex: number): number | undefined {
-  const writeOf = (id: MessageId) => diskWritesOf(graph, id).find((index) => graph.at(index).node === node);
-  const isTraced = graph.at(path.sentIndex).event >= graph.trace.firstEvent;
-  if (!isTraced || (writeOf(path.id) ?? endIndex) < endIndex) return undefined;
-  const writes = [...graph.paths.keys()].flatMap((id) => writeOf(id) ?? []);
-  return writes.findLast((index) => index < path.sentIndex) ?? writes[0];
-}
-
 /** Returns the copies of the message that the node wrote to disk before `endIndex`, oldest first. */
 export function copiesOf(graph: HopGraph, { id }: { id: MessageId }, node: NodeId, endIndex: number): readonly Copy[] {
   const writes = new Set(diskWritesOf(graph, id).filter((index) => graph.at(index).node === node));

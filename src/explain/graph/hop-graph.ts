@@ -59,7 +59,6 @@ export class HopGraph {
    * such client, this is the length of the trace.
    */
   readonly finalReadsIndex: number;
-  /** The clients of a protocol that exchange packets with each other. */
   readonly peers: readonly NodeId[];
   readonly #written = new Map<number, Transfer>();
   readonly #read = new Map<number, Transfer[]>();
@@ -87,8 +86,7 @@ export class HopGraph {
     }
     this.idsIn = idFinder(this.paths.keys());
     this.transfers = transfersOf(unmasked, this.messages, this.isClient, secrets);
-    const direct = this.transfers.filter(({ from, to, connection }) => !connection && [from, to].every(this.isClient));
-    this.peers = [...new Set(direct.flatMap(({ from, to }) => [from, to]))].sort((one, other) => one - other);
+    this.peers = nodes.flatMap((node, id) => (node?.isPeer ? id : []));
     const quotes = this.#findQuotes();
     for (const transfer of this.transfers) {
       if (quotes.size > 0) transfer.ids = withoutQuoted(transfer.ids, quotes);

@@ -3,14 +3,10 @@ import { itemAt, lastOf } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { idFinder } from '../trace/mentions.ts';
+import { commandsOf, textOf } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
+import { writesOf } from './acts.ts';
 import { type HopGraph, isRead, type MessagePath, type ReadHop } from './hop-graph.ts';
-
-/** The hops of a message that has arrived, from its sender to a client. */
-export interface Route {
-  readonly path: MessagePath;
-  readonly hops: readonly Transfer[];
-}
 
 /**
  * Returns the packets and socket writes that brought the message to the node, in the order in which the node read them.
@@ -28,6 +24,7 @@ export function inputsOf(graph: HopGraph, { hops }: MessagePath, node: NodeId, i
  * Counts the id instead after an edit, and if tutti sees no text at all between these two programs.
  */
 export function textCountIn(graph: HopGraph, path: MessagePath, hop: Transfer): number {
+  if (graph.isAt(hop.to, path.sender) && isAcknowledgement(graph, path, hop)) return 0;
   const linkOf = ({ from, to }: Transfer) => `${graph.programOf(from)} ${graph.programOf(to)}`;
   const showsText = (each: MessagePath) =>
     each.hops.some((one) => linkOf(one) === linkOf(hop) && textsIn(each, one)?.length);
@@ -35,6 +32,26 @@ export function textCountIn(graph: HopGraph, path: MessagePath, hop: Transfer): 
   const isVisible = getOrCreate(links, linkOf(hop), () => [...graph.paths.values()].some(showsText));
   const texts = isVisible && path.changes.every(({ index }) => index > hop.index) ? textsIn(path, hop) : undefined;
   return (texts ?? hop.ids.filter((id) => id === path.id)).length;
+}
+
+/**
+ * An acknowledgement may repeat the text, and yet not deliver the message. It is the HTTP response to the upload, or it
+ * has the text in another field than the writes to other clients.
+ */
+function isAcknowledgement(graph: HopGraph, path: MessagePath, hop: Transfer): boolean {
+  const { to, index, connection } = hop;
+  if (connection === undefined) return false;
+  const upload = path.hops.findLast((each) => each.from === to && each.connection === connection && each.index < index);
+  if (upload !== undefined && commandsOf(graph, upload)[0]?.http !== undefined)
+    return writesOf(graph, to, upload.index + 1, index).every((each) => each.connection !== connection);
+  const fieldsOf = (each: Transfer) =>
+    textOf(graph, each)
+      .split(path.id)
+      .slice(0, -1)
+      .map((before) => /([a-z]+)\W*$/i.exec(before.slice(-40))?.[1]);
+  const toOthers = path.hops.filter((each) => graph.isClient(each.to) && each.to !== to).flatMap(fieldsOf);
+  const own = fieldsOf(hop);
+  return toOthers.length > 0 && own.length > 0 && !own.some((field) => toOthers.includes(field));
 }
 
 const linksWithText = new WeakMap<HopGraph, Map<string, boolean>>();
@@ -70,7 +87,7 @@ export function chainTo(graph: HopGraph, path: MessagePath, last: Transfer): rea
  * Returns the route that the message should have taken to the target: the route of the most similar message that
  * arrived. If no message reached the target, the route leads to another client of a server that the target talks to.
  */
-export function healthyRoute(graph: HopGraph, path: MessagePath, target: NodeId, endIndex: number): Route | undefined {
+export function healthyRoute(graph: HopGraph, path: MessagePath, target: NodeId, endIndex: number) {
   const peers = new Set(graph.indicesOf(target).map((index) => graph.at(index).other));
   const arrivals = [...graph.paths.values()].flatMap((other) => {
     const isComparable = ({ node }: { node: NodeId }) => node !== target && node !== other.sender;
@@ -94,7 +111,7 @@ export function healthyRoute(graph: HopGraph, path: MessagePath, target: NodeId,
     const inputs = inputsOf(graph, other, delivery.node, delivery.index);
     const last = inputs.findLast((hop) => textCountIn(graph, other, hop) > 0) ?? inputs[0];
     if (last === undefined || (delivery.node !== target && !peers.has(last.from))) continue;
-    return { path: other, hops: chainTo(graph, other, last) };
+    return chainTo(graph, other, last);
   }
   return undefined;
 }

@@ -15,11 +15,13 @@ import {
   sidesOf,
   type TraceEntry,
 } from '../../simulator/index.ts';
-import { type Act, actsIn, answerTo, outputAfter, outputOf, triggerOf, writesOf } from '../graph/acts.ts';
+import type { Cause } from '../cause/cause.ts';
+import type { Subject } from '../cause/subject.ts';
+import { type Act, actsIn, answerTo, outputOf, triggerOf } from '../graph/acts.ts';
+import { queriesOf } from '../graph/connections.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
-import type { Subject } from '../title/subject.ts';
-import { formatTime, type Title } from '../title/title.ts';
-import { isBetween, type Transfer } from '../trace/transfers.ts';
+import { formatTime } from '../trace/describe.ts';
+import { isBetween } from '../trace/transfers.ts';
 import { beginsFault, endOfFault, nameOfFault } from './faults.ts';
 import { type Line, linesAt, outputLine } from './lines.ts';
 
@@ -39,7 +41,7 @@ interface Span {
 }
 
 export interface Context extends Subject {
-  readonly title: Title;
+  readonly cause: Cause;
   /** The indices of the trace entries on the message's path. */
   readonly anchors: readonly number[];
   /** The nodes on the message's path. */
@@ -56,15 +58,14 @@ export interface Context extends Subject {
   readonly suspect: readonly Span[];
 }
 
-export function contextOf(subject: Subject, title: Title, anchors: readonly number[]): Context {
+export function contextOf(subject: Subject, cause: Cause, anchors: readonly number[]): Context {
   const { graph, path, target, endIndex } = subject;
   const others = [...graph.paths.values()].filter((other) => other !== path);
   // Normally, only a delivery to the target counts as normal operation. But a server or a producer gets no deliveries,
   // and a fresh client gets them all at the end of the run. For such a target, a delivery to any client counts.
   const isReceiver =
     !graph.isFreshClient(target) && others.some(({ deliveries }) => deliveries.some(({ node }) => node === target));
-  const ofPath = anchors.filter((index) => title.clauses.every(({ healthyIndex }) => healthyIndex !== index));
-  const disturbances = [...ofPath, ...indicesOf(subject, (entry) => isFault(entry) && !isPacketEntry(entry))];
+  const disturbances = [...anchors, ...indicesOf(subject, (entry) => isFault(entry) && !isPacketEntry(entry))];
   const healthy = others.flatMap(({ sentIndex: from, sender, deliveries }) => {
     const to = deliveries.find(({ node }) => node !== sender && (!isReceiver || node === target))?.index;
     return to === undefined || disturbances.some((index) => from <= index && index <= to) ? [] : { from, to };
@@ -76,9 +77,9 @@ export function contextOf(subject: Subject, title: Title, anchors: readonly numb
   const servers = anchors
     .flatMap((index) => [graph.at(index).node, graph.at(index).other])
     .filter((node) => node > 0 && !graph.isClient(node));
-  const own = [...servers, target, title.node, title.peer ?? target, path?.sender ?? target];
+  const own = [...servers, target, cause.node, cause.peer ?? target, path?.sender ?? target];
   const nodes = new Set(own.flatMap((node) => [node, graph.processOf(node)]));
-  return { ...subject, title, anchors, nodes, healthy, suspect };
+  return { ...subject, cause, anchors, nodes, healthy, suspect };
 }
 
 function indicesOf({ graph, endIndex }: Subject, test: (entry: TraceEntry, index: number) => boolean): number[] {
@@ -165,23 +166,21 @@ function sendLines(context: Context): readonly Line[] {
 
 /**
  * Selects events on the connections between the two nodes where the message went wrong (rule 3): the response to the
- * write that carried the message, the close of a connection, and the first requests after a reconnect.
+ * write that carried the message, the request before that write, and the first requests after a reconnect.
  */
 export function connectionLines(context: Context): readonly Line[] {
-  const { graph, title, endIndex } = context;
-  const { node, peer = context.target } = title;
-  const answers = title.hops.map((hop) => answerTo(graph, hop));
-  const transfers = graph.transfers.filter((each) => each.index < endIndex && isBetween(each, [node, peer]));
-  const healthyHops = title.route?.hops.filter((hop) => isBetween(hop, [node, peer])) ?? [];
-  const hops = [...title.hops, ...healthyHops].filter((hop) => isBetween(hop, [node, peer]));
-  const isCommand = (each: Transfer) => each.isRequest && each.ids.length === 0 && actsIn(graph, each).length > 0;
-  const requests = transfers.filter(isCommand);
+  const { graph, cause, endIndex } = context;
+  const { node, peer = context.target } = cause;
+  const requests = [node, peer]
+    .flatMap((each) => queriesOf(graph, each, 0, endIndex))
+    .filter((each) => isBetween(each, [node, peer]));
   // If the message arrived in a response, show the request too, because its cursor says which messages were asked for.
-  const causes = hops
-    .filter(({ isRequest }) => !isRequest)
-    .map((hop) => requests.findLast(({ connection, index }) => connection === hop.connection && index < hop.index));
-  const stopIndex = title.hops[0]?.index ?? endIndex;
-  const pending = requests.findLast(({ index }) => index < stopIndex);
+  const exchanges = cause.hops.map((hop) =>
+    hop.isRequest
+      ? answerTo(graph, hop)
+      : requests.findLast(({ connection, index }) => connection === hop.connection && index < hop.index),
+  );
+  const pending = requests.findLast(({ index }) => index < (cause.hops[0]?.index ?? endIndex));
   const firstIndex = startupEndOf(graph);
   const reconnects = groupBy(requests, ({ connection }) => connection).filter(([first]) => first.index > firstIndex);
   const openings = nearest(
@@ -189,28 +188,8 @@ export function connectionLines(context: Context): readonly Line[] {
     reconnects.flatMap((own) => own.slice(0, maxPerRule)),
     (each) => actsIn(graph, each)[0]?.pattern,
   );
-  const used = new Set(
-    [...hops, ...transfers.filter(({ from, ids }) => from === node && ids.length > 0)].map(
-      ({ connection }) => connection,
-    ),
-  );
-  const ends = indicesOf(
-    context,
-    ({ what, name, detail }) => what === 'socket' && ['close', 'error'].includes(name) && used.has(detail.connection),
-  );
-  const firstEnds = groupBy(ends, (index) => connectionAt(graph, index)).map(([index]) => ({ index }));
   const replies = openings.map((each) => answerTo(graph, each)).filter((each) => each?.ids.length === 0);
-  const complaints = answers.map((answer) => answer && outputAfter(graph, answer)[0]);
-  const shown = [
-    ...answers,
-    ...complaints,
-    ...causes,
-    pending,
-    ...openings,
-    ...replies,
-    ...nearest(context, firstEnds, () => 'end'),
-  ];
-  return linesAt(...shown.map((each) => each?.index));
+  return linesAt(...[...exchanges, pending, ...openings, ...replies].map((each) => each?.index));
 }
 
 export function connectionAt(graph: HopGraph, index: number): string | undefined {
@@ -252,28 +231,8 @@ export function unusualLines(context: Context): readonly Line[] {
   const near = unusual(commands).filter(({ index }) => isNear(graph.at(index)));
   return [
     ...printed.map((line) => outputLine(graph, line)),
-    ...nearest(context, near, ({ pattern }) => pattern).map(({ index }) => ({ index, remark: 'new' })),
-    ...unrepeatedLines(context),
+    ...nearest(context, near, ({ pattern }) => pattern).map(({ index }) => ({ index, remark: 'unusual' })),
   ];
-}
-
-/**
- * Finds a request that is missing after a fault, such as a subscription that was not renewed. Looks at the connection
- * on which an earlier message did arrive, and returns its last request that no write after the fault contains.
- */
-function unrepeatedLines({ graph, title, path, endIndex }: Context): readonly Line[] {
-  const { node, peer, step, route } = title;
-  const hop = route?.hops.findLast(({ from, to }) => from === node && to === peer);
-  if (step !== 'not-sent' || hop?.connection === undefined || hop.isRequest) return [];
-  const faultIndex = graph.entries.findLastIndex(
-    (entry, index) => index < (path?.sentIndex ?? 0) && isFault(entry) && !isPacketEntry(entry),
-  );
-  const requests = writesOf(graph, hop.to, 0, endIndex).filter(({ to }) => to === node);
-  const actsOf = (test: (each: Transfer) => boolean) => requests.filter(test).flatMap((each) => actsIn(graph, each));
-  const later = actsOf(({ index }) => index > faultIndex);
-  const earlier = actsOf((each) => each.connection === hop.connection && each.index < faultIndex && !each.ids.length);
-  const last = earlier.findLast(({ pattern }) => !later.some((write) => write.pattern.includes(pattern)));
-  return last === undefined || faultIndex < hop.index ? [] : [{ index: last.index, remark: 'never repeated' }];
 }
 
 /** The last reports of the failure detector to servers and to the nodes on the path, each with its crash. */

@@ -2,12 +2,13 @@
  * Describes the faults and exits in a trace. One timeline line covers a fault, its end, and the data that it destroyed.
  */
 import type { MessageId, NodeId } from '../../contract/index.ts';
+import type { TimelineStep } from '../../run/result.ts';
 import { eventKinds, isFault, type LostData, operationOf, sidesOf, type TraceEntry } from '../../simulator/index.ts';
 import { copiesOf, loses } from '../graph/copies.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
-import { formatTime } from '../title/title.ts';
-import { describeEvent, describeLostData, fileNameOf } from '../trace/describe.ts';
-import type { Phrase } from './lines.ts';
+import { describeEvent, fileNameOf, formatTime } from '../trace/describe.ts';
+
+export type Phrase = Pick<TimelineStep, 'actor' | 'text'>;
 
 /**
  * Whether the entry is a fault or an exit that gets its own line, and is not just a duplicate or an effect of another
@@ -35,6 +36,8 @@ export function nameOfFault(graph: HopGraph, index: number): string {
   const operation = operationOf(entry);
   if (operation?.kind === 'disconnect')
     return `${graph.nameOf(entry.node)} goes offline${operation.isSilent ? ' (its packets vanish)' : ''}`;
+  if (entry.what === 'reset')
+    return `${graph.nameOf(entry.node)} has its connection to ${graph.nameOf(entry.detail.peer)} reset`;
   return describeEvent(entry, graph.nameOf) + (isMirror(entry, graph.entries[index + 1]) ? ' and back' : '');
 }
 
@@ -76,9 +79,9 @@ function describeLosses(graph: HopGraph, powerLossIndex: number, followed: reado
   const shown = losses.find(idIn) ?? losses[0];
   if (shown === undefined) return '';
   const id = idIn(shown);
-  if (id === undefined) return describeLostData(shown);
   const file = fileNameOf(shown.file);
-  return shown.isNameLost ? `the new file ${file}, with ${id}` : `${id} from ${file}`;
+  if (shown.isNameLost) return `the new file ${file}${id === undefined ? '' : `, with ${id}`}`;
+  return `${id ?? 'unsynced bytes'} from ${file}`;
 }
 
 /** Returns the index of the entry that ends the fault, or undefined if the fault has no duration or never ends. */

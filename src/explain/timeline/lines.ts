@@ -4,7 +4,6 @@
  */
 import { escapeInvisible } from '../../base/escape.ts';
 import type { Message, MessageId, Outcome } from '../../contract/index.ts';
-import type { TimelineStep } from '../../run/result.ts';
 import { unusualCharacters } from '../../run/workload/body.ts';
 import { broadcastOf, type EntryOf, isFault } from '../../simulator/index.ts';
 import { type Act, outputOf, quoteOf } from '../graph/acts.ts';
@@ -12,9 +11,9 @@ import type { HopGraph } from '../graph/hop-graph.ts';
 import { endsOf } from '../graph/routes.ts';
 import { countBytes, describeEvent, describePacket, fileNameOf, truncateText } from '../trace/describe.ts';
 import { describeStateChanges, dropsItem, stateChanges } from '../trace/state-changes.ts';
-import { shorten, textOf } from '../trace/transfer-text.ts';
+import { commandsOf, shorten } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
-import { describeFault, withoutActor } from './faults.ts';
+import { describeFault, type Phrase, withoutActor } from './faults.ts';
 
 /** A trace entry that a timeline rule has selected. */
 export interface Line {
@@ -29,8 +28,6 @@ export function linesAt(...indices: readonly (number | undefined)[]): readonly L
   return indices.flatMap((index) => (index === undefined ? [] : { index }));
 }
 
-export type Phrase = Pick<TimelineStep, 'actor' | 'text'>;
-
 /** A row of a timeline also has a time, an actor and a source line, within 100 columns. */
 const maxTextLength = 56;
 
@@ -43,7 +40,10 @@ export function describeEntry(graph: HopGraph, index: number, followed: readonly
   const broadcast = broadcastOf(entry);
   if (entry.what === 'disk') return { actor, text: describeDiskCall(graph, entry, followed) };
   if (entry.what === 'lost')
-    return { actor: route, text: `${lossPhrases[entry.name]}: ${describePacket(entry.detail)}` };
+    return {
+      actor: route,
+      text: truncateText(`${lossPhrases[entry.name]}: ${describePacket(entry.detail)}`, maxTextLength),
+    };
   if (isFault(entry) || entry.what === 'exit-reason') return describeFault(graph, index, followed);
   if (written !== undefined) return { actor: route, text: describeWrite(graph, written, followed) };
   if (entry.what === 'state') return { actor, text: describeState(graph, index, followed) };
@@ -79,20 +79,22 @@ function describeState(graph: HopGraph, index: number, followed: readonly Messag
 
 /** Returns a text such as `PUBLISH general c1-2`. It names a followed message even if the decoder cuts that off. */
 function describeWrite(graph: HopGraph, transfer: Transfer, followed: readonly MessageId[]): string {
-  const { ids } = transfer;
-  const text = textOf(graph, transfer).replace(/^HTTP (?=\d)/, '') || describeEmpty(transfer);
+  const ids = [...new Set(transfer.ids)];
   const focus = ids.find((id) => followed.includes(id));
-  const isComplete = new Set(ids).size <= 1 && (focus === undefined || text.includes(focus));
-  const list =
-    isComplete || (text.length <= maxTextLength && ids.every((id) => text.includes(id)))
-      ? ''
-      : ` ${listIds(ids, followed)}`;
-  if (list === '') return shorten(text, maxTextLength, focus);
-  return truncateText(text, Math.max(16, maxTextLength - list.length)) + list;
+  const commands = commandsOf(graph, transfer).map(({ text }) => text);
+  const own = commands.filter((text) => focus !== undefined && followed.some((id) => text.includes(id)));
+  const text = (own.length > 0 ? own : commands).join('; ');
+  if (text === '') return describeEmpty(transfer);
+  const short = shorten(text, maxTextLength, focus);
+  const named = ids.length <= maxListedIds && focus !== undefined ? ids.filter((id) => followed.includes(id)) : ids;
+  if (named.every((id) => short.includes(id))) return short;
+  const list = listIds(ids, followed);
+  return `${truncateText(text, Math.max(12, maxTextLength - list.length - 1))} ${list}`;
 }
 
 function describeEmpty({ content }: Transfer): string {
-  return content instanceof Uint8Array ? countBytes(content.length) : content.kind;
+  if (!(content instanceof Uint8Array)) return content.kind;
+  return Buffer.from(content).toString() === '0\r\n\r\n' ? 'ends the response' : countBytes(content.length);
 }
 
 function describeRead(graph: HopGraph, index: number, followed: readonly MessageId[]): string | undefined {
@@ -111,8 +113,8 @@ function listIds(ids: readonly MessageId[], followed: readonly MessageId[]): str
   const distinct = [...new Set(ids)];
   if (distinct.length <= maxListedIds) return distinct.join(', ');
   const named = distinct.filter((id) => followed.includes(id));
-  const list = named.length > 0 ? `with ${named.join(' before ')}` : `${distinct[0]} to ${distinct.at(-1)}`;
-  return `${distinct.length} messages (${list})`;
+  if (named.length > 0) return `${distinct.length} messages, with ${named.join(' before ')}`;
+  return `${distinct.length} messages${followed.length === 1 ? `, without ${followed[0]}` : ''}`;
 }
 
 const diskVerbs: Partial<Record<EntryOf<'disk'>['name'], string>> = {

@@ -7,24 +7,23 @@ import { groupBy, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { eventKinds, isObservation, isPacketEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
+import type { Cause } from '../cause/cause.ts';
+import { serversOf } from '../cause/holders.ts';
+import type { MessageSubject, Subject } from '../cause/subject.ts';
+import { isStall } from '../cause/subject.ts';
 import type { Rival } from '../conflict/conflict.ts';
 import type { Transition } from '../conflict/history.ts';
 import { outputOf, triggerOf } from '../graph/acts.ts';
 import { type Copy, copiesOf, isWithin, powerLossOf, stateDropsOf } from '../graph/copies.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
 import { chainTo, endsOf, inputsOf } from '../graph/routes.ts';
-import { holdersOf } from '../title/storage.ts';
-import type { MessageSubject, Subject } from '../title/subject.ts';
-import { isStall } from '../title/subject.ts';
-import type { Title } from '../title/title.ts';
 import { mentions } from '../trace/mentions.ts';
 import { promptUs } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { maxPerRule } from './context.ts';
-import { beginsFault } from './faults.ts';
 import { type Line, linesAt, outputLine } from './lines.ts';
 
-export function pathLines(subject: MessageSubject, title: Title): readonly Line[] {
+export function pathLines(subject: MessageSubject, cause: Cause): readonly Line[] {
   const { graph, finding, path, target, isMissing, endIndex } = subject;
   const isEarlier = (index: number | undefined) => index !== undefined && index < endIndex;
   const deliveries = path.deliveries.filter(({ index }) => isEarlier(index));
@@ -38,13 +37,12 @@ export function pathLines(subject: MessageSubject, title: Title): readonly Line[
     ...endsOf(path.changes.filter(({ index }) => isEarlier(index))),
   ];
   const isAboutStorage = !graph.isClient(target) || ['lost', 'lost-update', 'not-durable'].includes(finding.kind ?? '');
-  const stores = isAboutStorage ? holdersOf(subject) : [title.node].filter((node) => !graph.isClient(node));
+  const stores = isAboutStorage ? serversOf(subject) : [cause.node].filter((node) => !graph.isClient(node));
   const intoStores = stores.flatMap((node) => inputsOf(graph, path, node, endIndex).slice(0, 1));
-  const lastHops = [...title.hops.filter(({ ids }) => ids.includes(path.id)), ...intoStores];
+  const lastHops = [...cause.hops.filter(({ ids }) => ids.includes(path.id)), ...intoStores];
   return [
     ...linesAt(...requests.flatMap(({ id, index }) => [index, graph.outcomes.get(id)]).filter(isEarlier)),
     ...linesAt(observer?.index, ...named.map(({ index }) => index), firstApplication(subject)),
-    ...linesAt(isMissing ? nextFaultOf(subject, title) : undefined),
     ...lastHops.flatMap((last) => hopLines(graph, path, last)),
     ...stores.flatMap((node) => storageLines(subject, node, isAboutStorage)),
   ];
@@ -54,7 +52,7 @@ export function pathLines(subject: MessageSubject, title: Title): readonly Line[
  * Follows a rival message through the states of the replicas. Its hops say less, because a client may send it to every
  * replica, and each election may send it again.
  */
-export function replicationLines({ graph, finding, endIndex }: Subject, title: Title, rival: Rival): readonly Line[] {
+export function replicationLines({ graph, finding, endIndex }: Subject, cause: Cause, rival: Rival): readonly Line[] {
   const { path, gains, losses } = rival;
   const firstAtNodes = <Event extends { readonly node: NodeId }>(events: readonly Event[]) =>
     groupBy(events, ({ node }) => node)
@@ -72,17 +70,8 @@ export function replicationLines({ graph, finding, endIndex }: Subject, title: T
     ...firstAtNodes(losses).map((loss) =>
       loss.crash ? stateLine(loss, 'has restarted without') : { index: loss.index },
     ),
-    ...title.hops.filter(({ ids }) => ids.includes(path.id)).flatMap((last) => hopLines(graph, path, last)),
+    ...cause.hops.filter(({ ids }) => ids.includes(path.id)).flatMap((last) => hopLines(graph, path, last)),
   ];
-}
-
-/**
- * Returns the first fault that hits the title's node after the message's last hop. The fault may come much later,
- * because a node can hold one message while others get through.
- */
-function nextFaultOf({ graph, endIndex }: Subject, { node, hops: [hop] }: Title): number | undefined {
-  const later = graph.indicesOf(graph.processOf(node), hop?.index ?? endIndex, endIndex);
-  return later.find((index) => beginsFault(graph, graph.at(index), index) && !isPacketEntry(graph.at(index)));
 }
 
 function firstApplication({ graph, path, endIndex }: MessageSubject): number | undefined {

@@ -5,16 +5,17 @@
 
 import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
 import type { MessageId } from '../../contract/index.ts';
-import type { TimelineStep } from '../../run/result.ts';
-import { isFault, isPacketEntry, sidesOf } from '../../simulator/index.ts';
+import type { RunReport, TimelineStep } from '../../run/result.ts';
+import { deliveredId, isFault, isPacketEntry, sidesOf } from '../../simulator/index.ts';
+import type { Cause } from '../cause/cause.ts';
+import type { Subject } from '../cause/subject.ts';
+import { isStall } from '../cause/subject.ts';
 import { type Conflict, hasTable } from '../conflict/conflict.ts';
+import { outputOf } from '../graph/acts.ts';
 import { copiesOf, diskWritesOf } from '../graph/copies.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
 import { endsOf, inputsOf } from '../graph/routes.ts';
-import type { Subject } from '../title/subject.ts';
-import { isStall } from '../title/subject.ts';
-import { formatTime, type Title } from '../title/title.ts';
-import { describeEvent } from '../trace/describe.ts';
+import { describeEvent, formatTime } from '../trace/describe.ts';
 import { promptUs } from '../trace/transfer-text.ts';
 import {
   connectionAt,
@@ -28,39 +29,50 @@ import {
   protocolLines,
   unusualLines,
 } from './context.ts';
-import { beginsFault, nameOfFault } from './faults.ts';
-import { describeEntry, type Line, linesAt, type Phrase } from './lines.ts';
+import { beginsFault, type Phrase } from './faults.ts';
+import { describeEntry, type Line, linesAt } from './lines.ts';
 import { causeLines, copyLines, exitLines, hopLines, pathLines, replicationLines, violatingIndexOf } from './path.ts';
 import { screenLines } from './screens.ts';
+import { maxShortSteps, shortIndicesOf, withJointFaults } from './short.ts';
 
-export function stepsOf(
+export function timelinesOf(
   subject: Subject,
-  title: Title,
+  found: Cause | undefined,
   isShrunk: boolean,
   conflict?: Conflict,
-): readonly TimelineStep[] {
+): Pick<RunReport, 'timeline' | 'shortTimeline'> {
   const { graph, finding, path, endIndex } = subject;
-  if (endIndex === 0) return withViolation(subject, [], undefined);
+  if (endIndex === 0) {
+    const timeline = withViolation(subject, [], undefined);
+    return { timeline, shortTimeline: timeline };
+  }
+  const cause = found ?? arrivalOf(subject);
   const other = finding.kind === 'out-of-order' ? graph.paths.get(finding.related ?? '') : undefined;
   const rivals = conflict?.rivals ?? [];
   const paths = [...new Set([path, other, ...rivals.map((rival) => rival.path)])].filter((each) => each !== undefined);
   const [ofVictim = [], ...ofObservers] = finding.nodes.slice(0, 2).map((node) => screenLines(subject, node));
   const violatingIndex =
-    ofVictim.findLast(({ index }) => graph.at(index).event === finding.event)?.index ?? violatingIndexOf(subject);
+    ofVictim.findLast(({ index }) => graph.at(index).event === finding.event)?.index ??
+    violatingIndexOf(subject) ??
+    (cause.step === 'forked' ? cause.shows.at(-1) : undefined);
+  const ofEnd = [...linesAt(violatingIndex), ...failureLines(subject, violatingIndex)];
+  const shortIndices = shortIndicesOf(subject, cause, paths);
   const ofPath = [
-    ...linesAt(violatingIndex, ...title.clauses.flatMap(({ shows }) => shows)),
+    ...ofEnd,
+    ...linesAt(...shortIndices),
     ...linesAt(...rivals.map(({ commitIndex }) => commitIndex)),
     ...paths.flatMap((each) => {
       const rival = rivals.find(({ path, gains }) => path === each && gains.length > 0);
-      return rival ? replicationLines(subject, title, rival) : pathLines({ ...subject, path: each }, title);
+      return rival ? replicationLines(subject, cause, rival) : pathLines({ ...subject, path: each }, cause);
     }),
     ...ofVictim.slice(-maxPerRule),
     ...ofObservers.flatMap((lines) => lines.slice(-1)),
-    ...failureLines(subject, violatingIndex),
   ];
-  const healthy = linesAt(...title.clauses.map(({ healthyIndex }) => healthyIndex));
-  const anchors = [...ofPath, ...healthy].map(({ index }) => index).filter((index) => index < endIndex);
-  const context = contextOf(subject, title, anchors.length > 0 ? anchors : [endIndex - 1]);
+  // A cause may name a much older request, such as a subscription. The events around that request explain nothing.
+  const firstIndex = Math.min(...paths.map(({ sentIndex }) => sentIndex));
+  const isOld = (index: number) => index < firstIndex && graph.writtenAt(index) !== undefined && paths.length > 0;
+  const anchors = ofPath.map(({ index }) => index).filter((index) => index < endIndex && !isOld(index));
+  const context = contextOf(subject, cause, anchors.length > 0 ? anchors : [endIndex - 1]);
   const faults = faultLines(context, isShrunk);
   const lastIndex = violatingIndex === undefined ? endIndex : Math.max(...anchors);
   // The table of a conflict shows the packets and the changes of state that matter.
@@ -69,11 +81,38 @@ export function stepsOf(
       ? [unusualLines, electionLines, detectionLines]
       : [connectionLines, unusualLines, protocolLines, detectionLines];
   const around = [...faults.lines, ...rules.flatMap((rule) => rule(context))].filter(({ index }) => index < lastIndex);
-  const lines = [...ofPath, ...healthy.map((line) => ({ ...line, remark: 'for comparison' })), ...around];
-  const ofExits = firstExitsIn(graph, lines).flatMap((index) => exitLines(graph, index));
+  const ofExits = firstExitsIn(graph, [...ofPath, ...around]).flatMap((index) => exitLines(graph, index));
+  const selected = [...ofPath, ...around, ...ofExits];
+  const lines = [...selected, ...packetLines(graph, selected, lastIndex)];
   const followed = paths.map(({ id }) => id);
-  const steps = toSteps(graph, [...lines, ...ofExits, ...packetLines(graph, lines, lastIndex)], faults.all, followed);
-  return withViolation(subject, steps, violatingIndex);
+  // Without a message, the last events before the violation are the best guess.
+  const fallback =
+    paths.length > 0
+      ? []
+      : lines.filter((line) => !isPlainOutput(graph, line)).toSorted((one, other) => other.index - one.index);
+  const candidates = [...linesAt(violatingIndex, ...shortIndices), ...ofEnd, ...fallback].map(({ index }) => index);
+  const kept = [...new Set(candidates)].slice(0, maxShortSteps - 1);
+  const shortSteps = toSteps(
+    graph,
+    [...linesAt(...kept), ...[...ofPath, ...faults.lines, ...ofExits].filter(({ index }) => kept.includes(index))],
+    followed,
+  );
+  return {
+    timeline: withViolation(subject, longSteps(graph, lines, faults.all, followed), violatingIndex),
+    shortTimeline: withJointFaults(subject, withViolation(subject, shortSteps, violatingIndex)),
+  };
+}
+
+/** Without a cause, a timeline shows how the message has reached the target. */
+function arrivalOf({ graph, path, target, endIndex }: Subject): Cause {
+  const hops = path === undefined ? [] : inputsOf(graph, path, target, endIndex).slice(-1);
+  const changes = path?.changes.filter(({ index }) => index < endIndex).slice(-1) ?? [];
+  return { node: target, peer: hops[0]?.from, text: '', hops, shows: changes.map(({ index }) => index) };
+}
+
+function isPlainOutput(graph: HopGraph, { index }: Line): boolean {
+  const { node, name } = graph.at(index);
+  return name === 'printed' && !outputOf(graph, node, index, index + 1).some(({ namesError }) => namesError);
 }
 
 /** Returns the chain of events that led to a failure inside a protocol node, such as an exception in a handler. */
@@ -141,7 +180,7 @@ export function overviewOf(graph: HopGraph): readonly TimelineStep[] {
     ...linesAt(...detections.slice(0, maxPerRule)),
     ...followed.flatMap(({ path, faultIndex }) => arrivalLines(graph, path, faultIndex)),
   ];
-  return toSteps(
+  return longSteps(
     graph,
     lines,
     faults,
@@ -175,40 +214,41 @@ function arrivalLines(graph: HopGraph, path: MessagePath, faultIndex: number): r
   ];
 }
 
-/**
- * Converts the selected trace entries to timeline steps, in trace order. One extra step summarizes the `faults` that
- * were not selected.
- */
-function toSteps(graph: HopGraph, lines: readonly Line[], faults: readonly number[], followed: readonly MessageId[]) {
+/** Numbers the connections, and adds one step that summarizes the `faults` that were not selected. */
+function longSteps(graph: HopGraph, lines: readonly Line[], faults: readonly number[], followed: readonly MessageId[]) {
+  const steps = toSteps(graph, lines, followed);
+  const indices = steps.flatMap(({ index }) => index ?? []);
+  const tags = connectionTags(graph, indices);
+  const tagged = steps.map((step) => ({ ...step, text: step.text + (tags.get(step.index ?? -1) ?? '') }));
+  const omitted = faults.filter((index) => !indices.includes(index));
+  return omitted.length === 0 ? tagged : withStep(tagged, omissionOf(graph, omitted));
+}
+
+/** Converts the selected trace entries to timeline steps, in trace order. */
+function toSteps(graph: HopGraph, lines: readonly Line[], followed: readonly MessageId[]): readonly TimelineStep[] {
   const ofEntries = groupBy(
     lines.toSorted((one, other) => one.index - other.index),
     ({ index }) => index,
   );
-  const indices = ofEntries.map(([{ index }]) => index);
-  const tags = connectionTags(graph, indices);
-  const steps = ofEntries.map((same): TimelineStep => {
+  return ofEntries.map((same): TimelineStep => {
     const [{ index }] = same;
     const entry = graph.at(index);
     const { atUs, event, node, other, source } = entry;
     const { actor, text: usual } = describeEntry(graph, index, followed);
     const remarks = new Set(same.flatMap(({ remark }) => remark ?? []));
-    const text = [same.find(({ text }) => text)?.text ?? usual, ...remarks].join(', ') + (tags.get(index) ?? '');
+    const text = [same.find(({ text }) => text)?.text ?? usual, ...remarks].join(', ');
     const mark = isFault(entry) || entry.what === 'exit-reason' ? 'fault' : undefined;
     const nodes = [node, other].filter((id) => id !== 0).map(Math.abs);
     const detail = describeEvent(entry, graph.nameOf);
     return { atUs, event, actor, text, ...(source && { source }), mark, detail, nodes, index };
   });
-  const omitted = faults.filter((index) => !indices.includes(index));
-  return omitted.length === 0 ? steps : withStep(steps, omissionOf(graph, omitted));
 }
 
 function omissionOf(graph: HopGraph, omitted: readonly number[]): TimelineStep {
   const { atUs, event } = graph.at(itemAt(omitted, 0));
   const until = formatTime(graph.timeOf(lastOf(omitted)));
   const count = omitted.length === 1 ? '1 other fault is' : `${omitted.length} other faults, up to ${until}, are`;
-  const names = new Set(omitted.flatMap((index) => (isPacketEntry(graph.at(index)) ? [] : nameOfFault(graph, index))));
-  const list = [...[...names].slice(0, maxPerRule - 1), ...(names.size >= maxPerRule ? ['…'] : [])].join('; ');
-  return { atUs, event, actor: '', text: `(${count} not shown${list && `: ${list}`})`, mark: undefined };
+  return { atUs, event, actor: '', text: `(${count} not shown)`, mark: undefined };
 }
 
 function withStep(steps: readonly TimelineStep[], step: TimelineStep): readonly TimelineStep[] {
@@ -233,8 +273,9 @@ function withViolation(subject: Subject, steps: readonly TimelineStep[], index: 
   const { graph, finding, path, isMissing } = subject;
   const { atUs, event } = finding;
   if (index === undefined) return withStep(steps, { atUs, event, ...describeEnd(subject), mark: 'violation' });
-  const isSkip = isMissing && path !== undefined && graph.at(index).name === 'delivered';
-  const gap = isSkip ? `, without ${path.id} before it` : '';
+  const isSkip = isMissing && path !== undefined && ![undefined, path.id].includes(deliveredId(graph.at(index)));
+  const remark = finding.kind === 'altered' ? ', altered' : '';
+  const gap = isSkip ? `, without ${path.id} before it` : remark;
   return steps.map(
     (step): TimelineStep => (step.index === index ? { ...step, text: step.text + gap, mark: 'violation' } : step),
   );

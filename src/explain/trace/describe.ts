@@ -144,12 +144,17 @@ function describeSocketCall({ name, detail }: SocketCall, peer: string): string 
 }
 
 /** Returns a text such as `12 bytes of data/log (not synced)`. */
-export function describeLostData({ file, isNameLost, ranges }: LostData): string {
+function describeLostData({ file, isNameLost, ranges }: LostData): string {
   if (isNameLost) return `the new file ${file} (its directory was not synced)`;
   let count = 0;
   for (const { before, after } of ranges)
     count += before.reduce((sum, byte, index) => sum + Number(byte !== after[index]), 0);
   return `${countBytes(count)} of ${file} (not synced)`;
+}
+
+/** Formats a time like the first column of a timeline. */
+export function formatTime(atUs: number): string {
+  return `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`;
 }
 
 /** Leaves out the directory of a long path. */

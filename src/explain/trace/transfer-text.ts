@@ -60,6 +60,16 @@ export function textOf(graph: Messages, transfer: Transfer): string {
     .join('; ');
 }
 
+/** Returns the content in backticks, short enough for a sentence. */
+export function quoteTransfer(graph: Messages, transfer: Transfer): string {
+  return `\`${shorten(textOf(graph, transfer), 64)}\``;
+}
+
+/** Returns the abbreviated random ids in the content, such as UUIDs. */
+export function randomIdsOf(graph: Messages, transfer: Transfer): readonly string[] {
+  return textOf(graph, transfer).match(/(?<![\w-])[\w-]{4}…[\w-]{3}(?![\w-])/g) ?? [];
+}
+
 export function isHeartbeat(graph: Messages, transfer: Transfer): boolean {
   return commandsOf(graph, transfer).every((command) => command.isHeartbeat);
 }
@@ -81,7 +91,7 @@ function describeHttp({ start, isRequest, headers, body }: NonNullable<Decoded['
   const own = headers.filter(([name]) => isRequest && !routineHeader.test(name)).map((header) => header.join(': '));
   const isChunked = headers.some(([name, value]) => /^transfer-encoding$/i.test(name) && /chunked/i.test(value));
   const content = isChunked ? body.replace(/(^|\r\n)[\da-f]+\r\n/gi, '') : body;
-  return [start, own.length === 0 ? '' : `(${own.join(', ')})`, textOrSize(content)].join(' ');
+  return [start.replace(/^HTTP /, ''), own.length === 0 ? '' : `(${own.join(', ')})`, textOrSize(content)].join(' ');
 }
 
 /** Removes the size line with which a later chunk of a chunked HTTP body begins. */

@@ -1,7 +1,7 @@
 /** Timelines of real programs: the trace must show what each program did, whatever the kernel did meanwhile. */
 
 import { describe, expect, it } from 'vitest';
-import { timelineOf, withExplanations } from '../../../src/explain/index.ts';
+import { explainFinding, withExplanations } from '../../../src/explain/index.ts';
 import { runWithDetails, traceOf } from '../../../src/run/index.ts';
 import { isTcpPacket } from '../../../src/simulator/network/tcp-packet.ts';
 import { causesOf } from '../../support/results.ts';
@@ -17,8 +17,8 @@ function failure(files: Record<string, string>, keys: object, seed = 1) {
   const { runOptions } = runAlone(temporaryFolder(files), '', { scenario, seed });
   const { result, details } = withExplanations(runWithDetails(runOptions, { keepsTrace: true }));
   const trace = traceOf(details);
-  const text = timelineOf(trace, result.findings[0]!)
-    .map((step) => step.text)
+  const text = explainFinding(trace, result, result.findings[0]!)
+    .timeline.map((step) => `${step.actor} ${step.text}`)
     .join('\n');
   return { text, trace, result, runOptions };
 }
@@ -51,7 +51,7 @@ describe('a client that writes its messages in the wrong order', () => {
       const { text, trace } = failure(files, keys, seed);
       const arrival = trace.entries.find(({ what, detail }) => what === 'receive' && detail.kind === 'data');
       hasSwappedSegments = arrival?.what === 'receive' && isTcpPacket(arrival.detail) && arrival.detail.sequence !== 0;
-      expect(text).toMatch(/c1 sends c1-s2 to server\nc1 sends c1-s1 to server/);
+      expect(text).toMatch(/c1 → server c1-s2\nc1 → server c1-s1/);
     }
     expect(hasSwappedSegments).toBe(true);
   });
@@ -60,7 +60,7 @@ describe('a client that writes its messages in the wrong order', () => {
     expect(causesOf(failure(files, keys).result.findings)).toMatchObject([
       {
         key: { name: 'out-of-order' },
-        explanation: { text: 'c1 was asked to send c1-s1 before c1-s2, and sent them in the other order' },
+        explanation: { difference: { step: 'swapped', program: 'client' } },
       },
     ]);
   });
@@ -127,18 +127,12 @@ describe('a message that leaves the disk', () => {
   });
 
   it.each([
-    ['its bytes', 'ext4', `sync('data')`, /without a sync[\s\S]*loses power.*bytes of data\/log.*c1-s1/],
-    [
-      'its name',
-      'posix',
-      `sync('data/log')`,
-      /creates data\/log[\s\S]*syncs data\/log[\s\S]*loses power.*posix.*directory was not synced.*c1-s1/,
-    ],
-  ])('shows that a power loss takes %s on %s', (_, model, code, expected) => {
+    ['not-synced', 'ext4', `sync('data')`],
+    ['name-not-synced', 'posix', `sync('data/log')`],
+  ])('has the cause %s after a power loss on %s', (step, model, code) => {
     const keys = { operations, faults: [{ at: '2s', 'power-loss': 'server', 'file-system': model, restart: '10ms' }] };
-    let text = '';
-    for (let seed = 1; seed <= 12 && !text.includes('has lost'); seed++)
-      ({ text } = failure(filesWith(code), keys, seed));
-    expect(text).toMatch(expected);
+    const stepWith = (seed: number) =>
+      failure(filesWith(code), keys, seed).result.findings[0]?.explanation?.difference?.step;
+    expect(Array.from({ length: 12 }, (_, nth) => nth + 1).some((seed) => stepWith(seed) === step)).toBe(true);
   });
 });

@@ -69,7 +69,7 @@ it('shows the packet after which a replica drops a committed message, the electi
   expect(text).toMatch(/r2 receives Commit \(view 3.*\n.* state-transfer .*\n +log +\[\*c1-s1\] +\[\] +\[\]/);
   expect(text).toMatch(/r2 receives DoViewChange .*becomes the leader/);
   expect(text).toMatch(/✗ .*applies \+c2-s1[\s\S]* log +\[\*c1-s1\] +\[\+c2-s1\] +\[\+c2-s1\]/);
-  expect(text).toMatch(/c1 is asked to send c1-s1[\s\S]*c2 is asked to send c2-s1[\s\S]*r2 now has c2-s1/);
+  expect(result.finding?.explanation?.difference?.step).toBe('forked');
   expect(stateTableSchema.parse(result.stateTable).nodes).toEqual(['r1', 'r2', 'r3']);
 });
 
@@ -103,7 +103,59 @@ it('finds the rival of a message that a peer misses', () => {
 it('follows both rivals without a state()', () => {
   const result = runPeers();
   expect(result.stateTable).toBeUndefined();
-  expect(textOf(result)).toMatch(/c1 is asked to send c1-s1[\s\S]*c2 is asked to send c2-s1/);
+  expect(result.shortTimeline.map(({ actor }) => actor)).toEqual(expect.arrayContaining(['c1', 'c2 → c5']));
+});
+
+/** A sequencer numbers the messages of three peers, and begins at 0 again after its restart. */
+function runSequencer() {
+  const protocol = defineProtocol<{ kind: 'numbered'; number: number; message: Message }>({
+    name: 'numbered',
+    guarantees: { order: 'total' },
+    tiers: {
+      sequencer: {
+        count: 1,
+        boot(host) {
+          let next = 0;
+          return {
+            receive(_from, packet) {
+              for (const peer of host.peers) host.send(peer, { ...packet, number: next });
+              next++;
+            },
+            state: () => ({ next }),
+          };
+        },
+      },
+    },
+    peer(host) {
+      const log: Message[] = [];
+      return {
+        broadcast: (message) => host.send(host.tiers.sequencer![0]!, { kind: 'numbered', number: 0, message }),
+        receive(_from, { number, message }) {
+          if (number !== log.length) return;
+          log.push(message);
+          host.deliver(message);
+        },
+        state: () => ({ log }),
+      };
+    },
+  });
+  const scenario = `topology: { clients: 3, rooms: 1 }
+operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 500ms, client: c2, broadcast: general }]
+faults: [{ at: 50ms, partition: { isolate: c2 }, for: 100ms }, { at: 200ms, crash: sequencer, restart: 100ms }]`;
+  return runPrepared(prepareScenario(scenario, { protocol }), scheduleOfSeed('1'));
+}
+
+it('calls a fork a fork, and names both peers and both messages', () => {
+  const { difference, headline } = runSequencer().finding!.explanation!;
+  expect(difference?.step).toBe('forked');
+  expect(headline?.match(/\bc\d[\w-]*/g)).toEqual(['c1', 'c2', 'c1-s1', 'c2-s1']);
+});
+
+it('has a column for a server beside the peers, and a row for its restart', () => {
+  const { nodes, fields, rows } = runSequencer().stateTable!;
+  expect(nodes).toEqual(['c1', 'c2', 'c3', 'sequencer-1']);
+  const restart = rows.find(({ atUs }) => atUs === 300_000);
+  expect(restart?.cells[3]?.values[fields.indexOf('next')]).toBe('0');
 });
 
 it('sees no conflict between peers that claim no total order', () => {

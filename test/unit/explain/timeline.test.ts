@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage, type Violation } from '../../../src/contract/index.ts';
-import { timelineOf } from '../../../src/explain/index.ts';
+import { explainFinding } from '../../../src/explain/index.ts';
+import type { TimelineStep } from '../../../src/run/index.ts';
 import {
   asked,
   c1,
@@ -24,11 +25,11 @@ import {
   text,
   uploaded,
 } from '../../support/chat-trace.ts';
-import { violationOf } from '../../support/results.ts';
+import { reportedFacts, violationOf } from '../../support/results.ts';
 import { type PartialEntry as Entry, entryWith } from '../../support/trace.ts';
 
 /** Each entry is an event, 10 ms after the one before. Without a finding, c2 is stuck a minute later. */
-function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial<Violation>, isShrunk = false) {
+function reportOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial<Violation>, isShrunk = false) {
   const entries = trace.flat().map((entry, at) => entryWith({ event: at + 1, cause: at, atUs: at * 10_000, ...entry }));
   const { event, atUs } = entries.at(-1)!;
   const stuck: Violation = {
@@ -42,23 +43,26 @@ function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial
     atUs: atUs + 60_000_000,
   };
   const found = { ...violationOf('all-or-nothing/undelivered'), event, atUs, ...finding };
-  return timelineOf(
+  return explainFinding(
     {
       entries: [...entries, entryWith({ what: 'timer', event: event + 1, atUs: 1e9 })],
       nodes,
       firstEvent: 0,
       lastEvent: event,
     },
-    finding ? found : stuck,
+    reportedFacts,
+    { ...(finding ? found : stuck), test: null, faults: [], waiver: null },
     isShrunk,
   );
 }
 
-function timeline(...given: Parameters<typeof stepsOf>): string[] {
-  return stepsOf(...given).map(
-    ({ text, mark }) => `${{ fault: '! ', violation: '✗ ', none: '' }[mark ?? 'none']}${text}`,
+function linesOf(steps: readonly TimelineStep[]): string[] {
+  return steps.map(
+    ({ actor, text, mark }) => `${{ fault: '! ', violation: '✗ ', none: '' }[mark ?? 'none']}${actor} ${text}`,
   );
 }
+
+const timeline = (...given: Parameters<typeof reportOf>) => linesOf(reportOf(...given).timeline);
 
 /** The patterns match lines in this order. Other lines may come between them. */
 function expectInOrder(lines: readonly string[], ...patterns: readonly RegExp[]): void {
@@ -87,14 +91,9 @@ describe('rule 1: the path of the message', () => {
       delivers(c2, 'c1-2'),
     ];
     const lines = timeline(trace, { kind: 'duplicated', messageId: 'c1-2', nodes: [c2] });
-    const [sent, delivered] = [/server sends c1-2 to c2/, /c2 delivers c1-2/];
-    expectInOrder(lines, /c1 sends c1-2 to server/, sent, delivered, sent, /✗ c2 delivers c1-2/);
+    const [sent, delivered] = [/server → c2 c1-2/, /c2 delivers c1-2/];
+    expectInOrder(lines, /c1 → server c1-2/, sent, delivered, sent, /✗ c2 delivers c1-2/);
     expect(lines.join()).not.toMatch(/c1-[13]|some words/);
-  });
-
-  it('says that a write is never read', () => {
-    const lines = timeline([start, passed('c1-1'), uploaded('c1-2'), first.write(server, text('c1-2'))]);
-    expectInOrder(lines, /server sends c1-2 to c2.*never reads/, /✗/);
   });
 
   it('shows who has ended the connection of that write, and no later probe', () => {
@@ -107,7 +106,7 @@ describe('rule 1: the path of the message', () => {
       nodes: [c1],
       atUs: 9e6,
     });
-    expectInOrder(lines, /server closes its connection to c1/, /c1 sends c1-2 to server.*never reads/);
+    expectInOrder(lines, /server closes its connection to c1/, /c1 → server c1-2/);
     expect(lines.join()).not.toContain('c1-3');
   });
 
@@ -134,7 +133,7 @@ describe('rule 1: the path of the message', () => {
 
   it('finds an id that two writes split', () => {
     const trace = [start, asked('c1-2'), sender.asks('c1'), delivers(c1, 'c1-0'), sender.asks('-2 some words')];
-    expectInOrder(timeline(trace, skipped), /c1 sends c1-2 to server/, /server receives c1-2/);
+    expectInOrder(timeline(trace, skipped), /c1 → server c1-2/);
   });
 
   it('follows the packets of a protocol, and shows the fault that hits one', () => {
@@ -146,12 +145,7 @@ describe('rule 1: the path of the message', () => {
       { what: 'lost', name: 'drop', node: server, other: c2, detail: show },
       delivers(c2, 'c1-3'),
     ];
-    expectInOrder(
-      timeline(trace, skipped),
-      /c1 sends c1-2 to server: post/,
-      /! the network loses show/,
-      /✗.*c1-3.*without c1-2/,
-    );
+    expectInOrder(timeline(trace, skipped), /c1 → server post/, /! server → c2 dropped: show/, /✗.*c1-3.*without c1-2/);
   });
 
   it('runs on to the delivery that makes a skip a violation', () => {
@@ -164,7 +158,7 @@ describe('rule 1: the path of the message', () => {
       passed('c1-4'),
     ];
     const lines = timeline(trace, { ...skipped, nodes: [c2, c1], event: 11, atUs: 100_000 });
-    expectInOrder(lines, /✗ c2 delivers c1-3 to its user, without c1-2/, /c1 sends c1-2 to server/);
+    expectInOrder(lines, /✗ c2 delivers c1-3 to its user, without c1-2/, /c1 → server c1-2/);
     expect(lines.at(-1)).toBe('c1 delivers c1-2 to its user');
   });
 
@@ -184,7 +178,7 @@ describe('rule 1: the path of the message', () => {
       disk('rename', 'x', 'd'),
     ];
     const lines = timeline([asked('c1-2'), copies, deletions], { ...skipped, kind: 'lost' });
-    expect(lines.filter((line) => line.includes('had c1-2'))).toEqual(['server truncates c  (c had c1-2)']);
+    expect(lines.filter((line) => line.includes('had c1-2'))).toEqual(['server truncates c, which had c1-2']);
   });
 
   it('counts only a sync that was issued after the write', () => {
@@ -203,7 +197,7 @@ describe('rule 2: the faults', () => {
     const pause: Entry = { what: 'pause' };
     const trace = [start, pause, many, asked('c1-2'), outage(c2), restart(c3), many, passed('c1-3')];
     const lines = timeline(trace, skipped);
-    expectInOrder(lines, /\(79 other faults, .* not shown: server is paused; server crashes/, /c2 goes offline, until/);
+    expectInOrder(lines, /\(79 other faults, .* not shown/, /c2 goes offline, until/);
     expect(lines.filter((line) => line.startsWith('!'))).toHaveLength(4);
     expect(lines.length).toBeLessThanOrEqual(14);
   });
@@ -231,7 +225,7 @@ describe('rule 2: the faults', () => {
       later,
       later,
     ]);
-    expectInOrder(lines, /c1 sends to server: \{"say":/, /! server ends with bad JSON.*the first of 3/);
+    expectInOrder(lines, /c1 → server \{"say":/, /! server ends with bad JSON.*the first of 3/);
     expect(lines.filter((line) => line.startsWith('!'))).toHaveLength(1);
   });
 });
@@ -241,7 +235,7 @@ describe('rule 3: the commands next to the timeline', () => {
     const polls = [1, 2, 3].flatMap(() => [...first.asks('take job'), ...first.answers('none')]);
     const trace = [start, polls, first.asks('take job'), uploaded('c1-1'), outage(c2)];
     const lines = timeline(trace, { kind: 'lost', messageId: 'c1-1', nodes: [c2] });
-    expectInOrder(lines, /c2 sends to server: take job/, /! c2 goes offline/);
+    expectInOrder(lines, /c2 → server take job/, /! c2 goes offline/);
   });
 
   const pings = (on: typeof first) =>
@@ -261,13 +255,7 @@ describe('rule 3: the commands next to the timeline', () => {
       passed('c1-3', second),
     ];
     const lines = timeline(trace, skipped);
-    expectInOrder(
-      lines,
-      /c2 goes offline/,
-      /c2 sends to server: subscribe general after 2/,
-      /server sends to db: select/,
-      /✗/,
-    );
+    expectInOrder(lines, /c2 goes offline/, /c2 → server subscribe general after 2/, /server → db select/, /✗/);
     expect(lines.join()).not.toMatch(/p[io]ng/);
   });
 
@@ -282,21 +270,21 @@ describe('rule 3: the commands next to the timeline', () => {
     ];
     expectInOrder(
       timeline(trace, { kind: 'lost', messageId: 'c1-2', nodes: [c1] }),
-      /server sends c1-2 to db/,
-      /db sends to server: ERR out/,
+      /server → db c1-2/,
+      /db → server ERR out/,
     );
   });
 
   it('have the request with which a worker takes a job', () => {
     const trace = [start, first.asks('BRPOP jobs'), uploaded('c1-2'), first.answers(text('c1-2')), restart(c2)];
     const lines = timeline(trace, { kind: 'lost', messageId: 'c1-2', nodes: [c1] });
-    expectInOrder(lines, /c2 sends to server: BRPOP/, /c2 receives c1-2/, /! c2 crashes/);
+    expectInOrder(lines, /c2 → server BRPOP/, /server → c2 c1-2/, /! c2 crashes/);
   });
 
   it('have the end of the connection that a stuck client has used', () => {
     const reconnect = [first.call(c2, 'error', { errno: 'ECONNRESET' }), second.connect, ...second.asks('hello')];
     const lines = timeline([start, passed('c1-1'), reconnect, uploaded('c1-2'), pings(second)]);
-    expectInOrder(lines, /server sends c1-1 to c2/, /ECONNRESET/, /hello/, /server receives c1-2/);
+    expectInOrder(lines, /subscribe general/, /ECONNRESET/, /hello/, /c1 → server c1-2/);
   });
 
   it('have what a program prints about the message, and about no other', () => {
@@ -330,7 +318,7 @@ describe('rule 3: the commands next to the timeline', () => {
 describe('rule 4: the differences from healthy traffic', () => {
   const backend = socket(server, db);
   const unusual = (...given: Parameters<typeof timeline>) =>
-    timeline(...given).filter((line) => /prints|\((new|never repeated)/.test(line));
+    timeline(...given).filter((line) => /prints|unusual/.test(line));
   const stored = (id: string) => [...uploaded(id), ...backend.asks(`count ${id.length}`), prints('row 7 is stored')];
   const handled = (id: string) => [...stored(id), ...first.answers(text(id)), delivers(c2, id)];
 
@@ -350,17 +338,14 @@ describe('rule 4: the differences from healthy traffic', () => {
       stored('c1-2'),
       handled('c1-3'),
     ];
-    expect(unusual(trace, skipped)).toEqual([
-      'server prints: room is empty',
-      'server sends to db: forget general  (new)',
-    ]);
+    expect(unusual(trace, skipped)).toEqual(['server prints: room is empty', 'server → db forget general, unusual']);
   });
 
   it('learn from messages after the finding, as a shrunk run must', () => {
     const trace = [start, backend.connect, outage(c2), backend.asks('forget general'), stored('c1-2'), passed('c1-3')];
     const event = trace.flat().length;
     expect(unusual([...trace, handled('c1-4')], { ...skipped, event, atUs: (event - 1) * 10_000 })).toEqual([
-      'server sends to db: forget general  (new)',
+      'server → db forget general, unusual',
     ]);
   });
 
@@ -372,7 +357,7 @@ describe('rule 4: the differences from healthy traffic', () => {
     const meanwhile = [...uploaded('c1-4'), ...deploy, ...other.answers(text('c1-4')), delivers(c3, 'c1-4')];
     const trace = [start, other.connect, job('c1-1'), taken, job('c1-3'), meanwhile, job('c1-5'), heal];
     expect(unusual(trace, { kind: 'lost', messageId: 'c1-2', nodes: [c1], atUs: 9e6 })).toEqual([
-      'c2 sends to server: delete consumer  (new)',
+      'c2 → server delete consumer, unusual',
     ]);
   });
 
@@ -411,22 +396,6 @@ describe('rule 4: the differences from healthy traffic', () => {
     entries.flat().map((entry) => ({ ...entry, atUs: second * 1_000_000 }));
   const seconds = (from: number, to: number) => Array.from({ length: to - from }, (_, nth) => from + nth);
 
-  it('have a request that has stopped, but not one that ends with the boot or the workload', () => {
-    const migrations = seconds(0, 9).flatMap((nth) => at(nth / 100, first.asks(`migrate to ${nth}`)));
-    const work = (second: number) => at(second, passed(`c1-1${second}`), first.asks(`ack ${second}`));
-    const trace = [
-      at(0, start),
-      migrations,
-      seconds(1, 11).flatMap((second) => [...at(second, first.asks('poll'), first.asks('reclaim')), ...work(second)]),
-      seconds(11, 20).flatMap((second) => at(second, first.asks('poll'), first.asks('reclaim'))),
-      at(20, outage(c2), uploaded('c1-2')),
-      seconds(21, 60).flatMap((second) => at(second, first.asks('poll'))),
-    ];
-    expect(unusual(trace, { kind: 'not-delivered', messageId: 'c1-2', nodes: [c2], atUs: 99e6 })).toEqual([
-      'c2 sends to server: reclaim  (never repeated)',
-    ]);
-  });
-
   it('have neither the banner of each boot, nor a migration just before a fault', () => {
     const banner = (pid: number) => [{ what: 'boot' } as const, prints(`pid ${pid} listens`)];
     const migrations = seconds(0, 9).flatMap((nth) => at(nth / 100, backend.asks(`migrate to ${nth}`)));
@@ -463,30 +432,8 @@ describe('rule 4: the differences from healthy traffic', () => {
       stored('c1-2'),
       backend.asks(text('c1-2')),
     ]);
-    expectInOrder(lines, /never repeated/, /server closes its connection to db/, /db receives c1-2/);
+    expectInOrder(lines, /listen general/, /db crashes/, /server → db c1-2/);
   });
-
-  it('lack a request that is repeated in one write with a message', () => {
-    const batch = second.asks(`subscribe general after 1 ${text('c1-1')}`);
-    const trace = [start, passed('c1-1'), outage(c2), second.connect, batch, uploaded('c1-2')];
-    expect(unusual(trace).join()).not.toMatch(/subscribe general.*never repeated/);
-  });
-
-  it('lack a log line that differs only in its payload', () => {
-    const healthy = [...uploaded('c1-1'), prints('received: {"a":"b"}'), ...first.answers(text('c1-1'))];
-    const trace = [start, healthy, delivers(c2, 'c1-1'), uploaded('c1-2'), prints('received: {"other":"words"}')];
-    expect(unusual(trace)).toEqual([]);
-  });
-
-  it('have the request of a handshake that a stuck client never repeats', () => {
-    const trace = [start, passed('c1-1'), outage(c2), second.connect, second.asks('hello'), uploaded('c1-2')];
-    expectInOrder(unusual(trace), /subscribe general.*never repeated/, /hello.*new/);
-  });
-});
-
-it('ends at the read of a missing message that comes only after the skip', () => {
-  const trace = [start, uploaded('c1-2'), passed('c1-3'), first.answers(text('c1-2'))];
-  expect(stepsOf(trace, { ...skipped, event: 13 }).at(-1)?.text).toBe('c2 receives c1-2 from server');
 });
 
 it('shows the last leave and join in the room of a missing message', () => {
@@ -518,13 +465,57 @@ it('does not say that a power loss took a message that another file still has', 
   ];
   const write = (file: string): Entry => ({ name: 'write', diskArguments: [file, 0, bytes] });
   const withFiles = (...files: string[]) => timeline([uploaded('c1-2'), files.map(write), loss, heal], skipped).join();
-  expect(withFiles('new')).toContain('with c1-2');
-  expect(withFiles('old', 'new')).not.toContain('with c1-2');
+  expect(withFiles('new')).toContain('file new, with c1-2');
+  expect(withFiles('old', 'new')).not.toContain('file new, with c1-2');
 });
 
 it('rule 5: shows a change of leader, and the step at which a state drops the message', () => {
   const state = (...log: string[]): Entry => ({ what: 'state', detail: { log } });
   const trace = [uploaded('c1-2'), state('c1-2'), report(db, 'becameLeader', 1, 2), state(), heal];
   const lines = timeline(trace, { kind: 'lost', messageId: 'c1-2', nodes: [db] });
-  expectInOrder(lines, /db becomes the leader/, /server: log loses c1-2/);
+  expectInOrder(lines, /db becomes the leader/, /server log loses c1-2/);
+});
+
+describe('the short timeline', () => {
+  const short = (...given: Parameters<typeof reportOf>) => reportOf(...given).shortTimeline;
+
+  it('has the way of the message, the faults on it, the later request with its answer, and no plain log line', () => {
+    const back = [
+      first.call(c2, 'close'),
+      second.connect,
+      ...second.asks('subscribe after 2'),
+      ...second.answers('ok'),
+    ];
+    const trace = [start, passed('c1-1'), uploaded('c1-2'), prints('c1-2 is stored'), restart(c3), outage(c2), back];
+    const steps = short([...trace, passed('c1-3', second)], skipped);
+    expect(steps.map(({ actor, mark }) => mark ?? actor)).toEqual([
+      'c1 → server',
+      'fault',
+      'c2',
+      'c2 → server',
+      'server → c2',
+      'violation',
+    ]);
+  });
+
+  it('has at most 12 steps, and ends with the violation', () => {
+    const steps = short(
+      Array.from({ length: 40 }, () => restart(server)),
+      { kind: undefined as never, nodes: [server] },
+      true,
+    );
+    expect(steps.length).toBeLessThanOrEqual(12);
+    expect(steps.at(-1)?.mark).toBe('violation');
+  });
+
+  it('has one step for servers that crash together, and the source line of a write', () => {
+    const source = { file: 'server.mjs', line: 7 };
+    const stored = socket(server, db)
+      .asks(text('c1-2'))
+      .map((entry) => ({ ...entry, source }));
+    const crashes = [server, db].map((node): Entry => ({ node, what: 'crash', atUs: 1e6 }));
+    const steps = short([uploaded('c1-2'), stored, crashes, { ...heal, atUs: 2e6 }], { ...skipped, kind: 'lost' });
+    expect(steps.filter(({ mark }) => mark === 'fault')).toMatchObject([{ actor: 'server, db' }]);
+    expect(steps.find(({ actor }) => actor === 'server → db')?.source).toEqual(source);
+  });
 });

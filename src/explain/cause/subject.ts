@@ -2,6 +2,7 @@
 import type { FindingKind, NodeId, Violation } from '../../contract/index.ts';
 import { isFault, isPacketEntry, operationOf, type TraceEntry } from '../../simulator/index.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
+import { inputsOf } from '../graph/routes.ts';
 
 export interface Subject {
   readonly graph: HopGraph;
@@ -27,7 +28,7 @@ export function isStall({ kind, property }: Violation): boolean {
 
 export function subjectOf(graph: HopGraph, finding: Violation): Subject {
   const { kind, check, event, messageId, related = '' } = finding;
-  const [victim = 0] = finding.nodes;
+  const victim = victimOf(graph, finding);
   const isMissingKind = kind !== undefined && missingKinds.includes(kind);
   const isMissing = isStall(finding) || (isMissingKind && check !== 'change-not-made');
   // For a room member that misses a message, ignore the final reads, because they deliver nothing to that member.
@@ -41,6 +42,25 @@ export function subjectOf(graph: HopGraph, finding: Violation): Subject {
   if (!isMissing || check === 'overwritten') return { ...subject, path };
   const extended = { ...subject, path, endIndex: Math.max(endIndex, expectedIndexOf(graph, finding, path) + 1) };
   return { ...extended, target: receiverOf(extended) };
+}
+
+/** A stall may name the servers that seem to cause it. Its victim is then the first client that lacks a message. */
+function victimOf(graph: HopGraph, finding: Violation): NodeId {
+  const [named = 0] = finding.nodes;
+  if (finding.check !== 'dead-connection' || graph.isClient(named)) return named;
+  const endIndex = Math.min(graph.endOf(finding.event), graph.finalReadsIndex);
+  const clients = graph.trace.nodes.flatMap((node, id) => (node?.isClient && !node.isFreshClient ? id : []));
+  const receivers = clients.filter((client) => graph.indicesOf(client, 0, endIndex).length > 0);
+  const isStalled = (target: NodeId) => stalledMessage({ graph, target, endIndex }) !== undefined;
+  const isServed = (client: NodeId) => graph.transfers.some(({ from, to }) => from === named && to === client);
+  return receivers.filter(isServed).find(isStalled) ?? receivers.find(isStalled) ?? named;
+}
+
+/** The target's last delivery of the message, and the hop that has brought it. */
+export function lastArrivalOf({ graph, path, target, endIndex }: MessageSubject) {
+  const delivery = path.deliveries.findLast(({ node, index }) => node === target && index < endIndex);
+  const input = delivery && inputsOf(graph, path, target, delivery.index).at(-1);
+  return delivery && input && { delivery, input };
 }
 
 /**
@@ -81,7 +101,11 @@ function receiverOf({ graph, path, target, endIndex }: MessageSubject): NodeId {
  * undelivered message that was sent after the faults and after the client subscribed, because the client may not be
  * entitled to earlier ones.
  */
-function stalledMessage({ graph, target, endIndex }: Subject): MessagePath | undefined {
+function stalledMessage({
+  graph,
+  target,
+  endIndex,
+}: Pick<Subject, 'graph' | 'target' | 'endIndex'>): MessagePath | undefined {
   if (!graph.isClient(target)) return undefined;
   const sent = [...graph.paths.values()].filter(({ sentIndex, isEdit }) => sentIndex < endIndex && !isEdit);
   const hasArrived = ({ deliveries }: MessagePath) =>
@@ -109,7 +133,7 @@ function stalledMessage({ graph, target, endIndex }: Subject): MessagePath | und
   return stalled.find(({ sentIndex }) => sentIndex > calmIndex) ?? stalled.at(-1);
 }
 
-function isAcknowledged(graph: HopGraph, { id }: MessagePath): boolean {
+export function isAcknowledged(graph: HopGraph, { id }: MessagePath): boolean {
   const entry = graph.entries[graph.outcomes.get(id) ?? -1];
   return entry?.what === 'observe' && entry.name === 'outcome' && entry.detail[2] === 'acknowledged';
 }
