@@ -73,6 +73,8 @@ export class RunHistory implements Property {
   /** A client counts as permanently crashed once it is in both of these sets, in either order. */
   readonly #downClients = new Set<NodeId>();
   readonly #retiredClients = new Set<NodeId>();
+  /** The time from which each of these servers never restarts. */
+  readonly #retiredServers = new Map<NodeId, number>();
   /** The power losses so far, each with the number of the first history event after it. */
   readonly #powerLosses: { readonly node: NodeId; readonly seq: number }[] = [];
   readonly #reads = new Map<
@@ -111,6 +113,7 @@ export class RunHistory implements Property {
         const losses = this.#powerLosses.filter((loss) => loss.node === node);
         return losses.some(({ seq }) => startSeq < seq && seq <= endSeq);
       },
+      retiredUsOf: (node) => this.#retiredServers.get(node),
       nameOfNode: (node) => nodes[node]?.name ?? `node ${node}`,
     });
     const clients = nodes.filter((node) => node?.role === 'client');
@@ -381,7 +384,10 @@ export class RunHistory implements Property {
   }
 
   retired(node: NodeId): void {
-    if (!this.#isClient(node)) return;
+    if (!this.#isClient(node)) {
+      this.#retiredServers.set(node, this.#facts.nowUs());
+      return;
+    }
     for (const request of this.#membershipRequests.values()) request.isRevoked ||= request.node === node;
     for (const room of this.checker.rooms.values()) {
       if (room.receiverOf(node) !== undefined) this.add({ type: 'leaving', node, room: room.name });

@@ -6,7 +6,7 @@ import { kindOf } from '../base/files/read.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../judge/exit-codes.ts';
 import { incomplete, merge } from '../judge/index.ts';
 import { commandLine } from '../report/command.ts';
-import { findingJson, findingRecordOf } from '../report/finding-record.ts';
+import { findingJson } from '../report/json.ts';
 import { recheckSummary } from '../report/recheck-summary.ts';
 import { summaryText } from '../report/text.ts';
 import { defaultOptions } from '../search/explore.ts';
@@ -77,6 +77,6 @@ function fileJson(rechecked: RecheckedFile, { protocol, set }: RecheckChoices): 
   if (rechecked.state !== 'replayed') return rechecked;
   const { file, state, verdict, questions, hasRecordedFinding, edits, report } = rechecked;
   const command = commandLine({ command: 'replay', file, options: { protocol, set } });
-  const failures = report === undefined ? [] : [findingJson(findingRecordOf(report, command))];
+  const failures = report === undefined ? [] : [findingJson(report, command)];
   return { file, state, verdict, questions, hasRecordedFinding, edits, failures };
 }

@@ -8,8 +8,8 @@ import { explainRun, withExplanations } from '../explain/index.ts';
 import type { EventFilter } from '../explain/trace/event-list.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { judgementOf, judgeRun } from '../judge/index.ts';
-import { findingJson, findingRecordOf, stepsJson } from '../report/finding-record.ts';
 import { commandLine } from '../report/index.ts';
+import { findingJson, stepsJson } from '../report/json.ts';
 import { runSummary } from '../report/run-summary.ts';
 import { summaryText } from '../report/text.ts';
 import {
@@ -61,7 +61,7 @@ export async function replaySeed(
     const { scenario, seed, digest, events, stateTable } = result;
     const timeline = stepsJson(listing ?? result.timeline);
     const report = { toolVersion, ...judgementOf(result), exitCode, file, scenario, seed, digest, events, timeline };
-    const failures = hasFinding(result) ? [findingJson(findingRecordOf(result, command))] : [];
+    const failures = hasFinding(result) ? [findingJson(result, command)] : [];
     terminal.print(JSON.stringify({ ...report, stateTable, failures }, undefined, 2));
   }
   return exitCode;

@@ -114,14 +114,14 @@ function placeOf({ test, ...run }: RunId & { readonly test?: string | null }): s
 }
 
 /**
- * Returns a line such as `after a fault, c2 got nothing for 2m (crashes/db)`, or no lines if there were no faults. The
+ * Returns a line such as `after the end of a fault, c2 got nothing for 2m (crashes/db)`, or no lines if there were no faults. The
  * part in parentheses is omitted for a single run without planned tests.
  */
 function outageLines({ runs, faults, longestOutage: outage }: Counters): string[] {
   if (Object.keys(faults).length === 0) return [];
-  if (outage === null) return [`after a fault, no receiver waited more than ${shortDuration(minOutageUs)}`];
+  if (outage === null) return [`after the end of a fault, no receiver waited more than ${shortDuration(minOutageUs)}`];
   const subject = outage.receiver ?? 'the consumers';
-  const text = `after a fault, ${subject} got nothing for ${shortDuration(outage.durationUs)}`;
+  const text = `after the end of a fault, ${subject} got nothing for ${shortDuration(outage.durationUs)}`;
   return [runs === 1 && outage.planned.length === 0 ? text : `${text} (${placeOf(outage)})`];
 }
 

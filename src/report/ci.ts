@@ -152,7 +152,7 @@ export function junitText(report: JudgedReport, errors: readonly ErrorJson[], fi
     const problem = { kind: 'error', title: message, text: message } as const;
     cases.push({ name: file, classname: 'tutti', wallMs: 0, problems: [problem] });
   }
-  const output = summaryText({ ...searchSummary(report, files), findings: [] }, noColors);
+  const output = summaryText({ ...searchSummary(report, { ...files, isVerbose: true }), findings: [] }, noColors);
   return documentOf(cases, output, report.measured.wallMs);
 }
 

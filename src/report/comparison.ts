@@ -11,7 +11,8 @@ import type { Failure } from '../search/failures/failure.ts';
 import { commandLine } from './command.ts';
 import { type Colors, formatAverage, pluralize, shortDuration } from './format.ts';
 import { modelText } from './model-text.ts';
-import { section } from './sections.ts';
+import { fact } from './summary.ts';
+import { factLines } from './text.ts';
 
 interface FailureJson {
   /** The description of the finding. */
@@ -110,35 +111,26 @@ export function comparisonText(rows: readonly ProtocolJson[], seeds: number, col
       `${index + 1}. ${name}: ${modelText({ model: { ...model, detector: 'none' }, protocol: '' })}`,
   );
   const meanings = `✓ passed in ${pluralize(seeds, 'random run')}   ✗ failed   - not tested   ? inconclusive`;
-  return [
-    ...tableLines(rows, colors),
-    '',
-    ...section('never met', rows.flatMap(untestedFailureLines), colors.warn),
-    ...section(
-      'marks',
-      [
-        meanings,
-        'a ✓ means that the sampled runs passed, and is no proof; tutti explore searches further, and also runs the test plan',
-        'each cell has one mark for each model:',
-        ...models,
-      ],
-      colors.strong,
-    ),
-    ...section(
-      'claims',
-      [
-        'reliable: if a node that never crashes delivers a message, all such nodes do',
-        'uniform: the same, even if the node that delivered the message crashes',
-      ],
-      colors.strong,
-    ),
-    ...section('costs', costsLines(rows), colors.strong),
-    ...section('assumes', assumptionLines(rows), colors.strong),
-    ...section('not tested', reasonLines(rows, 'untested'), colors.strong),
-    ...section('inconclusive', reasonLines(rows, 'inconclusive'), colors.warn),
-    ...section('also found', otherFindingLines(rows), colors.bad),
-    ...section('repeat', repeatLines(rows), colors.strong),
-  ].join('\n');
+  const facts = [
+    ...fact('Never met', rows.flatMap(untestedFailureLines), 'warning'),
+    ...fact('Marks', [
+      meanings,
+      'a ✓ means that the sampled runs passed, and is no proof; tutti explore searches further, and also runs the test plan',
+      'each cell has one mark for each model:',
+      ...models,
+    ]),
+    ...fact('Claims', [
+      'reliable: if a node that never crashes delivers a message, all such nodes do',
+      'uniform: the same, even if the node that delivered the message crashes',
+    ]),
+    ...fact('Costs', costsLines(rows)),
+    ...fact('Assumes', assumptionLines(rows)),
+    ...fact('Not tested', reasonLines(rows, 'untested')),
+    ...fact('Inconclusive', reasonLines(rows, 'inconclusive'), 'warning'),
+    ...fact('Also found', otherFindingLines(rows), 'warning'),
+    ...fact('Repeat', repeatLines(rows), 'command'),
+  ];
+  return [...tableLines(rows, colors), '', ...factLines(facts, colors)].join('\n');
 }
 
 /** The width of three verdict marks separated by spaces. */

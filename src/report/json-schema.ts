@@ -10,6 +10,7 @@ import { counterexampleSchema } from '../search/failures/file-schema.ts';
 import { findingKeySchema, sentenceFields, stateTableSchema } from '../search/failures/finding-schema.ts';
 import {
   baseSchema,
+  codeFrameSchema,
   entrySchema,
   errorSchema,
   knownSchema,
@@ -17,6 +18,7 @@ import {
   planSchema,
   savedReportSchema,
   scenarioSchema,
+  sourceLineSchema,
   stepSchema,
   verdictSchema,
 } from '../search/report-schema.ts';
@@ -35,12 +37,7 @@ const extentFields = {
   seeds: textsSchema.describe('the seeds of the failed runs outside the test plan'),
 };
 
-const violatedFields = {
-  title: z.string().describe('the symptom in general words'),
-  guarantee: z.string(),
-  key: findingKeySchema,
-  ...sentenceFields,
-};
+const stepsSchema = z.array(stepSchema.extend({ mark: z.enum(['fault', 'violation']).nullable() }));
 
 const judgedEntrySchema = entrySchema.extend({
   name: z.string().describe('such as `lost after power-loss`'),
@@ -51,11 +48,15 @@ const judgedEntrySchema = entrySchema.extend({
     .object({ change: countSchema, base: countSchema })
     .optional()
     .describe('with --base: the affected messages, in the tests and seeds that both sides have finished'),
-  ...violatedFields,
-  alsoViolated: z.array(z.object(violatedFields)).describe('the other findings about the same message'),
-  timeline: z.array(stepSchema.extend({ mark: z.enum(['fault', 'violation']).nullable() })),
+  title: z.string().describe('such as `A message is lost after a power loss`'),
+  guarantee: z.string(),
+  key: findingKeySchema,
+  ...sentenceFields,
+  shortTimeline: stepsSchema.describe('the steps that the terminal shows'),
+  timeline: stepsSchema,
+  source: sourceLineSchema.optional().describe('the line of the write that the cause names'),
+  codeFrame: codeFrameSchema.optional().describe('the lines around `source`'),
   stateTable: stateTableSchema.optional().describe('the states of the replicas, if they are in conflict'),
-  usualFix: z.object({ text: z.string(), link: z.string() }).nullable().describe('only a hint'),
   command: z.string().nullable().describe('repeats the failure'),
   counterexample: counterexampleSchema.nullable().describe('all that the failure needs; null if it was not shrunk'),
   report: z.unknown().optional().describe('the run of the failure, for `tutti merge`'),

@@ -1,10 +1,11 @@
 /** Builds `report.json`, and the object that `--json` prints. */
 
+import type { FailureReport, TimelineStep } from '../run/index.ts';
 import { failureText } from '../search/failures/file-text.ts';
 import type { JudgedEntry, JudgedReport, JudgedScenario } from '../search/verdicts.ts';
+import { titleOf } from './block.ts';
 import { checkedLines, gapLines } from './checked-lines.ts';
 import { commandOf, type FailureFiles, pathOf } from './entries.ts';
-import { findingJson, findingRecordOf } from './finding-record.ts';
 import type { ErrorJson, ReportJson } from './json-schema.ts';
 
 interface JsonOptions extends FailureFiles {
@@ -60,8 +61,32 @@ function entryJson(entry: JudgedEntry, options: JsonOptions) {
     status,
     ...rest,
     file: pathOf(entry, options) ?? null,
-    ...findingJson(findingRecordOf(report, commandOf(entry, options))),
+    ...findingJson(report, commandOf(entry, options)),
     counterexample: failure.counterexample ?? null,
     ...(options.isSaved && { report, failure: JSON.parse(failureText(failure)) as unknown }),
   };
+}
+
+/** The parts of a finding's block, and its long timeline. `command` repeats the run. */
+export function findingJson(report: FailureReport, command: string | undefined) {
+  const { finding, guarantees, timeline, shortTimeline, source, codeFrame, stateTable } = report;
+  const { property, key, description, explanation, notes } = finding;
+  return {
+    title: titleOf(finding, guarantees),
+    guarantee: property,
+    key,
+    description,
+    explanation,
+    notes,
+    shortTimeline: stepsJson(shortTimeline),
+    timeline: stepsJson(timeline),
+    source,
+    codeFrame,
+    stateTable,
+    command: command ?? null,
+  };
+}
+
+export function stepsJson(steps: readonly TimelineStep[]) {
+  return steps.map(({ mark, nodes: _, index: _index, ...step }) => ({ ...step, mark: mark ?? null }));
 }

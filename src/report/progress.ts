@@ -30,6 +30,7 @@ export class ExplorationProgress {
   readonly #plans = new Map<number, PlanProgress>();
   #runs = 0;
   #last = '';
+  #milestone: string | undefined;
   #shrunk: string | undefined;
   #shrinkRuns = 0;
   #ofBase: string | undefined;
@@ -75,6 +76,11 @@ export class ExplorationProgress {
     });
   }
 
+  /** Shows the progress of the first run, which may take minutes, until a run has a result. */
+  setMilestone(text: string): void {
+    this.#milestone = text;
+  }
+
   addResult(result: RunResult): void {
     const { scenario } = result;
     this.#runs++;
@@ -114,6 +120,7 @@ export class ExplorationProgress {
       return [shrinking, ...left, 'Ctrl-C skips the rest and prints the report'].join('  ');
     }
     if (this.#ofBase !== undefined) return this.#ofBase;
+    if (this.#runs === 0 && this.#milestone !== undefined) return this.#milestone;
     const longRun = this.#longRun();
     const plan = this.#planParts(elapsedMs);
     if (plan !== undefined) return [...plan, ...found, longRun ?? this.#last].join('  ');

@@ -44,7 +44,7 @@ export function searchSummary(report: JudgedReport, options: SearchSummaryOption
     findings: joined.map((entries) => entryBlock(entries, options)),
     counts: [
       ...countsByClass(planned),
-      ...(scenarios.length > 1 ? scenarios.map((each) => countOf(each, report)) : []),
+      ...(report.scenarios.length > 1 ? scenarios.map((each) => countOf(each, report)) : []),
     ],
     tables: isVerbose ? planned.map((scenario) => resultTable(scenario, report, out)) : [],
     facts: [

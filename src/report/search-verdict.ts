@@ -10,16 +10,19 @@ import { inconclusiveTestsOf } from './plan-facts.ts';
 import type { VerdictLine } from './summary.ts';
 
 export function searchVerdict(report: JudgedReport): VerdictLine {
-  const { verdict, shard, ended, errors, measured } = report;
-  const scenarios = shownScenarios(report);
-  const [only, ...others] = scenarios.length > 0 ? scenarios : report.scenarios;
+  const { verdict, shard, ended, errors, bug, measured } = report;
+  const [only, ...others] = report.scenarios;
   const isSingle = only !== undefined && others.length === 0;
   const name = isSingle ? only.suite.name : 'the search';
-  const mishaps = [ended === 'interrupted' && 'interrupted', errors.length > 0 && pluralize(errors.length, 'error')];
+  const mishaps = [
+    ended === 'interrupted' && 'interrupted',
+    errors.length > 0 && pluralize(errors.length, 'error'),
+    bug !== null && 'a bug in tutti',
+  ];
   return {
     verdict,
     subject: shard === null ? name : `shard ${shard.index} of ${shard.of} of ${name}`,
-    outcome: listOf([...mishaps, isSingle ? outcomeOf(only, report) : outcomeOfSeveral(scenarios)]),
+    outcome: listOf([...mishaps, isSingle ? outcomeOf(only, report) : outcomeOfSeveral(report)]),
     wallMs: measured.wallMs,
   };
 }
@@ -28,12 +31,13 @@ function listOf(parts: readonly (string | false)[]): string {
   return parts.filter(Boolean).join(', ');
 }
 
-function outcomeOfSeveral(scenarios: readonly JudgedScenario[]): string {
+function outcomeOfSeveral(report: JudgedReport): string {
+  const scenarios = shownScenarios(report);
   const countOf = (wanted: string) => scenarios.filter(({ verdict }) => verdict === wanted).length;
-  const all = pluralize(scenarios.length, 'scenario');
-  if (countOf('failed') > 0) return `${findingsText(scenarios)}, in ${countOf('failed')} of ${all}`;
-  if (countOf('inconclusive') > 0) return `${countOf('passed')} of ${all} passed`;
-  return listOf([...waiversOf(scenarios), all]);
+  const all = pluralize(report.scenarios.length, 'scenario');
+  if (report.verdict === 'failed') return `${findingsText(scenarios)}, in ${countOf('failed')} of ${all}`;
+  if (report.verdict === 'inconclusive') return `${countOf('passed')} of ${all} passed`;
+  return listOf([...waiversOf(scenarios), pluralize(scenarios.length, 'scenario')]);
 }
 
 /** Such as `2 findings, in 4 of 71 tests`, or `40 deliveries, seed 1`. */

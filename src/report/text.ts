@@ -171,6 +171,8 @@ export function verdictText({ verdict, subject, outcome, wallMs }: VerdictLine, 
   const { mark, color, verb } = verdictStyles[verdict];
   const start = `${mark} ${truncate(safe(subject), maxColumns / 2)} ${verb}`;
   const time = wallMs === undefined ? '' : ` (${shortDuration(Math.round(wallMs) * 1000)})`;
-  const rest = outcome === '' ? '' : truncate(`: ${safe(outcome)}`, maxColumns - widestOf([start + time]));
+  // The same run gives the same words, however long it takes.
+  const timeWidth = time === '' ? 0 : ' (99,999s)'.length;
+  const rest = outcome === '' ? '' : truncate(`: ${safe(outcome)}`, maxColumns - widestOf([start]) - timeWidth);
   return colors[color](start) + rest + colors.faint(time);
 }

@@ -28,10 +28,12 @@ const testsPerTimeout = 7;
 export interface SeedListener {
   onRunStart?(request: RunRequest, suite: Suite): void;
   /**
-   * Called during a run with a notice for the user, e.g. that a program failed to start or a client keeps failing. The
-   * first run also reports its progress this way. Each distinct text is reported once.
+   * Called during a run with a notice for the user, e.g. that a program failed to start or a client keeps failing.
+   * Each distinct text is reported once.
    */
   onNotice?(text: string, suite: Suite): void;
+  /** Called when the first run makes progress, such as its first delivery. */
+  onMilestone?(text: string): void;
   /** Called even if the run has no result. */
   onRunEnd?(request: RunRequest, suite: Suite): void;
   /** Called for each run that has finished. The search does not keep the result. */
@@ -185,6 +187,7 @@ export class SeedLoop {
     let provisional: RanReply | undefined;
     const reply = await this.#pool.run({ kind: 'run', ...task }, worker, (status) => {
       if (status.kind === 'notice') this.#notify(status.text, suite);
+      if (status.kind === 'milestone') listener.onMilestone?.(status.text);
       if (status.kind === 'provisional') provisional = status.reply;
       if (status.kind === 'found' && job.isOwn) this.#addEntries(job, status.entries);
     });

@@ -59,12 +59,12 @@ function childrenSeconds(): number {
 
 function runInside(count: number): Cost {
   const startS = childrenSeconds();
-  const command = ['run', `${folder}/tutti.yaml`, '--set', `programs.crowd.env.LISTENERS=${count}`];
+  const command = ['run', `${folder}/tutti.yaml`, '--set', `programs.crowd.env.LISTENERS=${count}`, '--json'];
   const words = ['--import', memoryProbe, 'dist/cli/main.js', ...command];
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`the run fails:\n${stdout}${stderr}`);
   // Each delivery to a listener is a segment and its acknowledgement.
-  const events = Number(/([\d,]+) events/.exec(stdout)?.[1]?.replaceAll(',', ''));
+  const events = Number(JSON.parse(stdout).scenarios[0].counters.events);
   if (!(events > 2 * count * messages.count)) throw new Error(`the listeners get too little:\n${stdout}`);
   return { seconds: childrenSeconds() - startS, megabytes: Number(/peak (\d+)\s*$/.exec(stderr)?.[1]) / 1_024 };
 }

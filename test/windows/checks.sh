@@ -5,7 +5,7 @@ expect() { grep -qE "$1" "$output" || { echo "expected the output /$1/" >&2; exi
 digests() { grep -hE '"(digest|verdict)":' "$@"; }
 
 windows 0 npm start
-expect 'a power loss took it before a sync'
+expect 'A message is lost after a power loss'
 expect 'failed: reproduced'
 
 # Protocols, and programs in CommonJS, ES modules and TypeScript, with packages and addons.

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 name: channel-100k
-summary: 100,000 people on phones share a room that loses its channel server and a gateway; nobody may wait over 10 s.
+summary: 100,000 people on phones share a room that loses its channel server and a gateway; no connected member may wait over 10 s.
 protocol: channel-servers
 large: true
 topology: { tiers: { web: 4, channel: 3 }, gateways: 50, clients: 100000, rooms: 1 }

@@ -125,7 +125,15 @@ export class OutageMeter {
     for (const sender of senders) for (const fault of faults.ofClient(sender)) all.push(fault);
     return all
       .filter(({ name, onlyDelays }) => name !== 'exit' && !onlyDelays)
+      .map((fault) => this.#endedAtLoss(fault))
       .sort((one, other) => one.startSeq - other.startSeq);
+  }
+
+  /** A server that is lost permanently never recovers, so the recovery of the others begins with its loss. */
+  #endedAtLoss(fault: Fault): Fault {
+    const { node, startUs = 0, endUs = never } = fault;
+    const retiredUs = node === undefined ? undefined : this.#facts.retiredUsOf?.(node);
+    return retiredUs === undefined ? fault : { ...fault, endUs: Math.min(endUs, Math.max(startUs, retiredUs)) };
   }
 }
 

@@ -56,6 +56,8 @@ export interface MessageCheckerOptions {
   readonly dependenciesOf?: ((server: NodeId) => ReadonlySet<NodeId>) | undefined;
   /** Whether the server lost power while it was down. Not available for a recorded log. */
   readonly lostPower?: ((node: NodeId, downtime: Interval) => boolean) | undefined;
+  /** The time at which the server was lost permanently, if it was. Not available for a recorded log. */
+  readonly retiredUsOf?: ((server: NodeId) => number | undefined) | undefined;
   /** False for a server that is known to keep no messages, such as a gateway in front of replicas. */
   readonly storesMessages?: ((server: NodeId) => boolean) | undefined;
   /** Maps a virtual user to the client node whose process runs it. By default, each client has its own process. */

@@ -172,6 +172,10 @@ function watchProgress({ scenarios }: Plan, settings: Omit<ExploreSettings, 'sha
       progress.addShrinkRun();
       show();
     },
+    onMilestone: (text) => {
+      progress.setMilestone(text);
+      show();
+    },
     onRunStart: (run, suite) => progress.startRun(runName(run, suite)),
     onRunEnd: (run, suite) => progress.endRun(runName(run, suite)),
     onRun: (result) => {

@@ -4,7 +4,7 @@ import { createFolder, writeAtomically } from '../../base/files/write.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../../judge/exit-codes.ts';
 import { covers, isInDoubt, type Judgement, judgeFix, occursIn } from '../../judge/index.ts';
 import { commandLine } from '../../report/command.ts';
-import { findingJson, findingRecordOf } from '../../report/finding-record.ts';
+import { findingJson } from '../../report/json.ts';
 import { failingReports, keepSummary } from '../../report/replay-summary.ts';
 import { replayFact, type ShownFinding } from '../../report/run-summary.ts';
 import { fact } from '../../report/summary.ts';
@@ -110,7 +110,7 @@ async function keepFailure(given: string, { protocol, json }: KeepRequest, termi
     hasRecordedFinding,
     kept,
     variations: tried.map(({ change, verdict }) => ({ change, verdict })),
-    failures: shown.map((each) => findingJson(findingRecordOf(each.report, each.command))),
+    failures: shown.map((each) => findingJson(each.report, each.command)),
   };
 }
 

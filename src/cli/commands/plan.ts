@@ -4,7 +4,8 @@ import { InputError } from '../../api/inputs.ts';
 import { itemAt } from '../../base/lists.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { pluralize, roughTime } from '../../report/format.ts';
-import { section } from '../../report/sections.ts';
+import { fact } from '../../report/summary.ts';
+import { factLines } from '../../report/text.ts';
 import { firstRunReporter } from '../../run/milestones.ts';
 import { formatScenario } from '../../scenario/format.ts';
 import { type TestPlan, testsMeant, withGenerated } from '../../search/load/generated.ts';
@@ -72,7 +73,7 @@ function overviewText({ entries, parts, omissions }: TestPlan, { colors }: Termi
   const smokeTime = roughTime(Math.ceil(smokeCostUsOf(entries) / 1_000_000));
   return [
     ...sections.flat(),
-    ...(omissions.length === 0 ? [] : [...section('reduced', omissions, colors.strong), '']),
+    ...(omissions.length === 0 ? [] : [...factLines(fact('Reduced', omissions), colors), '']),
     `${pluralize(entries.length, 'test')}: ${counts.join(', ')}. To see their names: --list smoke`,
     `The smoke tests take roughly ${smokeTime} of CPU time, which the workers share. A rate limit adds to that.`,
   ].join('\n');

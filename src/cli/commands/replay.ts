@@ -6,7 +6,7 @@ import type { EventFilter } from '../../explain/trace/event-list.ts';
 import { ExitCode, exitCodeOfReplay, mostSevere } from '../../judge/exit-codes.ts';
 import { judgementOf } from '../../judge/index.ts';
 import { commandLine, optionFlag } from '../../report/command.ts';
-import { findingJson, findingRecordOf, stepsJson } from '../../report/finding-record.ts';
+import { findingJson, stepsJson } from '../../report/json.ts';
 import { failingReports, replaySummary } from '../../report/replay-summary.ts';
 import { summaryText } from '../../report/text.ts';
 import type { TimelineStep } from '../../run/index.ts';
@@ -245,6 +245,6 @@ function replayJson(replayed: Replay, { file, command, exitCode, listing, record
     counterexample,
     timeline: stepsJson(listing ?? report?.timeline ?? []),
     stateTable: report?.stateTable,
-    failures: failingReports(replayed).map((run) => findingJson(findingRecordOf(run, command))),
+    failures: failingReports(replayed).map((run) => findingJson(run, command)),
   };
 }

@@ -124,6 +124,7 @@ class WorkerThread {
         if (
           message.kind === 'alive' ||
           message.kind === 'notice' ||
+          message.kind === 'milestone' ||
           message.kind === 'provisional' ||
           message.kind === 'found' ||
           message.kind === 'shrink-run' ||

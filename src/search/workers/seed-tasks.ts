@@ -76,6 +76,7 @@ export type LoadedSuite = Regression | { readonly prepared: PreparedScenario };
 
 interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
   onProgress(progress: Progress): void;
+  onMilestoneText?(text: string): void;
   /** Reports a run with new findings, before further runs that an interrupt may abandon. */
   onProvisional?(reply: RanReply): void;
   /** Reports the run's entries with their timelines, before further runs measure the profile. */
@@ -136,7 +137,8 @@ interface ScheduledRun extends ExecutedRun {
 
 function runSeed(task: RunTask, prepared: PreparedScenario, hooks: TaskHooks): ScheduledRun {
   const schedule = scheduleOfSeed(task.seed);
-  const onMilestone = task.reportsMilestones && hooks.onNotice ? firstRunReporter(hooks.onNotice) : undefined;
+  const onMilestone =
+    task.reportsMilestones && hooks.onMilestoneText ? firstRunReporter(hooks.onMilestoneText) : undefined;
   return {
     schedule,
     ...executePrepared(prepared, schedule, { ...hooks, onMilestone, keepsTrace: task.measuresProfile }),

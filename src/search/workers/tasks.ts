@@ -72,11 +72,12 @@ export type TaskResult =
 /**
  * A status message during a task, which also serves as a heartbeat. `shrink-run`: shrinking has made another run.
  * `smaller`: shrinking has an intermediate result. `notice`: a text for the user, e.g. that a program failed to start.
+ * `milestone`: the progress of the first run.
  * `provisional`: the result to use if an interrupt abandons the task. `found`: the run's entries, before its profile.
  */
 export type TaskStatus =
   | { readonly kind: 'alive' }
-  | { readonly kind: 'notice'; readonly text: string }
+  | { readonly kind: 'notice' | 'milestone'; readonly text: string }
   | { readonly kind: 'provisional'; readonly reply: RanReply }
   | { readonly kind: 'found'; readonly entries: readonly Entry[] }
   | { readonly kind: 'shrink-run' }
@@ -138,9 +139,12 @@ function runTask(
 ): TaskResult {
   if (task.kind === 'shrink') return shrink(task, suite, report);
   const onNotice = (text: string) => report({ kind: 'notice', text });
+  const onMilestoneText = (text: string) => report({ kind: 'milestone', text });
   const onProvisional = (reply: RanReply) => report({ kind: 'provisional', reply });
   const onFound = (entries: readonly Entry[]) => report({ kind: 'found', entries });
-  return wrapTask(task, (hooks) => runSeedTask(task, suite, { onNotice, onProvisional, onFound, ...hooks }));
+  return wrapTask(task, (hooks) =>
+    runSeedTask(task, suite, { onNotice, onMilestoneText, onProvisional, onFound, ...hooks }),
+  );
 }
 
 function shrink(task: ShrinkTask, { prepared }: LoadedSuite, report: (status: TaskStatus) => void): TaskResult {

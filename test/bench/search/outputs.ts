@@ -21,9 +21,9 @@ export interface Report {
   readonly scenarios: readonly { readonly entries: readonly { readonly key: object }[] }[];
 }
 
-/** An entry counts as printed with the line that names its file: a `replay` command, or a short announcement. */
+/** An entry counts as printed with the line that names its file. Older versions print `Found:` or a `replay` command. */
 export function failureFileIn(line: string): string | undefined {
-  return /(?:^Found:|\breplay) .*\/([^/\s]+\.json)\b/.exec(line)?.[1];
+  return /(?:^ {2}✗(?= [^\d\s])|^Found:|\breplay) .*\/([^/\s]+\.json)\b/.exec(line)?.[1];
 }
 
 export function hasEntry({ scenarios }: Report, { key }: Finding): boolean {

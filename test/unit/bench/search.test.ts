@@ -18,6 +18,8 @@ describe('the benchmark of the search', () => {
   });
 
   it('takes the failure file only from an announcement', () => {
+    expect(failureFileIn('  ✗ lost after crashes   /out/chat-lost-crashes.json')).toBe('chat-lost-crashes.json');
+    expect(failureFileIn('  ✗ 1.2s  server writes c1-1 to /data/log.json')).toBeUndefined();
     expect(failureFileIn('Found: lost after crashes   /out/chat-lost-crashes.json')).toBe('chat-lost-crashes.json');
     expect(failureFileIn('  repeat      npx tutti replay /out/chat-stuck-crashes.json')).toBe(
       'chat-stuck-crashes.json',

@@ -26,18 +26,15 @@ describe('a regression', () => {
   it('of a folder runs first, with its variations, for any number of seeds', async () => {
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([folderWith(mended())], { seeds: '2' }, terminal)).toBe(0);
-    expect(printed[0]).toMatch(/^✓ {2}passed {8}old {2}chat-server {2}9 runs /);
-    expect(printed[0]).toMatch(/^✓ {2}passed {8}a {4}chat-server {2}2 seeds/m);
+    expect(printed[0]).toMatch(/^ +old +✓ passed: .* 9 runs.*\n +a +✓ passed: .* 2 seeds/);
   });
 
   it('whose bug is back fails, and the report says how to replay it', async () => {
     const folder = folderWith({ ...failing(powerLoss, '1', ackBeforeSync).failure, expect: 'passed' });
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([folder], {}, terminal)).toBe(1);
-    expect(printed.at(-1)).toContain('✗  failed        old  chat-server+ack-before-sync  9 runs');
-    expect(printed[0]).toContain(
-      `repeat      npx tutti replay ${withForwardSlashes(join(folder, 'regressions/old.json'))}`,
-    );
+    expect(printed.at(-1)).toMatch(/old +✗ failed: .* of 9 runs/);
+    expect(printed.at(-1)).toContain(`npx tutti replay ${withForwardSlashes(join(folder, 'regressions/old.json'))}`);
   });
 
   it.each([

@@ -42,6 +42,11 @@ describe('the large room, with few members', () => {
     });
   });
 
+  it('measures the wait of the members whose gateway is lost permanently', () => {
+    const lost = ['settings.pingUs=30000000', 'heal.within=60s', 'faults=[{ at: 500ms, crash: gw1, restart: never }]'];
+    expect(runWith('channel-100k', ...small, ...lost).counts.longestOutage?.durationUs).toBeGreaterThan(25e6);
+  });
+
   it('misses its deadline if the ring manager is slow to replace the channel server', () => {
     const slow = [...small, 'settings.heartbeatUs=4000000', 'heal.within=60s'];
     expect(runWith('channel-100k', ...slow).findings.map(({ kind }) => kind)).toContain('late');

@@ -2,14 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { incomplete } from '../../../src/judge/index.ts';
 import { entriesOf } from '../../../src/report/entries.ts';
 import {
-  Announcements,
-  colorsAt,
-  explorationText,
   jobSummary,
   junitText,
   reportJson,
   reportJsonSchema,
   reportSchema,
+  searchSummary,
 } from '../../../src/report/index.ts';
 import { failureText } from '../../../src/search/failures/file-text.ts';
 import type { Report } from '../../../src/search/report.ts';
@@ -53,12 +51,11 @@ describe('the JSON report', () => {
 
 describe('a saved report', () => {
   function outputOf(report: JudgedReport) {
-    const options = { colors: colorsAt(0), out: 'f', isVerbose: true };
+    const options = { out: 'f', isVerbose: true };
     return {
-      announcements: new Announcements(options).textsOf(entriesOf(report)),
-      text: explorationText(report, options),
-      junit: junitText(report, [], 'f'),
-      markdown: jobSummary(report, [], 'f'),
+      summary: searchSummary(report, options),
+      junit: junitText(report, [], options),
+      markdown: jobSummary(report, [], options),
       json: jsonOf(report),
       files: entriesOf(report).map(({ failure }) => JSON.parse(failureText(failure))),
     };

@@ -4,25 +4,27 @@ import type { FindingKind } from '../../../src/contract/index.ts';
 import { merge } from '../../../src/judge/index.ts';
 import { entriesOf } from '../../../src/report/entries.ts';
 import {
-  Announcements,
   annotations,
-  colorsAt,
   ExplorationProgress,
-  explorationText,
   jobSummary,
   junitText,
   reportJson,
   reportSchema,
+  searchSummary,
 } from '../../../src/report/index.ts';
 import type { FaultClass } from '../../../src/scenario/index.ts';
-import { type PlanEntry, rowNames } from '../../../src/search/plan/index.ts';
+import type { PlanEntry } from '../../../src/search/plan/index.ts';
 import type { PlanResults, ScenarioReport, Shard } from '../../../src/search/report.ts';
 import { countersOfRepetition } from '../../../src/search/totals/of-run.ts';
+import { judgeReport } from '../../../src/search/verdicts.ts';
 import { findingOf, reportOf, searchOf, suiteWith } from '../../support/exploration-results.ts';
 import { resultWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
+import { linesOf } from '../../support/summary.ts';
 
 /** By the name of a test, its state or its finding. */
 type States = Readonly<Record<string, 'passed' | 'without effect' | 'undecided' | 'not run' | 'lost' | 'duplicated'>>;
+
+const classesOfRows: Record<string, readonly FaultClass[]> = { 'is-split-off': ['network', 'crashes'] };
 
 function planWith(states: States): PlanResults {
   const entries = Object.keys(states).map((name): PlanEntry => {
@@ -32,7 +34,7 @@ function planWith(states: States): PlanResults {
       row,
       stage: row === 'long-silence' ? 'steps' : 'smoke',
       program: node?.replace(/\d$/, '') ?? null,
-      hasFaults: node !== undefined,
+      faults: node === undefined ? [] : (classesOfRows[row] ?? ['crashes']),
       hasVirtualUsers: row.includes('crowd'),
       job: 0,
       costUs: 1,
@@ -81,8 +83,18 @@ function summaryOf(
   return reportOf([searchOf(runs, { suite, plan, nextSeed: random.length + 1, ...given })], { shard });
 }
 
-const options = { colors: colorsAt(0), out: 'f', unwritten: new Set<string>(), isVerbose: true };
-const textOf = (...given: Parameters<typeof summaryOf>) => explorationText(summaryOf(...given), options);
+const options = { out: 'f', isVerbose: true, pathInRepository: (file: string) => file };
+const partsOf = (...given: Parameters<typeof summaryOf>) => searchSummary(summaryOf(...given), options);
+const briefOf = (...given: Parameters<typeof summaryOf>) => searchSummary(summaryOf(...given), { out: 'f' });
+const textOf = (...given: Parameters<typeof summaryOf>) =>
+  partsOf(...given)
+    .facts.flatMap(({ lines }) => lines)
+    .join('\n');
+
+function rowsOf(...given: Parameters<typeof summaryOf>): string[] {
+  const rows = partsOf(...given).tables?.[0]?.rows ?? [];
+  return rows.map(({ name, cells }) => [name, ...cells.map(({ text }) => text).filter(Boolean)].join(' | '));
+}
 
 const calm = { 'single-messages': 'passed' } as const;
 const mixed = {
@@ -97,39 +109,48 @@ const mixed = {
   'is-split-off/api': 'undecided',
 } as const;
 
+describe('the counts', () => {
+  it('have a line for each fault class, and add up to the tests', () => {
+    const summary = briefOf(mixed, [{}, withoutDeliveries, { findings: [findingOf('lost')] }]);
+    expect(summary.counts).toEqual([
+      { name: 'no faults', text: '1 passed' },
+      { name: 'crashes', text: '1 passed, 1 failed, 1 inconclusive, 2 not run' },
+      { name: 'combined', text: '1 failed, 1 inconclusive' },
+      { name: 'random runs', text: '1 passed, 1 failed, 1 inconclusive' },
+    ]);
+    expect(summary).toMatchObject({ tables: [], verdict: { outcome: '1 finding, in 3 of 6 tests and 3 random runs' } });
+  });
+
+  it('end with a longer search, if the time ran out before the smoke tests', () => {
+    const report = judgeReport({ ...summaryOf({ ...calm, 'is-paused/db': 'not run' }), isTimeLimited: true });
+    expect(searchSummary(report, { out: 'f' })).toMatchObject({
+      facts: [],
+      next: 'npx tutti explore chat.yaml --for 1m',
+      verdict: { verdict: 'inconclusive', outcome: 'the time ran out after 1 of 2 smoke tests' },
+    });
+  });
+});
+
 describe('the table', () => {
   it('has tests by programs, each with its state, or the numbers of its findings', () => {
-    const [header = '', ...lines] = textOf(mixed).split('\n').slice(1);
-    const rows = lines.slice(0, lines.indexOf('')).map((line) => line.trim().split(/ {2,}/).join(' | '));
-    expect(header.trim().split(/ +/)).toEqual(['all', 'db', 'api']);
-    expect(rows).toEqual([
+    expect(partsOf(mixed).tables?.[0]?.columns).toEqual(['all', 'db', 'api']);
+    expect(rowsOf(mixed)).toEqual([
       'single messages | ✓ 1',
       'crashes | ✓ 1 | #1',
       'is paused | inconclusive | not run',
       'is split off | #1 | inconclusive',
     ]);
-    expect(lines.join('\n')).toMatch(/plan +2 passed, 2 failed, 2 inconclusive, 2 not run, in 6 runs/);
-    expect(lines.join('\n')).toMatch(
-      /inconclusive +is-paused\/db1: it is without effect\s+try again\s+is-split-off\/api: it is undecided\n/,
-    );
+    expect(linesOf(partsOf(mixed), 'Open')).toEqual([
+      'is-paused/db1: it is without effect; try again',
+      'is-split-off/api: it is undecided; try again',
+    ]);
   });
 
-  it('follows one page for each key, however many tests show it', () => {
-    const pages = new Announcements(options).textsOf(
-      entriesOf(summaryOf({ ...mixed, 'restarts/client': 'duplicated' })),
+  it('comes with a fact that says how much of the plan has run', () => {
+    const states = { ...calm, 'is-paused/api': 'without effect', 'long-silence': 'not run' } as const;
+    expect(linesOf(briefOf(states, [{}, {}]), 'Plan').join()).toMatch(
+      /^smoke 2 of 2, steps 0 of 1, pairs 0 of 0, 2 random/,
     );
-    expect(pages.map((page) => /✗ (\w+)/.exec(page)?.[1])).toEqual(['lost', 'duplicated']);
-  });
-
-  it('follows a line that says how much of the plan has run', () => {
-    const states = {
-      ...calm,
-      'is-paused/db': 'passed',
-      'is-paused/api': 'without effect',
-      'long-silence': 'not run',
-    } as const;
-    expect(textOf(states)).toMatch(/^✓ +passed .* smoke 3 of 3, steps 0 of 1, pairs 0 of 0(; the rest .*)? {2}/);
-    expect(textOf(states, [{}, {}])).toMatch(/^✓ +passed .* pairs 0 of 0, 2 random runs/);
   });
 
   it('is no pass until the smoke tests have run, unless the search is a shard', () => {
@@ -141,28 +162,27 @@ describe('the table', () => {
     expect(summaryOf(states, [], selection).questions).toMatchObject([{ kind: 'no-smoke-tests' }]);
   });
 
-  it('follows a line with the gaps of a pass', () => {
+  it('comes with a verdict that has the gaps of a pass', () => {
     const states = { ...calm, 'is-paused/api': 'without effect', 'long-silence': 'not run' } as const;
     const known = { findings: [{ ...violationOf('lost/x'), waiver: { by: 'known', entry: 0 } as const }] };
     const withoutEffect = merge({ questions: [{ kind: 'no-effect', reason: 'no fault', remedy: 'try again' }] });
-    expect(textOf(states, [{}, merge(known), withoutEffect])).toMatch(
-      /^✓ +passed .* 1 of 2 tests inconclusive; 1 of 3 random runs inconclusive; 1 known finding; smoke/,
-    );
-    expect(jobSummary(summaryOf(states), [], 'f')).toContain('| passed, 1 of 2 tests inconclusive |');
-    expect(textOf(calm)).not.toContain('inconclusive');
+    expect(briefOf(states, [{}, merge(known), withoutEffect])).toMatchObject({
+      next: 'npx tutti run chat.yaml --test is-paused/api',
+      verdict: { verdict: 'passed', outcome: '1 known finding, 2 tests and 3 random runs, 2 inconclusive' },
+    });
   });
 
-  it('counts the inconclusive tests beside a tick or a finding, also if it is folded', () => {
-    const others = Object.fromEntries(rowNames.slice(0, 30).map((row) => [row, 'passed' as const]));
+  it('counts the inconclusive tests beside a tick or a finding', () => {
     const states = {
-      ...others,
       'crashes/db1': 'passed',
       'crashes/db2': 'without effect',
       'crashes/api1': 'lost',
       'crashes/api2': 'undecided',
     } as const;
-    expect(textOf(states)).toMatch(/crashes .* ✓ 1 \(1 inconclusive\) +#1 \(1 inconclusive\)\n/);
-    expect(jobSummary(summaryOf(states), [], 'f')).toContain('| ⚠️ ✓ 1 (1 inconclusive) | ❌ #1 (1 inconclusive) |');
+    expect(rowsOf(states)).toEqual(['crashes | ✓ 1 (1 inconclusive) | #1 (1 inconclusive)']);
+    expect(jobSummary(summaryOf(states), [], options)).toContain(
+      '| ⚠️ ✓ 1 (1 inconclusive) | ❌ \\#1 (1 inconclusive) |',
+    );
   });
 
   it('is no pass if no selected test has had an effect', () => {
@@ -185,18 +205,17 @@ describe('the table', () => {
   it('counts every finding of a random run, also after the crash of a program', () => {
     const [lost, altered] = (['lost', 'altered'] as const).map((kind) => ({ ...violationOf(`a/${kind}`), kind }));
     const findings = [violationOf('contract/threw'), lost!, altered!];
-    expect(textOf(calm, [{ findings }])).toMatch(/random runs +#1 #2 #3\n/);
+    expect(rowsOf(calm, [{ findings }])).toContain('random runs | #1 #2 #3');
   });
 
   it('counts no inconclusive random run as passed', () => {
-    const text = textOf(calm, [{}, withoutDeliveries]);
-    expect(text).toMatch(/random runs +✓ 1 \(1 inconclusive\)\n/);
-    expect(text).toContain('npx tutti run chat.yaml --seed 2');
+    expect(rowsOf(calm, [{}, withoutDeliveries])).toContain('random runs | ✓ 1 (1 inconclusive)');
+    expect(briefOf(calm, [{}, withoutDeliveries]).next).toBe('npx tutti run chat.yaml --seed 2');
   });
 
   it('shows the error of a program that exits by itself in a run that passes', () => {
     const crashes = [{ program: 'client', reason: 'TypeError: no list' }];
-    expect(textOf(calm, [{}, { crashes }])).toMatch(/crashed +client.*TypeError: no list \(seed 2\)/);
+    expect(textOf(calm, [{}, { crashes }])).toMatch(/client.*TypeError: no list \(seed 2\)/);
   });
 
   it('states the largest of each bound, and never more than has passed', () => {
@@ -207,7 +226,7 @@ describe('the table', () => {
       { findings: [violationOf('contract/threw')], broadcasts: 9_000 },
     ];
     expect(textOf(calm, runs)).toMatch(
-      /tried +up to 3 clients and 2,400 messages, the largest 1.5 MB, with quotes and no line breaks\s+clients offline for 2 h, clock steps of 3 d$/m,
+      /up to 3 clients and 2,400 messages, the largest 1.5 MB, with quotes and no line breaks\s+clients offline for 2 h, clock steps of 3 d$/m,
     );
   });
 });
@@ -217,41 +236,28 @@ describe('the list of findings', () => {
     findings: [findingOf('lost', ...faults)],
   });
 
-  it('ends the report, with the worst first, and says where each has occurred', () => {
+  it('has the worst first, and says where each has occurred', () => {
     const states = { 'restarts/client': 'duplicated', 'is-paused/db': 'duplicated' } as const;
     const random = [lostUnder('crashes'), lostUnder('crashes'), lostUnder('deploys', 'power-loss')];
-    expect(textOf(states, random).match(/(?<=^ +)(#\d|also) .*/gm)).toEqual([
-      '#1  lost after crashes, in 2 seeds (1, 2)',
-      'also lost after deploys+power-loss: f/chat-lost-deploys+power-loss.json',
-      '#2  duplicated without a fault, in 2 tests (is-paused/db, restarts/client)',
+    expect(
+      partsOf(states, random).findings.map((block) => [...linesOf(block, 'Occurs'), ...linesOf(block, 'Also')]),
+    ).toEqual([
+      ['in 2 seeds (1, 2)', 'after deploys+power-loss: f/chat-lost-deploys+power-loss.json'],
+      ['in 2 tests (is-paused/db, restarts/client)'],
     ]);
   });
 
   it('has one annotation for each key', () => {
-    expect(annotations(summaryOf({ ...calm, 'is-paused/db': 'lost', 'is-paused/api': 'lost' }), [], 'f')).toHaveLength(
-      1,
-    );
+    expect(
+      annotations(summaryOf({ ...calm, 'is-paused/db': 'lost', 'is-paused/api': 'lost' }), [], options),
+    ).toHaveLength(1);
   });
 
   it('calls a known entry stale only after a whole search', () => {
     const known = [{ key: { name: 'gone' }, faults: 'any', reason: 'old' }] as const;
     const suite = suiteWith({ name: 'chat', file: 'chat.yaml', known });
-    expect(textOf(calm, [], { suite })).toMatch(/known +gone .* stale/);
+    expect(textOf(calm, [], { suite })).toMatch(/gone .* stale/);
     expect(textOf({ ...calm, 'is-paused/db': 'not run' }, [], { suite })).not.toContain('stale');
-  });
-
-  it('follows a table in which many equal rows share a line', () => {
-    const states = Object.fromEntries(rowNames.slice(0, 30).map((kind, nth) => [kind, nth < 25 ? 'lost' : 'passed']));
-    const rows = textOf(states as States)
-      .split('\n\n')[0]!
-      .split('\n')
-      .slice(2);
-    expect(rows.length).toBeLessThan(12);
-    expect(rows.filter((row) => /#1$|✓/.test(row))).toEqual([
-      expect.stringMatching(/#1$/),
-      expect.stringMatching(/✓ 5$/),
-    ]);
-    for (const name of rowNames.slice(0, 30)) expect(rows.join('\n')).toContain(name.replaceAll('-', ' '));
   });
 });
 
@@ -283,9 +289,9 @@ describe('the advice', () => {
   it('says so if virtual users have passed without any capacity, which only programs can have', () => {
     const textFor = (backlogs: RunResult['backlogs'], protocol = 'programs') =>
       textOf({ 'a-crowd-is-present': 'passed' }, [{ backlogs, protocol }]);
-    expect(textFor([])).toContain('Not tested: overload');
-    expect(textFor([], 'rooms')).not.toContain('Not tested: overload');
-    expect(textFor([{ node: 'db', capacity: 10, busyUs: 0, samples: [] }])).not.toContain('Not tested: overload');
+    expect(textFor([])).toContain('overload was not tested');
+    expect(textFor([], 'rooms')).not.toContain('overload was not tested');
+    expect(textFor([{ node: 'db', capacity: 10, busyUs: 0, samples: [] }])).not.toContain('overload was not tested');
   });
 
   it('says so if no power loss hit unsynced data, unless one has failed', () => {
@@ -301,7 +307,7 @@ describe('the advice', () => {
 describe('other reports of a plan', () => {
   const casesIn = (given: Overrides = {}) =>
     Array.from(
-      junitText(summaryOf(mixed, [], given), [], 'f').matchAll(
+      junitText(summaryOf(mixed, [], given), [], options).matchAll(
         /<testcase name="(\S+)" classname="chat".*?(?:\/>|\n +<(\w+))/g,
       ),
       ([, name, element = 'passed']) => `${name} ${element}`,
@@ -329,16 +335,15 @@ describe('other reports of a plan', () => {
     expect(reportSchema.parse(JSON.parse(JSON.stringify(report)))).toEqual(report);
     expect(entriesOf(summary)).toHaveLength(2);
     for (const { file } of entriesOf(summary))
-      for (const text of [JSON.stringify(report.scenarios), jobSummary(summary, [], 'f')]) expect(text).toContain(file);
+      for (const text of [JSON.stringify(report.scenarios), jobSummary(summary, [], options)])
+        expect(text).toContain(file);
   });
 
   it('each format names the omissions of the plan, and the entries of a page that were not checked', () => {
     const plan = { ...planWith(calm), omissions: ['no second room'] };
     const summary = summaryOf(calm, [{ uncheckedEntries: { count: 2, example: 'Today' } }], { plan });
-    for (const text of [explorationText(summary, options), jobSummary(summary, [], 'f'), junitText(summary, [], 'f')]) {
-      expect(text).toMatch(/reduced.* no second room/);
-      expect(text).toMatch(/not checked: up to 2 entries without a message id .*Today/);
-    }
+    expect(junitText(summary, [], options)).toMatch(/up to 2 entries.*Today.*no second room/s);
+    expect(jobSummary(summary, [], options)).toMatch(/up to 2 entries.*Today.*reduced in 1 way/s);
     expect(
       reportSchema.parse(reportJson(summary, { isSaved: false, exitCode: 0, errors: [], out: 'f' })),
     ).toMatchObject({
@@ -367,5 +372,5 @@ it.each([
 ])('a run with seed %s of %j that does not repeat has a command that runs it twice', (seed, planned, command) => {
   const selfCheck = { seed, divergence: { cause: 'unrepeatable', firstDifference: undefined } } as const;
   const counters = countersOfRepetition({ job: 0, seed, planned }, selfCheck);
-  expect(textOf(calm, [], { counters })).toContain(`tutti ${command}\n`);
+  expect(briefOf(calm, [], { counters }).next).toBe(`npx tutti ${command}`);
 });

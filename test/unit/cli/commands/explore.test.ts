@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { tmpdir } from 'node:os';
+import { join, relative, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { withForwardSlashes } from '../../../../src/base/files/folders.ts';
 import { type ExploreRequest, exploreScenarios } from '../../../../src/cli/commands/explore.ts';
@@ -33,7 +34,7 @@ describe('tutti explore', () => {
   it('exits with 0 and writes no files if every scenario passes', async () => {
     const { code, folder, printed, logged } = await explored(small);
     expect(code).toBe(0);
-    expect(printed[0]).toMatch(/^✓ +passed .* 3 seeds /);
+    expect(printed[0]).toMatch(/\n✓ a passed: .* 3 seeds /);
     expect(logged).toEqual([]);
     expect(readdirSync(folder)).toEqual(['a.yaml']);
   });
@@ -43,13 +44,15 @@ describe('tutti explore', () => {
     expect(code).toBe(1);
     const names = readdirSync(join(folder, 'out'));
     expect(names.length).toBeGreaterThan(0);
-    // Each kind of failure is printed when it is found, before the summary.
-    for (const [at, name] of names.entries()) {
-      expect(printed.slice(0, names.length).join()).toContain(
-        `npx tutti replay ${withForwardSlashes(join(folder, 'out', name))}`,
-      );
-      expect(printed[at]).toMatch(/✗ \d\.\d+s {2}c\d/);
-    }
+    // Each entry has one line when it is found, and the summary follows.
+    const paths = names.map((name) => withForwardSlashes(join(folder, 'out', name)));
+    expect(
+      printed
+        .slice(0, -1)
+        .map((line) => line.split(' ').at(-1))
+        .sort(),
+    ).toEqual(paths);
+    for (const path of paths) expect(printed.at(-1)).toContain(path);
   });
 
   it('moves the file of another run to previous/, where a repetition of the search leaves it', async () => {
@@ -62,7 +65,7 @@ describe('tutti explore', () => {
     for (const _ of ['writes', 'finds']) {
       const { terminal, printed } = fakeTerminal();
       await exploreScenarios([join(folder, 'a.yaml')], { seeds: '1', workers: '0', shrink: false, out }, terminal, {});
-      expect(printed[0]).toContain(`replay ${withForwardSlashes(join(out, name))}`);
+      expect(printed[0]).toContain(withForwardSlashes(join(out, name)));
       expect(readdirSync(out)).toEqual([name, 'previous']);
       expect(readFileSync(join(out, 'previous', name), 'utf8')).toBe(earlier);
     }
@@ -106,7 +109,7 @@ describe('tutti explore', () => {
     expect(names.sort()).toEqual(['junit-2-of-3.xml', 'report-2-of-3.json']);
     const report = reportSchema.parse(JSON.parse(readFileSync(join(folder, 'out/report-2-of-3.json'), 'utf8')));
     expect(report.scenarios[0]?.counters).toMatchObject({ runs: 1, firstRun: { seed: '2' } });
-    expect(printed.join()).toMatch(/shard +2 of 3/);
+    expect(printed.join()).toMatch(/shard 2 of 3/);
   });
 
   it('writes annotations and a summary when it runs in GitHub Actions', async () => {
@@ -114,10 +117,16 @@ describe('tutti explore', () => {
     const environment = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summary };
     const { printed } = await explored(lossy, {}, environment);
     expect(printed.filter((line) => line.startsWith('::error file=')).length).toBeGreaterThan(0);
-    expect(readFileSync(summary, 'utf8')).toMatch(/^before\n## tutti\n/);
+    expect(readFileSync(summary, 'utf8')).toMatch(/^before\n## ✗ /);
     const json = await explored(lossy, { json: true }, environment);
     expect(json.printed).toHaveLength(1);
     expect(json.logged.some((line) => line.startsWith('::error '))).toBe(true);
+  });
+
+  it('names the files of annotations from the root of the checkout', async () => {
+    const { folder, printed } = await explored(lossy, {}, { GITHUB_ACTIONS: 'true', GITHUB_WORKSPACE: tmpdir() });
+    const file = withForwardSlashes(relative(tmpdir(), join(folder, 'a.yaml')));
+    expect(printed).toContainEqual(expect.stringContaining(`::error file=${file},`));
   });
 
   it('prints its results and exits with 2 when reports cannot be written', async () => {
@@ -127,7 +136,7 @@ describe('tutti explore', () => {
     const { code, printed, logged } = await explored(lossy, { out: taken, reporter: ['junit'] });
     expect(code).toBe(2);
     expect(logged.join('\n')).toContain(`${taken}: cannot write`);
-    expect(printed[0]).toContain('repeat      npx tutti run ');
+    expect(printed.at(-1)).toMatch(/Replay +npx tutti run /);
   });
 
   it('runs nothing if the output folder cannot be created', async () => {
@@ -145,7 +154,7 @@ describe('tutti explore', () => {
   it.each([{}, { for: '1h' }])('passes, and says that nothing ran, if a shard has no seeds: %o', async (request) => {
     const { code, printed } = await explored(small, { seeds: '2', shard: '3/3', ...request });
     expect(code).toBe(0);
-    expect(printed[0]).toMatch(/shard +3 of 3\s+0 scenarios/);
+    expect(printed[0]).toMatch(/shard 3 of 3 .*no run/);
   });
 
   it.each<readonly [string, ExploreRequest, string]>([
@@ -167,7 +176,7 @@ describe('tutti merge', () => {
     const out = join(folder, 'merged');
     expect(await mergeShards(join(folder, 'out'), { out }, terminal, {})).toBe(2);
     expect(logged).toEqual([`${join(folder, 'out')}: shard 2 of 2 is missing`]);
-    expect(printed[0]).toMatch(/inconclusive .* 2 seeds .*not all runs were made/s);
+    expect(printed[0]).toMatch(/inconclusive: 1 error, .* 2 seeds /);
     const json = fakeTerminal();
     expect(await mergeShards(join(folder, 'out'), { out, json: true }, json.terminal, {})).toBe(2);
     expect(reportSchema.parse(JSON.parse(json.printed[0] ?? '')).errors).toMatchObject([

@@ -67,7 +67,7 @@ describe('tutti run', () => {
   it('exits with 0 if every scenario passes', async () => {
     const { terminal, printed, logged } = fakeTerminal();
     expect(await runScenarios([fileWith(small)], {}, terminal)).toBe(0);
-    expect(printed.join('\n')).toMatch(/^✓ {2}passed {8}small {2}chat-server {2}seed 1 /);
+    expect(printed.join('\n')).toMatch(/\n✓ small passed: .* seed 1 /);
     expect(logged).toEqual([]);
   });
 
@@ -94,8 +94,8 @@ describe('tutti run', () => {
     const request = { out, seeds: '2', reporter: ['junit,json', 'github'] };
     expect(await runScenarios([folder], request, terminal, { GITHUB_STEP_SUMMARY: join(out, 'job.md') })).toBe(1);
     expect(read('junit.xml')).toContain('tests="2" failures="1" errors="0"');
-    expect(read('job.md')).toContain('| ❌ | b |');
-    expect(printed.at(-1)).toMatch(/^::error file=.*b\.yaml/);
+    expect(read('job.md')).toContain('| b | ✗ failed');
+    expect(printed.at(-2)).toMatch(/^::error file=.*b\.yaml/);
     const { scenarios } = reportSchema.parse(JSON.parse(read('report.json')));
     expect(scenarios).toMatchObject([{ verdict: 'passed' }, { verdict: 'failed' }]);
   });
@@ -104,9 +104,7 @@ describe('tutti run', () => {
     const given: RunRequest = { protocol: 'test/fixtures/protocols/counts-boots.ts', seeds: '3' };
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([fileWith(small)], given, terminal)).toBe(4);
-    expect(printed.join('\n')).toMatch(
-      /^\? {2}inconclusive {2}small .*\n {2}\? seed 1 runs differently if each process loads its own copy of the protocol: .*; at event 5, /,
-    );
+    expect(printed.join('\n')).toMatch(/seed 1 runs differently.*\n\? small is inconclusive/s);
     const json = fakeTerminal();
     expect(await runScenarios([fileWith(small)], { ...given, json: true }, json.terminal)).toBe(4);
     const report: ReportJson = reportSchema.parse(JSON.parse(json.printed.join('')));
@@ -121,7 +119,7 @@ describe('tutti run', () => {
     const progress: string[] = [];
     const watching = { ...terminal, progress: (text: string) => progress.push(text) };
     expect(await runScenarios([fileWith(small)], { seeds: '2', verbose: true }, watching)).toBe(0);
-    expect(printed.join('\n')).toContain('  self-check  1 run was repeated, with the same result');
+    expect(printed.join('\n')).toMatch(/Repeated +1 run/);
     expect(progress).toContainEqual(
       expect.stringMatching(/^small {2}seed 1 again {2}\S+s {2}\d+ events {2}8 deliveries$/),
     );
@@ -152,17 +150,17 @@ describe('tutti run', () => {
       expect(report.scenarios[0]?.counters.runs).toBe(2);
       const text = fakeTerminal(interrupt);
       await runScenarios([fileWith(small)], { seeds: '9' }, text.terminal);
-      expect(text.printed.at(-1)).toMatch(/^interrupted after 2 of 9 runs/);
+      expect(text.printed.at(-1)).toMatch(/inconclusive: interrupted, .* 2 seeds /);
     },
   );
 
-  it.runIf(!isWindows && isMainThread)('ends the current run at an interrupt, and says how far it was', async () => {
+  it.runIf(!isWindows && isMainThread)('ends the current run at an interrupt', async () => {
     const { terminal, printed } = fakeTerminal((progress) => {
       if (progress.includes('events')) interruptNow();
     });
     expect(await runScenarios([fileWith(small)], {}, terminal)).toBe(130);
     expect(printed).toHaveLength(1);
-    expect(printed[0]).toMatch(/^interrupted after 0 of 1 run; the next run had reached \S+s of virtual time$/);
+    expect(printed[0]).toMatch(/^\? small is inconclusive: interrupted, no run /);
   });
 
   it.runIf(!isWindows && isMainThread)(
@@ -176,9 +174,9 @@ describe('tutti run', () => {
       executions.count = 0;
       expect(await runScenarios([powerLoss], { mutant: 'ack-before-sync', trace, out }, terminal)).toBe(130);
       expect(executions.count).toBe(1);
-      expect(printed[0]).toMatch(/✗ lost {2}c2-3.*loses power/s);
+      expect(printed[0]).toMatch(/✗ lost after power-loss/);
       expect(replay(join(out, readdirSync(out)[0]!)).isReproduced).toBe(true);
-      expect(printed.at(-1)).toBe('interrupted after 1 of 1 run');
+      expect(printed.at(-1)).toMatch(/lost after a power loss.*failed: interrupted/s);
       expect(readFileSync(trace, 'utf8')).toMatch(/"tutti-trace-end","verdict":"failed".*\n$/);
     },
   );
@@ -238,7 +236,7 @@ describe('tutti run', () => {
   it.runIf(existsSync('/dev/full'))('reports the run even if the disk is full and the trace is cut short', async () => {
     const { terminal, printed, logged } = fakeTerminal();
     expect(await runScenarios([fileWith(small)], { trace: '/dev/full' }, terminal)).toBe(2);
-    expect(printed.join('\n')).toContain('passed');
+    expect(printed.join('\n')).toContain('8 deliveries');
     expect(logged.join('\n')).toContain('/dev/full: cannot be written: the disk is full');
   });
 

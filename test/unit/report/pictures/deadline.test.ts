@@ -15,7 +15,13 @@ it.each([
   const options = runOptionsOf(inlineScenario(forgetfulServer), scheduleOfSeed('1'));
   const result = run(options);
   const [finding] = result.findings;
-  const found = { options, result: { ...result, finding, timeline: [], shortTimeline: [] }, finding, folder: '.', command: 'tutti run' };
+  const found = {
+    options,
+    result: { ...result, finding, timeline: [], shortTimeline: [] },
+    finding,
+    folder: '.',
+    command: 'tutti run',
+  };
   const terminal = { progress(_text: string) {} } as Terminal;
   const request = { folder: '.', terminal, deadline: new Deadline().within(leftMs) };
   const versions = [...reportPages([found, { ...found }], { report: reportOf([]), out: '.', notes: [] }, request)];
