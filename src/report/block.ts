@@ -1,10 +1,12 @@
 /** Describes a finding as one block. All commands and formats show a finding in this way. */
 
 import { describeKeyUnder } from '../checker/index.ts';
+import { isLivenessKind } from '../contract/guarantees.ts';
 import type { Guarantees } from '../contract/index.ts';
 import type { Finding } from '../judge/index.ts';
 import type { FailureReport } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
+import { backlogLines } from './backlogs.ts';
 import { type Fact, type FindingBlock, fact } from './summary.ts';
 
 /** `facts` follow the fix, and say for example how to replay the finding. */
@@ -19,7 +21,11 @@ export function blockOf(report: FailureReport, facts: readonly Fact[] = []): Fin
     stateTable,
     source,
     codeFrame,
-    facts: [...fact('Fix', explanation?.fix === undefined ? [] : [`${explanation.fix}.`]), ...facts],
+    facts: [
+      ...fact('Backlog', isLivenessKind(finding.kind) ? backlogLines(report.backlogs) : [], 'warning'),
+      ...fact('Fix', explanation?.fix === undefined ? [] : [`${explanation.fix}.`]),
+      ...facts,
+    ],
   };
 }
 

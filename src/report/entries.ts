@@ -1,7 +1,6 @@
 /** Describes the entries of a search: a block for each open one, and a fact for those that are waived. */
 
 import { isSameKey } from '../contract/finding-key.ts';
-import { isLivenessKind } from '../contract/guarantees.ts';
 import { describeFaults } from '../judge/entry.ts';
 import { failsSearch } from '../judge/gate.ts';
 import { type Finding, nameOfEntry } from '../judge/index.ts';
@@ -16,7 +15,6 @@ import {
   joinedByCause,
   type KnownLine,
 } from '../search/verdicts.ts';
-import { backlogLines } from './backlogs.ts';
 import { blockOf } from './block.ts';
 import { type CommandCall, commandLine, pathInFolder, repeatCall, scenarioOptionsOf, shellQuoted } from './command.ts';
 import { formatCount, pluralize } from './format.ts';
@@ -139,7 +137,6 @@ export function entryBlock([entry, ...others]: NumberedEntries['entries'], optio
   const accept =
     status === 'new' && file !== undefined ? [`${commandLine({ command: 'accept', file })} --reason TEXT`] : [];
   return blockOf(entry.report, [
-    ...fact('Backlog', isLivenessKind(entry.report.finding.kind) ? backlogLines(entry.report.backlogs) : [], 'warning'),
     ...fact(statusLabels[status] ?? 'Base', [comparisonText(entry)].filter(Boolean), 'warning'),
     ...fact('Note', hasNamesake ? ['`known` accepts it only after other faults'] : []),
     ...fact('Occurs', options.isVerbose ? [extentText(entry)] : []),
