@@ -60,6 +60,7 @@ export type { ChangedEntry } from '../search/load/fingerprint.ts';
 export type { ChosenProtocol as LoadedProtocol } from '../search/load/prepare.ts';
 export type { MergeBase } from '../search/load/scenario-edits.ts';
 export type { NodeOutput, ProgramUsage, RealUsage, RootCause } from '../simulator/diagnosis.ts';
+export type { SourceLine } from '../simulator/engine/trace.ts';
 export type {
   Count,
   Decision,

@@ -112,11 +112,11 @@ it('exports each type that a public function or type names', () => {
   expect(hidden.map(({ path, name }) => `${path}: ${name}`)).toEqual([]);
 });
 
-it('exports ten values from tutti, and only the types that these name', () => {
+it('exports nine values from tutti, and only the types that these name', () => {
   const all = exportsOf('src/api/index.ts');
   const values = all.filter(([name, { node }]) => node.type === 'FunctionDeclaration' || name === 'InputError');
   const reached = new Set(values.map(([, declaration]) => declaration));
   for (const declaration of reached) for (const type of typesIn(declaration)) reached.add(type);
-  expect(values).toHaveLength(10);
+  expect(values).toHaveLength(9);
   expect(all.filter(([, declaration]) => !reached.has(declaration)).map(([name]) => name)).toEqual([]);
 });

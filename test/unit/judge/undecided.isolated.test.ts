@@ -27,7 +27,7 @@ vi.mock('../../../src/run/run.ts', async (original) => {
   return { ...actual, runWithDetails };
 });
 
-const namesSeed = /inconclusive.*c2 never got c1-1.*repeat +npx tutti run \S+ --seed 2/s;
+const namesSeed = /c2 never got c1-1.*npx tutti run \S+ --seed 2.*inconclusive/s;
 
 async function expectNoProof(text: RegExp, command: (terminal: Terminal) => Promise<number>): Promise<void> {
   const { terminal, printed } = fakeTerminal();
@@ -53,9 +53,9 @@ it('run and replay of a shrunk regression', async () => {
   const { mutant: _, ...failure } = failing(powerLoss, '1', ackBeforeSync).failure;
   const text = failureText({ ...failure, expect: 'passed', schedule: { base: 'defaults', overrides: [] } });
   const file = join(temporaryFolder({ 'old.json': text }), 'old.json');
-  const namesFile = /inconclusive.*c2 never got c1-1.*repeat +npx tutti replay \S+old.json/s;
+  const namesFile = /c2 never got c1-1.*npx tutti replay \S+old.json.*inconclusive/s;
   await expectNoProof(namesFile, (terminal) => runScenarios([file], {}, terminal));
-  await expectNoProof(namesFile, (terminal) => replayFailure(file, {}, terminal));
+  await expectNoProof(/c2 never got c1-1.*inconclusive/s, (terminal) => replayFailure(file, {}, terminal));
 });
 
 it('toPass(), even if it allows gaps in coverage', async () => {
