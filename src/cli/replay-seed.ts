@@ -19,7 +19,7 @@ import {
   type RunResult,
   runWithDetails,
   traceOf,
-  withStates,
+  withDescribingTrace,
 } from '../run/index.ts';
 import { inspectIfAsked, type inspectOptions } from './inspect.ts';
 import { listEvents, printEvents, withTimelineOfReplay } from './list-events.ts';
@@ -71,7 +71,8 @@ function execute({ options }: OpenedRun, request: ReplayRequest): RunResult & Ru
   const { result, details } = withTrace(request, options, (tracer) =>
     withExplanations(runWithDetails(options, { tracer, keepsTrace: true })),
   );
-  const trace = traceOf(result.findings.length > 0 ? withStates(options, details) : details);
   const judged = { ...result, ...judgeRun(result, { kind: 'passed' }) };
-  return explainRun(trace, judged, findingToShow(judged));
+  const finding = findingToShow(judged);
+  const trace = traceOf(finding === undefined ? details : withDescribingTrace(options, details, finding.event));
+  return explainRun(trace, judged, finding);
 }

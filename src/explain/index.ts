@@ -9,7 +9,7 @@ import {
   type RunReport,
   type RunResult,
 } from '../run/result.ts';
-import { covers, type Trace, traceAround, withCodeFrame } from '../run/trace.ts';
+import { covers, type Trace, withCodeFrame } from '../run/trace.ts';
 import { causeOf } from './cause/find-cause.ts';
 import { subjectOf } from './cause/subject.ts';
 import { conflictOf } from './conflict/conflict.ts';
@@ -56,25 +56,23 @@ export function explanationOf(trace: Trace, finding: Violation): Explanation | u
 }
 
 /**
- * Builds the timeline and the explanation of a finding. If the run is so long that its trace does not cover the
- * finding, the run is executed again. A conflict between replicas also gets the table of their states.
+ * Builds the timeline and the explanation of a finding. A conflict between replicas also gets the table of their states.
  * Set `isShrunk` if the run was minimized, so that the finding needs every one of its faults and operations.
  */
 export function explainFinding(trace: Trace, result: ReportedFacts, finding: Finding, isShrunk = false): FailureReport {
-  const around = traceAround(trace, finding.event);
-  const report = failureReportOf(result, withExplanation(around, finding));
-  if (!covers(around, finding.event)) {
+  const report = failureReportOf(result, withExplanation(trace, finding));
+  if (!covers(trace, finding.event)) {
     const text = 'the run is too long to trace; `tutti shrink` shortens it';
     const timeline = [{ atUs: finding.atUs, event: finding.event, actor: '', text, mark: 'violation' } as const];
     return { ...report, timeline, shortTimeline: timeline };
   }
-  const graph = HopGraph.of(around);
+  const graph = HopGraph.of(trace);
   const subject = subjectOf(graph, finding);
   const cause = causeOf(subject);
   const conflict = conflictOf(subject);
   const stateTable = conflict && tableOf(graph, conflict);
   const source = graph.entries[cause?.writeIndex ?? -1]?.source;
-  return withCodeFrame(around, {
+  return withCodeFrame(trace, {
     ...report,
     ...timelinesOf(subject, cause, isShrunk, conflict),
     ...(source && { source }),

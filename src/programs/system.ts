@@ -114,6 +114,7 @@ export function programSystem(
     // Database ids have gaps.
     positions: 'sparse',
     enforcesHandlerLimit: true,
+    hasSources: programs.some(({ run }) => run !== undefined),
     captureTraffic: (names, write) => new Capture(names, write),
     projects: programs.map(({ paths }) => paths.sourceRoot),
     explainDivergence: () => (programs.some(({ run }) => run === undefined) ? processor.untrapped() : undefined),
@@ -123,7 +124,7 @@ export function programSystem(
     },
     // Each process has its own thread, so none shares a variable.
     instantiate({ recordsSources }) {
-      if (!recordsSources || programs.every(({ run }) => run === undefined)) return system;
+      if (!recordsSources || !system.hasSources) return system;
       const sources = new ProgramSources();
       return { ...system, sources, layout: layoutWith(sources) };
     },

@@ -11,7 +11,7 @@ export {
   traceOf,
 } from './details.ts';
 export type { SelfCheck } from './non-determinism.ts';
-export { observe, withStates } from './observe.ts';
+export { describingRun, observe, withDescribingTrace } from './observe.ts';
 export type { LiveRun, Progress, RunOptions } from './options.ts';
 export {
   type Backlog,
@@ -40,5 +40,5 @@ export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts
 export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { topologyOf } from './setup/simulator-config.ts';
-export { type NameOf, type Trace, traceAround } from './trace.ts';
+export type { NameOf, Trace } from './trace.ts';
 export { bodyCycleOf, usualBodyBytes } from './workload/body.ts';

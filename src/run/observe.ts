@@ -1,74 +1,70 @@
 /**
- * Repeats a run in order to watch more of it: its trace, a later part of its trace, or the states of its processes. A
- * repetition counts only if it has the digest of the original run.
+ * Repeats a run in order to watch more of it: its trace around a finding, the states of its processes, and its source
+ * lines. A repetition counts only if it equals the original run.
  */
 import { placeholder, type TraceEntry } from '../simulator/index.ts';
 import { detailsOf, type RunDetails } from './details.ts';
 import { execute } from './execution.ts';
 import type { ExecutionOptions, RunOptions } from './options.ts';
-import { covers, type Trace } from './trace.ts';
+import { covers } from './trace.ts';
 
 /** `cut-off`: a limit of wall time or memory has ended the repetition early, as on a busy machine. */
 type Repetition =
   | { readonly outcome: 'same'; readonly details: RunDetails }
   | { readonly outcome: 'different' | 'cut-off'; readonly details?: undefined };
 
+/** Compares a repetition with the original run. */
+type IsSame = (repeated: RunDetails) => boolean;
+
 /** Repeats the run that `options` gave, with these observers. `digest` is that of the original run. */
 export function observe(options: RunOptions, digest: string, observers: ExecutionOptions): Repetition {
-  const silent = { ...options, onNotice: undefined, onMilestone: undefined, mayBeCutOff: false };
-  const details = detailsOf(execute(silent, observers), observers);
-  if (details.digest === digest) return { outcome: 'same', details: withRepeatableTrace(details, options, observers) };
-  return { outcome: ['memory', 'resources', 'event-timeout'].includes(details.end) ? 'cut-off' : 'different' };
+  return compared(repeat(options, observers), (repeated) => repeated.digest === digest);
 }
 
 /**
- * Lets an incomplete trace rerun the scenario to record the events around a given event. Only the latest rerun's trace
- * stays in memory.
+ * Repeats a run with the `state()` of each process and with source lines. Both may change the run: `state()` is user
+ * code, and a program can notice the hooks that follow its promises. So a difference counts only if a second repetition
+ * without them differs too.
  */
-export function withRepeatableTrace(
-  details: RunDetails,
-  options: RunOptions,
-  { translateAt, superviseRepetition = (repeat) => repeat(options.onProgress) }: ExecutionOptions,
-): RunDetails {
-  const { trace, events, digest, decisions, cutOffEvent } = details;
-  if (trace === undefined || (trace.firstEvent === 0 && events <= trace.lastEvent)) return details;
-  // `translateAt` is stateful and cannot be reused, so replay the recorded decisions, which already include its effect.
-  const { schedule } = (translateAt && decisions) ?? options;
-  let latest: Trace | undefined;
-  let hasFailed = false;
-  const repeatAround = (focusEvent: number) => {
-    if (hasFailed || (latest !== undefined && covers(latest, focusEvent))) return latest;
-    latest = undefined;
-    latest = superviseRepetition((onProgress) => {
-      const repeated = observe({ ...options, schedule, cutOffEvent, onProgress }, digest, {
-        keepsTrace: true,
-        focusEvent,
-      });
-      return repeated.details?.trace;
-    });
-    hasFailed = latest === undefined;
-    return latest;
-  };
-  return { ...details, trace: { ...trace, repeatAround } };
+export function describingRun(options: RunOptions, isSame: IsSame, settings: ExecutionOptions): Repetition {
+  const plain = { ...settings, keepsTrace: true };
+  const described = repeat(options, { ...plain, describes: true });
+  const first = compared(described, isSame);
+  if (first.outcome === 'same' || !(described.hasStates || options.system.hasSources)) return first;
+  const second = compared(repeat(options, plain), isSame);
+  if (second.details?.trace === undefined || !second.details.hasStates) return second;
+  const { trace } = second.details;
+  const entries = trace.entries.flatMap(withNoticeAfterBoot);
+  return { outcome: 'same', details: { ...second.details, trace: { ...trace, entries } } };
+}
+
+/**
+ * Gives a finished run the trace that describes its finding at `focusEvent`. This costs a repetition of the whole run,
+ * unless its own trace lacks nothing.
+ */
+export function withDescribingTrace(options: RunOptions, details: RunDetails, focusEvent = 0): RunDetails {
+  const { trace, digest, end, cutOffEvent, isDescribed, hasStates } = details;
+  const lacksRecords = !isDescribed && (hasStates || options.system.hasSources === true);
+  if (trace !== undefined && covers(trace, focusEvent) && !lacksRecords) return details;
+  const expectedEnd = cutOffEvent === undefined ? end : 'cut-off';
+  const isSame = (repeated: RunDetails) => repeated.digest === digest && repeated.end === expectedEnd;
+  const repetition = describingRun({ ...options, cutOffEvent }, isSame, { focusEvent });
+  return { ...details, trace: repetition.details?.trace ?? trace };
+}
+
+function repeat(options: RunOptions, observers: ExecutionOptions): RunDetails {
+  const silent = { ...options, onNotice: undefined, onMilestone: undefined, mayBeCutOff: false };
+  return detailsOf(execute(silent, observers), observers);
+}
+
+function compared(details: RunDetails, isSame: IsSame): Repetition {
+  if (isSame(details)) return { outcome: 'same', details };
+  return { outcome: ['memory', 'resources', 'event-timeout'].includes(details.end) ? 'cut-off' : 'different' };
 }
 
 const notShown = placeholder(
   'not shown: the run differs if state() is called. state() must terminate and have no side effects',
 );
-
-/**
- * Adds the `state()` of each process to the trace. `state()` is user code, which may modify its process or never return,
- * so the run that decides the verdict never calls it. This costs a repetition, unless no process has a `state()`.
- */
-export function withStates(options: RunOptions, details: RunDetails, repetition: ExecutionOptions = {}): RunDetails {
-  const { hasStates, digest, end, cutOffEvent, trace } = details;
-  const observers = { ...repetition, keepsTrace: true, recordsStates: true, recordsSources: true };
-  const { outcome, details: repeated } = observe({ ...options, cutOffEvent }, digest, observers);
-  if (outcome === 'cut-off' && cutOffEvent !== undefined) return details;
-  if (repeated?.end === (cutOffEvent === undefined ? end : 'cut-off')) return { ...details, trace: repeated.trace };
-  if (!hasStates) return details;
-  return { ...details, trace: trace && { ...trace, entries: trace.entries.flatMap(withNoticeAfterBoot) } };
-}
 
 function withNoticeAfterBoot(entry: TraceEntry): readonly TraceEntry[] {
   return entry.what === 'boot' ? [entry, { ...entry, what: 'state', detail: notShown }] : [entry];

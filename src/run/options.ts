@@ -7,7 +7,6 @@ import type { Schedule } from '../simulator/random/index.ts';
 import type { TrafficSample } from './counters/traffic-sampler.ts';
 import type { Milestone } from './milestones.ts';
 import type { Stuck } from './result.ts';
-import type { Trace } from './trace.ts';
 
 /** How far a run has come. */
 export interface Progress {
@@ -56,10 +55,6 @@ export interface RunOptions {
   readonly compressesDeliveries?: boolean;
 }
 
-export type RepetitionSupervisor = (
-  repeat: (onProgress: RunOptions['onProgress']) => Trace | undefined,
-) => Trace | undefined;
-
 /** Options for recording an execution. They do not change its events. */
 export interface ExecutionOptions {
   readonly tracer?: Tracer | undefined;
@@ -68,19 +63,12 @@ export interface ExecutionOptions {
    */
   readonly keepsTrace?: boolean | undefined;
   /**
-   * Adds each process's `state()` to the trace. Only `withStates` may set this, because a faulty `state()` can change
-   * the run.
+   * Adds each process's `state()` and the source lines to the trace. That may change the run, so its result counts only
+   * if it equals a run without them.
    */
-  readonly recordsStates?: boolean;
-  /** Adds source lines to the trace. That takes a stack for each write, and for each promise of a Node program. */
-  readonly recordsSources?: boolean;
+  readonly describes?: boolean;
   /** An event that the trace must include. If the run is too long to keep in full, its start is left out instead. */
   readonly focusEvent?: number;
-  /**
-   * Wraps the rerun that records a missing part of the trace (see `traceAround`), which may happen long after the run.
-   * By default, the rerun reports its progress to the original run's `onProgress`.
-   */
-  readonly superviseRepetition?: RepetitionSupervisor | undefined;
   /** Selects the events at which an intermediate digest of the run is saved. */
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Records the decisions that differ from their defaults, and the events that faults waited for. */

@@ -18,7 +18,6 @@ import { finalReadsOf } from './facts/final-reads.ts';
 import { allowedExitsOf, findingsOf } from './facts/findings.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
 import { recordedAttackOf } from './materialize.ts';
-import { withRepeatableTrace } from './observe.ts';
 import type { ExecutionOptions, RunOptions } from './options.ts';
 import type { Histogram, Percentiles, RunResult } from './result.ts';
 import { maskedResult, maskingErrors } from './secrets.ts';
@@ -57,7 +56,7 @@ export function runWithDetails(
   if (executionOptions.rejectsMisuse) maskingErrors(secrets, () => rejectMisuse(result, execution));
   // Only a failure file needs the attack, which costs 4% of a short run.
   const attack = result.findings.length + allowedExits.length > 0 ? recordedAttackOf(execution) : undefined;
-  const details = withRepeatableTrace({ ...detailsOf(execution, executionOptions), attack }, options, executionOptions);
+  const details = { ...detailsOf(execution, executionOptions), attack };
   return { result: maskedResult(secrets, result), details, allowedExits: masked(secrets, allowedExits) };
 }
 

@@ -1,7 +1,7 @@
 /**
  * Records the trace of an execution, from which the titles and timelines of its findings are built. A long run keeps
- * only its first events. Many findings are known only when the run has ended, so the events around a later finding are
- * recorded in a rerun.
+ * only its first events. Many findings are known only when the run has ended, so the run that describes a later finding
+ * records the events around it.
  */
 
 import { defined } from '../base/assert.ts';
@@ -39,19 +39,6 @@ export interface Trace {
   readonly nodes: readonly (TracedNode | undefined)[];
   /** Set if the entries have source lines. */
   readonly sources?: Pick<SourceFinder, 'textOf'> | undefined;
-  /**
-   * Reruns the scenario to record the events around `event`. Present only if this trace is incomplete. Returns
-   * undefined if the rerun was aborted, or differs from the original run.
-   */
-  readonly repeatAround?: (event: number) => Trace | undefined;
-}
-
-/**
- * Returns a trace of the same run that covers the event. That may need a rerun. If the rerun fails, returns `trace`
- * unchanged.
- */
-export function traceAround(trace: Trace, event: number): Trace {
-  return covers(trace, event) ? trace : (trace.repeatAround?.(event) ?? trace);
 }
 
 export function covers({ firstEvent, lastEvent }: Trace, event: number): boolean {
@@ -96,15 +83,12 @@ const maxEvents = 250_000;
 /** Even a few events can hold a lot of data, for example if a client downloads its backlog again and again. */
 const maxPayloadBytes = 2 ** 30;
 
-/**
- * Keep events after a finding too, because they may hold evidence, such as the later delivery that shows that a message
- * was skipped.
- */
-const eventsAfterFinding = 25_000;
+/** The trace of a late finding ends between one and two such steps after it. */
+const windowStepEvents = 25_000;
 
-/** Rounds up, so that findings close to each other can share one rerun. */
-function lastEventAround(event: number): number {
-  return event <= maxEvents ? maxEvents : (Math.ceil(event / eventsAfterFinding) + 1) * eventsAfterFinding;
+/** Rounds up, so that findings close to each other can share one trace. */
+export function lastEventAround(event: number): number {
+  return event <= maxEvents ? maxEvents : (Math.ceil(event / windowStepEvents) + 1) * windowStepEvents;
 }
 
 /** Keeps the events around `focusEvent`, until there are too many, or their payloads are too large. */

@@ -15,8 +15,8 @@ import type { RunId } from './totals/counters.ts';
 export interface Entry extends WaivableEntry {
   /** The first run in the order of the jobs. The failed test is the first of its `planned`. */
   readonly run: RunId;
-  /** That run's explanation, without its numbers and ids. Only the layout of reports depends on it. */
-  readonly cause: string;
+  /** The explanation in `report`, without its numbers and ids. No verdict depends on it. */
+  cause: string;
   /** Shrinking replaces the failure and its report, and keeps the entry's fault classes. */
   failure: Failure;
   report: FailureReport;
@@ -66,10 +66,13 @@ export function findingsToRecord(findings: readonly CountedFinding[], run: RunId
 }
 
 export function entryOf({ key, faults, waiver, run }: EntryHead, failure: Failure, report: FailureReport): Entry {
-  const { test, check, explanation } = report.finding;
+  const { test } = report.finding;
   const planned = run.planned.toSorted((one, other) => Number(other === test) - Number(one === test));
-  const cause = explanation?.text.replace(/\d[\w-]*/g, '') ?? check;
-  return { key, faults, waiver, run: { ...run, planned }, cause, failure, report };
+  return { key, faults, waiver, run: { ...run, planned }, cause: causeOf(report.finding), failure, report };
+}
+
+export function causeOf({ explanation, check }: Finding): string {
+  return explanation?.text.replace(/\d[\w-]*/g, '') ?? check;
 }
 
 export function textOfId({ key, faults, waiver }: WaivableEntry): string {

@@ -3,14 +3,15 @@
  *
  * A base revision makes its search first, and then the regression tests run. Then every scenario runs its first job, then
  * its second, and so on. Afterwards, the base tries the entries that its report does not cover. The remaining entries are
- * shrunk, or repeated to check that they are deterministic. With a fixed number of jobs, the report does not depend on
- * the number of workers.
+ * shrunk. Last, one run of each entry describes it, and checks that it is deterministic. With a fixed number of jobs, the
+ * report does not depend on the number of workers.
  */
 
 import { toolVersion } from '../base/installation/version.ts';
 import { itemAt } from '../base/lists.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import type { Base } from './base-revision.ts';
+import { describeEntries } from './describe-entries.ts';
 import type { Failure } from './failures/failure.ts';
 import { fileStemOf } from './failures/file-names.ts';
 import { type Regression, regressionExpectation } from './failures/regressions.ts';
@@ -63,7 +64,7 @@ export interface ExplorationOptions extends PoolOptions, SeedLoopOptions, JobOpt
   readonly shrinkRuns: number;
   /** Whether the report gets the hashes of the tested code, which a saved report needs. */
   readonly hashesCode?: boolean;
-  /** Set for the search of a base revision, which needs no determinism check. */
+  /** Set for the search of a base revision, which needs no descriptions and no determinism check. */
   readonly onlyCounts?: boolean;
   readonly listener: SeedListener & ShrinkListener & PlanListener & GateListener;
 }
@@ -117,10 +118,13 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     const budgetMs = Math.max(minShrinkMs, shrinkShare * (nowMs() - searchStartMs));
     if (base !== undefined) await tryOnBase(base, loop, regressions.length, given);
     if (options.shrinkRuns > 0) {
-      const deadline = options.deadline.within(options.deadline.leftMs - drawingMs(loop, options));
+      const deadline = options.deadline.within(options.deadline.leftMs - reportingMs(loop, options));
       await shrinkFailures(loop, pool, { ...options, deadline: deadline.within(budgetMs) });
     }
-    if (!options.onlyCounts) await loop.checkDeterminism();
+    if (!options.onlyCounts) {
+      await describeEntries(loop, pool, options.deadline);
+      await loop.checkDeterminism();
+    }
     return {
       ...reportOf(plan, jobs, loop, options),
       measured: { wallMs: nowMs() - startedMs, workers: given.workers },
@@ -220,7 +224,7 @@ function* jobsOf(
         open.delete(jobs);
         continue;
       }
-      const leftMs = deadline.leftMs - drawingMs(loop, options) - shrinkingMs(loop, options);
+      const leftMs = deadline.leftMs - reportingMs(loop, options) - shrinkingMs(loop, options);
       const allowedMs = jobIndex < shard.of ? Math.max(leftMs, firstRunMs) : leftMs;
       if (allowedMs <= 0) return;
       const job = jobs.take(jobIndex, { finishesIfHealed, deadline: deadline.endingIn(allowedMs) });
@@ -234,13 +238,15 @@ function* jobsOf(
 }
 
 /**
- * The time to reserve for pictures. A failure's screenshots and its diagram each take one run, which is rarely longer
- * than the longest run of the search.
+ * The time to reserve for reports. A failure's description, its screenshots and its diagram each take one run, which is
+ * rarely longer than the longest run of the search.
  */
-function drawingMs(loop: SeedLoop, { forMs = 0, isDrawn }: ExplorationOptions): number {
+function reportingMs(loop: SeedLoop, { forMs = 0, isDrawn, workers }: ExplorationOptions): number {
   if (forMs === 0) return 0;
-  const count = loop.openEntries.filter(({ entry }) => isDrawn?.(entry.failure)).length;
-  return Math.min(forMs / 4, 2 * count * Math.max(loop.longestRunMs, minDrawingMs));
+  const { openEntries, longestRunMs } = loop;
+  const describingMs = Math.ceil(openEntries.length / Math.max(1, workers)) * longestRunMs;
+  const drawnCount = openEntries.filter(({ entry }) => isDrawn?.(entry.failure)).length;
+  return Math.min(forMs / 4, describingMs + 2 * drawnCount * Math.max(longestRunMs, minDrawingMs));
 }
 
 /** The part of `--for` to reserve for shrinking. The search always keeps two thirds. */

@@ -1,12 +1,12 @@
 /**
  * The way of a job, from top to bottom: a free worker takes it and makes its runs. Each run is added to the report, and
- * its new entries are announced. Some runs are repeated, to check that they are deterministic. Only the order of the
+ * its new entries are announced. Some passing runs are repeated, to check that they are deterministic. Only the order of the
  * announcements depends on the speed of the workers.
  */
 
 import { itemAt } from '../base/lists.ts';
 import { isUncovered } from '../judge/gate.ts';
-import type { RunResult } from '../run/index.ts';
+import type { RunResult, SelfCheck } from '../run/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { addFindingCount, type Entry, findingCountsOf, findingsToCount, withEntry } from './entries.ts';
 import { type Attempt, type Job, type JobId, type JobRunner, type RunRequest, runIdOf } from './job.ts';
@@ -38,7 +38,7 @@ export interface SeedListener {
   onRunEnd?(request: RunRequest, suite: Suite): void;
   /** Called for each run that has finished. The search does not keep the result. */
   onRun?(result: RunResult, job: JobId): void;
-  /** Called for each new entry, and again whenever an earlier job or shrinking replaces its failure. */
+  /** Called for each new entry, and again whenever an earlier job, shrinking or its description replaces its failure. */
   onEntry?(entry: JudgedEntry): void;
 }
 
@@ -64,7 +64,7 @@ export interface SuiteSearch {
   readonly filesRead: Set<string>;
   /** The error of its earliest job. A suite with an error gets no more runs. */
   setupError?: { readonly jobIndex: number; readonly error: ScenarioError };
-  /** The last run of its profiling job. */
+  /** The last run of its profiling job that has not failed. */
   profilingRun?: RepeatableRun | undefined;
 }
 
@@ -74,7 +74,7 @@ export interface OpenEntry {
 }
 
 /** All that the determinism check needs of a run. */
-type RepeatableRun = RunRequest & CheckedResult;
+type RepeatableRun = RunRequest & CheckedResult & { readonly hasFailed: boolean };
 
 export class SeedLoop {
   readonly order: JobOrder;
@@ -85,8 +85,6 @@ export class SeedLoop {
   readonly #pool: Pool;
   readonly #options: SeedLoopOptions;
   readonly #notices = new Set<string>();
-  readonly #runsOfEntries = new WeakMap<Entry, RepeatableRun>();
-  readonly #repeated = new WeakSet<RepeatableRun>();
 
   constructor(searches: readonly SuiteSearch[], pool: Pool, options: SeedLoopOptions) {
     this.order = new JobOrder(searches.length, options.stopOnFirst);
@@ -124,7 +122,8 @@ export class SeedLoop {
     const finished: RepeatableRun[] = [];
     this.order.start(job);
     await job.run(this.#runnerOf(worker, job, finished));
-    const last = finished.at(-1);
+    // A failed run has an entry, or is covered by one. The run that describes that entry is its check.
+    const last = finished.findLast(({ hasFailed }) => !hasFailed);
     const isChecked = !search.report.suite.isRegression && isSelfChecked(job.jobIndex, this.#options.selfCheckPpm);
     // The check of the profiling job waits until the search ends, to report findings sooner.
     if (isChecked && job.measuresProfile) search.profilingRun = last;
@@ -164,7 +163,7 @@ export class SeedLoop {
     return unfinished.isAtDeadline ? undefined : { request, result: undefined, why: unfinished.why };
   }
 
-  /** `ran` is set if the run has ended, even if the task was lost during a further run, such as one for a timeline. */
+  /** `ran` is set if the run has ended, even if the task was lost during the further runs that measure a profile. */
   async #send(
     worker: number,
     job: Job,
@@ -178,21 +177,22 @@ export class SeedLoop {
     const task = {
       ...request,
       toolVersion,
-      timeoutMs: this.#timeoutMsOf(request),
+      timeoutMs: this.timeoutMsOf(request),
       seen: entries.map(({ key, faults, waiver, run }) => ({ key, faults, waiver, run })),
       reportsMilestones: isFirstScenario && request.beginsPlan === true,
       isLastIfFailed: stopOnFirst && job.isOwn && base === null,
     };
     listener.onRunStart?.(request, suite);
-    let provisional: RanReply | undefined;
+    let found: RanReply | undefined;
     const reply = await this.#pool.run({ kind: 'run', ...task }, worker, (status) => {
       if (status.kind === 'notice') this.#notify(status.text, suite);
       if (status.kind === 'milestone') listener.onMilestone?.(status.text);
-      if (status.kind === 'provisional') provisional = status.reply;
-      if (status.kind === 'found' && job.isOwn) this.#addEntries(job, status.entries);
+      if (status.kind !== 'found') return;
+      found = status.reply;
+      if (job.isOwn) this.#addEntries(job, found.entries);
     });
     listener.onRunEnd?.(request, suite);
-    return { reply, ran: reply.kind === 'ran' ? reply : provisional };
+    return { reply, ran: reply.kind === 'ran' ? reply : found };
   }
 
   #addEntries(job: JobId, entries: readonly Entry[]): void {
@@ -212,20 +212,17 @@ export class SeedLoop {
     const { report, hasPlan, filesRead } = itemAt(this.searches, request.suite);
     const { result } = reply;
     const { digest, findings, limit, endedEarly } = result;
-    const repeatable = { ...request, digest, findings, limit, endedEarly };
     this.longestRunMs = Math.max(this.longestRunMs, result.wallMs);
     for (const path of reply.filesRead) filesRead.add(path);
     this.#addEntries(request, reply.entries);
     this.order.whenCounted(request, () => {
-      for (const entry of report.entries)
-        if (entry.failure.digest === digest) this.#runsOfEntries.set(entry, repeatable);
       for (const count of findingCountsOf(findingsToCount(reply), runIdOf(request), hasPlan))
         addFindingCount(report.findingCounts, count);
       if (reply.cutOff !== undefined) return;
       report.counters = addCounters(report.counters, countersOf(result, request.jobIndex, report.suite.seed));
       this.#options.listener.onRun?.(result, request);
     });
-    return repeatable;
+    return { ...request, digest, findings, limit, endedEarly, hasFailed: result.verdict === 'failed' };
   }
 
   #reject({ suite, jobIndex }: JobId, error: ScenarioError): void {
@@ -233,17 +230,12 @@ export class SeedLoop {
     if (jobIndex <= (search.setupError?.jobIndex ?? jobIndex)) search.setupError = { jobIndex, error };
   }
 
-  /** Repeats the run of each open entry that was not shrunk, and the profiling run of a plan with no other check. */
+  /** Repeats the profiling run of each plan that has had no other check. */
   async checkDeterminism(): Promise<void> {
     const { deadline } = this.#options;
-    const ofEntries = this.openEntries
-      .filter(({ entry }) => entry.failure.counterexample === undefined)
-      .flatMap(({ entry }) => this.#runsOfEntries.get(entry) ?? []);
-    const ofPlans = this.searches
+    const queue = this.searches
       .filter(({ report }) => report.counters.measured.repeatedRuns === 0)
-      .flatMap(({ profilingRun }) => profilingRun ?? [])
-      .filter(({ suite }) => ofEntries.every((run) => run.suite !== suite));
-    const queue = [...ofEntries, ...ofPlans];
+      .flatMap(({ profilingRun }) => profilingRun ?? []);
     await onEachWorker(this.#pool.size, (worker) => {
       const run = deadline.hasPassed || this.bug !== null ? undefined : queue.shift();
       return run && this.#repeat(worker, run, deadline);
@@ -251,21 +243,22 @@ export class SeedLoop {
   }
 
   async #repeat(worker: number, run: RepeatableRun, deadline: Deadline): Promise<void> {
-    if (this.#repeated.has(run)) return;
-    this.#repeated.add(run);
-    const limits = { deadline, timeoutMs: this.#timeoutMsOf(run), finishesIfHealed: false };
+    const limits = { deadline, timeoutMs: this.timeoutMsOf(run), finishesIfHealed: false };
     const reply = await this.#pool.run({ kind: 'self-check', ...run, ...limits }, worker);
     if (reply.kind === 'bug') this.bug = reply;
-    if (reply.kind !== 'checked' || reply.selfCheck === undefined) return;
+    if (reply.kind === 'checked' && reply.selfCheck !== undefined) this.addSelfCheck(run, reply.selfCheck);
+  }
+
+  addSelfCheck(run: RunRequest, selfCheck: SelfCheck): void {
     const { report } = itemAt(this.searches, run.suite);
-    const counters = countersOfRepetition(runIdOf(run), reply.selfCheck);
-    if (reply.selfCheck.divergence !== undefined) this.order.stopAt(run);
+    const counters = countersOfRepetition(runIdOf(run), selfCheck);
+    if (selfCheck.divergence !== undefined) this.order.stopAt(run);
     this.order.whenCounted(run, () => {
       report.counters = addCounters(report.counters, counters);
     });
   }
 
-  #timeoutMsOf({ suite, planned = [] }: RunRequest): number | undefined {
+  timeoutMsOf({ suite, planned = [] }: RunRequest): number | undefined {
     const usualMs = itemAt(this.searches, suite).prepared.system.cost.timeoutMs;
     const factor = Math.max(1, Math.ceil(planned.length / testsPerTimeout));
     return this.#options.timeoutMs ?? (usualMs === undefined ? undefined : factor * usualMs);

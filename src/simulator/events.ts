@@ -73,7 +73,7 @@ export const eventKinds = byName({
   observe: duringEvent('observe'),
   /** Output that the digest ignores, unlike the observation `printed`. */
   output: duringEvent('output'),
-  /** A new value of a process's `state()`. Only the trace of `withStates` has these. */
+  /** A new value of a process's `state()`. Only a run that describes a finding has these. */
   state: duringEvent('state'),
   socket: duringEvent('socket'),
   /** No fault: a healthy machine preempts threads too. */

@@ -50,7 +50,9 @@ export interface SystemUnderTest extends Declarations {
   readonly findOwnFailure?: (program: string) => string | undefined;
   /** The real folders whose files its nodes can read. */
   readonly projects?: readonly string[];
-  /** Set after `instantiate` with `recordsSources`, if it runs code of the project whose stack tutti can read. */
+  /** Whether it runs code of the project whose stack tutti can read. */
+  readonly hasSources?: boolean;
+  /** Set after `instantiate` with `recordsSources`, if it `hasSources`. */
   readonly sources?: SourceFinder | undefined;
   /** The system for one execution, without state from earlier ones. @throws SetupError */
   instantiate(options: InstanceOptions): SystemUnderTest;

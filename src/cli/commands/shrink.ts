@@ -9,6 +9,7 @@ import { shrinkSummary, unshrunkSummary } from '../../report/replay-summary.ts';
 import { summaryText } from '../../report/text.ts';
 import { formatError } from '../../scenario/index.ts';
 import { changesSinceRecording } from '../../search/failures/changes.ts';
+import { describeFailures } from '../../search/failures/describe.ts';
 import type { ExplainedFailure, Failure } from '../../search/failures/failure.ts';
 import { failureText } from '../../search/failures/file-text.ts';
 import { replay } from '../../search/failures/replay.ts';
@@ -150,7 +151,8 @@ function shrinkUntilInterrupted(
     tryWrite(target, failureText(smaller));
   };
   const shrunk = withInterrupts(() => shrinkAndSave(prepared, failure, { runs, deadline, onRunProgress }, save));
-  return shrunk ?? (smallest && { failure: smallest });
+  if (shrunk === undefined) return smallest && { failure: smallest };
+  return withInterrupts(() => describeFailures(prepared, [shrunk]).failures[0]) ?? shrunk;
 }
 
 function printJson(value: object, terminal: Terminal): void {

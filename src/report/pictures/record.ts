@@ -13,10 +13,9 @@ import {
   runWithDetails,
   type TimelineStep,
   type Trace,
-  traceAround,
   traceOf,
+  withDescribingTrace,
   withRecordedExit,
-  withStates,
 } from '../../run/index.ts';
 import { eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
 import { formatCount, pluralize } from '../format.ts';
@@ -52,9 +51,9 @@ export function recordDiagram(
   isShrunk = false,
 ): { readonly diagram: DiagramData; readonly result: RunResult & RunReport; readonly hasPages: boolean } {
   const ran = withExplanations(withRecordedExit(runWithDetails(options, { keepsTrace: true }), recorded));
-  const details = withStates(options, ran.details);
   const finding = findingToShow(ran.result, recorded);
-  const trace = traceAround(traceOf(details), finding?.event ?? 0);
+  const details = withDescribingTrace(options, ran.details, finding?.event);
+  const trace = traceOf(details);
   const result = explainRun(trace, ran.result, finding, isShrunk);
   const nodes = shownNodes(details, result, limits.nodes);
   const lastEvent = finding ? Math.max(finding.event, result.timeline.at(-1)?.event ?? 0) : result.events;

@@ -43,6 +43,7 @@ export function protocolSystem(protocol: Protocol, module: ProtocolModule = {}):
     sometimes: instance.sometimes ?? [],
     quiescence: instance.neverQuiescent === true ? undefined : instance,
     violationsAtLoad: contractViolations,
+    hasSources: module.newSourceFinder !== undefined,
     instantiate,
     layout(topology) {
       const nodes = checkedNodes(instance.layout(topology));

@@ -35,8 +35,8 @@ import {
   runWithDetails,
   type TimelineStep,
   traceOf,
+  withDescribingTrace,
   withRecordedExit,
-  withStates,
 } from '../../run/index.ts';
 import type { RunOptions } from '../../run/options.ts';
 import type { TraceEntry, Tracer } from '../../simulator/index.ts';
@@ -138,22 +138,12 @@ export function replay(
   onProgress?: RunOptions['onProgress'],
 ): Replay {
   const options = replayOptionsOf(failure, prepared, onProgress);
-  // A run keeps a limited number of checkpoints, so it doubles their spacing as it gets longer. `until` stops this at
-  // the recorded run's length, so that a longer replay does not get coarser checkpoints than the recording.
-  const checkpointOptions = { every: 1, until: lastEventOf(failure) };
-  const ran = withExplanations(
-    runWithDetails(options, {
-      tracer,
-      keepsTrace: true,
-      checkpoints: checkpointOptions,
-      recordDecisions: failure.schedule.overrides.length > 0,
-    }),
-  );
+  const ran = withExplanations(runOfReplay(failure, prepared, options, tracer));
   const { result, details } = ran;
   const judged = asRecordedRun(ran, failure, prepared);
   const failing = { findings: judged.findings.filter(isUnwaived) };
   const violation = findingToShow(failing, failure.violation) ?? findingToShow(judged);
-  const trace = traceOf(violation === undefined ? details : withStates(options, details));
+  const trace = traceOf(violation === undefined ? details : withDescribingTrace(options, details, violation.event));
   const checkpoints = compressCheckpoints(details.checkpoints);
   const isSameRun = isRecordedRun(failure, details, violation);
   // With another scenario or CPU architecture, the runs are expected to differ, so do not locate the difference.
@@ -195,6 +185,27 @@ export function replay(
     ...changes,
     unusedDecisions: unusedDecisionsIn(options, details),
   };
+}
+
+/**
+ * If the run is expected to repeat the recorded one, it records states and source lines at once. The recorded digest
+ * then shows that they have not changed it. A tracer must get each event once, so its run is never a trial.
+ */
+function runOfReplay(failure: Failure, prepared: PreparedScenario, options: RunOptions, tracer?: Tracer): FinishedRun {
+  const recording = {
+    keepsTrace: true,
+    focusEvent: failure.violation.event,
+    // A run keeps a limited number of checkpoints, so it doubles their spacing as it gets longer. `until` stops this at
+    // the recorded run's length, so that a longer replay does not get coarser checkpoints than the recording.
+    checkpoints: { every: 1, until: lastEventOf(failure) },
+    recordDecisions: failure.schedule.overrides.length > 0,
+  };
+  const isComparable = failure.digest !== undefined && failure.expect === undefined && tracer === undefined;
+  if (isComparable && !hasChange(failure, changesSinceRecording(failure, prepared))) {
+    const described = runWithDetails(options, { ...recording, describes: true });
+    if (described.details.digest === failure.digest && occursIn(described.result, failure.violation)) return described;
+  }
+  return runWithDetails(options, { ...recording, tracer });
 }
 
 /** Marks a run without the recorded finding, if its scenario is outdated or only claims less. */

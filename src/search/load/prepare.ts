@@ -15,17 +15,14 @@ import {
   failureReportOf,
   findingToShow,
   knownNamesOf,
-  observe,
   protocolSystem,
   type RunOptions,
   type RunReport,
   type RunResult,
   runWithDetails,
   type SetupError,
-  type Trace,
-  withStates,
+  withDescribingTrace,
 } from '../../run/index.ts';
-import type { RepetitionSupervisor } from '../../run/options.ts';
 import type { ComposeReader } from '../../scenario/compose/merge.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import {
@@ -367,8 +364,6 @@ function locateError(
 export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'onProgress' | 'onNotice' | 'onMilestone'> {
   /** Keeps the trace even for a system whose runs do not keep one by default. */
   readonly keepsTrace?: boolean | undefined;
-  /** Called before the run is repeated to record its trace. */
-  readonly onExtraRun?: (() => void) | undefined;
 }
 
 export interface ExecutedRun extends FinishedRun {
@@ -376,7 +371,7 @@ export interface ExecutedRun extends FinishedRun {
   readonly prepared: PreparedScenario;
   /** The result without explanations. `withExplanations` adds them. */
   readonly result: RunResult;
-  /** Builds the timeline of a finding or an allowed exit. May repeat the run to record its trace. */
+  /** Builds the timeline of a finding or an allowed exit. May repeat the whole run, so a search does not call this. */
   explain(finding: Finding): FailureReport;
   /**
    * Measures the system profile. Valid only for the test plan's first run, which must have kept its trace. Undefined if
@@ -409,16 +404,10 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   // Generating a scenario takes a profiling run, which may be long.
   const prepared = scenarioForSchedule(given, schedule, onProgress, onNotice);
   const options = { ...runOptionsOf(prepared, schedule), onProgress };
-  // If the deadline passes while the run is repeated for its trace, keep the finding and give up only the timeline.
-  const superviseRepetition: RepetitionSupervisor = (repeat) =>
-    unlessAborted(() => {
-      extra.onExtraRun?.();
-      return repeat(onProgress);
-    });
   const startedMs = performance.now();
   const finished = runWithDetails(
     { ...options, onNotice, onMilestone, mayBeCutOff: true },
-    { tracer, keepsTrace, checkpoints: { every: 1 }, rejectsMisuse: true, superviseRepetition },
+    { tracer, keepsTrace, checkpoints: { every: 1 }, rejectsMisuse: true },
   );
   const { result, details } = finished;
   const { cutOffEvent } = details;
@@ -428,8 +417,6 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   if (result.verdict !== 'passed')
     rejectBrokenOpen(prepared.system, details, (script) => controlOptionsOf(prepared, script));
   const wallMs = performance.now() - startedMs;
-  let trace: Trace | undefined;
-  let explained: RunResult | undefined;
   return {
     ...finished,
     prepared,
@@ -442,12 +429,9 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     },
     profile: () => (cutOffEvent === undefined ? unlessAborted(() => completeProfile(details, options)) : undefined),
     explain(finding) {
-      const observers = { keepsTrace: true, focusEvent: finding.event, superviseRepetition };
-      const record = () =>
-        withStates(options, details, observers).trace ??
-        observe({ ...options, cutOffEvent }, details.digest, observers).details?.trace;
-      trace ??= superviseRepetition(record) ?? details.trace;
-      explained ??= withExplanations(finished).result;
+      // If the deadline passes during the repetition, the finding stays, and loses only what that run would record.
+      const { trace } = unlessAborted(() => withDescribingTrace(options, details, finding.event)) ?? details;
+      const explained = withExplanations(finished).result;
       return trace === undefined ? failureReportOf(explained, finding) : explainFinding(trace, explained, finding);
     },
   };

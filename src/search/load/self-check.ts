@@ -6,7 +6,7 @@
 import type { Violation } from '../../contract/index.ts';
 import { findFirstDifference } from '../../explain/divergence.ts';
 import { observe } from '../../run/index.ts';
-import type { SelfCheck } from '../../run/non-determinism.ts';
+import type { NonDeterminism, SelfCheck } from '../../run/non-determinism.ts';
 import type { RunOptions } from '../../run/options.ts';
 import type { RunResult } from '../../run/result.ts';
 
@@ -23,13 +23,15 @@ export function checkDeterminism(
   if (outcome === 'cut-off') return undefined;
   if (outcome === 'same') return { seed, divergence: undefined };
   const isShared = observe(options, digest, { isolateProcesses: false }).outcome === 'same';
+  return { seed, divergence: nonDeterminismOf(options, isShared) };
+}
+
+/** Describes a run that has differed in isolation. `isShared`: it is the same if its processes share their modules. */
+export function nonDeterminismOf(options: RunOptions, isShared: boolean): NonDeterminism {
   return {
-    seed,
-    divergence: {
-      cause: isShared ? 'shared' : 'unrepeatable',
-      firstDifference: findFirstDifference(options, isShared),
-      likelyCause: options.system.explainDivergence?.(),
-    },
+    cause: isShared ? 'shared' : 'unrepeatable',
+    firstDifference: findFirstDifference(options, isShared),
+    likelyCause: options.system.explainDivergence?.(),
   };
 }
 

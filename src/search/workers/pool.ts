@@ -125,7 +125,6 @@ class WorkerThread {
           message.kind === 'alive' ||
           message.kind === 'notice' ||
           message.kind === 'milestone' ||
-          message.kind === 'provisional' ||
           message.kind === 'found' ||
           message.kind === 'shrink-run' ||
           message.kind === 'smaller'

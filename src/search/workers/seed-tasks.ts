@@ -1,18 +1,18 @@
 /**
- * The two worker tasks of a search: run a seed, and repeat a run to check that it is deterministic. Tasks and replies
- * are plain data, so they can be sent between threads.
+ * The worker tasks that make one run: run a seed, repeat a run to check that it is deterministic, and describe a failure.
+ * Tasks and replies are plain data, so they can be sent between threads.
  */
 
-import { withExplanations } from '../../explain/index.ts';
+import { explainFinding, withExplanations } from '../../explain/index.ts';
 import type { Finding } from '../../judge/index.ts';
-import { judgementOf } from '../../judge/index.ts';
-import { type FailureReport, failureReportOf, type Progress, type RunResult, type SelfCheck } from '../../run/index.ts';
+import { failureReportOf, type Progress, type RunResult, type SelfCheck } from '../../run/index.ts';
 import { firstRunReporter } from '../../run/milestones.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import type { Schedule } from '../../simulator/random/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { type Entry, type EntryHead, entryOf, findingsToCount, findingsToRecord } from '../entries.ts';
-import { failureOfRun } from '../failures/failure.ts';
+import { type Description, describeFailures } from '../failures/describe.ts';
+import { type ExplainedFailure, failureOfRun } from '../failures/failure.ts';
 import type { Regression } from '../failures/regressions.ts';
 import { asRecordedRun, runVariation } from '../failures/variations.ts';
 import { type PlannedRun, type RunRequest, runIdOf } from '../job.ts';
@@ -46,7 +46,13 @@ interface SelfCheckTask extends RunRequest, CheckedResult {
   readonly kind: 'self-check';
 }
 
-export type SeedTask = RunTask | SelfCheckTask;
+interface DescribeTask extends RunRequest {
+  readonly kind: 'describe';
+  /** All of one run. */
+  readonly failures: readonly ExplainedFailure[];
+}
+
+export type SeedTask = RunTask | SelfCheckTask | DescribeTask;
 
 export interface RanReply {
   readonly kind: 'ran';
@@ -63,6 +69,7 @@ export interface RanReply {
 export type SeedReply =
   | RanReply
   | { readonly kind: 'checked'; readonly selfCheck: SelfCheck | undefined }
+  | ({ readonly kind: 'described' } & Description)
   /** The deadline or an interrupt came before the task had a result. */
   | { readonly kind: 'given-up' }
   /** The worker thread died, or a run that prepares or repeats the task's run reached a limit. */
@@ -77,10 +84,8 @@ export type LoadedSuite = Regression | { readonly prepared: PreparedScenario };
 interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
   onProgress(progress: Progress): void;
   onMilestoneText?(text: string): void;
-  /** Reports a run with new findings, before further runs that an interrupt may abandon. */
-  onProvisional?(reply: RanReply): void;
-  /** Reports the run's entries with their timelines, before further runs measure the profile. */
-  onFound?(entries: readonly Entry[]): void;
+  /** Reports a run with new entries, before further runs measure the profile. An interrupt may abandon those. */
+  onFound?(reply: RanReply): void;
 }
 
 /** Wraps a task so that the caller can supply its own hooks. Works only in the main thread. */
@@ -92,7 +97,8 @@ export function runSeedTask(task: SeedTask, loaded: LoadedSuite, hooks: TaskHook
   const limit = new TimeLimit(task, hooks.onProgress);
   const reply = unlessAborted(() => {
     if (task.kind === 'self-check') return selfCheck(task, suite, limit);
-    return run(task, suite, hooks, limit);
+    if (task.kind === 'run') return run(task, suite, hooks, limit);
+    return { kind: 'described', ...describeFailures(suite.prepared, task.failures, limit.onProgress) } as const;
   });
   const { reached } = limit;
   if (reply === undefined)
@@ -109,26 +115,23 @@ export function scenarioOfRun(prepared: PreparedScenario, { seed, generated }: P
 
 function run(task: RunTask, suite: LoadedSuite, hooks: TaskHooks, limit: TimeLimit): RanReply {
   const { planned = [], seen, toolVersion, measuresProfile } = task;
-  const options = { ...hooks, ...limit };
+  const options = { ...hooks, onProgress: limit.onProgress };
   const ran = withExplanations(
     'failureFile' in suite ? runRegression(suite, task.jobIndex, options) : runSeed(task, suite.prepared, options),
   );
   const { prepared, schedule, allowedExits, details } = ran;
   const result = { ...ran.result, planned };
-  const reply = { kind: 'ran', result, allowedExits, filesRead: details.filesRead } as const;
-  const heads = findingsToRecord(findingsToCount(ran), runIdOf(task), seen);
-  const entryWith = (head: EntryHead, report: FailureReport) =>
-    entryOf(head, failureOfRun(prepared, schedule, toolVersion, ran, report.finding), report);
-
-  // The timelines may need further runs, and an interrupt abandons the whole task.
-  const unexplained = heads.map((head) => entryWith(head, failureReportOf(result, head.finding)));
-  if (heads.length > 0) hooks.onProvisional?.({ ...reply, entries: unexplained });
-
-  const entries = heads.map((head) => entryWith(head, { ...ran.explain(head.finding), ...judgementOf(result) }));
+  const { trace, filesRead } = details;
+  const entries = findingsToRecord(findingsToCount(ran), runIdOf(task), seen).map((head) => {
+    // This report lasts until the entry is described, or for good after an interrupt.
+    const report = trace ? explainFinding(trace, result, head.finding) : failureReportOf(result, head.finding);
+    return entryOf(head, failureOfRun(prepared, schedule, toolVersion, ran, report.finding), report);
+  });
+  const reply = { kind: 'ran', result, allowedExits, filesRead, entries } as const;
   const endsSearch = task.isLastIfFailed && result.verdict === 'failed';
-  if (!measuresProfile || endsSearch) return { ...reply, entries };
-  hooks.onFound?.(entries);
-  return { ...reply, entries, profile: ran.profile() };
+  if (!measuresProfile || endsSearch) return reply;
+  if (entries.length > 0) hooks.onFound?.(reply);
+  return { ...reply, profile: ran.profile() };
 }
 
 interface ScheduledRun extends ExecutedRun {

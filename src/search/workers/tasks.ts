@@ -8,7 +8,6 @@ import { getOrCreate } from '../../base/maps.ts';
 import { SetupError } from '../../run/index.ts';
 import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
 import { OutOfResources } from '../../simulator/index.ts';
-import type { Entry } from '../entries.ts';
 import type { ExplainedFailure, Failure } from '../failures/failure.ts';
 import { setupErrorIn } from '../failures/file.ts';
 import { type Recheck, type RecheckChoices, recheck } from '../failures/recheck.ts';
@@ -72,14 +71,12 @@ export type TaskResult =
 /**
  * A status message during a task, which also serves as a heartbeat. `shrink-run`: shrinking has made another run.
  * `smaller`: shrinking has an intermediate result. `notice`: a text for the user, e.g. that a program failed to start.
- * `milestone`: the progress of the first run.
- * `provisional`: the result to use if an interrupt abandons the task. `found`: the run's entries, before its profile.
+ * `milestone`: the progress of the first run. `found`: the result of a run with new entries, before its profile is measured.
  */
 export type TaskStatus =
   | { readonly kind: 'alive' }
   | { readonly kind: 'notice' | 'milestone'; readonly text: string }
-  | { readonly kind: 'provisional'; readonly reply: RanReply }
-  | { readonly kind: 'found'; readonly entries: readonly Entry[] }
+  | { readonly kind: 'found'; readonly reply: RanReply }
   | { readonly kind: 'shrink-run' }
   | { readonly kind: 'smaller'; readonly failure: Failure };
 
@@ -140,11 +137,8 @@ function runTask(
   if (task.kind === 'shrink') return shrink(task, suite, report);
   const onNotice = (text: string) => report({ kind: 'notice', text });
   const onMilestoneText = (text: string) => report({ kind: 'milestone', text });
-  const onProvisional = (reply: RanReply) => report({ kind: 'provisional', reply });
-  const onFound = (entries: readonly Entry[]) => report({ kind: 'found', entries });
-  return wrapTask(task, (hooks) =>
-    runSeedTask(task, suite, { onNotice, onMilestoneText, onProvisional, onFound, ...hooks }),
-  );
+  const onFound = (reply: RanReply) => report({ kind: 'found', reply });
+  return wrapTask(task, (hooks) => runSeedTask(task, suite, { onNotice, onMilestoneText, onFound, ...hooks }));
 }
 
 function shrink(task: ShrinkTask, { prepared }: LoadedSuite, report: (status: TaskStatus) => void): TaskResult {

@@ -1,6 +1,6 @@
 /**
  * The limits of wall time for one task: its deadline, an interrupt, and a timeout for each run. The task's own run is cut
- * off, and keeps its findings. A run that only supports it, such as one that profiles or records a timeline, is aborted.
+ * off, and keeps its findings. A run that only supports it, such as one that profiles or describes a failure, is aborted.
  */
 
 import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';

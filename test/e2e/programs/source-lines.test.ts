@@ -16,7 +16,7 @@ function linesOfWrites(folder: string, programs: object): Record<string, string>
   const prepared = prepare({ file: join(folder, 'tutti.yaml'), text });
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const options = runOptionsOf(prepared, scheduleOfSeed('1'));
-  const recorded = runUnjudged(options, { recordsSources: true });
+  const recorded = runUnjudged(options, { describes: true });
   expect(recorded.digest).toBe(runUnjudged(options, {}).digest);
   const verdicts = traceOf(recorded).entries.flatMap((entry) =>
     markersOf(entry).map((marker) => [marker, verdictOf(marker, entry)]),

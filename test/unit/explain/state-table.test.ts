@@ -8,7 +8,7 @@ import { colorsAt } from '../../../src/report/format.ts';
 import { stateTableOf } from '../../../src/report/pictures/state-table.ts';
 import { stateTableLines } from '../../../src/report/state-table.ts';
 import { findingLines } from '../../../src/report/violation.ts';
-import { type RunReport, runWithDetails, traceOf, withStates } from '../../../src/run/index.ts';
+import { type RunReport, runWithDetails, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
 import { stateTableSchema } from '../../../src/search/failures/finding-schema.ts';
 import { runOptionsOf, runPrepared } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
@@ -60,7 +60,7 @@ faults: [{ at: 0ms, partition: { from: c1, to: c5 }, for: 30ms }]`;
     () => [],
   );
   expect(result.verdict).toBe('failed');
-  return explainFinding({ ...traceOf(withStates(options, details)), secrets }, result, result.findings[0]!);
+  return explainFinding({ ...traceOf(withDescribingTrace(options, details)), secrets }, result, result.findings[0]!);
 }
 
 it('shows the packet after which a replica drops a committed message, the election, and both rivals', () => {
@@ -82,7 +82,7 @@ it('shows a lost message without a rival, but only if a replica has dropped it',
   const prepared = prepareViewstamped('vr-state-transfer', 'truncates-before-state-transfer');
   const options = runOptionsOf(prepared, scheduleOfSeed('1'));
   const { result, details } = runWithDetails(options, { keepsTrace: true });
-  const trace = traceOf(withStates(options, details));
+  const trace = traceOf(withDescribingTrace(options, details));
   const tableAt = (us: number) => {
     const { event, atUs } = trace.entries.find((entry) => entry.atUs > us)!;
     return explainFinding(trace, result, { ...result.findings[0]!, event, atUs }).stateTable;

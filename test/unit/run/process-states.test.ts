@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defineProtocol, type Message, type PeerHost } from '../../../src/contract/index.ts';
 import { statesOf } from '../../../src/report/pictures/states.ts';
-import { type RunOptions, runWithDetails, traceOf, withStates } from '../../../src/run/index.ts';
+import { type RunOptions, runWithDetails, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
 import { protocolSystem } from '../../../src/run/setup/protocol-system.ts';
 import { runOptionsOf } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
@@ -14,7 +14,7 @@ const optionsOf = (yaml: string) => runOptionsOf(prepareScenario(yaml, {}), sche
 
 function record(options: RunOptions) {
   const { details } = runWithDetails(options, { keepsTrace: true });
-  const { entries } = traceOf(withStates(options, details));
+  const { entries } = traceOf(withDescribingTrace(options, details));
   expect(entries.filter(({ what }) => what !== 'state').length).toBe(traceOf(details).entries.length);
   const states = entries.filter(({ what }) => what === 'state');
   const ofFirstNode = states.filter(({ node }) => node === 1).map(({ detail }) => detail);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { transfersOf } from '../../../src/explain/trace/transfers.ts';
-import { runWithDetails, traceAround, traceOf } from '../../../src/run/index.ts';
+import { type RunDetails, runWithDetails, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
 import { TraceRecorder } from '../../../src/run/trace.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
@@ -53,10 +53,9 @@ it('a late trace keeps earlier faults, and pairs the reads of an earlier connect
 
 it('one repetition gives the events that a trace lacks', () => {
   const options = { ...inlineScenario(forgetfulServer), schedule: scheduleOfSeed('1') };
-  const traceAt = (focusEvent: number) => traceOf(runWithDetails(options, { keepsTrace: true, focusEvent }).details);
-  const late = traceAt(900_000);
-  const whole = traceAt(0);
-  expect(late.entries.length).toBeLessThan(whole.entries.length);
-  expect(traceAround(late, 100).entries).toHaveLength(whole.entries.length);
-  expect(traceAround(late, 200)).toBe(traceAround(late, 100));
+  const runAt = (focusEvent: number) => runWithDetails(options, { keepsTrace: true, focusEvent }).details;
+  const eventsIn = (details: RunDetails) => traceOf(details).entries.filter(({ what }) => what !== 'state').length;
+  const late = runAt(900_000);
+  expect(eventsIn(late)).toBeLessThan(eventsIn(runAt(0)));
+  expect(eventsIn(withDescribingTrace(options, late, 100))).toBe(eventsIn(runAt(0)));
 });

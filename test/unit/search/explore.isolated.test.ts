@@ -138,9 +138,10 @@ describe('an exploration', () => {
     const failures = entriesOf(results);
     expect(failures.length).toBeGreaterThan(0);
     expect(failures.every(({ file, failure }) => file !== null && failure.counterexample === undefined)).toBe(true);
+    expect(failures.every(({ report }) => report.timeline.length > 0)).toBe(true);
   });
 
-  it('keeps the findings of a finished run if an interrupt abandons its task', async () => {
+  it('keeps the findings of a finished run if an interrupt abandons the measurement of its profile', async () => {
     const deadline = new Deadline();
     stand.around = (_, run) => {
       run();
@@ -150,9 +151,10 @@ describe('an exploration', () => {
     onTestFinished(() => {
       stand.around = undefined;
     });
-    const results = await runExploration(planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' }), { deadline });
+    const plan = planOf({ a: 'protocol: newsfeed\nchaos: everything\nnetwork: { loss: 60% }' });
+    const results = await runExploration(plan, { deadline });
     expect(results.ended).toBe('interrupted');
-    expect(seedsRun(results)).toEqual(['0:1']);
+    expect(seedsRun(results)).toHaveLength(1);
     expect(entriesOf(results).length).toBeGreaterThan(0);
   });
 
@@ -160,41 +162,51 @@ describe('an exploration', () => {
     const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
     const failures = entriesOf(await runExploration(plan, { seeds: undefined, forMs: 1, shrinkRuns: 100 }));
     expect(failures.length).toBeGreaterThan(0);
-    for (const { failure } of failures) expect(failure.counterexample).toBeUndefined();
+    for (const { failure, report } of failures) {
+      expect(failure.counterexample).toBeUndefined();
+      expect(report.timeline).not.toEqual([]);
+    }
   });
 
   it.each([
     [100, 'shrink'],
-    [0, 'self-check'],
-  ])('saves and shows a failure before any other task, with %i runs to shrink it', async (shrinkRuns, repetition) => {
-    const heard: string[] = [];
-    stand.around = (task, run) => {
-      heard.push(task.kind);
-      return run();
-    };
-    onTestFinished(() => {
-      stand.around = undefined;
-    });
-    const listener: ExplorationOptions['listener'] = {
-      onEntry({ failure, report }) {
-        heard.push(report.timeline.length > 0 ? 'shows' : 'no timeline');
-        heard.push(failure.counterexample === undefined ? 'saves' : 'saves shrunk');
-      },
-    };
-    const plan = {
-      regressions: [],
-      scenarios: [prepareText({ file: powerLoss, text: readFileSync(powerLoss, 'utf8') }, ackBeforeSync)],
-    };
-    const report = await runExploration(plan, {
-      seeds: 2,
-      shrinkRuns,
-      selfCheckPpm: 0,
-      listener,
-    });
-    expect(heard.slice(0, 5)).toEqual(['run', 'shows', 'saves', 'run', repetition]);
-    expect(entriesOf(report).map(({ failure }) => failure.counterexample !== undefined)).toEqual([shrinkRuns > 0]);
-    expect(heard.at(-1)).toBe(shrinkRuns > 0 ? 'saves shrunk' : 'self-check');
-  });
+    [0, 'describe'],
+  ])(
+    'saves a failure before any other task, and describes it last, with %i runs to shrink it',
+    async (shrinkRuns, repetition) => {
+      const heard: string[] = [];
+      stand.around = (task, run) => {
+        heard.push(task.kind);
+        return run();
+      };
+      onTestFinished(() => {
+        stand.around = undefined;
+      });
+      const listener: ExplorationOptions['listener'] = {
+        onEntry({ failure, report }) {
+          heard.push(report.timeline.length > 0 ? 'shows' : 'no timeline');
+          heard.push(failure.counterexample === undefined ? 'saves' : 'saves shrunk');
+        },
+      };
+      const plan = {
+        regressions: [],
+        scenarios: [prepareText({ file: powerLoss, text: readFileSync(powerLoss, 'utf8') }, ackBeforeSync)],
+      };
+      const report = await runExploration(plan, {
+        seeds: 2,
+        shrinkRuns,
+        selfCheckPpm: 0,
+        listener,
+      });
+      expect(heard.slice(0, 5)).toEqual(['run', 'no timeline', 'saves', 'run', repetition]);
+      expect(entriesOf(report).map(({ failure }) => failure.counterexample !== undefined)).toEqual([shrinkRuns > 0]);
+      expect(heard.slice(heard.indexOf('describe'))).toEqual([
+        'describe',
+        'shows',
+        shrinkRuns ? 'saves shrunk' : 'saves',
+      ]);
+    },
+  );
 });
 
 describe('a run that does not finish', () => {

@@ -11,7 +11,7 @@ import {
   type RunOptions,
   runWithDetails,
   traceOf,
-  withStates,
+  withDescribingTrace,
 } from '../../../run/index.ts';
 import type { SavedRun } from '../../../search/failures/saved-run.ts';
 import { scheduleFromJson } from '../../../search/failures/schedule-json.ts';
@@ -70,7 +70,7 @@ export function playRun(
 
 function reportExplanations(options: RunOptions, judged: FinishedRun, report: (reply: WorkerReply) => void): void {
   const { events } = judged.result;
-  const details = withStates(options, judged.details);
+  const details = withDescribingTrace(options, judged.details);
   report({ kind: 'explaining' });
   const trace = traceOf(details);
   const { result } = withExplanations({ ...judged, details });

@@ -4,7 +4,7 @@
  */
 
 import { explainFinding, withExplanation, withExplanations } from '../../../explain/index.ts';
-import { endsAtRealLimit, traceOf, withStates } from '../../../run/index.ts';
+import { endsAtRealLimit, traceOf } from '../../../run/index.ts';
 import { type PreparedScenario, scenarioForSchedule, withShortTimeLimit } from '../../load/prepare.ts';
 import { isCodeChanged } from '../changes.ts';
 import {
@@ -15,7 +15,6 @@ import {
   failureOfRun,
   lastEventOf,
 } from '../failure.ts';
-import { replayOptionsOf } from '../replay.ts';
 import { describeElements } from './describe-elements.ts';
 import { isChoice, type ScheduleElement } from './elements.ts';
 import { runsWithFewerUsers } from './fewer-users.ts';
@@ -53,7 +52,10 @@ export function shrink(given: PreparedScenario, failure: Failure, settings: Shri
   return shrinkRun(given, failure, settings)?.failure ?? (settings.deadline?.hasPassed ? failure : undefined);
 }
 
-/** Like `shrink`, but also returns the report that a replay would print. Undefined if no run failed in the same way. */
+/**
+ * Like `shrink`, but also returns a report from the trace of the last trial. `describeFailures` adds states and source
+ * lines. Undefined if no run failed in the same way.
+ */
 export function shrinkAndExplain(
   given: PreparedScenario,
   failure: Failure,
@@ -61,9 +63,8 @@ export function shrinkAndExplain(
 ): ExplainedFailure | undefined {
   const shrunk = shrinkRun(given, failure, settings);
   if (shrunk === undefined) return undefined;
-  const { prepared, result, details, violation } = withExplanations(shrunk.run);
-  const trace = traceOf(withStates(replayOptionsOf(shrunk.failure, prepared), details));
-  const report = explainFinding(trace, result, violation, shrunk.failure.counterexample?.isMinimal);
+  const { result, details, violation } = withExplanations(shrunk.run);
+  const report = explainFinding(traceOf(details), result, violation, shrunk.failure.counterexample?.isMinimal);
   return { failure: shrunk.failure, report };
 }
 

@@ -21,7 +21,6 @@ import {
   traceOf,
   withRecordedExit,
 } from '../../../run/index.ts';
-import type { RepetitionSupervisor } from '../../../run/options.ts';
 import { faultName, idOf, type Schedule } from '../../../simulator/random/index.ts';
 import { type Deadline, unlessAborted } from '../../load/deadline.ts';
 import { type PreparedScenario, runOptionsOf } from '../../load/prepare.ts';
@@ -239,9 +238,7 @@ export class Trials {
   }
 
   #run(candidate: Candidate): RecordedRun | Rejection {
-    // The smallest run is repeated after the deadline to build its timeline, so repetitions ignore the deadline.
-    const withoutDeadline: RepetitionSupervisor = (repeat) => repeat(() => this.#limits.onRunProgress?.(this.runs));
-    return this.#runWith(candidate, (options) => recordRun(candidate, options, withoutDeadline));
+    return this.#runWith(candidate, (options) => recordRun(candidate, options));
   }
 
   #runWith<Run extends FinishedRun>(candidate: Candidate, execute: (options: RunOptions) => Run): Run | Rejection {
@@ -274,11 +271,7 @@ export class Trials {
 }
 
 /** @throws SetupError if scenario, system and schedule do not fit each other. */
-function recordRun(
-  { prepared, schedule, alignedTo }: Candidate,
-  options: RunOptions,
-  superviseRepetition: RepetitionSupervisor,
-): RecordedRun {
+function recordRun({ prepared, schedule, alignedTo }: Candidate, options: RunOptions): RecordedRun {
   const alignment = new Alignment(alignedTo);
   const watch = new DepartureWatch(schedule);
   const translateAt = (id: string, series: string, atUs: number) => {
@@ -291,7 +284,6 @@ function recordRun(
     tracer: watch,
     keepsTrace: true,
     checkpoints: { every: 1 },
-    superviseRepetition,
   });
   const trace = traceOf(finished.details);
   const { occurrences } = alignment;

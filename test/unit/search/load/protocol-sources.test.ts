@@ -39,7 +39,7 @@ function load() {
 
 /** The text of the line of each kind of entry that has one. */
 function linesOf(options: ReturnType<typeof optionsOf>): Record<string, string | undefined> {
-  const recorded = runUnjudged(options, { keepsTrace: true, recordsSources: true });
+  const recorded = runUnjudged(options, { keepsTrace: true, describes: true });
   expect(recorded.digest).toBe(runUnjudged(options, {}).digest);
   const lines = traceOf(recorded).entries.flatMap(({ what, name, source }) => {
     const text = source && readFileSync(source.file, 'utf8').split('\n')[source.line - 1];

@@ -1,0 +1,76 @@
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { failureReportOf } from '../../../../src/run/index.ts';
+import { describeFailures } from '../../../../src/search/failures/describe.ts';
+import { lastEventOf, runToFailure } from '../../../../src/search/failures/failure.ts';
+import { chooseProtocol, prepare } from '../../../../src/search/load/prepare.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
+
+interface Variant {
+  /** An expression for a field of each packet. */
+  readonly tag?: string;
+  readonly state?: string;
+}
+
+/** The protocol delivers each message twice, so its finding comes early in a long run. */
+function describedWith({ tag = '0', state = '0' }: Variant) {
+  const source = `import { defineProtocol } from 'tutti/contract';
+    import outside from './outside.cjs';
+    let inModule = 0;
+    export default defineProtocol({
+      name: 'twice',
+      peer(host) {
+        let inProcess = 0;
+        return {
+          broadcast(message) {
+            for (const peer of host.peers) host.send(peer, { kind: 'data', message, tag: ${tag} });
+          },
+          receive(_from, { message }) {
+            outside.received++;
+            host.deliver(message);
+            host.deliver(message);
+          },
+          state: () => ${state},
+        };
+      },
+    });`;
+  // Node keeps a CommonJS module, so its variables outlive a run.
+  const folder = temporaryFolder({ 'twice.ts': source, 'outside.cjs': 'module.exports = { received: 0 };' });
+  const text = '{ protocol: twice, workload: { broadcasts: 1000, every: 1ms }, guarantees: { order: none } }';
+  const prepared = prepare({ file: 'twice.yaml', text }, chooseProtocol(join(folder, 'twice.ts')));
+  if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
+  const { result, failure } = runToFailure(prepared, scheduleOfSeed('1'), 'test');
+  const found = { failure: failure!, report: failureReportOf(result, failure!.violation) };
+  let events = 0;
+  const { failures, check } = describeFailures(prepared, [found], (progress) => {
+    events = Math.max(events, progress.events);
+  });
+  return { ...failures[0]!, check, events };
+}
+
+it('the describing run ends soon after the finding, and gives it a timeline', () => {
+  const { failure, report, check, events } = describedWith({});
+  expect(check).toEqual({ divergence: undefined });
+  expect(events).toBeGreaterThan(failure.violation.event);
+  expect(events).toBeLessThan(lastEventOf(failure) / 2);
+  expect(report.timeline.at(-1)?.mark).toBe('violation');
+});
+
+it('a state() that changes the run is no lack of determinism', () => {
+  const { report, check } = describedWith({ tag: 'inProcess', state: 'inProcess++' });
+  expect(check).toEqual({ divergence: undefined });
+  expect(report.timeline).not.toEqual([]);
+});
+
+it('a variable that processes share is reported, and the finding still gets its timeline', () => {
+  const { report, check } = describedWith({ tag: 'inModule++' });
+  expect(check?.divergence?.cause).toBe('shared');
+  expect(report.timeline).not.toEqual([]);
+});
+
+it('a run that does not repeat is reported, and describes nothing', () => {
+  const { report, check } = describedWith({ tag: 'outside.received' });
+  expect(check?.divergence).toMatchObject({ cause: 'unrepeatable', firstDifference: { event: expect.any(Number) } });
+  expect(report.timeline).toEqual([]);
+});
