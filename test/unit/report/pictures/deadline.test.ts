@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { reportPages } from '../../../../src/cli/pictures.ts';
 import type { Terminal } from '../../../../src/cli/terminal.ts';
+import { searchSummary } from '../../../../src/report/search-summary.ts';
 import { run } from '../../../../src/run/index.ts';
 import { Deadline } from '../../../../src/search/load/deadline.ts';
 import { runOptionsOf } from '../../../../src/search/load/prepare.ts';
@@ -13,18 +14,11 @@ it.each([
   ['only the worst finding after its time', 0, 1],
 ])('a report draws %s', (_, leftMs, count) => {
   const options = runOptionsOf(inlineScenario(forgetfulServer), scheduleOfSeed('1'));
-  const result = run(options);
-  const [finding] = result.findings;
-  const found = {
-    options,
-    result: { ...result, finding, timeline: [], shortTimeline: [] },
-    finding,
-    folder: '.',
-    command: 'tutti run',
-  };
+  const [finding] = run(options).findings;
+  const found = { options, finding, block: undefined, timeline: [], folder: '.', command: 'tutti run' };
   const terminal = { progress(_text: string) {} } as Terminal;
   const request = { folder: '.', terminal, deadline: new Deadline().within(leftMs) };
-  const versions = [...reportPages([found, { ...found }], { report: reportOf([]), out: '.', notes: [] }, request)];
+  const versions = [...reportPages([found, { ...found }], searchSummary(reportOf([]), { out: '.' }), request)];
   expect(versions.at(-1)?.match(/data-diagram=/g)).toHaveLength(count);
-  expect(versions.at(-1)?.match(/class="card"/g)).toHaveLength(2);
+  expect(versions.at(-1)?.match(/<section class="run"/g)).toHaveLength(2);
 });

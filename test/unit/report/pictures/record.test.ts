@@ -61,7 +61,7 @@ describe('a diagram', () => {
   it('keeps the end of a long run and its faults, and says what it leaves out', () => {
     const cut = recordDiagram(options, { ...limits, rows: 50, nodes: 2 }).diagram;
     expect(cut.nodes).toHaveLength(2);
-    expect(cut.rows.filter(({ level }) => level !== 'timeline').length).toBeLessThan(60);
+    expect(cut.rows.filter(({ level }) => level !== 'main').length).toBeLessThan(60);
     expect(cut.spans.map(({ kind }) => kind)).toContain('down');
     expect(cut.omitted.join(' ')).toMatch(/^Before event \d+, only .* 2 more nodes are left out/);
     expect(diagram.omitted).toEqual([]);
@@ -71,10 +71,18 @@ describe('a diagram', () => {
 it('the diagram of a failure has its timeline, also beyond the limit of rows', () => {
   const failing = runOptionsOf(inlineScenario(forgetfulServer), scheduleOfSeed('1'));
   const { diagram, result } = recordDiagram(failing, { ...limits, rows: 1 });
-  const timeline = diagram.timeline.map(({ row, text }) => ({ event: diagram.rows[row]?.event, text }));
+  const timeline = diagram.timeline.map(({ row, actor, text }) => ({ event: diagram.rows[row]?.event, actor, text }));
   expect(timeline).not.toEqual([]);
   expect(result.timeline).toMatchObject(timeline);
   expect(diagram.rows.at(-1)?.event).toBe(result.findings[0]?.event);
+});
+
+it('each step of the block has its row among the main ones, with an arrow for a transfer', () => {
+  const { diagram, result } = recordDiagram(runOptionsOf(inlineScenario(forgetfulServer), scheduleOfSeed('1')), limits);
+  const main = diagram.mainRows.map((row) => diagram.rows[row]);
+  expect(main).toMatchObject(result.shortTimeline.map(({ event }) => ({ event, level: 'main' })));
+  const arrows = diagram.rows.filter(({ level, to }) => level === 'main' && to !== undefined);
+  expect(arrows.flatMap(({ messageIds }) => messageIds)).toContain(result.finding?.explanation?.messageId);
 });
 
 it('with virtual users, each arrow has both ends, and a shared process has its own column', () => {
