@@ -9,6 +9,7 @@ import type { DiagramData } from '../report/pictures/diagram-data.ts';
 import { type PageRun, pictureOf, reportPageOf, runPageOf } from '../report/pictures/page.ts';
 import { type DiagramLimits, recordDiagram } from '../report/pictures/record.ts';
 import { svgOf } from '../report/pictures/svg.ts';
+import { neededFacts } from '../report/replay-summary.ts';
 import { runSummary } from '../report/run-summary.ts';
 import { fact, type Summary } from '../report/summary.ts';
 import {
@@ -20,7 +21,7 @@ import {
   SetupError,
 } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
-import type { Failure } from '../search/failures/failure.ts';
+import type { Counterexample, Failure } from '../search/failures/failure.ts';
 import { replayOptionsOf } from '../search/failures/replay.ts';
 import { type Deadline, unlessAborted } from '../search/load/deadline.ts';
 import type { PreparedScenario } from '../search/load/prepare.ts';
@@ -48,8 +49,7 @@ export interface RunToDraw extends Pick<PageRun, 'command'> {
   readonly options: RunOptions;
   /** Undefined if the run passed. Drawing repeats the run, and checks that the result still has this finding. */
   readonly finding: RecordedFinding | undefined;
-  /** Whether the finding needs every fault and operation of the run. */
-  readonly isShrunk?: boolean | undefined;
+  readonly counterexample?: Counterexample | undefined;
 }
 
 /** A run in the HTML report, with its block from the search. It can be drawn if it also is a `RunToDraw`. */
@@ -115,10 +115,10 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
 function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
   const { options, finding } = run;
   const key = finding?.key;
-  const recorded = { ...run, ...recordDiagram(options, limits, finding, run.isShrunk) };
+  const recorded = { ...run, ...recordDiagram(options, limits, finding, run.counterexample?.isMinimal) };
   if (isSameKey(recorded.result.finding?.key, key)) return recorded;
   const warning = `This is not the original run, which ${key === undefined ? 'passed' : `had the finding "${describeKey(key)}"`}: the code has changed, or is not deterministic.`;
-  return { ...recorded, warning };
+  return { ...recorded, counterexample: undefined, warning };
 }
 
 function pageOfRun(run: RecordedRun): string {
@@ -126,7 +126,7 @@ function pageOfRun(run: RecordedRun): string {
   const stopPoint = result.findings.length === 0 ? { event: result.events } : undefined;
   const screens = hasPages ? drawScreens(options, result, stopPoint) : undefined;
   const shown = hasFinding(result) ? [{ report: result, facts: fact('Replay', [command], 'command') }] : [];
-  const summary = runSummary(result, { shown, isVerbose: true });
+  const summary = runSummary(result, { shown, facts: neededFacts(run.counterexample), isVerbose: true });
   const page = { ...run, block: summary.findings[0], timeline: result.timeline, picture: pictureOf(diagram), screens };
   return runPageOf(projectNameOf(run.folder), page, summary);
 }
@@ -203,7 +203,7 @@ export function failureToDraw(failure: Failure, prepared: PreparedScenario, comm
     folder: prepared.folder ?? '.',
     command,
     finding,
-    isShrunk: counterexample?.isMinimal,
+    counterexample: finding === undefined ? undefined : counterexample,
   };
 }
 

@@ -82,7 +82,7 @@ function divergenceLines({ divergence }: Replay): string[] {
 }
 
 /** The faults, operations and random choices that remain after shrinking. */
-function neededFacts(counterexample: Counterexample | undefined): Fact[] {
+export function neededFacts(counterexample: Counterexample | undefined): Fact[] {
   if (!counterexample?.isMinimal) return [];
   const { elements, values = [] } = counterexample;
   const lines = [...elements.map(({ description }) => description), ...values];

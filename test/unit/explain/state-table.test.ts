@@ -4,17 +4,18 @@ import { lazySecrets } from '../../../src/base/secrets.ts';
 import { defineProtocol, type Message } from '../../../src/contract/index.ts';
 import { fieldsOf } from '../../../src/explain/conflict/excerpt.ts';
 import { explainFinding } from '../../../src/explain/index.ts';
+import { blockOf } from '../../../src/report/block.ts';
 import { colorsAt } from '../../../src/report/format.ts';
 import { stateTableOf } from '../../../src/report/pictures/state-table.ts';
 import { stateTableLines } from '../../../src/report/state-table.ts';
-import { findingLines } from '../../../src/report/violation.ts';
+import { blockText } from '../../../src/report/text.ts';
 import { type RunReport, runWithDetails, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
 import { stateTableSchema } from '../../../src/search/failures/finding-schema.ts';
 import { runOptionsOf, runPrepared } from '../../../src/search/load/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 
 const noColors = colorsAt(0);
-const textOf = (report: RunReport) => findingLines({ ...report, finding: report.finding! }, noColors).join('\n');
+const textOf = (report: RunReport) => blockText(blockOf({ ...report, finding: report.finding! }), noColors);
 
 function prepareViewstamped(name: string, mutant: string) {
   const file = new URL(`../../fixtures/scenarios/${name}.yaml`, import.meta.url);
