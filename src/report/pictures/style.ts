@@ -45,7 +45,7 @@ body { margin: 0; background: var(--paper); color: var(--ink); font: 14px/1.45 s
 h1 { font-size: 20px; margin: 8px 0; }
 h2 { font-size: 17px; margin: 0 0 4px; }
 h3 { font-size: 16px; margin: 0; }
-:is(h1, h2) small { font-size: 14px; font-weight: normal; }
+h2 small { font-size: 14px; font-weight: normal; display: inline-block; }
 p, pre, dd { margin: 0; }
 a { color: var(--packet); }
 pre, code, figure, .steps, .rows, .nodes, .time-bar { font: ${font}; line-height: 1.4; }
@@ -118,7 +118,7 @@ ${kindStyle.join('\n')}
 .pane h3, .pane :is(input, select, button), output { font-size: 12px; }
 .pane > h3, .controls { display: flex; flex-wrap: wrap; align-items: center; gap: 4px 8px; padding: 4px 8px; background: ${tint('rule', 25)}; }
 .controls select { max-width: 130px; }
-.controls input { flex: 1; min-width: 120px; }
+.controls input { flex: 1; width: 70px; }
 .rows, .event pre { position: relative; flex: 1; overflow: hidden auto; outline-offset: -2px; }
 .event pre { padding: 6px 8px; }
 .nodes { flex: 1; display: grid; grid-template-columns: repeat(auto-fit, minmax(170px, 1fr)); overflow: hidden auto; }
@@ -154,6 +154,7 @@ ${kindStyle.join('\n')}
 .lane .at-end { text-align: right; }
 .bar { top: 1px; bottom: 1px; border-left: 2px solid var(--fault); background: ${tint('fault', 18)}; }
 .track { background: ${tint('rule', 30)}; touch-action: none; user-select: none; }
+.track .violation { z-index: 1; }
 .cursor { top: -2px; bottom: -2px; border-left: 2px solid var(--ink); }
 .scale { display: flex; justify-content: space-between; }
 @media (min-width: 1000px) {
