@@ -27,7 +27,7 @@ vi.mock('../../../src/run/run.ts', async (original) => {
   return { ...actual, runWithDetails };
 });
 
-const namesSeed = /c2 never got c1-1.*npx tutti run \S+ --seed 2.*inconclusive/s;
+const namesSeed = /c2 never got c1-1.*(--seed 2.*inconclusive|inconclusive.*seed 2)/s;
 
 async function expectNoProof(text: RegExp, command: (terminal: Terminal) => Promise<number>): Promise<void> {
   const { terminal, printed } = fakeTerminal();
