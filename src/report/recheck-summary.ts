@@ -1,6 +1,5 @@
 /** The summary of `tutti replay` without a file: one line for each open failure. */
 
-import { basename } from 'node:path';
 import { itemAt } from '../base/lists.ts';
 import type { Verdict } from '../judge/index.ts';
 import type { RecheckChoices } from '../search/failures/recheck.ts';
@@ -22,16 +21,20 @@ export function recheckSummary(files: readonly RecheckedFile[], verdict: Verdict
   const open = files.flatMap((each) => openFailureOf(each) ?? []);
   const closed = files.map(({ state }) => state).filter((state) => state === 'kept' || state === 'accepted');
   const edits = new Set(files.flatMap((each) => (each.state === 'replayed' ? editLines(each.edits) : [])));
-  const reasons = open.flatMap(({ file, reason }) => (reason === undefined ? [] : `${basename(file)}: ${reason}`));
+  const reasons = open.flatMap(({ file, reason }) => (reason === undefined ? [] : `${nameOfFile(file)}: ${reason}`));
   const results = `${pluralize(open.length, 'open failure')} (${tally(open.map(({ result }) => result))})`;
   const outcome = [open.length === 0 ? 'no open failures' : results, tally(closed)].filter(Boolean).join(', ');
   return {
     findings: [],
-    counts: open.map(({ file, result }) => ({ name: basename(file), text: result })),
+    counts: open.map(({ file, result }) => ({ name: nameOfFile(file), text: result })),
     facts: [...fact('Changed', [...edits], 'warning'), ...fact('Why', reasons, 'warning')],
     next: nextCommand(open, choices),
     verdict: { verdict, subject: 'replay', outcome },
   };
+}
+
+function nameOfFile(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
 }
 
 function openFailureOf(rechecked: RecheckedFile): OpenFailure | undefined {

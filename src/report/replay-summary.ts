@@ -2,7 +2,7 @@
 
 import { groupBy } from '../base/lists.ts';
 import { describeKeyUnder } from '../checker/index.ts';
-import { type EntryId, isInDoubt, type Judgement, judgementOf, occursIn } from '../judge/index.ts';
+import { type EntryId, incomplete, isInDoubt, type Judgement, judgementOf, merge, occursIn } from '../judge/index.ts';
 import type { FailureReport } from '../run/index.ts';
 import type { Changes } from '../search/failures/changes.ts';
 import type { Counterexample, ExplainedFailure } from '../search/failures/failure.ts';
@@ -161,7 +161,9 @@ export function shrinkSummary(
   { failure, report }: Pick<ExplainedFailure, 'failure'> & Partial<ExplainedFailure>,
   { changes, out }: ShrinkParts,
 ): Summary {
-  const { counterexample, scenario } = failure;
+  const { counterexample, scenario, violation } = failure;
+  // As in a replay, nothing waives the recorded finding.
+  const { verdict } = merge({ findings: [{ ...violation, waiver: null }] });
   const facts = [...neededFacts(counterexample), ...(out === undefined ? [] : replayFact(out))];
   const canContinue = out !== undefined && counterexample?.isMinimal === false;
   return {
@@ -169,7 +171,7 @@ export function shrinkSummary(
     counts: [],
     facts: [...(report === undefined ? facts : []), ...changeFacts(changes, failure)],
     next: canContinue ? commandLine({ command: 'shrink', file: out }) : undefined,
-    verdict: { verdict: 'failed', subject: String(scenario.name), outcome: outcomeOfShrink(counterexample) },
+    verdict: { verdict, subject: String(scenario.name), outcome: outcomeOfShrink(counterexample) },
   };
 }
 
@@ -182,12 +184,13 @@ function outcomeOfShrink(counterexample: Counterexample | undefined): string {
 
 /** `tutti shrink` has no result, because the run has changed or Ctrl-C came first. */
 export function unshrunkSummary(file: string, reason: string, facts: readonly Fact[] = []): Summary {
+  const { verdict } = merge({ questions: [incomplete] });
   const next = commandLine({ command: 'replay', file });
   return {
     findings: [],
     counts: [],
     facts,
     next,
-    verdict: { verdict: 'inconclusive', subject: 'shrink', outcome: reason },
+    verdict: { verdict, subject: 'shrink', outcome: reason },
   };
 }
