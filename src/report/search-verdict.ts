@@ -42,7 +42,7 @@ function outcomeOfSeveral(report: JudgedReport): string {
 
 /** Such as `2 findings, in 4 of 71 tests`, or `40 deliveries, seed 1`. */
 export function outcomeOf(scenario: JudgedScenario, report: JudgedReport): string {
-  const { verdict, plan, counters, notStarted } = scenario;
+  const { verdict, plan, counters, notStarted, unfinished } = scenario;
   if (verdict === 'failed') return `${findingsText([scenario])}, ${failedRunsText(scenario)}`;
   if (counters.runs === 0) return 'no run has finished';
   if (lacksSmokeTests(scenario, report)) {
@@ -53,12 +53,13 @@ export function outcomeOf(scenario: JudgedScenario, report: JudgedReport): strin
     plan === null
       ? (counters.verdicts.inconclusive ?? 0)
       : inconclusiveTestsOf(scenario).length + counters.randomRuns.inconclusive.count;
+  const notRun = notStarted + unfinished.filter(({ isAtDeadline }) => isAtDeadline).length;
   return listOf([
     ...waiversOf([scenario]),
     plan === null && pluralize(counters.deliveries, 'delivery', 'deliveries'),
     runsText(scenario),
     counters.runs > 1 && inconclusive > 0 && `${formatCount(inconclusive)} inconclusive`,
-    notStarted > 0 && `${pluralize(notStarted, 'run')} not started`,
+    notRun > 0 && `${pluralize(notRun, 'run')} not finished`,
   ]);
 }
 

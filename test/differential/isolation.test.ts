@@ -79,7 +79,7 @@ it('shows no real memory in a new buffer', () => {
 it('shows warnings in the short report of many seeds too', async () => {
   const folder = temporaryFolder({ 'main.cjs': 'require("crypto").generatePrimeSync(8)', 'tutti.yaml': scenario });
   const { out } = await tutti(folder, ['explore', 'tutti.yaml', '--seeds', '2', '--workers', '1', '--no-shrink']);
-  expect(out).toMatch(/warning +main generates a key pair or a prime/);
+  expect(out).toMatch(/Warning +main generates a key pair or a prime/);
 });
 
 function loadAddon(name: string, addons: readonly string[]) {

@@ -20,7 +20,7 @@ const unordered = { protocol: 'best-effort', guarantees: { order: 'total' }, wor
 
 const folderWith = (scenario: object) => temporaryFolder({ 'chat.yaml': JSON.stringify(scenario) });
 
-it('explore ends with a table, and each report names the file of a red cell', async () => {
+it('explore counts its tests, and each report names the file of a red cell', async () => {
   const folder = folderWith(lossy);
   const environment = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(folder, 'summary.md') };
   const words = ['explore', 'chat.yaml', '--test', 'reconnects-when-idle', '--workers', '0', '--no-shrink'];
@@ -35,7 +35,7 @@ it('explore ends with a table, and each report names the file of a red cell', as
     expect(existsSync(join(folder, file))).toBe(true);
     for (const text of [out, read('summary.md'), read('failures/junit.xml')]) expect(text).toContain(file);
   }
-  expect(out).toMatch(/\n {2}single messages +✓ 2\n/);
+  expect(out).toMatch(/\n +no faults +\d+ passed/);
   expect(read('failures/report.html')).toMatch(/<th>reconnects<td.*<a href="#finding-\d">/);
   expect(read('failures/report.html')).not.toMatch(/<td class="bad">(?!<a )/);
 });
@@ -45,7 +45,8 @@ it('a bug that occurs in several rows is printed, shrunk and saved once', async 
   const { out, err } = await tutti(folder, ['explore', 'chat.yaml', '--test', 'steady-traffic', '--workers', '1']);
   expect(err).not.toContain('✗');
   expect(out.match(/✗ out of order/g)).toHaveLength(1);
-  expect(out).toMatch(/similar names +#1\n +steady traffic +#1\n/);
+  expect(out.match(/^\d+\) /gm)).toHaveLength(1);
+  expect(out).toMatch(/failed: 1 finding, in [2-9] of/);
   const [file = '', ...others] = readdirSync(join(folder, 'failures'));
   expect(others).toEqual([]);
   const { counterexample } = JSON.parse(readFileSync(join(folder, 'failures', file), 'utf8'));

@@ -34,14 +34,14 @@ const errors = [{ file: hostile, line: 3, column: 7, message: hostile, remedy: n
 
 describe('the JUnit report', () => {
   it('is checked with a schema that refuses unknown elements', async () => {
-    const text = junitText(everything, errors, 'failures');
+    const text = junitText(everything, errors, { out: 'failures' });
     expect(await mistakesIn(text.replaceAll('<failure ', '<failure seed="7" '))).not.toEqual([]);
     expect(await mistakesIn(text.replaceAll('&lt;', '<'))).not.toEqual([]);
   });
 
   it('fits the schema for every kind of result', async () => {
-    expect(await mistakesIn(junitText(reportOf([searchOf([{}])]), [], 'failures'))).toEqual([]);
-    expect(await mistakesIn(junitText(reportOf([searchOf([])]), errors, 'failures'))).toEqual([]);
-    expect(await mistakesIn(junitText(everything, errors, hostile))).toEqual([]);
+    expect(await mistakesIn(junitText(reportOf([searchOf([{}])]), [], { out: 'failures' }))).toEqual([]);
+    expect(await mistakesIn(junitText(reportOf([searchOf([])]), errors, { out: 'failures' }))).toEqual([]);
+    expect(await mistakesIn(junitText(everything, errors, { out: hostile }))).toEqual([]);
   });
 });

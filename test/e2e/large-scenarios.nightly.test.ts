@@ -45,7 +45,7 @@ describe('a large scenario', () => {
     const interruptAt = () => (statSync(trace, { throwIfNoEntry: false })?.size ?? 0) > 0;
     const { code, out } = await run(folder, ['--trace', trace], { interruptAt });
     expect(code).toBe(130);
-    expect(out).toMatch(/^interrupted after 0 of 1 run; the next run had reached \S+s of virtual time\n$/);
+    expect(out).toMatch(/^\? large is inconclusive: interrupted, .*\n$/);
     expect(readFileSync(trace, 'utf8')).not.toContain('tutti-trace-end');
   });
 });

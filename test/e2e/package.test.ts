@@ -40,7 +40,7 @@ const tutti = 'node_modules/.bin/tutti';
 
 it('`init` writes a protocol that passes', () => {
   shell(`${tutti} init my-room`);
-  expect(shell(`${tutti} run my-room/tutti.yaml`)).toMatch(/✓ +passed/);
+  expect(shell(`${tutti} run my-room/tutti.yaml`)).toMatch(/✓ \S+ passed/);
 });
 
 it.skipIf(chromiumPath === undefined)("`play` runs a user's protocol, and `replay` repeats the saved run", async () => {

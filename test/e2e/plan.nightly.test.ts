@@ -48,7 +48,7 @@ it('a search is inconclusive until its smoke tests have run, unless it is a sele
   expect(await explore('--seeds 2')).toMatchObject({ code: 3, out: expect.stringContaining('smoke tests have run') });
   expect(await explore('--seeds 3 --test random')).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/a selection: .*, 2 random runs/),
+    out: expect.stringMatching(/a selection: .*and 2 random runs/s),
   });
 });
 

@@ -22,6 +22,6 @@ it('shrinks an entry whose key occurs earlier in its run, before the fault', asy
   const { out } = await tutti(folder, ['explore', '--seeds', '1', '--workers', '0']);
   const file = 'failures/flood-threw-receive-crashes.json';
   expect(loadFailure(join(folder, file)).counterexample).toMatchObject({ isMinimal: true });
-  expect(out).toContain('threw in receive after crashes needs');
+  expect(out).toContain(`npx tutti replay ${file}`);
   expect((await tutti(folder, ['replay', file])).out).toContain('reproduced');
 });

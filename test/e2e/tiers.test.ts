@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { explore, shrink, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { defineProtocol, type Message, type NodeSpec, type Protocol } from '../../src/contract/index.ts';
-import { checkedLines } from '../../src/report/checked-lines.ts';
+import { gapLines } from '../../src/report/checked-lines.ts';
 import { nodeNamerOf, runWithDetails, traceOf } from '../../src/run/index.ts';
 import { smallClusters } from '../../src/search/failures/shrink/smaller-scenario.ts';
 import { planOf } from '../../src/search/load/generated.ts';
@@ -114,7 +114,7 @@ describe('a reliable node', () => {
   it('may be cut off, and is named by the pass', () => {
     const { result } = run({ faults: [{ at: '1ms', partition: { isolate: 'sequencer' }, for: '1m' }] });
     expect(result.verdict).toBe('passed');
-    expect(checkedLines(countersOf(result, 0, result.seed), false)).toContain('assumed never to fail: sequencer-1');
+    expect(gapLines(countersOf(result, 0, result.seed))).toContain('assumed never to fail: sequencer-1');
   });
 
   it('is paused by the plan, but not crashed', () => {

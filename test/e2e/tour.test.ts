@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
-it('`npm start` shows the table of a plan, a lost message, its replay, a fix that works, and a large room', () => {
+it('`npm start` shows the counts of a plan, a lost message, its replay, a fix that works, and a large room', () => {
   // The folder has no source, so a second build would fail.
   const folder = temporaryFolder({ 'package.json': readFileSync('package.json', 'utf8') });
   symlinkSync(resolve('dist'), join(folder, 'dist'), 'junction');
@@ -12,18 +12,14 @@ it('`npm start` shows the table of a plan, a lost message, its replay, a fix tha
   const env = { PATH: process.env.PATH, HOME: process.env.HOME, TMPDIR: temp, TEMP: temp, NO_COLOR: '1' };
   const out = execSync('npm start', { cwd: folder, env, encoding: 'utf8' });
 
-  expect(out).toMatch(/atomic broadcast.*newsfeed +✗ +failed.*channel-servers +✓ +passed.*rooms +✓ +passed/s);
-  expect(out).toMatch(/crashes +✓/);
-  expect(out).toMatch(/loses power +#1/);
-  expect(out).toMatch(/✗ lost .*\(persisted\)/);
-  expect(readFileSync(/in a browser: (.*)/.exec(out)![1]!, 'utf8')).toContain('a power loss took it before a sync');
-  expect(out).toMatch(/Findings, worst first.*\n +#1 .*, in 2 tests/);
-  expect(out.match(/^Found:/gm)).toHaveLength(1);
-  expect(out).toMatch(/✗ +failed +reproduced/);
-  expect(out).toMatch(/✓ +passed +100,000 deliveries checked/);
+  expect(out).toMatch(/atomic broadcast.*✗ newsfeed failed.*✓ channel-servers passed.*✓ rooms passed/s);
+  expect(out).toMatch(/✓ large-room passed: 100,000 deliveries/);
+  expect(out.match(/^\d\) .*\(persisted\)$/gm)).toHaveLength(1);
+  expect(out).toMatch(/✗ chat failed: 1 finding, in 2 of .*✗ chat failed: reproduced/s);
+  expect(readFileSync(/in a browser: (.*)/.exec(out)![1]!, 'utf8')).toContain('lost after a power loss');
 
   const [, options, server = ''] = /pass (.*) to appendFileSync in (.*)\./.exec(out)!;
   writeFileSync(server, readFileSync(server, 'utf8').replace('(log, record)', `(log, record, ${options})`));
   const words = ['dist/cli/main.js', 'replay', /npx tutti replay "?([^"\n]*)/.exec(out)![1]!];
-  expect(execFileSync('node', words, { env, encoding: 'utf8' })).toMatch(/✓ +passed +this run no longer fails/);
+  expect(execFileSync('node', words, { env, encoding: 'utf8' })).toMatch(/✓ chat passed/);
 });

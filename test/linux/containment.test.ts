@@ -6,6 +6,7 @@ import { libc } from '../../src/programs/linux/tracer/libc.ts';
 import { injection } from '../../src/programs/linux/tracer/shared-pages.ts';
 import { causesOf, reasonOf } from '../support/results.ts';
 import { runAlone } from '../support/single-program.ts';
+import { unwrapped } from '../support/summary.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { compile, describeLinux } from './compare.ts';
 
@@ -38,8 +39,8 @@ describeLinux('a Linux guest', ['gcc'], () => {
       cwd: compile('misbehave.c', { files }),
       encoding: 'utf8',
     });
-    expect(stdout).toMatch(/\n +inconclusive +single-messages: .* more than 256 processes\n/);
-    expect(stdout).not.toMatch(/✗ +failed|\d failed/);
+    expect(unwrapped(stdout)).toMatch(/single-messages: .* more than 256 processes/);
+    expect(stdout).not.toMatch(/✗|\d failed/);
     expect(status).toBe(3);
   });
 

@@ -9,6 +9,7 @@ import { runOptionsOf } from '../../src/search/load/prepare.ts';
 import { isObservation, type Simulator, type TraceEntry } from '../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { tutti } from '../support/command.ts';
+import { parseReport, scenarioOf } from '../support/json-report.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
 
@@ -40,11 +41,13 @@ function runBeyondAnswerOfServer(options: RunOptions) {
 describeLinux('the screens of pages', ['chromium'], () => {
   it('show a finding, beside its timeline with the error of the page, and its traces', async () => {
     const folder = temporaryFolder();
-    const { code, out } = await tutti('.', ['run', `${fixtures}/throws.yaml`, '--out', folder]);
+    const { code, out } = await tutti('.', ['run', `${fixtures}/throws.yaml`, '--out', folder, '--reporter', 'json']);
     expect(code).toBe(1);
-    expect(out).toMatch(/c2 prints: page error: TypeError: Cannot read properties of undefined/);
-    expect(out).not.toContain('net::ERR_');
-    const picture = defined(/screens: (\S+\.svg)/.exec(out)?.[1], 'the picture');
+    const [entry] = scenarioOf(parseReport(readFileSync(join(folder, 'report.json'), 'utf8'))).entries;
+    const steps = entry?.timeline.map(({ actor, text }) => `${actor} ${text}`).join('\n');
+    expect(steps).toMatch(/^c2 .*page error: TypeError: Cannot read properties of undefined/m);
+    expect(steps).not.toContain('net::ERR_');
+    const picture = defined(/Screens +(\S+\.svg)/.exec(out)?.[1], 'the picture');
     const svg = readFileSync(picture, 'utf8');
     expect([...svg.matchAll(/<text.*?>(.*?)</g)].map(([, text]) => text).slice(-4)).toEqual([
       'c1, the sender of c1-s1',

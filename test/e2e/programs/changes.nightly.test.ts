@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
-import { parseReport, scenarioOf } from '../../support/json-report.ts';
+import { parseReport, reportOf, scenarioOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const scenario = resolve('test/seeded-bugs/editable-chat/tutti.yaml');
@@ -42,11 +42,13 @@ it.each([
 it('follows a missed edit in the timeline, and shrinks to one message and its change', async () => {
   const folder = temporaryFolder({});
   const mistake = ['--set', 'programs.server.env.MISTAKE=changes'];
-  const { out } = await tutti(folder, ['run', scenario, '--test', 'is-away+changes', ...mistake]);
-  expect(out).toMatch(
-    /is asked to edit (c\d-s[\d-]+) \((c\d-edit-s[\d-]+)\)[^#]*sends \1, \2 to server[^#]*still shows that version/,
+  const { entries } = scenarioOf(await reportOf(folder, 'run', scenario, '--test', 'is-away+changes', ...mistake));
+  const entry = entries.find(({ key }) => key.name === 'diverged');
+  const steps = entry?.timeline.map(({ actor, text }) => `${actor} ${text}`).join('\n');
+  expect(steps).toMatch(
+    /is asked to edit c\d-s[\d-]+ \((c\d-edit-s[\d-]+)\).*→ server .*\1.*still shows that version/s,
   );
-  const [file = ''] = /\S+-diverged-\S+\.json/.exec(out) ?? [];
+  const file = entry?.file ?? '';
   const { counterexample, out: shrunkFile } = JSON.parse((await tutti(folder, ['shrink', file, '--json'])).out);
   expect(JSON.stringify(counterexample.elements)).toMatch(/is asked to (edit|delete)/);
   expect(JSON.parse(readFileSync(resolve(folder, shrunkFile), 'utf8')).scenario).not.toHaveProperty('phases');

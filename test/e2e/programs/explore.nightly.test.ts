@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
 import { chaosChat } from '../../support/fixture-chat.ts';
-import { reportOf, scenarioOf } from '../../support/json-report.ts';
+import { parseReport, reportOf, scenarioOf } from '../../support/json-report.ts';
 
 /** Without large messages, the first run of a plan without faults has one test. */
 const small = { workload: { size: '40B' }, heal: { within: '20s' } };
@@ -23,7 +23,7 @@ it('a run with two kinds of findings is shrunk, and has a failure file for each'
 
 it('a server that fails at its start is shown with its error, after one run', async () => {
   const folder = chaosChat('boot-error', { heal: { within: '1s' } });
-  const { code, out, err } = await tutti(folder, ['explore', 'chat.yaml', '--workers', '1', '--no-shrink']);
+  const { code, out, err } = await tutti(folder, ['explore', 'chat.yaml', '--workers', '1', '--no-shrink', '--json']);
   expect(err).toContain('server failed at its start: Error: no configuration');
-  expect([code, out]).toEqual([1, expect.stringContaining('not run, in 1 run\n')]);
+  expect([code, scenarioOf(parseReport(out)).counters.runs]).toEqual([1, 1]);
 });

@@ -9,12 +9,7 @@ it('explore finds that a chat in memory survives no crash, and the failure repla
   const search = await tutti(folder, words);
   const { tests, entries } = scenarioOf(parseReport(search.out));
   expect(search.code).toBe(1);
-  expect(search.err.split('\n').slice(0, 4)).toEqual([
-    'chat: first run: the programs have started',
-    'chat: first run: 2 of 2 clients have logged in',
-    'chat: first run: the first message is delivered',
-    expect.stringMatching(/^Found: /),
-  ]);
+  expect(search.err).toMatch(/^ {2}✗ lost after crashes /m);
   expect(tests.find(({ name }) => name === 'single-messages')?.verdict).toBe('passed');
   const file = entries.find(({ name }) => name === 'lost after crashes')?.file ?? '';
 

@@ -43,7 +43,7 @@ it('the loss of a stored message belongs to the final crash', () => {
 it('the final crash has its own row in the table', async () => {
   const folder = folderOf('skips-first-line', { chaos: [], workload: { size: '40B' }, 'final-reads': { crash: true } });
   const quick = ['--workers', '0', '--no-shrink', '--self-check', '0'];
-  const { out } = await tutti(folder, ['explore', '--seeds', '1', ...quick]);
+  const { out } = await tutti(folder, ['explore', '--seeds', '1', '--verbose', ...quick]);
   expect(out).toMatch(/single messages +✓/);
   expect(out).toMatch(/final crash +#1/);
   expect(out).toContain('(final-crash)');

@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
-import { checkedLines } from '../../../src/report/checked-lines.ts';
+import { checkedLines, gapLines } from '../../../src/report/checked-lines.ts';
 import { countersOf } from '../../../src/search/totals/of-run.ts';
 import { tutti } from '../../support/command.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
@@ -83,9 +83,8 @@ describe('a reader for each instance', () => {
   it('lists the instances that redirect as not read', () => {
     const result = run(programsOf('redirects by-name', three));
     expect(outcomeOf(result)).toBe('passed');
-    expect(checkedLines(countersOf(result))).toContain(
-      'instances read one by one: chat1; instances not read: chat2, chat3',
-    );
+    expect(checkedLines(countersOf(result))).toContain('instances read one by one: chat1');
+    expect(gapLines(countersOf(result))).toContain('instances not read: chat2, chat3');
   });
 
   it.each([
@@ -148,8 +147,8 @@ describe('the crash of all servers', () => {
 
   it('shows the search a loss that memory hides, and is part of the failure file', async () => {
     const folder = searchFolder('ignores-write-errors', ['crashes', 'disk-errors']);
-    const search = await tutti(folder, ['explore', '--test', 'write-fails', '--workers', '1', '--no-shrink']);
-    expect(search.out).toMatch(/lost .* lacks it after the final crash of all servers/);
+    const search = await tutti(folder, ['explore', '--test', 'write-fails', '--workers', '1', '--no-shrink', '--json']);
+    expect(search.out).toContain('lacks it after the final crash of all servers');
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.json'));
     const replay = await tutti(folder, ['replay', `${files[0]}`, '--json']);
     expect(JSON.parse(replay.out).replayed.violation.description).toMatch(
@@ -158,7 +157,12 @@ describe('the crash of all servers', () => {
   });
 
   it('stays in later runs if the first run has failed at a crash', async () => {
-    const { out } = await tutti(searchFolder('boots-once', ['crashes']), ['run', '--test', 'all-send-at-once']);
+    const { out } = await tutti(searchFolder('boots-once', ['crashes']), [
+      'run',
+      '--test',
+      'all-send-at-once',
+      '--json',
+    ]);
     expect(out).toContain('after the final crash of all servers');
   });
 });

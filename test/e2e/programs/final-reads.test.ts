@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
-import { checkedLines } from '../../../src/report/checked-lines.ts';
+import { checkedLines, gapLines } from '../../../src/report/checked-lines.ts';
 import { countersOf } from '../../../src/search/totals/of-run.ts';
 import { chatProgram, lateCrash, outcomeOf, questionsOfRuns, runChat } from '../../support/fixture-chat.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -49,9 +49,9 @@ it('passes if a bounded history has dropped all messages from before the restart
 });
 
 it('reports a history that no client can read, which is no pass after a restart', () => {
-  expect(checkedLines(countersOf(runChat('live'))).join()).toMatch(
-    /history not checked.*waited .* for late duplicates/,
-  );
+  const counters = countersOf(runChat('live'));
+  expect(gapLines(counters).join()).toContain('history not checked');
+  expect(checkedLines(counters).join()).toMatch(/waited .* for late duplicates/);
   const keys = { faults: [...lateCrash.faults, { at: '4s', pause: 'c1', for: '1ms' }] };
   const runs = [runChat('live memory', keys), runChat('plain', keys)];
   expect(questionsOfRuns(runs)).toMatchObject([{ kind: 'history' }]);
@@ -61,7 +61,7 @@ it('names the servers whose persistence is untested', () => {
   const server = chatProgram('server', 'memory');
   const programs = { server, idle: server, client: { ...chatProgram('client', ''), role: 'client', count: 2 } };
   const run = runChat('', { programs, faults: [{ at: '2s', crash: 'idle', restart: '100ms' }] });
-  expect(checkedLines(countersOf(run))).toContain('persistence was tested only for idle: server did not restart');
+  expect(gapLines(countersOf(run))).toContain('persistence was tested only for idle: server did not restart');
 });
 
 /** Clients poll a list. `onText` is their code for each new entry. The subscription of c3 is never answered. */

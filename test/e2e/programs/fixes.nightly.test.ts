@@ -92,9 +92,9 @@ it('a regression is kept with one command, and runs with the current programs wh
   const explore = (scenario: string) =>
     tutti(checkout, ['explore', scenario, '--seeds', '1', '--workers', '1', '--no-shrink']);
   writeFileSync(join(checkout, 'tutti.yaml'), `${programs('on')}workload: { broadcasts: 2 }`);
-  expect(await explore('tutti.yaml')).toMatchObject({ code: 0, out: expect.stringContaining(' 9 runs ') });
+  expect(await explore('tutti.yaml')).toMatchObject({ code: 0, out: expect.stringContaining(' 9 runs') });
   writeFileSync(join(checkout, 'other.yaml'), `${programs('off')}workload: { broadcasts: 2 }`);
-  expect(await explore('other.yaml')).toMatchObject({ code: 0, out: expect.not.stringContaining(' 9 runs ') });
+  expect(await explore('other.yaml')).toMatchObject({ code: 0, out: expect.not.stringContaining(' 9 runs') });
   renameSync(join(checkout, 'other.yaml'), join(checkout, 'tutti.yaml'));
   expect(await explore('tutti.yaml')).toMatchObject({ code: 1, out: expect.stringContaining('replay regressions/') });
 

@@ -33,7 +33,7 @@ async function expectOwnFailure(kind: string, ...given: Parameters<typeof runWit
   const { code, out, err } = await runWith(...given);
   expect(out + err).toMatch(new RegExp(`tutti cannot start ${kind} programs.*known-good.*To fix this`, 's'));
   // The tour begins with a protocol that is meant to fail.
-  expect(out.replace(/^ +newsfeed .*/m, '')).not.toMatch(/✗ +failed|\d failed|flush/);
+  expect(out.replace(/^✗ newsfeed .*/m, '')).not.toMatch(/✗ \S+ failed|\d failed|flush/);
   expect(code).toBe(2);
 }
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
-import { tutti } from '../../support/command.ts';
+import { reportOf, scenarioOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 type Edit = readonly [before: string, after: string];
@@ -32,7 +32,7 @@ const mistakes: readonly (readonly [name: string, test: string, edits: readonly 
       ['find(({ text })', 'find(({ text, position })'],
       ['[JSON.parse(line)]', '[{ ...JSON.parse(line), isLive: true }]'],
     ],
-    /✗ duplicated .* twice: .*\(pending\)\].*\n(.*\n)+ {2}✗ .* shows \[.*\(pending\)\]/,
+    /^duplicated .* twice: .*\(pending\)\].* shows \[.*\(pending\)\]/m,
   ],
   [
     // https://github.com/element-hq/element-x-ios/issues/479
@@ -45,7 +45,7 @@ const mistakes: readonly (readonly [name: string, test: string, edits: readonly 
       ],
       ['this.entries.sort(', '[].sort('],
     ],
-    /✗ out of order .* shows \S+ below /,
+    /^out-of-order .* shows \S+ below /m,
   ],
   [
     // https://github.com/element-hq/element-x-ios/issues/3769
@@ -55,14 +55,15 @@ const mistakes: readonly (readonly [name: string, test: string, edits: readonly 
       ['add(page)', 'add(page.map((each) => ({ ...each, block: before < Infinity ? -1 : 0 })))'],
       ['(a, b) => ', '(a, b) => (a.block ?? 0) - (b.block ?? 0) || '],
     ],
-    /✗ out of order .* shows \S+ below /,
+    /^out-of-order .* shows \S+ below /m,
   ],
 ];
 
 it.each(mistakes)('the plan finds %s', async (_, test, edits, output) => {
   const folder = chatWith(edits, { chaos: ['disconnects'], workload: { size: '40B' } });
-  const { out } = await tutti(folder, ['explore', '--test', test, '--no-shrink', '--stop-on-first']);
-  expect(out).toMatch(output);
+  const { entries } = scenarioOf(await reportOf(folder, 'explore', '--test', test, '--no-shrink', '--stop-on-first'));
+  const lines = entries.map(({ key, description, timeline }) => `${key.name} ${description} ${timeline.at(-1)?.text}`);
+  expect(lines.join('\n')).toMatch(output);
 });
 
 const withoutStart: Edit = [', fromStart: this.entries[0]?.position === 1', ''];

@@ -31,7 +31,7 @@ it('a run reports its milestones, and stays the same run', () => {
 
 it.each(['0', '1'])('Ctrl-C keeps the finding that the first run has announced, with %s workers', async (workers) => {
   const folder = chaosChat('double no-dedupe');
-  const interruptAt = () => command.out().includes('Found: ');
+  const interruptAt = () => command.out().includes('✗ duplicated');
   const command = startTutti(folder, ['explore', 'chat.yaml', '-w', workers, '--reporter', 'junit'], { interruptAt });
   expect((await command.ended).code).toBe(130);
   expect(readdirSync(join(folder, 'failures'))).toContainEqual(expect.stringMatching(/duplicated.*\.json$/));
@@ -41,6 +41,6 @@ it.each(['0', '1'])('Ctrl-C keeps the finding that the first run has announced, 
 it('tutti plan reports its run on stderr, and estimates the smoke tests', async () => {
   const { out, err } = await tutti(chaosChat('', { chaos: ['disconnects'] }), ['plan', 'chat.yaml']);
   expect(err.match(/first run: /g)).toHaveLength(3);
-  expect(out).toMatch(/reduced.* no second room/s);
+  expect(out).toMatch(/Reduced.* no second room/s);
   expect(out).toMatch(/The smoke tests take roughly [1-9]/);
 });

@@ -10,9 +10,11 @@ function run(file: string, ...options: string[]) {
 }
 
 it("finds the example's bug, and leaves the caches of clients out of the timeline", async () => {
-  const { out } = await run('scenarios/examples/node/team-chat.yaml', '--set', 'programs.server.env.BUG=catch-up');
-  expect(out).toMatch(/✗ diverged +c2 shows the original of \S+ but \S+ shows the deletion/);
-  expect(out).not.toContain('-general.json');
+  const bug = ['--set', 'programs.server.env.BUG=catch-up'];
+  const { out } = await run('scenarios/examples/node/team-chat.yaml', ...bug, '--json');
+  const entry = scenarioOf(parseReport(out)).entries.find(({ key }) => key.name === 'diverged');
+  expect(entry?.description).toMatch(/c2 shows the original of \S+ but \S+ shows the deletion/);
+  expect(entry?.timeline.map(({ text }) => text).join()).not.toContain('-general.json');
 });
 
 it.each([

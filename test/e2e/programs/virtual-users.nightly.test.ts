@@ -85,7 +85,7 @@ describe('the plan', () => {
     const chosen = tests.flatMap((name) => ['--test', name]);
     const { out, code } = await tutti(folder, ['explore', '--verbose', '--workers', '0', ...chosen]);
     expect(code).toBe(0);
-    expect(out).toContain('9 passed');
+    expect(out).toContain('passed: 9 tests');
     expect(out).toContain('up to 24 clients');
     expect((await tutti(folderOf('', { count: 3 }), ['plan'])).out).not.toContain('crowd');
   });

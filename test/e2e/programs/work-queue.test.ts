@@ -33,8 +33,7 @@ describe('a mistake in the setup', () => {
     const out = join(temporaryFolder(), 'failures');
     const file = queueFile({ ...mistake, last: 'chaos: everything' });
     const exitCode = await exploreScenarios([file], { seeds: '8', workers: '0', out }, terminal, {});
-    const errors = logged.filter((line) => !line.includes(': first run: '));
-    expect({ exitCode, printed, errors }).toEqual({ exitCode: 2, printed: [], errors: [expect.stringMatching(error)] });
+    expect({ exitCode, printed, logged }).toEqual({ exitCode: 2, printed: [], logged: [expect.stringMatching(error)] });
   });
 
   it('is a warning if a listener is missing after a fault', () => {

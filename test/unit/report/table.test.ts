@@ -19,7 +19,7 @@ import { countersOfRepetition } from '../../../src/search/totals/of-run.ts';
 import { judgeReport } from '../../../src/search/verdicts.ts';
 import { findingOf, reportOf, searchOf, suiteWith } from '../../support/exploration-results.ts';
 import { resultWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
-import { linesOf } from '../../support/summary.ts';
+import { linesOf, unwrapped } from '../../support/summary.ts';
 
 /** By the name of a test, its state or its finding. */
 type States = Readonly<Record<string, 'passed' | 'without effect' | 'undecided' | 'not run' | 'lost' | 'duplicated'>>;
@@ -342,7 +342,7 @@ describe('other reports of a plan', () => {
   it('each format names the omissions of the plan, and the entries of a page that were not checked', () => {
     const plan = { ...planWith(calm), omissions: ['no second room'] };
     const summary = summaryOf(calm, [{ uncheckedEntries: { count: 2, example: 'Today' } }], { plan });
-    expect(junitText(summary, [], options)).toMatch(/up to 2 entries.*Today.*no second room/s);
+    expect(unwrapped(junitText(summary, [], options))).toMatch(/up to 2 entries.*Today.*no second room/s);
     expect(jobSummary(summary, [], options)).toMatch(/up to 2 entries.*Today.*reduced in 1 way/s);
     expect(
       reportSchema.parse(reportJson(summary, { isSaved: false, exitCode: 0, errors: [], out: 'f' })),

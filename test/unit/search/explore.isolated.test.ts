@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { exitCodeOf } from '../../../src/judge/exit-codes.ts';
 import type { Finding } from '../../../src/judge/index.ts';
 import { entriesOf } from '../../../src/report/entries.ts';
-import { colorsAt, explorationText } from '../../../src/report/index.ts';
+import { searchSummary } from '../../../src/report/index.ts';
 import { type ExplorationOptions, explore } from '../../../src/search/explore.ts';
 import type { JobId } from '../../../src/search/job.ts';
 import { Deadline } from '../../../src/search/load/deadline.ts';
@@ -14,6 +14,7 @@ import { optionsWith, planOf, runExploration } from '../../support/exploration.t
 import { findingOf, replyOf } from '../../support/exploration-results.ts';
 import { ackBeforeSync, failing, forgets, powerLoss, prepareText } from '../../support/failures.ts';
 import { resultWith } from '../../support/results.ts';
+import { linesOf } from '../../support/summary.ts';
 import { stopWallTime } from '../../support/wall-time.ts';
 
 /** What is said of the runs of some tests in place of running them. */
@@ -227,27 +228,21 @@ describe('a run that does not finish', () => {
       return { ...replyOf(result, 1), cutOff: { by, why: 'unfinished after 113s', output, traffic: undefined } };
     };
     const summary = await exploredWith(answer, { forMs: 240_000 });
-    const text = explorationText(summary, { colors: colorsAt(0), out: 'failures', unwritten: new Set() });
-    return {
-      text,
-      exitCode: exitCodeOf(summary),
-    };
+    return { summary: searchSummary(summary, { out: 'failures' }), exitCode: exitCodeOf(summary) };
   }
 
   it('is inconclusive at the timeout of a run', async () => {
-    const { text, exitCode } = await reportAfter('timeout');
+    const { summary, exitCode } = await reportAfter('timeout');
     expect(exitCode).toBe(3);
-    expect(text).toMatch(/^\? {2}inconclusive /);
-    expect(text).toMatch(
-      /no result +a seed 2: unfinished after 113s.*\n.* db .*\n +last output of db:\n +PANIC: no space left/,
-    );
-    expect(text).toContain('3 runs were not started');
+    expect(linesOf(summary, 'Open')).toEqual([expect.stringContaining('unfinished after 113s')]);
+    expect(linesOf(summary, 'Cut off').join()).toMatch(/ db .*last output of db.*PANIC: no space left/);
+    expect(summary.verdict.outcome).toContain('3 runs not finished');
   });
 
   it('counts as not run at the end of the time, however slow it was', async () => {
-    const { text, exitCode } = await reportAfter('deadline');
+    const { summary, exitCode } = await reportAfter('deadline');
     expect(exitCode).toBe(0);
-    expect(text).toMatch(/time is up +a seed 2: unfinished after 113s.*3 runs were not started/s);
+    expect(summary.verdict.outcome).toContain('4 runs not finished');
   });
 
   it.each(['timeout', 'deadline'] as const)('keeps its findings at the %s', async (by) => {
