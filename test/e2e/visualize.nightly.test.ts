@@ -53,7 +53,7 @@ it.each([
   const interruptAt = () => existsSync(out) && readdirSync(out).some((name) => name.endsWith('.json'));
   expect((await tutti(folder, [...words, '--set', 'expect=passed'], { signal, interruptAt })).code).toBe(130);
   const page = readFileSync(join(out, 'report.html'), 'utf8');
-  expect(page).toMatch(/was interrupted.*✗ lost/s);
+  expect(page).toMatch(/interrupted.*A message is lost/s);
   expect(page).not.toContain('data-diagram=');
 });
 
@@ -79,24 +79,40 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     return { page, pane, selectedIn, event: () => page.textContent('.event') };
   }
 
-  it('a report opens with its findings and their commands, and leads to the timeline of the terminal', async () => {
+  it('a report opens with the block and the arrows of each finding, and leads to its whole run', async () => {
     const { page, pane } = await open('failures/report.html');
-    expect(await page.textContent('.overview')).toMatch(/failed.*✗ lost.*tutti replay .*tutti accept .*power-loss \d/s);
-    await page.click('.card a');
+    expect(await page.textContent('.overview')).toMatch(/failed.*A message is lost.*tutti replay .*power-loss \d/s);
+    expect(await page.isVisible('.overview svg')).toBe(true);
+    await page.click('.block a');
     await pane('Timeline').waitFor();
     const timeline = await pane('Timeline').locator('.label').allTextContents();
     expect(timeline.length).toBeGreaterThan(3);
-    for (const line of timeline) expect(replayed).toContain(line);
+    // The terminal aligns its columns, and cuts long lines.
+    for (const line of timeline) expect(replayed.replace(/ +/g, ' ')).toContain(line.trim().slice(0, 50));
     await page.goBack();
-    await page.locator('.card').first().waitFor();
+    await page.locator('.overview').waitFor();
   });
 
-  it.each(['.time-bar', '.timeline', '.sequence', '.logs'])(
+  it('a page opens with the block and its arrows in view, and the diagram stays in view', async () => {
+    const { page, pane } = await open('run.html');
+    const isInView = async (selector: string) => {
+      const box = await page.locator(selector).last().boundingBox();
+      return box !== null && box.y >= 0 && box.y + box.height <= 768;
+    };
+    await pane('Diagram').waitFor();
+    for (const part of ['.block', '.sequence .arrow', '.sequence .violation']) expect(await isInView(part), part).toBe(true);
+    await page.click('.logs .violation');
+    expect(await isInView('.sequence .exact.violation')).toBe(true);
+  });
+
+  it.each(['.block .steps', '.time-bar', '.timeline', '.sequence', '.logs'])(
     'a click in %s selects a moment in all panes',
     async (part) => {
-      const { page, selectedIn, event } = await open('run.html');
+      const { page, pane, selectedIn, event } = await open('run.html');
+      await pane('Diagram').waitFor();
       await page.locator(part).getByText('loses power').first().click();
       expect(await event()).toContain('loses power');
+      expect(await page.textContent('.block [aria-current=true]')).toContain('loses power');
       const time = await page.getByRole('slider').getAttribute('aria-valuetext');
       for (const name of ['Timeline', 'Diagram', 'Logs'])
         expect(await selectedIn(name)).toContain(`${time}chat1 loses power`);
@@ -139,7 +155,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     await page.emulateMedia({ colorScheme: 'dark' });
     expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(20, 23, 28)');
     await page.emulateMedia({ media: 'print' });
-    expect([await page.isVisible('svg'), await page.isVisible('.viewer')]).toEqual([true, false]);
+    expect([await page.isVisible('.run svg'), await page.isVisible('.sequence')]).toEqual([true, false]);
   });
 
   it('has the whole payloads and logs of programs, and shows no handshake', async () => {
@@ -172,6 +188,48 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     expect(await page.locator('.row').count()).toBeLessThan(1_000);
   });
 
+  /** Repeats the line that has `call`, and adds a comment to it. Returns the number of the line. */
+  function sendTwice(file: string, call: string, comment: string): number {
+    const lines = readFileSync(join(folder, file), 'utf8').split('\n');
+    const index = lines.findIndex((line) => line.includes(call));
+    lines[index] = `for (const _ of [1, 2]) ${lines[index]} // ${comment}`;
+    writeFileSync(join(folder, file), lines.join('\n'));
+    return index + 1;
+  }
+
+  it('shows the source lines and the code frame of a protocol, as text', async () => {
+    writeFileSync(join(folder, 'twice.ts'), protocolTemplate);
+    const line = sendTwice('twice.ts', 'host.send(1 + nth', '</script><img src=x>');
+    await tutti(folder, ['run', './twice.ts', '--html', 'twice-protocol.html']);
+    const { page, pane } = await open('twice-protocol.html');
+    expect(await page.textContent('.block .steps')).toContain(`twice.ts:${line}`);
+    expect(await pane('Timeline').textContent()).toContain(`twice.ts:${line}`);
+    expect(await page.textContent('.code-frame mark')).toMatch(/host\.send.*<\/script><img src=x>/);
+    expect(await page.locator('img').count()).toBe(0);
+  });
+
+  it('shows the source lines and the code frame of a program, without its secrets', async () => {
+    const secret = 'hunter2-hunter2';
+    await tutti(folder, ['init', '--program', 'twice']);
+    const line = sendTwice('twice/server.mjs', 'listener.write(', secret);
+    const scenario = join(folder, 'twice/tutti.yaml');
+    writeFileSync(scenario, readFileSync(scenario, 'utf8').replace('server.mjs', `server.mjs, env: { API_TOKEN: ${secret} }`));
+    await tutti(folder, ['run', scenario, '--set', 'faults=[]', '--html', 'twice/run.html', '-r', 'html', '-o', 'twice']);
+    for (const file of ['twice/run.html', 'twice/report.html']) {
+      const { page } = await open(file);
+      expect(await page.textContent('.block .steps')).toContain(`twice/server.mjs:${line}`);
+      expect(await page.textContent('.code-frame mark')).toMatch(/listener\.write.*\/\/ \*+\n/);
+      expect(await page.content()).not.toContain(secret);
+    }
+  });
+
+  it('gives a server beside peers its column and its lane', async () => {
+    await tutti(folder, ['run', resolve('test/fixtures/scenarios/FIXTURE.yaml'), '--html', 'tiers.html']);
+    const { page, pane } = await open('tiers.html');
+    expect(await page.locator('.conflict [scope=col]').allTextContents()).toContain('sequencer-1');
+    expect(await pane('Diagram').locator('.names').textContent()).toContain('sequencer-1');
+  });
+
   it('hostile packets, errors and seeds stay text', async () => {
     const hostile = `</script></title></svg>"'><img src=x onerror=alert(1)><!--]]>&x;`;
     const literal = JSON.stringify(`${hostile}\u0001`);
@@ -182,7 +240,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     writeFileSync(join(folder, 'hostile.ts'), protocol);
     await tutti(folder, ['run', './hostile.ts', '--seed', hostile, '--html', 'hostile.html', '--svg', 'hostile.svg']);
     const { page, pane, event } = await open('hostile.html');
-    expect(await page.textContent('.summary')).toContain(hostile);
+    expect(await page.textContent('.block')).toContain(hostile);
     await pane('Diagram').locator('.sent').first().click();
     expect(await event()).toContain('<img src=x onerror=alert(1)>');
     expect(await page.textContent('.states')).toContain(hostile);
