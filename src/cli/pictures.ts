@@ -126,7 +126,8 @@ function pageOfRun(run: RecordedRun): string {
   const stopPoint = result.findings.length === 0 ? { event: result.events } : undefined;
   const screens = hasPages ? drawScreens(options, result, stopPoint) : undefined;
   const shown = hasFinding(result) ? [{ report: result, facts: fact('Replay', [command], 'command') }] : [];
-  const summary = runSummary(result, { shown, facts: neededFacts(run.counterexample), isVerbose: true });
+  const outcome = result.finding?.waiver ? 'this finding is known or expected' : undefined;
+  const summary = runSummary(result, { shown, outcome, facts: neededFacts(run.counterexample), isVerbose: true });
   const page = { ...run, block: summary.findings[0], timeline: result.timeline, picture: pictureOf(diagram), screens };
   return runPageOf(projectNameOf(run.folder), page, summary);
 }

@@ -100,7 +100,8 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
       return box !== null && box.y >= 0 && box.y + box.height <= 768;
     };
     await pane('Diagram').waitFor();
-    for (const part of ['.block', '.sequence .arrow', '.sequence .violation']) expect(await isInView(part), part).toBe(true);
+    for (const part of ['.block', '.sequence .arrow', '.sequence .violation'])
+      expect(await isInView(part), part).toBe(true);
     await page.click('.logs .violation');
     expect(await isInView('.sequence .exact.violation')).toBe(true);
   });
@@ -188,22 +189,23 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     expect(await page.locator('.row').count()).toBeLessThan(1_000);
   });
 
-  /** Repeats the line that has `call`, and adds a comment to it. Returns the number of the line. */
-  function sendTwice(file: string, call: string, comment: string): number {
+  /** Replaces `text` in a file, and appends a comment to its line. Returns the number of that line. */
+  function editLine(file: string, text: string, replacement: string, comment: string): number {
     const lines = readFileSync(join(folder, file), 'utf8').split('\n');
-    const index = lines.findIndex((line) => line.includes(call));
-    lines[index] = `for (const _ of [1, 2]) ${lines[index]} // ${comment}`;
+    const index = lines.findIndex((line) => line.includes(text));
+    lines[index] = `${lines[index]?.replace(text, replacement)} // ${comment}`;
     writeFileSync(join(folder, file), lines.join('\n'));
     return index + 1;
   }
 
   it('shows the source lines and the code frame of a protocol, as text', async () => {
-    writeFileSync(join(folder, 'twice.ts'), protocolTemplate);
-    const line = sendTwice('twice.ts', 'host.send(1 + nth', '</script><img src=x>');
-    await tutti(folder, ['run', './twice.ts', '--html', 'twice-protocol.html']);
-    const { page, pane } = await open('twice-protocol.html');
-    expect(await page.textContent('.block .steps')).toContain(`twice.ts:${line}`);
-    expect(await pane('Timeline').textContent()).toContain(`twice.ts:${line}`);
+    writeFileSync(join(folder, 'altering.ts'), protocolTemplate);
+    const altered = 'message: { ...message, bytes: Buffer.from(message.id + " altered") }';
+    const line = editLine('altering.ts', "'said', room, message", `'said', room, ${altered}`, '</script><img src=x>');
+    await tutti(folder, ['run', './altering.ts', '--html', 'altering.html']);
+    const { page, pane } = await open('altering.html');
+    expect(await page.textContent('.block .steps')).toContain(`altering.ts:${line}`);
+    expect(await pane('Timeline').textContent()).toContain(`altering.ts:${line}`);
     expect(await page.textContent('.code-frame mark')).toMatch(/host\.send.*<\/script><img src=x>/);
     expect(await page.locator('img').count()).toBe(0);
   });
@@ -211,23 +213,30 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
   it('shows the source lines and the code frame of a program, without its secrets', async () => {
     const secret = 'hunter2-hunter2';
     await tutti(folder, ['init', '--program', 'twice']);
-    const line = sendTwice('twice/server.mjs', 'listener.write(', secret);
+    const line = editLine('twice/server.mjs', 'of listeners', 'of [...listeners, ...listeners]', secret);
     const scenario = join(folder, 'twice/tutti.yaml');
-    writeFileSync(scenario, readFileSync(scenario, 'utf8').replace('server.mjs', `server.mjs, env: { API_TOKEN: ${secret} }`));
-    await tutti(folder, ['run', scenario, '--set', 'faults=[]', '--html', 'twice/run.html', '-r', 'html', '-o', 'twice']);
+    writeFileSync(
+      scenario,
+      readFileSync(scenario, 'utf8').replace('server.mjs', `server.mjs, env: { API_TOKEN: ${secret} }`),
+    );
+    await tutti(folder, [
+      'run',
+      scenario,
+      '--set',
+      'faults=[]',
+      '--html',
+      'twice/run.html',
+      '-r',
+      'html',
+      '-o',
+      'twice',
+    ]);
     for (const file of ['twice/run.html', 'twice/report.html']) {
       const { page } = await open(file);
       expect(await page.textContent('.block .steps')).toContain(`twice/server.mjs:${line}`);
       expect(await page.textContent('.code-frame mark')).toMatch(/listener\.write.*\/\/ \*+\n/);
       expect(await page.content()).not.toContain(secret);
     }
-  });
-
-  it('gives a server beside peers its column and its lane', async () => {
-    await tutti(folder, ['run', resolve('test/fixtures/scenarios/FIXTURE.yaml'), '--html', 'tiers.html']);
-    const { page, pane } = await open('tiers.html');
-    expect(await page.locator('.conflict [scope=col]').allTextContents()).toContain('sequencer-1');
-    expect(await pane('Diagram').locator('.names').textContent()).toContain('sequencer-1');
   });
 
   it('hostile packets, errors and seeds stay text', async () => {

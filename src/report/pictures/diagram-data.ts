@@ -3,6 +3,8 @@
 export interface DiagramData {
   /** The node names. Rows and spans refer to a node by its index in this list. */
   readonly nodes: readonly string[];
+  /** The nodes of the finding's table of states. They always have a lane, even if no shown row has them. */
+  readonly tableNodes: readonly number[];
   /** The rows in trace order. The viewer's panes share one selected index into this list. */
   readonly rows: readonly Row[];
   /** The long timeline. */
@@ -85,8 +87,8 @@ export interface Span {
 }
 
 /** The nodes that these rows need as columns. */
-export function columnsOf(rows: readonly Row[]): readonly number[] {
-  const nodes = new Set(rows.flatMap(({ node, to = node }) => [node, to]));
+export function columnsOf({ tableNodes }: DiagramData, rows: readonly Row[]): readonly number[] {
+  const nodes = new Set([...tableNodes, ...rows.flatMap(({ node, to = node }) => [node, to])]);
   return [...nodes].filter((node) => node >= 0).sort((one, other) => one - other);
 }
 

@@ -97,7 +97,7 @@ interface Placed {
 }
 
 export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun, limits: DiagramLimits): DiagramData {
-  const { finding, timeline, shortTimeline } = report;
+  const { finding, timeline, shortTimeline, stateTable } = report;
   const graph = HopGraph.of(trace);
   const entries = graph.entries.filter(({ event }) => event <= lastEvent);
   const narrator = new Narrator(graph);
@@ -149,6 +149,7 @@ export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun,
   return {
     ...numbered,
     nodes: columns.map(graph.nameOf),
+    tableNodes: columns.flatMap((id, column) => (stateTable?.nodes.includes(graph.nameOf(id)) ? column : [])),
     mainRows: main.map((each) => placed.findLastIndex(({ index }) => index <= each.index)),
     log: placed.flatMap((each, row) => (isInLog(each) ? row : [])),
     states,

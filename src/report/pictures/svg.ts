@@ -31,7 +31,10 @@ const style = `.timeline-picture text{font:${font};white-space:pre;paint-order:s
 
 export function svgOf(diagram: DiagramData, title: string): Markup {
   const shown = [...diagram.rows.entries()].filter(([, { level }]) => level === 'main');
-  const columns = columnsOf(shown.map(([, row]) => row));
+  const columns = columnsOf(
+    diagram,
+    shown.map(([, row]) => row),
+  );
   const width = Math.max(minWidth, gutterWidth + columns.length * minLaneWidth);
   const maxLineLength = Math.floor((width - gutterWidth) / letterWidth) - 1;
   const xOf = (node: number) =>

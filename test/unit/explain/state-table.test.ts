@@ -6,6 +6,8 @@ import { fieldsOf } from '../../../src/explain/conflict/excerpt.ts';
 import { explainFinding } from '../../../src/explain/index.ts';
 import { blockOf } from '../../../src/report/block.ts';
 import { colorsAt } from '../../../src/report/format.ts';
+import { columnsOf } from '../../../src/report/pictures/diagram-data.ts';
+import { recordDiagram } from '../../../src/report/pictures/record.ts';
 import { stateTableOf } from '../../../src/report/pictures/state-table.ts';
 import { stateTableLines } from '../../../src/report/state-table.ts';
 import { blockText } from '../../../src/report/text.ts';
@@ -108,7 +110,7 @@ it('follows both rivals without a state()', () => {
 });
 
 /** A sequencer numbers the messages of three peers, and begins at 0 again after its restart. */
-function runSequencer() {
+function prepareSequencer() {
   const protocol = defineProtocol<{ kind: 'numbered'; number: number; message: Message }>({
     name: 'numbered',
     guarantees: { order: 'total' },
@@ -143,8 +145,10 @@ function runSequencer() {
   const scenario = `topology: { clients: 3, rooms: 1 }
 operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 500ms, client: c2, broadcast: general }]
 faults: [{ at: 50ms, partition: { isolate: c2 }, for: 100ms }, { at: 200ms, crash: sequencer, restart: 100ms }]`;
-  return runPrepared(prepareScenario(scenario, { protocol }), scheduleOfSeed('1'));
+  return prepareScenario(scenario, { protocol });
 }
+
+const runSequencer = () => runPrepared(prepareSequencer(), scheduleOfSeed('1'));
 
 it('calls a fork a fork, and names both peers and both messages', () => {
   const { difference, headline } = runSequencer().finding!.explanation!;
@@ -157,6 +161,12 @@ it('has a column for a server beside the peers, and a row for its restart', () =
   expect(nodes).toEqual(['c1', 'c2', 'c3', 'sequencer-1']);
   const restart = rows.find(({ atUs }) => atUs === 300_000);
   expect(restart?.cells[3]?.values[fields.indexOf('next')]).toBe('0');
+});
+
+it('the diagram has a lane for each column of the table', () => {
+  const limits = { rows: 1_000, nodes: 10, payloadLength: 1e6 };
+  const { diagram } = recordDiagram(runOptionsOf(prepareSequencer(), scheduleOfSeed('1')), limits);
+  expect(columnsOf(diagram, []).map((node) => diagram.nodes[node])).toEqual(['c1', 'c2', 'c3', 'sequencer-1']);
 });
 
 it('sees no conflict between peers that claim no total order', () => {

@@ -12,7 +12,14 @@ export function Sequence({ shown, ...rowSelection }: RowSelection & { readonly s
     () => (added === undefined ? shown : [...shown, added].sort((one, other) => one - other)),
     [shown, added],
   );
-  const columns = useMemo(() => columnsOf(indices.map((index) => diagram.rows[index] as Row)), [diagram, indices]);
+  const columns = useMemo(
+    () =>
+      columnsOf(
+        diagram,
+        indices.map((index) => diagram.rows[index] as Row),
+      ),
+    [diagram, indices],
+  );
   const percentOf = (node: number) => (node < 0 ? 0 : (100 * (columns.indexOf(node) + 0.5)) / columns.length);
   const names = (
     <div class={`names ${columns.length > maxFlatNames ? 'upright' : ''}`}>
