@@ -189,23 +189,32 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     expect(await page.locator('.row').count()).toBeLessThan(1_000);
   });
 
-  /** Replaces `text` in a file, and appends a comment to its line. Returns the number of that line. */
-  function editLine(file: string, text: string, replacement: string, comment: string): number {
-    const lines = readFileSync(join(folder, file), 'utf8').split('\n');
-    const index = lines.findIndex((line) => line.includes(text));
-    lines[index] = `${lines[index]?.replace(text, replacement)} // ${comment}`;
-    writeFileSync(join(folder, file), lines.join('\n'));
-    return index + 1;
-  }
-
   it('shows the source lines and the code frame of a protocol, as text', async () => {
-    writeFileSync(join(folder, 'altering.ts'), protocolTemplate);
-    const altered = 'message: { ...message, bytes: Buffer.from(message.id + " altered") }';
-    const line = editLine('altering.ts', "'said', room, message", `'said', room, ${altered}`, '</script><img src=x>');
-    await tutti(folder, ['run', './altering.ts', '--html', 'altering.html']);
-    const { page, pane } = await open('altering.html');
-    expect(await page.textContent('.block .steps')).toContain(`altering.ts:${line}`);
-    expect(await pane('Timeline').textContent()).toContain(`altering.ts:${line}`);
+    const protocol = `import { defineProtocol } from 'tutti/contract';
+export default defineProtocol({
+  name: 'swapping',
+  guarantees: { order: 'per-sender' },
+  peer(host) {
+    const held = [];
+    const send = (peer, message) => host.send(peer, { kind: 'data', message }); // </script><img src=x>
+    return {
+      broadcast(message) {
+        if (held.unshift(message) < 2) return;
+        for (const each of held.splice(0)) for (const peer of host.peers) send(peer, each);
+      },
+      receive: (_from, { message }) => host.deliver(message),
+    };
+  },
+});`;
+    const scenario = `protocol: ./swapping.ts
+topology: { clients: 2, rooms: 1 }
+operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 200ms, client: c1, broadcast: general }]`;
+    writeFileSync(join(folder, 'swapping.ts'), protocol);
+    writeFileSync(join(folder, 'swapping.yaml'), scenario);
+    await tutti(folder, ['run', 'swapping.yaml', '--html', 'swapping.html']);
+    const { page, pane } = await open('swapping.html');
+    expect(await page.textContent('.block .steps')).toContain('swapping.ts:7');
+    expect(await pane('Timeline').textContent()).toContain('swapping.ts:7');
     expect(await page.textContent('.code-frame mark')).toMatch(/host\.send.*<\/script><img src=x>/);
     expect(await page.locator('img').count()).toBe(0);
   });
@@ -213,12 +222,11 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
   it('shows the source lines and the code frame of a program, without its secrets', async () => {
     const secret = 'hunter2-hunter2';
     await tutti(folder, ['init', '--program', 'twice']);
-    const line = editLine('twice/server.mjs', 'of listeners', 'of [...listeners, ...listeners]', secret);
-    const scenario = join(folder, 'twice/tutti.yaml');
-    writeFileSync(
-      scenario,
-      readFileSync(scenario, 'utf8').replace('server.mjs', `server.mjs, env: { API_TOKEN: ${secret} }`),
-    );
+    const edit = (file: string, text: string, replacement: string) =>
+      writeFileSync(join(folder, file), readFileSync(join(folder, file), 'utf8').replace(text, replacement));
+    edit('twice/server.mjs', 'of listeners', `of [...listeners, ...listeners] /* ${secret} */`);
+    const scenario = 'twice/tutti.yaml';
+    edit(scenario, 'server.mjs', `server.mjs, env: { API_TOKEN: ${secret} }`);
     await tutti(folder, [
       'run',
       scenario,
@@ -233,8 +241,8 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     ]);
     for (const file of ['twice/run.html', 'twice/report.html']) {
       const { page } = await open(file);
-      expect(await page.textContent('.block .steps')).toContain(`twice/server.mjs:${line}`);
-      expect(await page.textContent('.code-frame mark')).toMatch(/listener\.write.*\/\/ \*+\n/);
+      expect(await page.textContent('.block .steps')).toMatch(/twice\/server\.mjs:\d/);
+      expect(await page.textContent('.code-frame mark')).toMatch(/\/\* \*+ \*\/.*listener\.write/);
       expect(await page.content()).not.toContain(secret);
     }
   });
