@@ -271,7 +271,8 @@ describe('a run that does not finish', () => {
 it.each([
   [100_000, undefined, 25_000],
   [1_000, undefined, 10_000],
-  [100_000, 120_000, 20_000],
+  // One second remains for the run that describes the entry.
+  [100_000, 120_000, 19_000],
 ])('after a search of %i ms with a limit of %s ms, shrinking gets %i ms', async (searchMs, forMs, budgetMs) => {
   const advance = stopWallTime();
   let leftMs = 0;
@@ -279,7 +280,7 @@ it.each([
     if (task.kind === 'shrink') leftMs ||= task.deadline.leftMs;
     const reply = run();
     if (task.kind === 'run') advance(searchMs);
-    return reply;
+    return reply.kind === 'ran' ? { ...reply, result: { ...reply.result, wallMs: 1_000 } } : reply;
   };
   onTestFinished(() => {
     stand.around = undefined;
