@@ -10,20 +10,32 @@ const path = 'scenarios/manual/correct-chat.md';
 const page = readFileSync(path, 'utf8');
 const stepPattern = /^## (.*?)\n(.*?)^```sh\nnpx tutti (run.*?) +# exits with 1\n```\n(.*?)(?=^## )/gms;
 
-it('each step fixes a failure whose hint links to that step', { timeout: 600_000 }, async () => {
+/** The cause of the first finding of each step, and whether it has a fix. */
+const causes = {
+  'Catch up by cursor': ['not-answered', false],
+  'Store before acknowledging': ['not-stored', true],
+  'Frame any text': ['altered', false],
+  'Number on the server': ['swapped', false],
+  'Subscribe before loading': ['not-answered', false],
+  'Retry with an id': ['retried', false],
+  'Send a heartbeat': ['dead-connection', true],
+};
+
+it('each step fixes a failure with the cause that it describes', { timeout: 600_000 }, async () => {
   const steps = [...page.matchAll(stepPattern)];
-  expect(steps).toHaveLength(6);
+  expect(steps.map(([, heading]) => heading)).toEqual(Object.keys(causes));
   const folder = temporaryFolder();
   await tutti(folder, ['init', '--program']);
   for (const [, heading = '', preparation = '', command = '', fix = ''] of steps) {
     applyEdits(preparation, folder);
     const before = await tutti(folder, command.split(' '));
     expect(before.code, `${heading}\n${before.out}${before.err}`).toBe(1);
-    const firstLink = /\S+\.md#[\w-]+/.exec(before.out)?.[0];
-    expect.soft(firstLink).toBe(`${resolve(path)}#${heading.toLowerCase().replaceAll(' ', '-')}`);
+    const file = /failures\S+\.json/.exec(before.out)![0];
+    const { difference, fix: advice } = JSON.parse(readFileSync(resolve(folder, file), 'utf8')).violation.explanation;
+    expect.soft([difference?.step, advice !== undefined], heading).toEqual(causes[heading as keyof typeof causes]);
 
     applyEdits(fix, folder);
-    const after = await tutti(folder, ['replay', /failures\S+\.json/.exec(before.out)![0]]);
+    const after = await tutti(folder, ['replay', file]);
     expect(after.code, `${heading}\n${after.out}${after.err}`).toBe(0);
   }
 });

@@ -58,7 +58,7 @@ export function brokenWait({ graph, endIndex }: MessageSubject, request: Transfe
     return {
       ...place,
       step: 'dead-connection',
-      text: `${waiter} waits on a dead connection: its last request was ${quote}, and ${reason}`,
+      text: `${waiter} waits on a dead connection, on which it last asked for ${quote}: ${reason}`,
       fix: isSilent ? `Let ${waiter} send heartbeats on that connection, and catch up after a reconnect` : undefined,
       shows: [openingOf(graph, request), index, answersTo(graph, request, endIndex).at(-1)?.index, end.index],
     };
@@ -108,7 +108,7 @@ export function waitOf(subject: MessageSubject, requests: readonly Transfer[], s
   const place = { node: request.to, peer: request.from };
   const [answer] = answersTo(graph, request, endIndex);
   if (later === undefined) {
-    const text = `it was not sent to ${waiter}, whose last request was ${quote}`;
+    const text = `it was not sent to ${waiter}, which had asked for ${quote}`;
     return { ...place, step: 'not-sent', text, shows: [request.index] };
   }
   const isStream = earlier !== undefined && endOfResponse(graph, earlier, later.index) === undefined;

@@ -6,7 +6,7 @@ import { queriesOf } from '../graph/connections.ts';
 import { diskWritesOf } from '../graph/copies.ts';
 import { type Delivery, type HopGraph, isRead, type ReadHop } from '../graph/hop-graph.ts';
 import { chainTo, endsOf, inputsOf, isObservable, textCountIn } from '../graph/routes.ts';
-import { quoteTransfer, randomIdsOf } from '../trace/transfer-text.ts';
+import { quoteTransfer, randomIdsOf, textOf } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { Cause } from './cause.ts';
 import type { MessageSubject } from './subject.ts';
@@ -47,8 +47,8 @@ export function duplicateCause(subject: MessageSubject): Cause | undefined {
     const text = `${name} read ${path.id} ${once}, and delivered it twice`;
     return isObservable(graph, path, second.from, target) ? { ...inClient, text } : undefined;
   }
-  // The client has got the message again before, without harm. So an answer replaces its list.
-  if (graph.showsList(target) && inputs.length > 2)
+  // An answer replaces the list if the client has got the message again without harm, or if it asks without a cursor.
+  if (graph.showsList(target) && (inputs.length > 2 || isAskedTwice(graph, first, second)))
     return { ...inClient, text: `${name} shows ${path.id} twice, but the last answer that it read has it once` };
   return sentAgain(subject, first, second);
 }
@@ -67,15 +67,25 @@ function repeatInWrite({ graph, path }: MessageSubject, last: Transfer): Cause {
   return { step: 'sent-again', node: from, peer: to, hops: [last], text, shows: [index], writeIndex: index };
 }
 
+function isAskedTwice(graph: HopGraph, first: Transfer, second: Transfer): boolean {
+  const one = queryFor(graph, first);
+  const other = queryFor(graph, second);
+  return one !== undefined && other !== undefined && one !== other && textOf(graph, one) === textOf(graph, other);
+}
+
+function queryFor(graph: HopGraph, { to, index, connection }: Transfer): Transfer | undefined {
+  return queriesOf(graph, to, 0, index).findLast((each) => each.connection === connection);
+}
+
 /** Blames neither side, because the receiver may have asked for the message again. */
 function sentAgain({ graph, path }: MessageSubject, first: Transfer, second: Transfer): Cause {
   const { nameOf } = graph;
-  const { from, to, index, connection } = second;
+  const { from, to, index } = second;
   const place = { step: 'sent-again', node: from, peer: to, hops: [first, second] } as const;
   const got = `${nameOf(first.to)} got ${path.id} from ${nameOf(first.from)}`;
   const again =
     to === first.to ? `again${from === first.from ? '' : ` from ${nameOf(from)}`}` : `${nameOf(to)} got it too`;
-  const request = queriesOf(graph, to, first.index, index).findLast((each) => each.connection === connection);
+  const request = queryFor(graph, second) === queryFor(graph, first) ? undefined : queryFor(graph, second);
   const occasion = request === undefined ? '' : `, after asking for ${quoteTransfer(graph, request)}`;
   const text = `${got}, and ${again}${occasion}. Both copies were delivered`;
   return { ...place, text, shows: [first.index, request?.index, index] };
@@ -118,8 +128,11 @@ function retryCause({ graph, path, endIndex }: MessageSubject, hops: readonly Tr
   const shown = endsOf(attempts);
   const first = itemAt(attempts, 0);
   const hasRestarted = graph.bootIndexOf(to, lastOf(attempts).readIndex) > first.readIndex;
-  const again = `${nameOf(to)} accepted it again${hasRestarted ? ' after its restart' : ''}`;
-  const accepted = first.to === to ? again : `both ${nameOf(first.to)} and ${nameOf(to)} accepted it`;
+  // Any of the servers on its way may be the one that should recognize a retry.
+  const way = requests.filter(({ index }) => index >= lastOf(attempts).index && index < lastOf(hops).index);
+  const servers = [...new Set([to, ...way.map((hop) => hop.to)])].map(nameOf).join(' and ');
+  const restart = hasRestarted ? `. ${nameOf(to)} had restarted in between` : '';
+  const change = first.to === to ? restart : `. The first attempt had gone to ${nameOf(first.to)}`;
   const ids = compareIds(graph, first, lastOf(attempts));
   const times = `${attempts.length === 2 ? 'twice' : `${attempts.length} times`}${ids ? ` with ${ids}` : ''}`;
   return {
@@ -127,7 +140,7 @@ function retryCause({ graph, path, endIndex }: MessageSubject, hops: readonly Tr
     node: to,
     peer: from,
     hops: [...shown, ...hops],
-    text: `${nameOf(from)} sent ${path.id} ${times}, and ${accepted}`,
+    text: `${nameOf(from)} sent ${path.id} ${times}, and the retry got through ${servers}${change}`,
     fix:
       ids === 'different ids' ? 'Give all attempts of a message the same id, and store each id only once' : undefined,
     shows: shown.map(({ index }) => index),

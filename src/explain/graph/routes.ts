@@ -44,14 +44,19 @@ function isAcknowledgement(graph: HopGraph, path: MessagePath, hop: Transfer): b
   const upload = path.hops.findLast((each) => each.from === to && each.connection === connection && each.index < index);
   if (upload !== undefined && commandsOf(graph, upload)[0]?.http !== undefined)
     return writesOf(graph, to, upload.index + 1, index).every((each) => each.connection !== connection);
-  const fieldsOf = (each: Transfer) =>
-    textOf(graph, each)
-      .split(path.id)
-      .slice(0, -1)
-      .map((before) => /([a-z]+)\W*$/i.exec(before.slice(-40))?.[1]);
-  const toOthers = path.hops.filter((each) => graph.isClient(each.to) && each.to !== to).flatMap(fieldsOf);
-  const own = fieldsOf(hop);
-  return toOthers.length > 0 && own.length > 0 && !own.some((field) => toOthers.includes(field));
+  const toOthers = (each: MessagePath) =>
+    each.hops
+      .filter((one) => graph.isClient(one.to) && !graph.isAt(one.to, each.sender))
+      .flatMap((one) => fieldsOf(graph, each, one));
+  const example = [path, ...graph.paths.values()].find((each) => toOthers(each).length > 0);
+  const own = fieldsOf(graph, path, hop);
+  return example !== undefined && own.length > 0 && !toOthers(example).some((field) => own.includes(field));
+}
+
+/** Returns the word before each occurrence of the message's id. */
+function fieldsOf(graph: HopGraph, { id }: MessagePath, hop: Transfer): readonly (string | undefined)[] {
+  const parts = textOf(graph, hop).split(id).slice(0, -1);
+  return parts.map((before) => /([a-z]+)\W*$/i.exec(before.slice(-40))?.[1]);
 }
 
 const linksWithText = new WeakMap<HopGraph, Map<string, boolean>>();

@@ -306,6 +306,13 @@ describe('a duplicate', () => {
       return report(c2, 'listed', 'general', { keptAbove: 0, keptBelow: 0, entries });
     };
     const polls = [uploaded('c1-1'), first.answers(text('c1-1')), shows(1), first.answers(text('c1-1'))];
+    const poll = (request: string, count: number) => [
+      ...first.asks(request),
+      ...first.answers(text('c1-1')),
+      shows(count),
+    ];
+    expect(causeOf([uploaded('c1-1'), poll('all', 1), poll('all', 2)], duplicated)).toBe('delivered-again client');
+    expect(causeOf([uploaded('c1-1'), poll('after 0', 1), poll('after 1', 2)], duplicated)).toBe('sent-again server');
     expect(causeOf([...polls, first.answers(text('c1-1')), shows(2)], duplicated)).toBe('delivered-again client');
     expect(causeOf([...polls, first.answers(text('c1-1').repeat(2)), shows(2)], duplicated)).toBe('sent-again server');
   });
