@@ -12,7 +12,7 @@ const stepPattern = /^## (.*?)\n(.*?)^```sh\nnpx tutti (run.*?) +# exits with 1\
 
 /** The cause of the first finding of each step, and whether it has a fix. */
 const causes = {
-  'Catch up by cursor': ['not-answered', false],
+  'Catch up by cursor': ['not-read', false],
   'Store before acknowledging': ['not-stored', true],
   'Frame any text': ['altered', false],
   'Number on the server': ['swapped', false],

@@ -10,6 +10,7 @@ import {
   endOfResponse,
   openingOf,
   queriesOf,
+  requestsOf,
   retransmissionOf,
 } from '../graph/connections.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
@@ -34,24 +35,33 @@ export function subscriptionsOf({ graph, endIndex }: MessageSubject, waiter: Nod
   );
   const model = queriesOf(graph, example.to, 0, (first ?? example).index).findLast(isOnConnection);
   if (model === undefined) return [];
-  const wordsOf = (query: Transfer) => textOf(graph, query).match(/[a-z]+/gi) ?? [];
-  const words = wordsOf(model);
-  // Later words may differ, because a request after a reconnect has a cursor.
-  const start = words.slice(0, textOf(graph, model).startsWith('{') ? 2 : 1);
-  return queriesOf(graph, waiter, 0, endIndex).filter(
-    (each) =>
-      graph.programOf(each.to) === graph.programOf(model.to) && start.every((word, nth) => wordsOf(each)[nth] === word),
-  );
+  const wordsOf = (text: string) => text.match(/[a-z]+/gi) ?? [];
+  const words = wordsOf(textOf(graph, model));
+  // Later words may differ, because a request after a reconnect has a cursor. In JSON, the first word is only a key.
+  const start = ` ${words.slice(0, textOf(graph, model).startsWith('{') ? 2 : 1).join(' ')} `;
+  const isAlike = (request: Transfer) => {
+    const own = wordsOf(textOf(graph, request));
+    // One write may have a subscription and a retried message.
+    return carriesMessage(graph, request)
+      ? words.every((word) => own.includes(word))
+      : ` ${own.join(' ')} `.includes(start);
+  };
+  return requestsOf(graph, waiter, 0, endIndex)
+    .filter(({ to }) => graph.programOf(to) === graph.programOf(model.to))
+    .filter(isAlike);
 }
 
 /** Explains that nothing can arrive in answer to the request. Returns undefined if its connection is usable. */
-export function brokenWait({ graph, endIndex }: MessageSubject, request: Transfer): Wait | undefined {
+export function brokenWait(subject: MessageSubject, request: Transfer): Wait | undefined {
+  const { graph, endIndex } = subject;
   const { from, to, index } = request;
   const waiter = graph.nameOf(from);
   const quote = quoteTransfer(graph, request);
   const place = { node: from, peer: to, writeIndex: index };
   const responseEnd = endOfResponse(graph, request, endIndex);
   const end = endOfConnection(graph, request, from, endIndex);
+  const closeIndex = responseEnd ?? end?.index;
+  if (closeIndex !== undefined && hasReceivedSince(subject, request, closeIndex)) return undefined;
   if (responseEnd === undefined && end?.isDead) {
     const reason = `${graph.nameOf(to)} ${describeClose(graph, end.index)} at ${formatTime(graph.timeOf(end.index))}`;
     const isSilent = writesOf(graph, from, end.index, endIndex).every((each) => each.connection !== request.connection);
@@ -63,7 +73,6 @@ export function brokenWait({ graph, endIndex }: MessageSubject, request: Transfe
       shows: [openingOf(graph, request), index, answersTo(graph, request, endIndex).at(-1)?.index, end.index],
     };
   }
-  const closeIndex = responseEnd ?? end?.index;
   if (closeIndex === undefined) {
     const retransmission = request.readIndex === undefined ? retransmissionOf(graph, request, endIndex) : undefined;
     const text = `TCP is still retransmitting ${waiter}'s request ${quote}`;
@@ -77,9 +86,26 @@ export function brokenWait({ graph, endIndex }: MessageSubject, request: Transfe
   return { ...place, step: 'not-reopened', text: `${ending}, and ${waiter} ${next}`, shows: [index, closeIndex] };
 }
 
+/** Whether the target has since got a newer message. Then the sender of the request has another way to get messages. */
+function hasReceivedSince({ graph, path, target, endIndex }: MessageSubject, request: Transfer, sinceIndex: number) {
+  const isArrival = ({ from, to, index, readIndex = endIndex }: Transfer) =>
+    to === request.from &&
+    graph.programOf(from) === graph.programOf(request.to) &&
+    index > sinceIndex &&
+    readIndex < endIndex;
+  return [...graph.paths.values()].some(
+    ({ sentIndex, sender, hops, deliveries }) =>
+      sentIndex > path.sentIndex &&
+      sender !== target &&
+      hops.some(isArrival) &&
+      deliveries.some(({ node, index }) => node === target && index < endIndex),
+  );
+}
+
 function describeClose(graph: HopGraph, index: number): string {
   const { what } = graph.at(index);
-  return what === 'socket' || what === 'reset' ? 'dropped it' : describeEnding(graph, index);
+  if (what === 'reset') return 'had its end reset';
+  return what === 'socket' ? 'closed its end' : describeEnding(graph, index);
 }
 
 /** Whether the sender of the request has tried to open a connection since, and no attempt has succeeded. */
@@ -107,6 +133,8 @@ export function waitOf(subject: MessageSubject, requests: readonly Transfer[], s
   const quote = quoteTransfer(graph, request);
   const place = { node: request.to, peer: request.from };
   const [answer] = answersTo(graph, request, endIndex);
+  if (later === undefined && endOfConnection(graph, request, request.from, endIndex) && !hasWorked(request))
+    return undefined;
   if (later === undefined) {
     const text = `it was not sent to ${waiter}, which had asked for ${quote}`;
     return { ...place, step: 'not-sent', text, shows: [request.index] };
@@ -147,7 +175,8 @@ export function unreadCause(subject: MessageSubject, hop: Transfer): Cause {
   const ended = `${sent}, but their connection ended before ${receiver} read it`;
   const requests = hop.isRequest ? [] : subscriptionsOf(subject, to, hop);
   const wait = waitOf(subject, requests, Math.max(index, end.index));
-  if (wait?.step === 'dead-connection') return { ...wait, hops: [hop], text: `${sent}, but ${wait.text}` };
+  if (wait?.step === 'dead-connection' || wait?.step === 'not-reopened')
+    return { ...wait, hops: [hop], text: `${sent}, but ${wait.text}` };
   if (wait?.step !== 'not-answered')
     return { ...place, text: `${ended}, and it was not sent again`, shows: [index, end.index] };
   return { ...place, text: `${ended}. Then ${wait.text}`, shows: [index, end.index, ...wait.shows] };

@@ -76,7 +76,7 @@ export function lossOf(subject: MessageSubject): Loss | undefined {
   });
 }
 
-function storesMessages(graph: HopGraph, node: NodeId): boolean {
+export function storesMessages(graph: HopGraph, node: NodeId): boolean {
   return [...graph.paths.keys()].some((id) => diskWritesOf(graph, id).some((index) => graph.at(index).node === node));
 }
 
@@ -140,7 +140,7 @@ function isDiskWrite(graph: HopGraph, index: number): boolean {
 export function describeEnding(graph: HopGraph, index: number): string {
   const { what, name } = graph.at(index);
   if (what === 'power-loss') return 'lost power';
-  return name === 'exit' ? 'exited' : 'crashed';
+  return what === 'exit-reason' || name === 'exit' ? 'exited' : 'crashed';
 }
 
 function sendsAfter({ path, endIndex }: MessageSubject, node: NodeId, sinceIndex: number): boolean {
@@ -157,7 +157,7 @@ function withAcknowledgement({ graph, path, finding }: MessageSubject, loss: Los
   if (outcomeIndex === undefined || !isAcknowledged(graph, path) || !isPromised) return { ...loss, fix: undefined };
   const [input] = loss.hops;
   if (input?.connection === undefined || !input.isRequest) return loss;
-  const [answer] = answersTo(graph, input, outcomeIndex);
+  const [answer] = inputsOf(graph, path, loss.node, outcomeIndex).flatMap((each) => answersTo(graph, each, outcomeIndex));
   if (answer !== undefined) return { ...loss, shows: [...loss.shows, answer.index] };
   const name = graph.nameOf(loss.node);
   return {

@@ -6,7 +6,8 @@ import { itemAt, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { isObservation } from '../../simulator/index.ts';
 import { errorAfter, quoteOf, writesOf } from '../graph/acts.ts';
-import { answersTo, endOfProcess, queriesOf } from '../graph/connections.ts';
+import { answersTo, carriesMessage, endOfProcess, queriesOf } from '../graph/connections.ts';
+import { copiesOf } from '../graph/copies.ts';
 import { isRead, type ReadHop } from '../graph/hop-graph.ts';
 import { chainTo, healthyRoute, inputsOf, isObservable, textCountIn } from '../graph/routes.ts';
 import { formatTime } from '../trace/describe.ts';
@@ -14,8 +15,17 @@ import { quoteTransfer } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { Cause } from './cause.ts';
 import { brokenWait, subscriptionsOf, unreadCause, waitOf } from './connection.ts';
-import { describeEnding, erasureAt, hasOnDisk, holds, type Loss, lossOf, serversOf } from './holders.ts';
-import { lastArrivalOf, type MessageSubject } from './subject.ts';
+import {
+  describeEnding,
+  erasureAt,
+  hasOnDisk,
+  holds,
+  type Loss,
+  lossOf,
+  serversOf,
+  storesMessages,
+} from './holders.ts';
+import { isStall, lastArrivalOf, type MessageSubject } from './subject.ts';
 
 /** The place where a message stopped: `node` had it, and `next` did not get it. */
 interface Stop {
@@ -31,13 +41,22 @@ interface Stop {
 export function missingCause(subject: MessageSubject): Cause | undefined {
   const { graph, target } = subject;
   if (!graph.isClient(target)) return lossOf(subject) ?? leaderCause(subject) ?? lastSeenCause(subject);
-  const atTarget = causeAtTarget(subject);
+  const atTarget = causeAtTarget(subject) ?? unansweredCause(subject);
   if (atTarget !== undefined) return atTarget;
   const stop = stopOf(subject);
   const loss = lossOf(subject);
   if (loss !== undefined && !(stop && stoppedBefore(subject, stop, loss))) return loss;
   if (stop?.isUnread) return unreadCause(subject, stop.output);
   return (stop && stopCause(subject, stop)) ?? brokenCause(subject) ?? lastSeenCause(subject);
+}
+
+/** Explains a stall in which a node has passed the message on, and waits for the answer on a dead connection. */
+function unansweredCause(subject: MessageSubject): Cause | undefined {
+  const { graph, finding, path, endIndex } = subject;
+  const upload = path.hops.findLast(({ isRequest, index }) => isRequest && index < endIndex);
+  if (!isStall(finding) || upload === undefined || answersTo(graph, upload, endIndex).length > 0) return undefined;
+  const wait = brokenWait(subject, upload);
+  return wait?.step === 'dead-connection' ? { ...wait, hops: [upload] } : undefined;
 }
 
 /** Whether the message had already missed its way when it was lost. */
@@ -156,11 +175,18 @@ function stopCause(subject: MessageSubject, { node, next, input, output }: Stop)
       shows: [error?.index, answer?.index, ending],
     };
   }
-  const servers = serversOf(subject);
+  const servers = serversOf(subject).filter((each) => each !== next);
   const holder = servers.find((each) => hasOnDisk(subject, each)) ?? servers.findLast((each) => holds(subject, each));
-  const isOwn = error !== undefined || holder === undefined;
+  const isUnstored = storesMessages(graph, node) && copiesOf(graph, path, node, endIndex).length === 0;
+  const files = isUnstored ? `. tutti finds other messages in the files of ${nameOf(node)}, but not this one` : '';
+  const isOwn = error !== undefined || holder === undefined || isUnstored;
   const start = isOwn ? read : `${nameOf(holds(subject, node) ? node : holder)} has ${path.id}`;
-  return { ...cause, ...wait, text: `${start}, but ${wait.text}`, shows: [error?.index, ...wait.shows] };
+  return {
+    ...cause,
+    ...wait,
+    text: `${start}, but ${wait.text}${files}`,
+    shows: [error?.index, graph.isClient(input.from) ? undefined : answer?.index, ...wait.shows],
+  };
 }
 
 /** Whether the healthy hop returns its message on the connection that has brought it, as `INSERT … RETURNING` does. */
@@ -216,12 +242,19 @@ function lastSeenCause(subject: MessageSubject): Cause | undefined {
   const { to: node, readIndex } = input;
   const error = errorAfter(graph, input);
   const hidden = writesOf(graph, node, readIndex, endIndex).find(({ isUnreadable }) => isUnreadable);
+  const example = graph.transfers.findLast(
+    (each) => each.index < endIndex && graph.isAt(each.to, target) && carriesMessage(graph, each),
+  );
+  const isVisible = example !== undefined && isObservable(graph, path, example.from, target);
+  const wait = isVisible ? waitOf(subject, subscriptionsOf(subject, target, example), readIndex) : undefined;
   const text = [
     `${nameOf(target)} lacks ${path.id}. It was last seen at ${nameOf(node)}, which read it ${sourceOf(subject, input)}`,
     error === undefined ? '' : `, and printed \`${quoteOf(error)}\``,
     hidden === undefined ? '' : `. tutti cannot read what it then sent to ${nameOf(hidden.to)}`,
+    wait?.step === 'not-answered' ? `. ${wait.text}` : '',
   ].join('');
-  return { step: 'last-seen', node, hops: [input], output: error?.pattern, text, shows: [error?.index, hidden?.index] };
+  const shows = [error?.index, hidden?.index, ...(wait?.shows ?? [])];
+  return { step: 'last-seen', node, hops: [input], output: error?.pattern, text, shows };
 }
 
 /** Explains a message that has arrived late by the longest wait between two steps on its path. */

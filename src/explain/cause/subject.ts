@@ -90,7 +90,8 @@ function receiverOf({ graph, path, target, endIndex }: MessageSubject): NodeId {
     graph.isClient(node) && !graph.isAt(node, path.sender) && !graph.isFreshClient(node);
   if (!graph.isClient(target) || path.deliveries.some(({ node }) => node !== path.sender)) return target;
   const addressees = path.hops.filter(({ to, index }) => isMember(to) && index < endIndex).map(({ to }) => to);
-  if (addressees.some((to) => graph.isAt(to, target))) return target;
+  const isTaken = path.hops.some(({ to, readIndex = endIndex }) => isMember(to) && readIndex < endIndex);
+  if (addressees.some((to) => graph.isAt(to, target)) || (graph.isFreshClient(target) && !isTaken)) return target;
   const inRoom = [...graph.paths.values()].filter(({ room }) => room === path.room);
   const member = inRoom.flatMap(({ deliveries }) => deliveries).find(({ node }) => isMember(node))?.node;
   return addressees.at(-1) ?? (target === path.sender ? member : undefined) ?? target;

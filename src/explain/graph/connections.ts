@@ -37,13 +37,17 @@ export function carriesMessage(graph: HopGraph, transfer: Transfer): boolean {
   });
 }
 
-/** Returns the node's requests, except those that are heartbeats or that upload a message. */
-export function queriesOf(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): readonly Transfer[] {
-  const isQuery = (each: Transfer) => !isHeartbeat(graph, each) && !carriesMessage(graph, each);
+/** Returns the node's writes on the connections that it has opened, except heartbeats. */
+export function requestsOf(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): readonly Transfer[] {
   return [...new Set([node, graph.processOf(node)])]
     .flatMap((each) => writesOf(graph, each, fromIndex, endIndex))
-    .filter((each) => each.isRequest && each.connection !== undefined && isQuery(each))
+    .filter((each) => each.isRequest && each.connection !== undefined && !isHeartbeat(graph, each))
     .sort((one, other) => one.index - other.index);
+}
+
+/** Returns the node's requests that upload no message. */
+export function queriesOf(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): readonly Transfer[] {
+  return requestsOf(graph, node, fromIndex, endIndex).filter((each) => !carriesMessage(graph, each));
 }
 
 /** Returns what the receiver wrote on the same connection after it had read the request, except heartbeats. */
@@ -105,7 +109,9 @@ export function endOfConnection(
 
 export function endOfProcess(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): number | undefined {
   const indices = graph.indicesOf(graph.processOf(node), fromIndex, endIndex);
-  return indices.find((index) => eventKinds[graph.at(index).what].endsProcess);
+  return indices.find(
+    (index) => graph.at(index).what === 'exit-reason' || eventKinds[graph.at(index).what].endsProcess,
+  );
 }
 
 /** Returns the last retransmission of the write's stream, if no data has arrived since the attempt before it. */

@@ -103,6 +103,11 @@ describe('a message that a client misses', () => {
     expect(causeOf([...feed, ...chunk, uploaded('c1-2'), pause], skipped)).toBe('not-sent server');
   });
 
+  it('does not say that a client never asked again, if a later message has reached it', () => {
+    const back = [first.call(c2, 'close'), uploaded('c1-2'), second.connect, second.asks('resume')];
+    expect(missed(...back, passed('c1-3', second))).toBe('not-sent server');
+  });
+
   it('blames nobody without a healthy message, or if one has come unseen', () => {
     expect(causeOf([uploaded('c1-2')], skipped)).toBe('last-seen server');
     const encoded = [uploaded('c1-3'), first.answers('3f9a1c'), delivers(c2, 'c1-3')];
@@ -148,6 +153,18 @@ describe('a message that a client misses', () => {
 });
 
 describe('a stall', () => {
+  it('names the dead connection on which a server waits for an answer', () => {
+    const steps = [
+      passed('c1-1'),
+      backend.connect,
+      uploaded('c1-2'),
+      backend.asks(text('c1-2')),
+      powerCycle(db),
+      pause,
+    ];
+    expect(causeOf(steps, { kind: 'stuck', nodes: [c2] })).toBe('dead-connection server, with a fix');
+  });
+
   it('follows a message after the new subscription', () => {
     const away = [operation(c2, { kind: 'disconnect' }), uploaded('c1-2'), operation(c2, { kind: 'connect' })];
     const back = [uploaded('c1-3'), reconnect, report(c2, 'subscribed', 'general'), uploaded('c1-4'), uploaded('c1-5')];
