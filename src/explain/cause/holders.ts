@@ -157,7 +157,9 @@ function withAcknowledgement({ graph, path, finding }: MessageSubject, loss: Los
   if (outcomeIndex === undefined || !isAcknowledged(graph, path) || !isPromised) return { ...loss, fix: undefined };
   const [input] = loss.hops;
   if (input?.connection === undefined || !input.isRequest) return loss;
-  const [answer] = inputsOf(graph, path, loss.node, outcomeIndex).flatMap((each) => answersTo(graph, each, outcomeIndex));
+  const [answer] = inputsOf(graph, path, loss.node, outcomeIndex).flatMap((each) =>
+    answersTo(graph, each, outcomeIndex),
+  );
   if (answer !== undefined) return { ...loss, shows: [...loss.shows, answer.index] };
   const name = graph.nameOf(loss.node);
   return {
@@ -273,36 +275,36 @@ function stateErasureAt({ graph, path, endIndex }: MessageSubject, node: NodeId)
   return { step: 'erased', node, index, hops, text, shows: [triggerOf(graph, graph.at(index).event), index] };
 }
 
-/** Explains a message that was acknowledged or delivered before it was durable. Tries first the server that answered. */
+/** Explains a message that was reported before it was durable. Tries first the server that has caused the report. */
 export function undurableCause(subject: MessageSubject): Cause | undefined {
-  const { graph, finding, target } = subject;
+  const { graph, finding, path, target, endIndex } = subject;
   const answerer = graph.entries[triggerOf(graph, finding.event) ?? -1]?.other ?? target;
-  const servers = serversOf(subject);
-  const causes = [...servers.filter((node) => node === answerer || node === target), ...servers].flatMap(
-    (node) => unsyncedAt(subject, node) ?? [],
-  );
-  return causes.find(({ step }) => step !== 'not-stored') ?? causes[0];
+  const readers = serversOf(subject);
+  const servers = [...readers.filter((node) => node === answerer || node === target), ...readers];
+  // The check has a name such as `delivered-before-durable`.
+  const report = `${path.id} was ${finding.check.split('-', 1)}`;
+  const unsynced = servers.flatMap((node) => unsyncedAt(subject, node, report) ?? []);
+  const [node] = servers;
+  if (node === undefined || unsynced.length > 0) return unsynced[0];
+  const hasWritten = (each: NodeId) =>
+    graph.indicesOf(each, path.sentIndex, endIndex).some((at) => isDiskWrite(graph, at));
+  if (servers.some(hasWritten)) return undefined;
+  const hops = inputsOf(graph, path, node, endIndex).slice(0, 1);
+  return { step: 'not-stored', node, hops, text: `${report} before any server had written it to a disk`, shows: [] };
 }
 
-function unsyncedAt(subject: MessageSubject, node: NodeId): Cause | undefined {
-  const { graph, finding, path, endIndex } = subject;
-  const hops = inputsOf(graph, path, node, endIndex).slice(0, 1);
-  const copies = copiesOf(graph, path, node, endIndex);
-  const live = copies.filter((copy) => copy.endIndex === undefined);
-  const event = `${path.id} was ${finding.check.startsWith('delivered') ? 'delivered' : 'acknowledged'}`;
-  const name = graph.nameOf(node);
-  if (copies.length === 0) {
-    const hasWritten = graph.indicesOf(node, hops[0]?.readIndex, endIndex).some((each) => isDiskWrite(graph, each));
-    const text = `${event} while ${name} had it only in memory`;
-    return hasWritten ? undefined : { step: 'not-stored', node, hops, text, shows: [] };
-  }
+function unsyncedAt(subject: MessageSubject, node: NodeId, report: string): Cause | undefined {
+  const { graph, path, endIndex } = subject;
+  const live = copiesOf(graph, path, node, endIndex).filter((copy) => copy.endIndex === undefined);
   const [copy] = live;
   if (copy === undefined) return diskErasureAt(subject, node);
   if (live.some((each) => isSynced(graph, each))) return undefined;
   const { syncIndex, writeIndex } = copy;
+  const name = graph.nameOf(node);
   const file = fileNameOf(copy.file);
+  const hops = inputsOf(graph, path, node, endIndex).slice(0, 1);
   const place = { node, hops, writeIndex, shows: [writeIndex, syncIndex] };
   if (syncIndex !== undefined)
-    return { ...place, step: 'disk-error', text: `${event}, although ${name} failed to sync ${file}` };
-  return { ...place, step: 'not-synced', text: `${event} before ${name} had synced ${file}` };
+    return { ...place, step: 'disk-error', text: `${report}, although ${name} had failed to sync ${file}` };
+  return { ...place, step: 'not-synced', text: `${report} before ${name} had synced ${file}` };
 }
