@@ -6,7 +6,6 @@ export { Checker, type CheckerOptions } from './checker.ts';
 export { ClusterStatus, type StallReason } from './cluster/status.ts';
 export { asConsequence, byTimestamp, consequencesLast, mergeViolations, type RunFindings } from './findings.ts';
 export { describeKey, describeKeyUnder, describeStatus, namesOfKeys } from './key-phrases.ts';
-export { causesOfKinds } from './messages/anomalies.ts';
 export type * from './messages/events.ts';
 export { exemptionReasons, exemptions } from './messages/exemptions.ts';
 export type * from './messages/findings.ts';

@@ -19,7 +19,6 @@ export {
   isHalted,
   judgeLog,
   judgeRun,
-  nameOfKind,
   type ReachedLimit,
 } from './run.ts';
 export {
@@ -39,7 +38,6 @@ export {
   type Judgement,
   judgementOf,
   keysOf,
-  kindOfFinding,
   merge,
   mergeAll,
   type OpenQuestion,

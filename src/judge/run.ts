@@ -52,11 +52,6 @@ export interface RunFacts {
   readonly endedEarly: boolean;
 }
 
-/** The name under which reports show a kind of finding. A broken invariant is shown with the name of its check. */
-export function nameOfKind(kind: string): string {
-  return kind === 'contract/threw' ? 'crashed' : kind.replace(/^.*\//, '');
-}
-
 /** `expect` and `known` come from the scenario, and can waive findings. */
 export function judgeRun(run: RunFacts, expect: Expectation, known: readonly KnownFinding[] = []): Judgement {
   const expected = expect.kind === 'violated' ? expect.names : [];

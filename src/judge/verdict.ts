@@ -125,11 +125,6 @@ export function isUnwaived({ waiver }: Finding): boolean {
   return waiver === null;
 }
 
-/** Returns the name of a finding's kind, such as `lost` or `contract/threw`. */
-export function kindOfFinding({ kind, property, check }: Pick<Violation, 'kind' | 'property' | 'check'>): string {
-  return kind ?? `${property}/${check}`;
-}
-
 function causesAmong(findings: readonly Finding[], { causedBy }: Finding): readonly Finding[] {
   if (causedBy === undefined) return [];
   return findings.filter((each) => isSameKey(each.key, causedBy.key) && !isSameKey(each.causedBy?.key, causedBy.key));

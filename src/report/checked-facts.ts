@@ -1,7 +1,7 @@
 /** The facts that say what the runs have checked and exercised, and why their verdict is open. */
 
 import { minOutageUs } from '../checker/index.ts';
-import type { Judgement } from '../judge/index.ts';
+import type { Judgement, OpenQuestion } from '../judge/index.ts';
 import { nameOfRun, type Percentiles } from '../run/index.ts';
 import type { Counters, RunId } from '../search/totals/counters.ts';
 import { capacityLines } from './backlogs.ts';
@@ -53,6 +53,10 @@ export function questionFacts({ verdict, questions }: Omit<Judgement, 'findings'
   return questions
     .filter(({ kind }) => verdict === 'inconclusive' || kind === 'diverged' || kind === 'limit')
     .flatMap(({ reason, remedy }) => [...fact('Open', [reason], 'warning'), ...fact('Remedy', [remedy])]);
+}
+
+export function questionText({ reason, remedy }: OpenQuestion): string {
+  return `${reason}; ${remedy}`;
 }
 
 export function verboseFacts(counters: Counters): Fact[] {

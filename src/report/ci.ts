@@ -13,6 +13,7 @@ import {
   joinedByCause,
 } from '../search/verdicts.ts';
 import type { SourceLine } from '../simulator/index.ts';
+import { questionText } from './checked-facts.ts';
 import { protocolLabel } from './command.ts';
 import { entryBlock, entryTitle, type FailureFiles, shownScenarios } from './entries.ts';
 import { colorsAt } from './format.ts';
@@ -21,7 +22,6 @@ import { searchSummary } from './search-summary.ts';
 import { type Fact, fact, type ResultTable } from './summary.ts';
 import { resultTable } from './table.ts';
 import { blockText, summaryText, verdictText } from './text.ts';
-import { questionText } from './verdict.ts';
 
 interface AnnotationOptions extends FailureFiles {
   /** Returns the path from the repository's root, or undefined for a file outside of it. */

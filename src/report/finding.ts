@@ -1,7 +1,4 @@
-/** Text that all reports share: the headline of a finding, the counts of messages, and the guarantees. */
-
-import { escapeLineBreaks } from '../base/escape.ts';
-import { causesOfKinds, exemptions, type Ledger, type LedgerState } from '../checker/index.ts';
+import { exemptions, type Ledger, type LedgerState } from '../checker/index.ts';
 import { withoutImpliedClaims } from '../contract/guarantees.ts';
 import {
   completeGuarantees,
@@ -13,7 +10,7 @@ import {
 } from '../contract/index.ts';
 import type { Finding } from '../judge/index.ts';
 import type { RunResult } from '../run/index.ts';
-import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
+import { formatCount, pluralize, shortDuration } from './format.ts';
 
 type Counts = RunResult['counts'];
 
@@ -30,58 +27,6 @@ export function findingTitle({ kind, property, check, missedBy }: Finding): stri
   const rule = `${property}/${check}`;
   if (kind === 'not-delivered' && missedBy !== undefined) return `not delivered to ${missedBy}`;
   return titlesOfChecks.get(rule) ?? (kind === undefined ? rule : kindInWords(kind));
-}
-
-/** `✗ duplicated  c1 got c2-4 twice   (exactly-once)`. The explanation and the notes follow, below the description. */
-export function findingHeadline(
-  finding: Finding,
-  colors: Colors,
-  namesProperty = finding.kind !== undefined,
-): string[] {
-  const title = `✗ ${findingTitle(finding)}`;
-  const property = namesProperty ? `   ${colors.faint(`(${finding.property})`)}` : '';
-  const [first, ...rest] = `${finding.description}${property}`.split('\n');
-  return [
-    `${colors.bad(title)}  ${first}`,
-    ...rest.map((line) => `  ${line}`),
-    ...explanationLines(finding).map((line) => `${' '.repeat(title.length)}  ${line}`),
-  ];
-}
-
-/** The lines that follow a description: where the message stopped, and then diagnoses and remedies. */
-export function explanationLines({ explanation, notes = [] }: Finding): string[] {
-  return [explanation?.text ?? [], notes].flat().map(escapeLineBreaks);
-}
-
-/** Returns the text fields of a finding, for JSON objects that do not include the complete finding. */
-export function sentencesOf({ description, explanation, notes }: Finding) {
-  return { description, ...(explanation && { explanation }), ...(notes && { notes }) };
-}
-
-const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-order'];
-
-/**
- * Returns a line such as `40 sent, 40 acknowledged: 1 lost, 0 duplicated, 0 out of order`, then the delivery counts,
- * and a line for each exemption. `sentRemark` is inserted after "sent".
- */
-export function countsLines(counts: Counts, sentRemark = ''): string[] {
-  const { sent, acknowledged, violated, exempted, ledger, isLowerBound } = counts;
-  // Do not print "0 duplicated" if some duplicates were exempted, because it would contradict the line about tolerated
-  // duplicates. The same goes for other kinds.
-  const isExempted = (kind: FindingKind) => exempted.some((each) => each.kind === kind);
-  // One kind of finding can hide another. For example, a misrouted message is not also counted as lost, so "0 lost"
-  // could be false.
-  const mayBeHidden = (kind: FindingKind) => causesOfKinds[kind]?.some((cause) => violated[cause]);
-  const knownZeros = alwaysCounted.filter((kind) => !isExempted(kind) && !mayBeHidden(kind));
-  const kinds = findingKinds.filter((kind) => violated[kind] || knownZeros.includes(kind));
-  const limit = isLowerBound ? ['these are lower bounds: counting stopped after a million missing deliveries'] : [];
-  const anomalies = kinds.length === 0 ? '' : `: ${listCounts(kinds, violated)}`;
-  return [
-    `${formatCount(sent)} sent${sentRemark}, ${formatCount(acknowledged)} acknowledged${anomalies}`,
-    ledgerText(ledger),
-    ...exemptedLines(exempted),
-    ...limit,
-  ];
 }
 
 const ledgerStates: readonly (readonly [LedgerState, string])[] = [

@@ -4,9 +4,9 @@ import { groupBy, itemAt } from '../base/lists.ts';
 import { type Stage, stages } from '../search/report.ts';
 import type { JudgedScenario, JudgedTest } from '../search/verdicts.ts';
 import { triedLines } from './bounds.ts';
+import { questionText } from './checked-facts.ts';
 import { formatCount, pluralize, roughTime, shortDuration } from './format.ts';
 import { type Fact, fact } from './summary.ts';
-import { questionText } from './verdict.ts';
 
 /** Says what weakens a pass of the plan. */
 export function planFacts(scenario: JudgedScenario, isVerbose: boolean): Fact[] {

@@ -107,7 +107,7 @@ describe('faulty', () => {
   ])('%s limits a repeated crash, and the report says so', (faulty, crashes) => {
     const run = simulate(scenario, { set: ['faults=[{ every: 100ms, crash: client }]', `model.faulty=${faulty}`] });
     expect([run.verdict, run.faults.get('crash')]).toEqual(['passed', crashes]);
-    expect(run.notes.join()).toContain(`was skipped whenever it would exceed \`faulty: ${faulty}\``);
+    expect(run.warnings.join()).toContain(`was skipped whenever it would exceed \`faulty: ${faulty}\``);
     expect(run.model).toMatchObject({ links: 'reliable', failures: 'crash-stop' });
   });
 

@@ -32,7 +32,7 @@ export interface Anomaly {
  * Maps each kind of anomaly to its possible root causes. For example, if a message is both `late` and `lost`, the loss
  * counts as the cause of the lateness.
  */
-export const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
+const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
   'not-delivered': ['lost', 'unexpected'],
   lost: ['unexpected'],
   late: ['out-of-order', 'lost', 'not-delivered', 'unexpected'],
