@@ -77,7 +77,7 @@ td.bad, td.warn { font-weight: bold; }
 .code-frame pre > * { display: block; padding: 1px 8px; color: inherit; }
 .code-frame small { font-size: inherit; user-select: none; }
 .code-frame mark { background: ${tint('violation', 12)}; box-shadow: inset 3px 0 var(--violation); }
-.screens { width: auto; max-width: none; max-height: 60vh; }
+.screens { width: auto; max-width: none; height: 55vh; }
 .scroll { overflow: auto; margin: 12px 0; }
 table { border-collapse: collapse; font-size: 13px; overflow-wrap: normal; }
 th, td { border-bottom: 1px solid var(--rule); padding: 2px 6px; font-weight: normal; text-align: left; }
