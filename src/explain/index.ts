@@ -11,10 +11,10 @@ import {
 } from '../run/result.ts';
 import { covers, type Trace, withCodeFrame } from '../run/trace.ts';
 import { causeOf } from './cause/find-cause.ts';
-import { subjectOf } from './cause/subject.ts';
 import { conflictOf } from './conflict/conflict.ts';
 import { HopGraph } from './graph/hop-graph.ts';
 import { tableOf } from './state-table.ts';
+import { subjectOf } from './subject.ts';
 import { overviewOf, timelinesOf } from './timeline/timeline.ts';
 
 /**

@@ -16,7 +16,7 @@ export function blockOf(report: FailureReport, facts: readonly Fact[] = []): Fin
   return {
     title: titleOf(finding, guarantees),
     guarantee: property,
-    cause: [explanation?.text ?? description, ...notes],
+    cause: [explanation?.text ?? description, ...(replacesNotes(finding) ? [] : notes)],
     steps: shortTimeline,
     stateTable,
     source,
@@ -51,4 +51,9 @@ export function titleOf(
   const symptom = key.program === undefined ? phrase.charAt(0).toUpperCase() + phrase.slice(1) : phrase;
   const phrases = faults.map((faultClass) => faultPhrases[faultClass]);
   return phrases.length === 0 ? symptom : `${symptom} after ${phrases.join(' and ')}`;
+}
+
+/** The notes of a stall guess at its cause, or repeat it. */
+function replacesNotes({ explanation }: Finding): boolean {
+  return ['dead-connection', 'retransmitting', 'forked'].includes(explanation?.difference?.step ?? '');
 }

@@ -1,7 +1,9 @@
 import type { TraceEntry } from '../../src/simulator/index.ts';
 
 /** Some fields of a trace entry. A test states only those that matter to it. */
-export type PartialEntry = Partial<Pick<TraceEntry, 'event' | 'cause' | 'atUs' | 'node' | 'other' | 'what'>> & {
+export type PartialEntry = Partial<
+  Pick<TraceEntry, 'event' | 'cause' | 'atUs' | 'node' | 'other' | 'what' | 'source'>
+> & {
   readonly name?: string | undefined;
   readonly detail?: unknown;
   readonly diskArguments?: readonly unknown[];

@@ -3,10 +3,10 @@ import { escapeInvisible } from '../../base/escape.ts';
 import type { Message } from '../../contract/index.ts';
 import { writesOf } from '../graph/acts.ts';
 import { chainTo } from '../graph/routes.ts';
+import { lastArrivalOf, type MessageSubject } from '../subject.ts';
 import { hasText } from '../trace/mentions.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { Cause } from './cause.ts';
-import { lastArrivalOf, type MessageSubject } from './subject.ts';
 
 export function alterationCause(subject: MessageSubject): Cause | undefined {
   const { graph, finding, path } = subject;

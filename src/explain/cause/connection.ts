@@ -14,12 +14,12 @@ import {
   retransmissionOf,
 } from '../graph/connections.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
+import type { MessageSubject } from '../subject.ts';
 import { formatTime } from '../trace/describe.ts';
 import { quoteTransfer, textOf } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { Cause } from './cause.ts';
 import { describeEnding } from './holders.ts';
-import type { MessageSubject } from './subject.ts';
 
 /** The second half of a sentence about a message that `waiter` lacks. */
 export type Wait = Omit<Cause, 'hops'>;
@@ -35,7 +35,7 @@ export function subscriptionsOf({ graph, endIndex }: MessageSubject, waiter: Nod
   );
   const model = queriesOf(graph, example.to, 0, (first ?? example).index).findLast(isOnConnection);
   if (model === undefined) return [];
-  const wordsOf = (text: string) => text.match(/[a-z]+/gi) ?? [];
+  const wordsOf = (text: string): readonly string[] => text.match(/[a-z]+/gi) ?? [];
   const words = wordsOf(textOf(graph, model));
   // Later words may differ, because a request after a reconnect has a cursor. In JSON, the first word is only a key.
   const start = ` ${words.slice(0, textOf(graph, model).startsWith('{') ? 2 : 1).join(' ')} `;

@@ -6,10 +6,10 @@ import { queriesOf } from '../graph/connections.ts';
 import { diskWritesOf } from '../graph/copies.ts';
 import { type Delivery, type HopGraph, isRead, type ReadHop } from '../graph/hop-graph.ts';
 import { chainTo, endsOf, inputsOf, isObservable, textCountIn } from '../graph/routes.ts';
+import type { MessageSubject } from '../subject.ts';
 import { quoteTransfer, randomIdsOf, textOf } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { Cause } from './cause.ts';
-import type { MessageSubject } from './subject.ts';
 
 export function duplicateCause(subject: MessageSubject): Cause | undefined {
   const { graph, finding, path, target, endIndex } = subject;
@@ -78,7 +78,7 @@ function queryFor(graph: HopGraph, { to, index, connection }: Transfer): Transfe
 }
 
 /** Blames neither side, because the receiver may have asked for the message again. */
-function sentAgain({ graph, path }: MessageSubject, first: Transfer, second: Transfer): Cause {
+function sentAgain({ graph, path, target }: MessageSubject, first: Transfer, second: Transfer): Cause {
   const { nameOf } = graph;
   const { from, to, index } = second;
   const place = { step: 'sent-again', node: from, peer: to, hops: [first, second] } as const;
@@ -87,7 +87,7 @@ function sentAgain({ graph, path }: MessageSubject, first: Transfer, second: Tra
     to === first.to ? `again${from === first.from ? '' : ` from ${nameOf(from)}`}` : `${nameOf(to)} got it too`;
   const request = queryFor(graph, second) === queryFor(graph, first) ? undefined : queryFor(graph, second);
   const occasion = request === undefined ? '' : `, after asking for ${quoteTransfer(graph, request)}`;
-  const text = `${got}, and ${again}${occasion}. Both copies were delivered`;
+  const text = `${got}, and ${again}${occasion}. Both copies were ${graph.isClient(target) ? 'delivered' : 'applied'}`;
   return { ...place, text, shows: [first.index, request?.index, index] };
 }
 

@@ -2,6 +2,7 @@
 
 import { printable } from '../../base/escape.ts';
 import { outputOf, quoteOf } from '../graph/acts.ts';
+import type { MessageSubject, Subject } from '../subject.ts';
 import { truncateText } from '../trace/describe.ts';
 import { alterationCause } from './alteration.ts';
 import type { Cause } from './cause.ts';
@@ -10,7 +11,6 @@ import { forkCause } from './fork.ts';
 import { undurableCause } from './holders.ts';
 import { delayCause, missingCause } from './missing.ts';
 import { orderCause } from './order.ts';
-import type { MessageSubject, Subject } from './subject.ts';
 
 /** A cause replaces the finding's description in a report. So there is none if the trace adds nothing to that. */
 export function causeOf(subject: Subject): Cause | undefined {

@@ -1,9 +1,9 @@
 /** Explains a fork: two peers or replicas have different messages at one position. Its symptoms vary. */
 import { type Commit, disputeOf } from '../conflict/conflict.ts';
 import { inputsOf } from '../graph/routes.ts';
+import type { Subject } from '../subject.ts';
 import type { Cause } from './cause.ts';
 import { erasureAt, serversOf } from './holders.ts';
-import type { Subject } from './subject.ts';
 
 export function forkCause(subject: Subject): Cause | undefined {
   const { graph, finding, isMissing } = subject;

@@ -10,11 +10,11 @@ import { answersTo, carriesMessage, endOfProcess, queriesOf } from '../graph/con
 import { type Copy, copiesOf, diskWritesOf, powerLossOf, stateDropsOf } from '../graph/copies.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { inputsOf } from '../graph/routes.ts';
+import { isAcknowledged, type MessageSubject } from '../subject.ts';
 import { fileNameOf } from '../trace/describe.ts';
 import { quoteTransfer } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { Cause } from './cause.ts';
-import { isAcknowledged, type MessageSubject } from './subject.ts';
 
 export interface Loss extends Cause {
   /** The trace entry from which the node no longer has the message. */

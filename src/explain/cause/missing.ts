@@ -10,6 +10,7 @@ import { answersTo, carriesMessage, endOfProcess, queriesOf } from '../graph/con
 import { copiesOf } from '../graph/copies.ts';
 import { isRead, type ReadHop } from '../graph/hop-graph.ts';
 import { chainTo, healthyRoute, inputsOf, isObservable, textCountIn } from '../graph/routes.ts';
+import { isStall, lastArrivalOf, type MessageSubject } from '../subject.ts';
 import { formatTime } from '../trace/describe.ts';
 import { quoteTransfer } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
@@ -25,7 +26,6 @@ import {
   serversOf,
   storesMessages,
 } from './holders.ts';
-import { isStall, lastArrivalOf, type MessageSubject } from './subject.ts';
 
 /** The place where a message stopped: `node` had it, and `next` did not get it. */
 interface Stop {

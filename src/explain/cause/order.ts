@@ -3,11 +3,11 @@ import { groupBy, itemAt } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
 import { inputsOf, textCountIn } from '../graph/routes.ts';
+import type { MessageSubject } from '../subject.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { Cause } from './cause.ts';
 import { unreadCause } from './connection.ts';
 import { missingCause } from './missing.ts';
-import type { MessageSubject } from './subject.ts';
 
 /** An output of a node that has the two messages in the wrong order, with the indices of `early` and `path`. */
 interface Output {

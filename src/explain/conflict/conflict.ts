@@ -5,8 +5,8 @@
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import { isObservation, operationOf } from '../../simulator/index.ts';
-import type { Subject } from '../cause/subject.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
+import type { Subject } from '../subject.ts';
 import { type History, historyOf, type Presence, presenceOf } from './history.ts';
 
 export interface Conflict {

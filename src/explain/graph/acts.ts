@@ -7,7 +7,7 @@ import { truncateText } from '../trace/describe.ts';
 import { isEvent } from '../trace/event-list.ts';
 import { commandsOf, promptUs, shapeOf, shorten } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
-import type { HopGraph } from './hop-graph.ts';
+import type { HopGraph, ReadHop } from './hop-graph.ts';
 
 export interface Act {
   readonly index: number;
@@ -69,28 +69,12 @@ export function actsIn(graph: HopGraph, transfer: Transfer): readonly Act[] {
     .map(({ text }) => ({ index, text, pattern: content instanceof Uint8Array ? shapeOf(text) : content.kind }));
 }
 
-type Input = Pick<Transfer, 'to' | 'readIndex'>;
-
-/** Returns the range in which a node reacts to a read or a request: for `promptUs`, or until a fault hits the node. */
-function reactionOf(graph: HopGraph, { to, readIndex }: Input): readonly [fromIndex: number, endIndex: number] {
-  if (readIndex === undefined) return [0, 0];
-  const promptIndex = graph.endOfTime(graph.timeOf(readIndex) + promptUs);
+/** Returns the last error that a node prints promptly after a read. */
+export function errorAfter(graph: HopGraph, { to, readIndex }: ReadHop): Act | undefined {
+  const endIndex = graph.endOfTime(graph.timeOf(readIndex) + promptUs);
   const isInjected = (index: number) => isFault(graph.at(index)) && !['disk', 'lost'].includes(graph.at(index).what);
-  return [readIndex, graph.indicesOf(to, readIndex, promptIndex).find(isInjected) ?? promptIndex];
-}
-
-/** Returns the last error that a node prints in reaction to a read. */
-export function errorAfter(graph: HopGraph, input: Input): Act | undefined {
-  return outputOf(graph, input.to, ...reactionOf(graph, input)).findLast(({ namesError }) => namesError);
-}
-
-/** Returns the receiver's next write back to the sender, except for heartbeats and writes about other messages. */
-export function answerTo(graph: HopGraph, input: Transfer): Transfer | undefined {
-  const { from, to, ids, connection } = input;
-  return writesOf(graph, to, ...reactionOf(graph, input)).find((each) => {
-    const isAboutOthers = each.ids.length > 0 && ids.length > 0 && !each.ids.some((id) => ids.includes(id));
-    return each.to === from && each.connection === connection && !isAboutOthers && actsIn(graph, each).length > 0;
-  });
+  const faultIndex = graph.indicesOf(to, readIndex, endIndex).find(isInjected);
+  return outputOf(graph, to, readIndex, faultIndex ?? endIndex).findLast(({ namesError }) => namesError);
 }
 
 export function writesOf(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): readonly Transfer[] {

@@ -104,7 +104,7 @@ export function loses({ ranges }: LostData, id: MessageId): boolean {
   return ranges.some(({ before }) => has(before)) && !ranges.some(({ after }) => has(after));
 }
 
-export function isWithin(file: string, path: string): boolean {
+function isWithin(file: string, path: string): boolean {
   return `${file}/`.startsWith(`${path}/`);
 }
 

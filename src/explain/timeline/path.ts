@@ -5,18 +5,17 @@
 
 import { groupBy, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { eventKinds, isObservation, isPacketEntry } from '../../simulator/index.ts';
+import { isObservation, isPacketEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import type { Cause } from '../cause/cause.ts';
 import { serversOf } from '../cause/holders.ts';
-import type { MessageSubject, Subject } from '../cause/subject.ts';
-import { isStall } from '../cause/subject.ts';
-import type { Rival } from '../conflict/conflict.ts';
-import type { Transition } from '../conflict/history.ts';
 import { outputOf, triggerOf } from '../graph/acts.ts';
-import { type Copy, copiesOf, isWithin, powerLossOf, stateDropsOf } from '../graph/copies.ts';
+import { answersTo, endOfProcess } from '../graph/connections.ts';
+import { type Copy, copiesOf, stateDropsOf } from '../graph/copies.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
 import { chainTo, endsOf, inputsOf } from '../graph/routes.ts';
+import type { MessageSubject, Subject } from '../subject.ts';
+import { isStall } from '../subject.ts';
 import { mentions } from '../trace/mentions.ts';
 import { promptUs } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
@@ -37,40 +36,17 @@ export function pathLines(subject: MessageSubject, cause: Cause): readonly Line[
     ...endsOf(path.changes.filter(({ index }) => isEarlier(index))),
   ];
   const isAboutStorage = !graph.isClient(target) || ['lost', 'lost-update', 'not-durable'].includes(finding.kind ?? '');
-  const stores = isAboutStorage ? serversOf(subject) : [cause.node].filter((node) => !graph.isClient(node));
+  const stores = isAboutStorage
+    ? serversOf(subject).slice(0, maxPerRule)
+    : [cause.node].filter((node) => !graph.isClient(node));
   const intoStores = stores.flatMap((node) => inputsOf(graph, path, node, endIndex).slice(0, 1));
   const lastHops = [...cause.hops.filter(({ ids }) => ids.includes(path.id)), ...intoStores];
   return [
     ...linesAt(...requests.flatMap(({ id, index }) => [index, graph.outcomes.get(id)]).filter(isEarlier)),
     ...linesAt(observer?.index, ...named.map(({ index }) => index), firstApplication(subject)),
     ...lastHops.flatMap((last) => hopLines(graph, path, last)),
-    ...stores.flatMap((node) => storageLines(subject, node, isAboutStorage)),
-  ];
-}
-
-/**
- * Follows a rival message through the states of the replicas. Its hops say less, because a client may send it to every
- * replica, and each election may send it again.
- */
-export function replicationLines({ graph, finding, endIndex }: Subject, cause: Cause, rival: Rival): readonly Line[] {
-  const { path, gains, losses } = rival;
-  const firstAtNodes = <Event extends { readonly node: NodeId }>(events: readonly Event[]) =>
-    groupBy(events, ({ node }) => node)
-      .slice(0, maxPerRule - 1)
-      .map(([first]) => first);
-  const deliveries = firstAtNodes(path.deliveries.filter(({ node }) => finding.nodes.includes(node)));
-  const reports = [path.sentIndex, graph.outcomes.get(path.id), ...deliveries.map(({ index }) => index)];
-  const stateLine = ({ index }: Transition, verb: string) => ({
-    index,
-    text: `${verb} ${path.id} in its state`,
-  });
-  return [
-    ...linesAt(...reports).filter(({ index }) => index < endIndex),
-    ...firstAtNodes(gains).map((gain) => stateLine(gain, 'now has')),
-    ...firstAtNodes(losses).map((loss) =>
-      loss.crash ? stateLine(loss, 'has restarted without') : { index: loss.index },
-    ),
-    ...cause.hops.filter(({ ids }) => ids.includes(path.id)).flatMap((last) => hopLines(graph, path, last)),
+    ...linesAt(...lastHops.map((hop) => (hop.isRequest ? answersTo(graph, hop, endIndex)[0]?.index : undefined))),
+    ...stores.flatMap((node) => storageLines(subject, node)),
   ];
 }
 
@@ -91,63 +67,30 @@ export function hopLines(graph: HopGraph, path: MessagePath, last: Transfer): re
 }
 
 /**
- * Returns lines for the node's first copy of the message on disk, and for its last copy if all are gone or the finding
- * is a duplicate. Other copies, such as those in snapshots, explain nothing. Also returns lines for the erasure of a
- * copy from the disk or from the node's state.
+ * Returns lines for the node's first and last copy of the message on disk, and for its drops from the node's state.
+ * Other copies, such as those in snapshots, explain nothing.
  */
-function storageLines(subject: MessageSubject, node: NodeId, hasDetails: boolean): readonly Line[] {
-  const { graph, path, endIndex } = subject;
+function storageLines({ graph, finding, path, endIndex }: MessageSubject, node: NodeId): readonly Line[] {
   const copies = copiesOf(graph, path, node, endIndex);
   const isGone = copies.every((copy) => copy.endIndex !== undefined);
+  const shown = isGone || finding.kind === 'duplicated' ? endsOf(copies) : copies.slice(0, 1);
+  const erasures = isGone ? shown.filter((copy) => copy.endIndex !== copy.writeIndex) : [];
   const drops = stateDropsOf(graph, path, node, endIndex).map(({ index }) => index);
-  const shown = isGone || subject.finding.kind === 'duplicated' ? endsOf(copies) : copies.slice(0, 1);
-  const isReplaced = (index: number) => graph.at(index).name === 'rename';
-  const erased = isGone
-    ? shown
-    : copies.filter((copy) => copy.endIndex !== undefined && !isReplaced(copy.endIndex)).slice(-1);
   return [
-    ...shown.flatMap((copy) => (hasDetails || erased.length > 0 ? copyLines(graph, copy) : linesAt(copy.writeIndex))),
-    ...(hasDetails || isGone ? erased.flatMap((copy) => erasureLines(subject, copy)) : []),
+    ...shown.flatMap((copy) => copyLines(graph, copy)),
+    ...erasures.flatMap(({ endIndex: index = 0 }) =>
+      graph.at(index).what === 'disk' ? { index, remark: `which had ${path.id}` } : [],
+    ),
     ...linesAt(...endsOf(drops).flatMap((index) => [triggerOf(graph, graph.at(index).event), index])),
   ];
 }
 
-export function copyLines(
-  graph: HopGraph,
-  { node, writeIndex, syncIndex, renames, damageIndex }: Copy,
-): readonly Line[] {
-  const isAfterRestart = graph
-    .indicesOf(node, writeIndex, syncIndex)
-    .some((index) => eventKinds[graph.at(index).what].endsProcess);
-  const hasSync = syncIndex !== undefined && !isAfterRestart;
+export function copyLines(graph: HopGraph, { node, writeIndex, syncIndex, renames }: Copy): readonly Line[] {
+  const hasSync = syncIndex !== undefined && endOfProcess(graph, node, writeIndex, syncIndex) === undefined;
   return [
     { index: writeIndex, remark: hasSync || graph.at(writeIndex).detail !== undefined ? undefined : 'without a sync' },
-    ...linesAt(syncIndex, ...endsOf(renames), damageIndex && powerLossOf(graph, damageIndex)),
+    ...linesAt(syncIndex, ...endsOf(renames)),
   ];
-}
-
-/**
- * Returns timeline lines that show how a message was erased from a disk. If a power loss removed the file's directory
- * entry, the lines include the call that created or renamed the file, and the next directory sync.
- */
-function erasureLines(
-  { graph, path }: MessageSubject,
-  { node, file, writeIndex, endIndex = 0 }: Copy,
-): readonly Line[] {
-  const entry = graph.at(endIndex);
-  if (entry.what !== 'data-loss')
-    return endIndex === writeIndex ? [] : [{ index: endIndex, remark: `which had ${path.id}` }];
-  const earlier = entry.detail.isNameLost ? graph.indicesOf(node, 0, endIndex) : [];
-  const naming = earlier.findLast((index) => {
-    const call = graph.at(index);
-    return (
-      call.what === 'disk' &&
-      ['create', 'rename'].includes(call.name) &&
-      isWithin(file, String(call.diskArguments.at(-1)))
-    );
-  });
-  const sync = earlier.find((index) => index > (naming ?? 0) && graph.at(index).name === 'syncDirectory');
-  return linesAt(naming, sync, powerLossOf(graph, endIndex));
 }
 
 /**

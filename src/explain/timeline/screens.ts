@@ -6,8 +6,8 @@ import { printable } from '../../base/escape.ts';
 import { excerptOf } from '../../base/lists.ts';
 import type { ListEntry, NodeId } from '../../contract/index.ts';
 import { isObservation } from '../../simulator/index.ts';
-import type { Subject } from '../cause/subject.ts';
 import { editShownBy, type MessagePath } from '../graph/hop-graph.ts';
+import type { Subject } from '../subject.ts';
 import { shorten } from '../trace/transfer-text.ts';
 import type { Line } from './lines.ts';
 

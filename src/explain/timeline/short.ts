@@ -6,9 +6,9 @@ import { groupBy } from '../../base/lists.ts';
 import type { TimelineStep } from '../../run/result.ts';
 import { deliveredId, eventKinds, isPacketEntry, sidesOf, type TraceEntry } from '../../simulator/index.ts';
 import type { Cause } from '../cause/cause.ts';
-import { isAcknowledged, type Subject } from '../cause/subject.ts';
 import type { MessagePath } from '../graph/hop-graph.ts';
 import { chainTo } from '../graph/routes.ts';
+import { isAcknowledged, type Subject } from '../subject.ts';
 import { beginsFault, endOfFault } from './faults.ts';
 
 export const maxShortSteps = 12;

@@ -4,34 +4,32 @@
  */
 
 import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
-import type { MessageId } from '../../contract/index.ts';
+import type { MessageId, NodeId } from '../../contract/index.ts';
 import type { RunReport, TimelineStep } from '../../run/result.ts';
 import { deliveredId, isFault, isPacketEntry, sidesOf } from '../../simulator/index.ts';
 import type { Cause } from '../cause/cause.ts';
-import type { Subject } from '../cause/subject.ts';
-import { isStall } from '../cause/subject.ts';
 import { type Conflict, hasTable } from '../conflict/conflict.ts';
 import { outputOf } from '../graph/acts.ts';
 import { copiesOf, diskWritesOf } from '../graph/copies.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
-import { endsOf, inputsOf } from '../graph/routes.ts';
+import { inputsOf } from '../graph/routes.ts';
+import type { Subject } from '../subject.ts';
+import { isStall } from '../subject.ts';
 import { describeEvent, formatTime } from '../trace/describe.ts';
 import { promptUs } from '../trace/transfer-text.ts';
 import {
-  connectionAt,
-  connectionLines,
   contextOf,
-  detectionLines,
   electionLines,
   faultLines,
   fewFaults,
+  logLines,
   maxPerRule,
   protocolLines,
-  unusualLines,
+  requestLines,
 } from './context.ts';
 import { beginsFault, type Phrase } from './faults.ts';
 import { describeEntry, type Line, linesAt } from './lines.ts';
-import { causeLines, copyLines, exitLines, hopLines, pathLines, replicationLines, violatingIndexOf } from './path.ts';
+import { causeLines, copyLines, exitLines, hopLines, pathLines, violatingIndexOf } from './path.ts';
 import { screenLines } from './screens.ts';
 import { maxShortSteps, shortIndicesOf, withJointFaults } from './short.ts';
 
@@ -61,25 +59,16 @@ export function timelinesOf(
     ...ofEnd,
     ...linesAt(...shortIndices),
     ...linesAt(...rivals.map(({ commitIndex }) => commitIndex)),
-    ...paths.flatMap((each) => {
-      const rival = rivals.find(({ path, gains }) => path === each && gains.length > 0);
-      return rival ? replicationLines(subject, cause, rival) : pathLines({ ...subject, path: each }, cause);
-    }),
+    ...paths.flatMap((each) => pathLines({ ...subject, path: each }, cause)),
     ...ofVictim.slice(-maxPerRule),
     ...ofObservers.flatMap((lines) => lines.slice(-1)),
   ];
-  // A cause may name a much older request, such as a subscription. The events around that request explain nothing.
-  const firstIndex = Math.min(...paths.map(({ sentIndex }) => sentIndex));
-  const isOld = (index: number) => index < firstIndex && graph.writtenAt(index) !== undefined && paths.length > 0;
-  const anchors = ofPath.map(({ index }) => index).filter((index) => index < endIndex && !isOld(index));
-  const context = contextOf(subject, cause, anchors.length > 0 ? anchors : [endIndex - 1]);
+  const anchors = ofPath.map(({ index }) => index).filter((index) => index < endIndex);
+  const context = contextOf(subject, anchors.length > 0 ? anchors : [endIndex - 1]);
   const faults = faultLines(context, isShrunk);
   const lastIndex = violatingIndex === undefined ? endIndex : Math.max(...anchors);
   // The table of a conflict shows the packets and the changes of state that matter.
-  const rules =
-    conflict && hasTable(conflict)
-      ? [unusualLines, electionLines, detectionLines]
-      : [connectionLines, unusualLines, protocolLines, detectionLines];
+  const rules = conflict && hasTable(conflict) ? [logLines, electionLines] : [requestLines, logLines, protocolLines];
   const around = [...faults.lines, ...rules.flatMap((rule) => rule(context))].filter(({ index }) => index < lastIndex);
   const ofExits = firstExitsIn(graph, [...ofPath, ...around]).flatMap((index) => exitLines(graph, index));
   const selected = [...ofPath, ...around, ...ofExits];
@@ -167,48 +156,32 @@ export function overviewOf(graph: HopGraph): readonly TimelineStep[] {
   const shown = faults.slice(0, fewFaults);
   const detections = graph.entries.flatMap(({ what }, index) => (what === 'detection' ? index : []));
   const sent = [...graph.paths.values()].filter(({ isProbe }) => !isProbe);
-  const neighbours = (shown.length === 0 ? [0] : shown).flatMap((faultIndex) => {
-    const before = sent.findLast(({ sentIndex }) => sentIndex < faultIndex);
-    const after = sent.find(({ sentIndex }) => sentIndex >= faultIndex);
-    return [before, after].flatMap((path) => (path === undefined ? [] : { path, faultIndex }));
-  });
-  const followed = groupBy(neighbours, ({ path }) => path)
-    .slice(0, maxPerRule)
-    .map(([first]) => first);
+  const neighbours = (shown.length === 0 ? [0] : shown).flatMap((faultIndex) => [
+    sent.findLast(({ sentIndex }) => sentIndex < faultIndex),
+    sent.find(({ sentIndex }) => sentIndex >= faultIndex),
+  ]);
+  const hit = shown.flatMap((index) => sidesOf(graph.at(index)).flat());
+  const followed = [...new Set(neighbours)].filter((path) => path !== undefined).slice(0, maxPerRule);
   const lines = [
-    ...linesAt(...shown),
-    ...linesAt(...detections.slice(0, maxPerRule)),
-    ...followed.flatMap(({ path, faultIndex }) => arrivalLines(graph, path, faultIndex)),
+    ...linesAt(...shown, ...detections.slice(0, maxPerRule)),
+    ...followed.flatMap((path) => arrivalLines(graph, path, hit)),
   ];
-  return longSteps(
-    graph,
-    lines,
-    faults,
-    followed.map(({ path }) => path.id),
-  );
+  const ids = followed.map(({ id }) => id);
+  return longSteps(graph, lines, faults, ids);
 }
 
-/**
- * Returns lines for the message's path to a client that the fault affects, or else to the client that gets the message
- * last.
- */
-function arrivalLines(graph: HopGraph, path: MessagePath, faultIndex: number): readonly Line[] {
-  const hit = sidesOf(graph.at(faultIndex)).flat();
-  const deliveries = path.deliveries.filter(
+/** Returns lines for the message's path to a client that a fault has hit, or else to the one that gets it last. */
+function arrivalLines(graph: HopGraph, path: MessagePath, hit: readonly NodeId[]): readonly Line[] {
+  const live = path.deliveries.filter(
     ({ node, index }) => !graph.isFreshClient(node) && graph.at(index).name !== 'readReturned',
   );
-  const delivery = deliveries.find(({ node }) => hit.includes(node)) ?? deliveries.at(-1);
+  const delivery = live.find(({ node }) => hit.includes(node)) ?? live.at(-1);
   const last = (delivery && inputsOf(graph, path, delivery.node, delivery.index).at(-1)) ?? path.hops[0];
-  const store = diskWritesOf(graph, path.id)
-    .map((index) => graph.at(index).node)
-    .find((node) => !graph.isClient(node));
-  const wait = delivery ? graph.indicesOf(delivery.node, path.sentIndex, delivery.index) : [];
-  const reconnects = wait.filter((index) =>
-    ['disconnected', 'connected', 'subscribed'].includes(graph.at(index).name ?? ''),
-  );
-  const [copy] = store === undefined ? [] : copiesOf(graph, path, store, graph.finalReadsIndex);
+  const writeIndex = diskWritesOf(graph, path.id).find((index) => !graph.isClient(graph.at(index).node));
+  const [copy] =
+    writeIndex === undefined ? [] : copiesOf(graph, path, graph.at(writeIndex).node, graph.finalReadsIndex);
   return [
-    ...linesAt(path.sentIndex, graph.outcomes.get(path.id), delivery?.index, ...endsOf(reconnects)),
+    ...linesAt(path.sentIndex, graph.outcomes.get(path.id), delivery?.index),
     ...(last ? hopLines(graph, path, last) : []),
     ...(copy ? copyLines(graph, copy) : []),
   ];
@@ -260,9 +233,13 @@ function withStep(steps: readonly TimelineStep[], step: TimelineStep): readonly 
  */
 function connectionTags(graph: HopGraph, indices: readonly number[]): ReadonlyMap<number, string> {
   const pairOf = (index: number) => [graph.at(index).node, graph.at(index).other].sort().join();
+  const connectionAt = (index: number) => {
+    const { what, detail } = graph.at(index);
+    return what === 'socket' ? detail.connection : undefined;
+  };
   const onSockets = indices.filter((index) => graph.at(index).what === 'socket');
   const tags = groupBy(onSockets, pairOf).flatMap((ofPair) => {
-    const ofConnections = groupBy(ofPair, (index) => connectionAt(graph, index));
+    const ofConnections = groupBy(ofPair, connectionAt);
     if (ofConnections.length === 1) return [];
     return ofConnections.flatMap((own, nth) => own.map((index) => [index, ` [connection ${nth + 1}]`] as const));
   });

@@ -191,7 +191,3 @@ function read(stream: Stream, index: number, length: number): void {
     start = end;
   }
 }
-
-export function isBetween({ from, to }: Transfer, [one, other]: readonly NodeId[]): boolean {
-  return (from === one && to === other) || (from === other && to === one);
-}

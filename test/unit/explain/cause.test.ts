@@ -105,7 +105,7 @@ describe('a message that a client misses', () => {
 
   it('does not say that a client never asked again, if a later message has reached it', () => {
     const back = [first.call(c2, 'close'), uploaded('c1-2'), second.connect, second.asks('resume')];
-    expect(missed(...back, passed('c1-3', second))).toBe('not-sent server');
+    expect(missed(...back, passed('c1-3', second))).toBe('not-answered server');
   });
 
   it('blames nobody without a healthy message, or if one has come unseen', () => {
@@ -283,7 +283,12 @@ describe('the last holder of a lost message', () => {
     });
 
     it('is a queue that has synced the job, and sent it on a connection that ends', () => {
-      const sent = [first.write(server, text('c1-2')), first.call(c2, 'error', { errno: 'ECONNRESET' })];
+      const sent = [
+        first.write(server, text('c1-2')),
+        first.call(c2, 'error', { errno: 'ECONNRESET' }),
+        ...reconnect.slice(1),
+        ...second.answers('none'),
+      ];
       expect(causeOf([passed('c1-1'), uploaded('c1-2'), stored, synced, answered, sent], job)).toBe('not-read server');
     });
   });

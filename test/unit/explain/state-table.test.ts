@@ -70,7 +70,7 @@ it('shows the packet after which a replica drops a committed message, the electi
   const result = runViewstamped('vr-state-transfer', 'truncates-before-state-transfer');
   const text = textOf(result);
   expect(text).toMatch(/r2 receives Commit \(view 3.*\n.* state-transfer .*\n +log +\[\*c1-s1\] +\[\] +\[\]/);
-  expect(text).toMatch(/r2 receives DoViewChange .*becomes the leader/);
+  expect(result.stateTable?.rows.map((row) => row.text)).toContainEqual(expect.stringMatching(/DoViewChange .*leader/));
   expect(text).toMatch(/✗ .*applies \+c2-s1[\s\S]* log +\[\*c1-s1\] +\[\+c2-s1\] +\[\+c2-s1\]/);
   expect(result.finding?.explanation?.difference?.step).toBe('forked');
   expect(stateTableSchema.parse(result.stateTable).nodes).toEqual(['r1', 'r2', 'r3']);

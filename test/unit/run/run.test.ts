@@ -35,7 +35,7 @@ describe('a run that fails', () => {
     expect(explainFinding(traceOf(details), result, violation).timeline.length).toBeGreaterThan(1);
     const late = { ...violation, event: 250_001 };
     expect(explainFinding(traceOf(details), result, late)).toMatchObject({
-      timeline: [{ text: expect.stringContaining('no timeline') }],
+      timeline: [{ actor: '', mark: 'violation' }],
     });
   });
 });

@@ -140,6 +140,6 @@ describe('the perfect failure detector', () => {
         ],
       },
     );
-    expect(timeline.map(({ text }) => text)).toContain('master-1 learns that c2 has crashed');
+    expect(timeline.map(({ actor, text }) => `${actor} ${text}`)).toContain('master-1 learns that c2 has crashed');
   });
 });

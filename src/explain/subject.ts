@@ -1,8 +1,8 @@
 /** Chooses the message that an explanation traces, and the target node to which it is traced. */
-import type { FindingKind, NodeId, Violation } from '../../contract/index.ts';
-import { isFault, isPacketEntry, operationOf, type TraceEntry } from '../../simulator/index.ts';
-import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
-import { inputsOf } from '../graph/routes.ts';
+import type { FindingKind, NodeId, Violation } from '../contract/index.ts';
+import { isFault, isPacketEntry, operationOf, type TraceEntry } from '../simulator/index.ts';
+import type { HopGraph, MessagePath } from './graph/hop-graph.ts';
+import { inputsOf } from './graph/routes.ts';
 
 export interface Subject {
   readonly graph: HopGraph;
