@@ -162,7 +162,7 @@ export function shrinkSummary(
   { changes, out }: ShrinkParts,
 ): Summary {
   const { counterexample, scenario, violation } = failure;
-  // As in a replay, nothing waives the recorded finding.
+  // The recorded finding is never waived, even if the scenario expects it.
   const { verdict } = merge({ findings: [{ ...violation, waiver: null }] });
   const facts = [...neededFacts(counterexample), ...(out === undefined ? [] : replayFact(out))];
   const canContinue = out !== undefined && counterexample?.isMinimal === false;
