@@ -158,7 +158,7 @@ export const scenarioOptions = optionGroup('Scenario:', {
 
 export const verboseOption = {
   short: 'v',
-  help: 'print all details, such as the delivery state of each message',
+  help: 'print all details, such as the full table and the counts of events',
 } as const;
 
 export const jsonOption = { help: 'print one JSON object instead of text' } as const;

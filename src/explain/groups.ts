@@ -22,17 +22,3 @@ export function isOtherDifference(one: Difference, other: Difference): boolean {
 export function differenceOf({ explanation }: Finding): Difference {
   return explanation?.difference;
 }
-
-/** Both findings must come from the same run, because different runs reuse message ids. */
-export function isAboutSameMessage(one: Finding, other: Finding): boolean {
-  return subjectsOf(one).some((id) => subjectsOf(other).includes(id));
-}
-
-/**
- * Returns the ids of the messages that a finding is about. An order violation is about two messages. For other kinds,
- * `related` is only evidence, such as the later message that reveals a gap.
- */
-function subjectsOf({ kind, explanation, messageId, related }: Finding): readonly string[] {
-  const ids = [messageId ?? explanation?.messageId, kind === 'out-of-order' ? related : undefined];
-  return ids.filter((id) => id !== undefined);
-}

@@ -174,13 +174,13 @@ const trialTexts = {
 };
 
 /** Says how the entry compares with the base revision. Empty without a base. */
-export function comparisonText({ damage, trial }: JudgedEntry): string {
+function comparisonText({ damage, trial }: JudgedEntry): string {
   if (damage) return `affects ${pluralize(damage.change, 'message')}, and ${formatCount(damage.base)} in the base`;
   return trial ? [trialTexts[trial.outcome], trial.reason ?? []].flat().join(': ') : '';
 }
 
 /** Says where an entry has occurred, such as `in 12 tests (a, b, …) and 1 seed (7)`. */
-export function extentText({ tests, seeds }: Extent): string {
+function extentText({ tests, seeds }: Extent): string {
   const names = tests.map(({ name }) => name);
   return `in ${[...countedNames(names, 'test'), ...countedNames(seeds, 'seed')].join(' and ')}`;
 }

@@ -2,7 +2,7 @@
 
 export { annotations, jobSummary, junitText } from './ci.ts';
 export { commandLine, pathInFolder, repeatCall } from './command.ts';
-export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
+export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize } from './format.ts';
 export { reportJson } from './json.ts';
 export { type ErrorJson, type ReportJson, reportJsonSchema, reportSchema } from './json-schema.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';

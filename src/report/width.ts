@@ -21,6 +21,10 @@ export function wrap(line: string, width: number): string[] {
 
 export function truncate(line: string, width: number): string {
   if (stringWidth(line) <= width) return line;
-  const [start] = wrapAnsi(line, width - 1, { hard: true, wordWrap: false, trim: false }).split('\n');
+  let start = '';
+  for (const { segment } of new Intl.Segmenter('en').segment(line)) {
+    if (stringWidth(start + segment) >= width) break;
+    start += segment;
+  }
   return `${start}…`;
 }

@@ -208,6 +208,6 @@ export function joinedByCause(entries: readonly JudgedEntry[]) {
   return groupBy(entries, causeIdOf);
 }
 
-export function causeIdOf({ suite, key, cause, status }: JudgedEntry): string {
+function causeIdOf({ suite, key, cause, status }: JudgedEntry): string {
   return `${suite.fileStem} ${idOfKey(key)} ${status} ${cause}`;
 }

@@ -75,7 +75,8 @@ export type TaskResult =
  */
 export type TaskStatus =
   | { readonly kind: 'alive' }
-  | { readonly kind: 'notice' | 'milestone'; readonly text: string }
+  | { readonly kind: 'notice'; readonly text: string }
+  | { readonly kind: 'milestone'; readonly text: string }
   | { readonly kind: 'found'; readonly reply: RanReply }
   | { readonly kind: 'shrink-run' }
   | { readonly kind: 'smaller'; readonly failure: Failure };

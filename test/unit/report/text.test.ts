@@ -15,6 +15,7 @@ function summaryWith(text: string): Summary {
   const facts = [{ label: 'Note', lines: [text, `  ${text}`], kind: 'warning' as const }];
   const row = {
     atUs: 1,
+    event: 1,
     text,
     cells: [
       { isDown: false, values: [text] },
