@@ -36,13 +36,14 @@ function outcomeOfSeveral(report: JudgedReport): string {
   const countOf = (wanted: string) => scenarios.filter(({ verdict }) => verdict === wanted).length;
   const all = pluralize(report.scenarios.length, 'scenario');
   if (report.verdict === 'failed') return `${findingsText(scenarios)}, in ${countOf('failed')} of ${all}`;
-  if (report.verdict === 'inconclusive') return `${countOf('passed')} of ${all} passed`;
-  return listOf([...waiversOf(scenarios), pluralize(scenarios.length, 'scenario')]);
+  if (report.verdict === 'inconclusive')
+    return listOf([`${countOf('passed')} of ${all} passed`, unfinishedText(report.scenarios)]);
+  return listOf([...waiversOf(scenarios), pluralize(scenarios.length, 'scenario'), unfinishedText(report.scenarios)]);
 }
 
 /** Such as `2 findings, in 4 of 71 tests`, or `40 deliveries, seed 1`. */
 export function outcomeOf(scenario: JudgedScenario, report: JudgedReport): string {
-  const { verdict, plan, counters, notStarted, unfinished } = scenario;
+  const { verdict, plan, counters } = scenario;
   if (verdict === 'failed') return `${findingsText([scenario])}, ${failedRunsText(scenario)}`;
   if (counters.runs === 0) return 'no run has finished';
   if (lacksSmokeTests(scenario, report)) {
@@ -53,14 +54,20 @@ export function outcomeOf(scenario: JudgedScenario, report: JudgedReport): strin
     plan === null
       ? (counters.verdicts.inconclusive ?? 0)
       : inconclusiveTestsOf(scenario).length + counters.randomRuns.inconclusive.count;
-  const notRun = notStarted + unfinished.filter(({ isAtDeadline }) => isAtDeadline).length;
   return listOf([
     ...waiversOf([scenario]),
     plan === null && pluralize(counters.deliveries, 'delivery', 'deliveries'),
     runsText(scenario),
     counters.runs > 1 && inconclusive > 0 && `${formatCount(inconclusive)} inconclusive`,
-    notRun > 0 && `${pluralize(notRun, 'run')} not finished`,
+    unfinishedText([scenario]),
   ]);
+}
+
+/** Counts the runs for which `--for` has left no time. */
+function unfinishedText(scenarios: readonly JudgedScenario[]): string | false {
+  const cutOff = scenarios.flatMap(({ unfinished }) => unfinished).filter(({ isAtDeadline }) => isAtDeadline);
+  const count = scenarios.reduce((sum, { notStarted }) => sum + notStarted, cutOff.length);
+  return count > 0 && `${pluralize(count, 'run')} not finished`;
 }
 
 function findingsText(scenarios: readonly JudgedScenario[]): string {

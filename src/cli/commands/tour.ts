@@ -27,8 +27,9 @@ import { OutputFolder } from '../output-folder.ts';
 import { failureToDraw, runPage } from '../pictures.ts';
 import type { Terminal } from '../terminal.ts';
 
-const introduction = `A newsfeed may reorder posts, or miss one. A chat needs atomic broadcast: every message is ordered, delivered
-exactly once, all-or-nothing and persisted. tutti checks these guarantees while simulated machines fail.
+const introduction = `A newsfeed may reorder posts, or miss one. A chat needs atomic broadcast: every message is ordered,
+delivered exactly once, all-or-nothing and persisted. tutti checks these guarantees while simulated
+machines fail.
 `;
 
 const gatewayCrash: ScenarioData = {
@@ -122,7 +123,7 @@ async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
     page,
     runPage(failureToDraw(failure, withGenerated(prepared, { data: failure.scenario }), 'tutti tour')),
   );
-  terminal.print(`\n  See the run in a browser: ${page}\n`);
+  terminal.print(`\n  See the first finding in a browser: ${page}\n`);
   return failure;
 }
 
@@ -130,7 +131,7 @@ async function showReplay(folder: string, failure: Failure, terminal: Terminal):
   await showTitle('4. A replay repeats the failure exactly.', terminal);
   terminal.print(`${verdictText(replaySummary(replay(failure), { shown: [] }).verdict, terminal.colors)}\n`);
   terminal.print(`  To try a fix, pass { flush: true } to appendFileSync in ${join(folder, 'server.mjs')}.`);
-  terminal.print('  Then run the replay command above. If it passes, it names the command that proves the fix.\n');
+  terminal.print('  Then run the first replay command. If it passes, it names the command that proves the fix.\n');
 }
 
 async function showLargeRoom(terminal: Terminal): Promise<void> {
