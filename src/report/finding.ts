@@ -1,3 +1,5 @@
+/** The words for guarantees, kinds of findings and counts of messages, which all reports share. */
+
 import { exemptions, type Ledger, type LedgerState } from '../checker/index.ts';
 import { withoutImpliedClaims } from '../contract/guarantees.ts';
 import {

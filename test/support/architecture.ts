@@ -129,6 +129,8 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['preact', ['report/pictures/browser', 'report/play/browser']],
   ['buffer', ['report/play/worker/globals.ts']],
   ['chalk', ['report', 'cli']],
+  ['string-width', ['report']],
+  ['wrap-ansi', ['report']],
   ['commander', ['cli']],
   [
     'node:',
