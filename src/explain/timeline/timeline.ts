@@ -265,8 +265,7 @@ function describeEnd({ graph, finding, path, target, isMissing, endIndex }: Subj
   const hasArrived = path?.deliveries.some(({ node, index }) => node === target && index < endIndex);
   if (path === undefined || !isMissing || !graph.isClient(target) || hasArrived)
     return { actor: '', text: isStall(finding) || finding.kind === 'late' ? 'tutti stops waiting' : 'the check fails' };
-  return {
-    actor,
-    text: graph.isFreshClient(target) ? `reads the history, which lacks ${path.id}` : `still lacks ${path.id}`,
-  };
+  if (graph.isFreshClient(target)) return { actor, text: `reads the history, which lacks ${path.id}` };
+  const isUnknown = path.deliveries.every(({ index }) => index >= endIndex);
+  return isUnknown ? { actor: '', text: `no client has got ${path.id}` } : { actor, text: `still lacks ${path.id}` };
 }

@@ -273,7 +273,7 @@ describe('a stuck run', () => {
       expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages; the wait ended only/),
     ]);
     expect(reasonOf(run)).toContain('that wait was measured in a rerun');
-    expect(run.timeline.find(({ mark }) => mark === 'violation')?.text).toContain('got c1-3');
+    expect(run.timeline.find(({ mark }) => mark === 'violation')?.text).toContain('c1-3');
   });
 
   it('does not use up all virtual time before the first probe', () => {

@@ -113,7 +113,9 @@ it('a finding among virtual users shows the connection of its victim, and shrink
     virtualUsers('batch-skips', { users: 40, count: 1 }, { workload: { ...workload, broadcasts: 1 } }),
   );
   expect(run.findings[0]?.description).toMatch(/^c\d+ never got c1-1/);
-  expect(run.timeline.map(({ text }) => text).join('\n')).toMatch(/c1 sends c1-1 to server/);
+  expect(run.timeline).toContainEqual(
+    expect.objectContaining({ actor: 'c1 → server', text: expect.stringContaining('c1-1') }),
+  );
   const saved: unknown[] = [];
   shrink(run, { runs: 14, progress: ({ failure }) => saved.push(failure().scenario.topology) });
   // An interrupt would keep each of these.

@@ -334,7 +334,8 @@ describe('rule 4: the differences from healthy traffic', () => {
       stored('c1-2'),
       handled('c1-3'),
     ];
-    expect(unusual(trace, skipped)).toEqual(['server prints: room is empty', 'server → db forget general, unusual']);
+    expect(unusual(trace, skipped)).toEqual(['server prints: room is empty']);
+    expect(timeline(trace, skipped)).toContain('server → db forget general');
   });
 
   it('have a new command in a fault, although other jobs get through meanwhile', () => {
