@@ -20,7 +20,7 @@ import {
 } from './failure.ts';
 
 /** The run goes on for so many events, which may hold evidence, such as the delivery that follows a skipped message. */
-const eventsAfterFinding = 1_000;
+const eventsAfterFinding = 200;
 
 export interface Description {
   /** In the given order. A failure keeps its report if its run could not be repeated. */

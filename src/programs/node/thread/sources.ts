@@ -46,6 +46,12 @@ interface LatestWrite {
   readonly origin: Origin | undefined;
 }
 
+/** A bundle is a file of the project, but some of its frames belong to libraries. */
+type FileKind = 'hook' | 'project' | { readonly library: string };
+
+const keepFrames = (_holder: object, frames: readonly NodeJS.CallSite[]) => frames;
+
+const fileKinds = new Map<string, FileKind>();
 const owners = new Map<string, FrameOwner>();
 const origins = new WeakMap<object, Origin>();
 /** By library. */
@@ -143,7 +149,7 @@ function isSameLine(one: SourceLine | undefined, other: SourceLine | undefined):
 function findCaller(): Caller | undefined {
   const holder: { stack?: readonly NodeJS.CallSite[] } = {};
   // A program's `Error.prepareStackTrace` must not run: it may read files, which changes the run.
-  overrideStackTrace.set(holder, (_holder: object, frames: readonly NodeJS.CallSite[]) => frames);
+  overrideStackTrace.set(holder, keepFrames);
   const { stackTraceLimit } = Error;
   Reflect.set(Error, 'stackTraceLimit', stackDepth);
   captureStackTrace(holder, findCaller);
@@ -151,18 +157,25 @@ function findCaller(): Caller | undefined {
   let library: string | undefined;
   for (const frame of holder.stack ?? []) {
     const file = frame.getFileName();
+    const kind = file ? getOrCreate(fileKinds, file, () => kindOf(file)) : 'hook';
+    if (kind === 'hook') continue;
     // V8 appends the functions that await the running one. They may have called it long ago.
-    if (frame.isAsync()) break;
-    if (!file || hookFiles.test(file)) continue;
-    const owner = ownerOf(file, frame);
+    if (kind === 'project' && frame.isAsync()) break;
+    const owner = kind === 'project' ? ownerOf(frame) : kind;
     if (owner === undefined || !('library' in owner)) return { source: owner, library };
     library = owner.library;
   }
   return undefined;
 }
 
-function ownerOf(file: string, frame: NodeJS.CallSite): FrameOwner {
-  if (file.startsWith('node:') || file.includes('/node_modules/')) return { library: libraryOf(file) };
+function kindOf(file: string): FileKind {
+  if (hookFiles.test(file)) return 'hook';
+  const isInProject = pathOf(file).startsWith(`${processSpec.mountPoint}/`) && !file.includes('/node_modules/');
+  return isInProject ? 'project' : { library: libraryOf(file) };
+}
+
+function ownerOf(frame: NodeJS.CallSite): FrameOwner {
+  const file = frame.getFileName() ?? '';
   const line = frame.getLineNumber() ?? 0;
   const column = frame.getColumnNumber() ?? 0;
   const position = `${file}:${line}:${column}`;
