@@ -11,7 +11,7 @@ import { createFolder, removeIfPossible, requireWritableFolder, writeAtomically 
 import { pathInFolder } from '../report/index.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import type { Failure } from '../search/failures/failure.ts';
-import { holdsAnotherRun, keepPreviousRun, previousPathOf } from '../search/failures/file-names.ts';
+import { holdsAnotherRun, keepPreviousRun, previousPathOf, restorePreviousRun } from '../search/failures/file-names.ts';
 import { failureText, readFailure, tryReadFailure } from '../search/failures/file-text.ts';
 import { fileProblem, usageError } from './errors.ts';
 
@@ -23,6 +23,8 @@ export class OutputFolder {
   readonly #failures = new Map<string, string>();
   /** The names of those that have not replaced a file of the same run. */
   readonly #created = new Set<string>();
+  /** The names of those whose earlier file has moved to `previous/`. */
+  readonly #displaced = new Set<string>();
   readonly #problems = new Map<string, ScenarioError>();
   readonly #onProblem: (problem: ScenarioError) => void;
   readonly #projects: readonly string[];
@@ -78,6 +80,7 @@ export class OutputFolder {
       if (isAnotherRun) {
         markOutputPath(previousPathOf(path), this.#projects);
         keepPreviousRun(path);
+        this.#displaced.add(name);
       } else if (existing !== undefined && isSmaller(existing, failure)) return;
       writeAtomically(path, [text]);
       this.#failures.set(name, text);
@@ -85,11 +88,12 @@ export class OutputFolder {
     });
   }
 
-  /** Removes the failure files that this command has created, except those in `names`. */
+  /** Removes the failure files that this command has created, except those in `names`. Earlier files return. */
   removeFailuresExcept(names: ReadonlySet<string>): void {
     for (const name of this.#created) {
       if (names.has(name)) continue;
-      removeIfPossible(join(this.path, name));
+      if (this.#displaced.delete(name)) this.#attempt(name, restorePreviousRun);
+      else removeIfPossible(join(this.path, name));
       this.#created.delete(name);
       this.#failures.delete(name);
     }

@@ -55,7 +55,9 @@ export function questionsOfBatch<Run>(facts: BatchFacts<Run>, options: BatchOpti
     runs === 1
       ? firstRun.questions
       : [...doubtsOf(facts, options), ...coverageGapsOf(facts, options), ...missingFindings(facts, options)];
-  return [...divergenceOf(facts), ...questions].filter((question) => !(options.isPartial && isCoverageGap(question)));
+  const ofHalts = facts.coverage.completeRuns === 0 && options.hasOldEntry ? [alwaysHalted] : [];
+  const all = [...divergenceOf(facts), ...questions, ...ofHalts];
+  return all.filter((question) => !(options.isPartial && isCoverageGap(question)));
 }
 
 /** The first run of a regression test is its replay. As in `conclusiveRuns`, an inconclusive variation does not count. */
@@ -80,7 +82,6 @@ function doubtsOf<Run>({ runs, coverage }: BatchFacts<Run>, { unit, labelOf }: B
 
 function coverageGapsOf<Run>(facts: BatchFacts<Run>, options: BatchOptions<Run>): readonly OpenQuestion[] {
   const { completeRuns, unmet, withoutEffect } = facts.coverage;
-  if (completeRuns === 0 && options.hasOldEntry) return [alwaysHalted];
   const ofExpectations = Object.values(unmet).flatMap(({ count, examples: [first] }) =>
     first === undefined ? [] : gapsOfExpectation(first.expectation, completeRuns - count, facts, options.unit),
   );

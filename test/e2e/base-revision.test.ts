@@ -1,5 +1,5 @@
 /** The base's side of the gate: its search, its cache, its isolation from the change, and its trials. */
-import { appendFileSync, cpSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
@@ -9,6 +9,7 @@ import { openBase } from '../../src/search/gate/base.ts';
 import { caseOnBase } from '../../src/search/gate/case.ts';
 import { Deadline } from '../../src/search/load/deadline.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { tutti } from '../support/command.ts';
 import { checkout, deliver, twice } from '../support/gate.ts';
 import { isWindows } from '../support/platform.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -48,8 +49,8 @@ describe('the search of the base', () => {
     await expect(searched).rejects.toThrow(/chat.tutti.yaml:1:\d+: in the base: .*typo/);
   });
 
-  it('needs its packages', async () => {
-    const base = appWith({ 'package.json': '{ "dependencies": { "ioredis": "5" } }' });
+  it.each(['dependencies', 'devDependencies'])('needs its %s', async (key) => {
+    const base = appWith({ 'package.json': JSON.stringify({ [key]: { ioredis: '5' } }) });
     await expect(search(base, appWith())).rejects.toThrow('ioredis is not installed');
   });
 
@@ -103,6 +104,13 @@ describe('the cache', () => {
     expect(await isCached(base)).toBe(false);
   });
 
+  it('is not used after a file has appeared, which a program may look for', async () => {
+    const base = appWith({ 'flags/other': '' });
+    await search(base);
+    writeFileSync(join(base, 'flags/deduplicate'), '');
+    expect(await isCached(base)).toBe(false);
+  });
+
   it('is not used for another module or option, or if it is damaged', async () => {
     const base = checkout();
     importInto(base, './lib.cjs');
@@ -119,6 +127,13 @@ describe('the cache', () => {
     const base = checkout({ receive: endless });
     await isCached(base, { timeoutMs: 50 });
     expect(await isCached(base, { timeoutMs: 50 })).toBe(false);
+  });
+
+  it('holds no report of a search that ran out of memory', async () => {
+    const base = checkout({ receive: `(this.kept ??= []).push(new Array(2e6).fill(1)); ${deliver}` });
+    const environment = { NODE_OPTIONS: '--max-old-space-size=200' };
+    const { code } = await tutti(checkout(), ['explore', '-n', '1', '-w', '0', '--base', base], { environment });
+    expect([code, existsSync(join(base, '.tutti-cache'))]).toEqual([0, false]);
   });
 
   it('need not be writable', async () => {

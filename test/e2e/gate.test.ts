@@ -41,6 +41,11 @@ it('fails an entry that affects 20 more messages, even if it is known', async ()
   expect(await gate(change, base, ['--seeds', '2'])).toMatchObject(worse);
 });
 
+it('does not pass if an old finding halts the only run', async () => {
+  const halting = () => checkout({ receive: 'throw new Error();' });
+  expect(await gate(halting(), halting())).toMatchObject({ code: 3, entries: [{ status: 'old' }] });
+});
+
 it('is an option of explore()', async () => {
   const file = join(checkout({ receive: twice }), 'tutti.yaml');
   expect((await explore(file, { seeds: 1, base: checkout({ receive: twice }) })).verdict).toBe('passed');

@@ -3,7 +3,7 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { unlessFileError } from '../../base/files/file-error.ts';
 import { kindOf, readFolder, readText } from '../../base/files/read.ts';
-import { createFolder, writeAtomically } from '../../base/files/write.ts';
+import { createFolder, removeIfPossible, writeAtomically } from '../../base/files/write.ts';
 import { isSameKey } from '../../contract/finding-key.ts';
 import type { Finding } from '../../judge/index.ts';
 import { hashText } from '../../simulator/random/index.ts';
@@ -46,6 +46,13 @@ export function keepPreviousRun(file: string): void {
   const previous = previousPathOf(file);
   createFolder(dirname(previous));
   writeAtomically(previous, [readText(file)]);
+}
+
+/** Undoes `keepPreviousRun`. @throws FileError */
+export function restorePreviousRun(file: string): void {
+  const previous = previousPathOf(file);
+  writeAtomically(file, [readText(previous)]);
+  removeIfPossible(previous);
 }
 
 /**

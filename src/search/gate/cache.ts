@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { FileError, unlessFileError } from '../../base/files/file-error.ts';
 import { markOutputPath } from '../../base/files/output-marker.ts';
-import { readText } from '../../base/files/read.ts';
+import { readFolder, readText } from '../../base/files/read.ts';
 import { writeAtomically } from '../../base/files/write.ts';
 import { toolVersion } from '../../base/installation/version.ts';
 import type { SharedOptions } from '../base-revision.ts';
@@ -65,7 +65,23 @@ export class ReportCache {
 }
 
 function inputsOf(prepared: PreparedScenario): readonly unknown[] {
-  return [prepared.data, systemOf(prepared), idsOf(prepared.binaries()), prepared.chosen?.files?.map(hashOfFile)];
+  const { data, chosen, system } = prepared;
+  const names = system.projects?.map(namesBelow);
+  return [data, systemOf(prepared), idsOf(prepared.binaries()), chosen?.files?.map(hashOfFile), names];
+}
+
+const unlistedFolders = ['.git', 'node_modules', cacheFolder];
+
+/** A program may depend on a file that it never reads, by testing whether the file exists. */
+function namesBelow(folder: string): readonly string[] {
+  const entries = unlessFileError(() => readFolder(folder)) ?? [];
+  return entries
+    .filter(({ name }) => !unlistedFolders.includes(name))
+    .flatMap((entry) => {
+      const inside = entry.isDirectory() ? namesBelow(join(folder, entry.name)) : [];
+      return [entry.name, ...inside.map((name) => `${entry.name}/${name}`)];
+    })
+    .sort();
 }
 
 function hashOf(value: unknown): string {

@@ -117,7 +117,8 @@ function packagesOf(module: string): readonly string[] {
 function dependenciesIn(manifest: string): readonly string[] {
   const text = readText(manifest).trim();
   try {
-    return Object.keys(JSON.parse(text).dependencies ?? {});
+    const { dependencies, devDependencies } = JSON.parse(text);
+    return Object.keys({ ...dependencies, ...devDependencies });
   } catch {
     throw InputError.of(manifest, 'this file is not a JSON object');
   }

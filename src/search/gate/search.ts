@@ -2,6 +2,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
+import type { RunResult } from '../../run/index.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { weakerClaims } from '../../scenario/weaker-claims.ts';
 import type { SharedOptions } from '../base-revision.ts';
@@ -36,11 +37,14 @@ export async function searchBase(request: SearchRequest, onRun: () => void): Pro
   };
   const cached = cache.read();
   if (cached !== undefined) return cached.map(checked);
-  const { scenarios, ended, isTimeLimited } = await search(loaded, request, onRun);
+  let lacksMemory = false;
+  const { scenarios, ended, isTimeLimited } = await search(loaded, request, ({ limit }) => {
+    lacksMemory ||= limit?.key === 'memory';
+    onRun();
+  });
   const results = scenarios.map(resultsOf).map(checked);
-  const dependsOnWallTime =
-    ended !== 'done' || isTimeLimited || scenarios.some(({ unfinished }) => unfinished.length > 0);
-  if (!dependsOnWallTime) cache.write(results);
+  const lacksTime = ended !== 'done' || isTimeLimited || scenarios.some(({ unfinished }) => unfinished.length > 0);
+  if (!lacksTime && !lacksMemory) cache.write(results);
   return results;
 }
 
@@ -52,7 +56,7 @@ function resultsOf(scenario: ScenarioReport): BaseResults {
 async function search(
   scenarios: readonly ExploredScenario[],
   { options, workers, finishesIfHealed, leftMs }: SearchRequest,
-  onRun: () => void,
+  onRun: (result: RunResult) => void,
 ): Promise<Report> {
   if (scenarios.every(({ prepared }) => !prepared.system.cost.needsCodeCache)) setV8Flags();
   const report = await explore(

@@ -59,9 +59,10 @@ describe('the failure file of an earlier command', () => {
 
 it('a command removes only the failure files that it has created', () => {
   const output = outputWith({ 'old.json': '', 'same.json': failureText(fresh) });
-  for (const name of ['a.json', 'b.json', 'same.json']) output.saveFailure(name, fresh);
+  for (const name of ['a.json', 'b.json', 'old.json', 'same.json']) output.saveFailure(name, fresh);
   output.removeFailuresExcept(new Set(['b.json']));
-  expect(readdirSync(output.path).sort()).toEqual(['b.json', 'old.json', 'same.json']);
+  expect(readdirSync(output.path).sort()).toEqual(['b.json', 'old.json', 'previous', 'same.json']);
+  expect(readFileSync(join(output.path, 'old.json'), 'utf8')).toBe('');
 });
 
 it('a regression keeps its numbered file, and replaces no other', () => {
