@@ -3,6 +3,7 @@
 import { minOutageUs } from '../checker/index.ts';
 import type { Judgement, OpenQuestion } from '../judge/index.ts';
 import { nameOfRun, type Percentiles } from '../run/index.ts';
+import { classOfFault } from '../scenario/fault-catalogue.ts';
 import type { Counters, RunId } from '../search/totals/counters.ts';
 import { capacityLines } from './backlogs.ts';
 import { checkedLines, gapLines } from './checked-lines.ts';
@@ -15,15 +16,18 @@ export function checkedFacts(counters: Counters, isVerbose: boolean): Fact[] {
   if (counters.runs === 0) return [];
   return [
     ...fact('Checked', checkedLines(counters, isVerbose)),
-    ...faultFacts(counters),
+    ...faultFacts(counters, isVerbose),
     ...gapFacts(counters),
     ...warningFacts(counters),
     ...(isVerbose ? verboseFacts(counters) : []),
   ];
 }
 
-export function faultFacts({ faults }: Counters): Fact[] {
-  return fact('Faults', [countsText(faults) || 'none']);
+/** Only `isVerbose` adds the effects of faults, such as restarts and lost sectors. */
+export function faultFacts({ faults }: Counters, isVerbose: boolean): Fact[] {
+  const injected = Object.entries(faults).filter(([name]) => classOfFault(name) !== undefined);
+  const shown = isVerbose || injected.length === 0 ? faults : Object.fromEntries(injected);
+  return fact('Faults', [countsText(shown) || 'none']);
 }
 
 export function gapFacts(counters: Counters): Fact[] {

@@ -13,7 +13,7 @@ export function planFacts(scenario: JudgedScenario, isVerbose: boolean): Fact[] 
   const { plan, tests, counters } = scenario;
   if (plan === null) return [];
   const { omissions } = plan;
-  const reduced = `the plan is reduced in ${pluralize(omissions.length, 'way')}, which --verbose lists`;
+  const reduced = `the plan shortens or omits ${pluralize(omissions.length, 'part')}, which --verbose lists`;
   const ofOmissions = isVerbose || omissions.length === 0 ? omissions : [reduced];
   return [
     ...fact('Gaps', [...rejectedLines(scenario), ...untestedLines(scenario), ...ofOmissions], 'warning'),

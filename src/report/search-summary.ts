@@ -100,7 +100,7 @@ function coverageFacts(scenarios: readonly JudgedScenario[], isVerbose: boolean)
   const byProtocol = groupBy(isVerbose ? scenarios : [], ({ suite }) => protocolLabel(suite));
   return [
     ...mergedFacts(scenarios, ({ counters }) => fact('Checked', checkedLines(counters, isVerbose))),
-    ...(hasFaults ? faultFacts(sumOf(scenarios)) : []),
+    ...(hasFaults ? faultFacts(sumOf(scenarios), isVerbose) : []),
     ...mergedFacts(scenarios, (scenario) => [...gapFacts(scenario.counters), ...planFacts(scenario, isVerbose)]),
     ...byProtocol.flatMap((group) => [
       ...fact('Protocol', byProtocol.length > 1 ? [protocolLabel(group[0].suite)] : []),

@@ -50,6 +50,12 @@ describe('a pass', () => {
     expect(linesOf(summary, label)).toEqual([expect.stringContaining(`${text} (a)`)]);
   });
 
+  it('counts the effects of faults only if it is verbose', () => {
+    const search = searchOf([{ faults: new Map(Object.entries({ crash: 1, restart: 1 })) }]);
+    expect(linesOf(summaryOf(search), 'Faults')).toEqual(['crash 1']);
+    expect(linesOf(summaryOf(search, { isVerbose: true }), 'Faults')).toEqual(['crash 1, restart 1']);
+  });
+
   it('names the random faults that its only run missed', () => {
     const unmet = [{ kind: 'fault-setting', name: 'failed-sync', found: 0, wanted: 1, ofPpm: 0 }] as const;
     expect(linesOf(summaryOf(searchOf([{ unmet }])), 'Gaps').join()).toContain('failed-sync');

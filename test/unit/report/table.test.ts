@@ -343,7 +343,7 @@ describe('other reports of a plan', () => {
     const plan = { ...planWith(calm), omissions: ['no second room'] };
     const summary = summaryOf(calm, [{ uncheckedEntries: { count: 2, example: 'Today' } }], { plan });
     expect(unwrapped(junitText(summary, [], options))).toMatch(/up to 2 entries.*Today.*no second room/s);
-    expect(jobSummary(summary, [], { out: 'f' })).toMatch(/up to 2 entries.*Today.*reduced in 1 way/s);
+    expect(jobSummary(summary, [], { out: 'f' })).toMatch(/up to 2 entries.*Today.*omits 1 part/s);
     expect(
       reportSchema.parse(reportJson(summary, { isSaved: false, exitCode: 0, errors: [], out: 'f' })),
     ).toMatchObject({
