@@ -5,7 +5,7 @@
 import { escapeInvisible } from '../../base/escape.ts';
 import type { Message, MessageId, Outcome } from '../../contract/index.ts';
 import { unusualCharacters } from '../../run/workload/body.ts';
-import { broadcastOf, type EntryOf, isFault } from '../../simulator/index.ts';
+import { broadcastOf, type EntryOf, isFault, type TraceEntry } from '../../simulator/index.ts';
 import { type Act, outputOf, quoteOf } from '../graph/acts.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { endsOf } from '../graph/routes.ts';
@@ -28,8 +28,13 @@ export function linesAt(...indices: readonly (number | undefined)[]): readonly L
   return indices.flatMap((index) => (index === undefined ? [] : { index }));
 }
 
-/** A row of a timeline also has a time, an actor and a source line, within 100 columns. */
-const maxTextLength = 56;
+/** A row of a timeline has 100 columns. Its text and its source line share those that time and actor leave. */
+const sharedColumns = 62;
+const minTextLength = 32;
+
+function maxTextLengthOf({ source }: TraceEntry): number {
+  return Math.max(minTextLength, sharedColumns - (source ? `${source.file}:${source.line}`.length : 0));
+}
 
 /** Describes one trace entry. If a write carries many messages, the text names only those in `followed`. */
 export function describeEntry(graph: HopGraph, index: number, followed: readonly MessageId[]): Phrase {
@@ -42,7 +47,7 @@ export function describeEntry(graph: HopGraph, index: number, followed: readonly
   if (entry.what === 'lost')
     return {
       actor: route,
-      text: truncateText(`${lossPhrases[entry.name]}: ${describePacket(entry.detail)}`, maxTextLength),
+      text: truncateText(`${lossPhrases[entry.name]}: ${describePacket(entry.detail)}`, maxTextLengthOf(entry)),
     };
   if (isFault(entry) || entry.what === 'exit-reason') return describeFault(graph, index, followed);
   if (written !== undefined) return { actor: route, text: describeWrite(graph, written, followed) };
@@ -85,6 +90,7 @@ function describeWrite(graph: HopGraph, transfer: Transfer, followed: readonly M
   const own = commands.filter((text) => focus !== undefined && followed.some((id) => text.includes(id)));
   const text = (own.length > 0 ? own : commands).join('; ');
   if (text === '') return describeEmpty(transfer);
+  const maxTextLength = maxTextLengthOf(graph.at(transfer.index));
   const short = shorten(text, maxTextLength, focus);
   const named = ids.length <= maxListedIds && focus !== undefined ? ids.filter((id) => followed.includes(id)) : ids;
   if (named.every((id) => short.includes(id))) return short;
