@@ -50,7 +50,8 @@ export function titleOf(
   const phrase = describeKeyUnder(to, key);
   const symptom = key.program === undefined ? phrase.charAt(0).toUpperCase() + phrase.slice(1) : phrase;
   const phrases = faults.map((faultClass) => faultPhrases[faultClass]);
-  return phrases.length === 0 ? symptom : `${symptom} after ${phrases.join(' and ')}`;
+  if (phrases.length === 0) return symptom;
+  return `${symptom} after ${phrases.length > 2 ? 'several kinds of faults' : phrases.join(' and ')}`;
 }
 
 /** The notes of a stall guess at its cause, or repeat it. */

@@ -102,7 +102,10 @@ function failedRunsText(scenario: JudgedScenario): string {
   const failedTests = tests.filter(({ verdict }) => verdict === 'failed');
   // The runs' own verdicts also count old findings.
   const count = plan === null && scenario.base === null ? failed : failedTests.length + seeds.size;
-  return count === 0 ? `after ${all}` : `in ${formatCount(count)} of ${all}`;
+  if (count === 0) return `after ${all}`;
+  const random = plan === null ? 0 : counters.randomRuns.count;
+  const total = tests.filter(({ hasRun }) => hasRun).length + random;
+  return `in ${formatCount(count)} of ${random === 0 ? all : `${formatCount(total)} tests and random runs`}`;
 }
 
 function smokeTestsOf({ tests }: JudgedScenario) {

@@ -84,23 +84,29 @@ function titleLines({ title, guarantee }: FindingBlock, colors: Colors, number: 
   );
 }
 
-const maxActorWidth = 24;
+const maxActorWidth = 28;
 const maxSourceWidth = 32;
 
-/** Each step has one line: mark, time, actor, text and source line. A text that does not fit is cut. */
+/** Each step has one line: mark, time, actor, text and source line. A text that does not fit is cut, except the violation. */
 export function stepLines(steps: readonly Step[], colors: Colors): string[] {
   const timeOf = ({ atUs }: Step) => (atUs === undefined ? '' : formatTime(atUs));
   const timeWidth = widestOf(steps.map(timeOf));
   const actorWidth = Math.min(maxActorWidth, widestOf(steps.map(({ actor }) => safe(actor))));
   const marks = { fault: colors.warn('!'), violation: colors.bad('✗') };
-  return steps.map((step) => {
+  return steps.flatMap((step) => {
     const { mark, actor, text, source } = step;
     const time = timeWidth === 0 ? '' : timeOf(step).padStart(timeWidth) + gap;
     const end = source === undefined ? '' : gap + shortLocation(source);
     const width = maxColumns - widestOf([`${indent}! ${time}${end}`]);
-    const words = truncate((actorWidth === 0 ? '' : padEnd(safe(actor), actorWidth) + gap) + safe(text), width);
-    const painted = padEnd(words, end === '' ? 0 : width, mark === 'fault' ? colors.warn : undefined);
-    return `${indent}${mark === undefined ? ' ' : marks[mark]} ${colors.faint(time)}${painted}${colors.faint(end)}`;
+    const name = actorWidth === 0 ? '' : padEnd(truncate(safe(actor), maxActorWidth), actorWidth) + gap;
+    const textWidth = width - widestOf([name]);
+    const [first, ...rest] = mark === 'violation' ? wrap(safe(text), textWidth) : [truncate(safe(text), textWidth)];
+    const painted = padEnd(name + first, end === '' ? 0 : width, mark === 'fault' ? colors.warn : undefined);
+    const margin = ' '.repeat(widestOf([`${indent}! ${time}${name}`]));
+    return [
+      `${indent}${mark === undefined ? ' ' : marks[mark]} ${colors.faint(time)}${painted}${colors.faint(end)}`,
+      ...rest.map((line) => margin + line),
+    ];
   });
 }
 
@@ -109,7 +115,7 @@ function shortLocation({ file, line }: SourceLine): string {
   const parts = safe(`${file}:${line}`).split('/');
   const tails = parts.map((_, nth) => (nth === 0 ? '' : '…/') + parts.slice(nth).join('/'));
   const fitting = tails.find((tail) => widestOf([tail]) <= maxSourceWidth);
-  return fitting ?? truncate(parts.at(-1) ?? '', maxColumns / 2);
+  return fitting ?? truncate(parts.at(-1) ?? '', maxSourceWidth + 8);
 }
 
 function codeFrameLines({ source, codeFrame = [] }: FindingBlock, colors: Colors): string[] {

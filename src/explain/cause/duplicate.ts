@@ -83,8 +83,8 @@ function sentAgain({ graph, path, target }: MessageSubject, first: Transfer, sec
   const { from, to, index } = second;
   const place = { step: 'sent-again', node: from, peer: to, hops: [first, second] } as const;
   const got = `${nameOf(first.to)} got ${path.id} from ${nameOf(first.from)}`;
-  const again =
-    to === first.to ? `again${from === first.from ? '' : ` from ${nameOf(from)}`}` : `${nameOf(to)} got it too`;
+  const source = from === first.from ? '' : ` from ${nameOf(from)}`;
+  const again = to === first.to ? `got it again${source}` : `${nameOf(to)} got it too`;
   const request = queryFor(graph, second) === queryFor(graph, first) ? undefined : queryFor(graph, second);
   const occasion = request === undefined ? '' : `, after asking for ${quoteTransfer(graph, request)}`;
   const text = `${got}, and ${again}${occasion}. Both copies were ${graph.isClient(target) ? 'delivered' : 'applied'}`;

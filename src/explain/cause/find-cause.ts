@@ -41,7 +41,8 @@ function causeOfMessage(subject: MessageSubject): Cause | undefined {
 }
 
 function invisibleCause({ graph, finding, path, target }: MessageSubject): Cause | undefined {
-  if (path.hops.length > 0) return undefined;
+  const hasSockets = graph.transfers.some(({ connection }) => connection !== undefined);
+  if (path.hops.length > 0 || !hasSockets) return undefined;
   const isEncrypted = graph.transfers.some(({ isUnreadable }) => isUnreadable);
   const reason = isEncrypted ? 'some traffic is encrypted or otherwise unreadable' : 'no readable traffic has its id';
   const text = `${finding.description}. tutti cannot follow ${path.id}: ${reason}`;
