@@ -57,14 +57,17 @@ const origins = new WeakMap<object, Origin>();
 /** By library. */
 const latestSeries = new Map<string, CallSeries>();
 const latestWrites = new WeakMap<object, LatestWrite>();
+/** By socket: the line of the HTTP chunks that it has not got yet. Undefined if they have several, or none. */
+const heldChunks = new WeakMap<object, SourceLine | undefined>();
 let callbackCount = 0;
 
 export function installSources(): void {
   if (!processSpec.recordsSources) return;
   createHook({ init: noteOrigin, before: () => callbackCount++ }).enable();
   whenLoaded('net', ({ Socket }) => {
-    for (const name of ['write', 'end']) replace(Socket.prototype, { [name]: watchedWrite(Socket.prototype[name]) });
+    for (const name of ['write', 'end']) watchWrites(Socket.prototype, name, noteWrite);
   });
+  whenLoaded('_http_outgoing', ({ OutgoingMessage }) => watchWrites(OutgoingMessage.prototype, 'write', noteChunk));
 }
 
 /** The line of the bytes that a socket passes to this handle now. */
@@ -106,9 +109,10 @@ function originOf({ source, library }: Caller): Origin | undefined {
   return { series: getOrCreate(latestSeries, library, () => ({ source, library })), callback: callbackCount };
 }
 
-function watchedWrite(write: (...args: unknown[]) => unknown) {
-  return function (this: NodeInternal, ...args: unknown[]): unknown {
-    if (args[0] && typeof args[0] !== 'function') noteWrite(this);
+function watchWrites(prototype: NodeInternal, name: string, note: (stream: NodeInternal) => void): void {
+  const write = prototype[name];
+  function watched(this: NodeInternal, ...args: unknown[]): unknown {
+    if (args[0] && typeof args[0] !== 'function') note(this);
     // Stack traces hide this frame, but the limit counts it. A printed error must be the same as in other runs.
     const { stackTraceLimit } = Error;
     Reflect.set(Error, 'stackTraceLimit', stackTraceLimit + 1);
@@ -117,7 +121,16 @@ function watchedWrite(write: (...args: unknown[]) => unknown) {
     } finally {
       Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
     }
-  };
+  }
+  replace(prototype, { [name]: watched });
+}
+
+/** Since Node 24, an HTTP message holds its chunks back, and a later call passes them to the socket. */
+function noteChunk({ socket }: NodeInternal): void {
+  if (!socket) return;
+  const source = findCaller()?.source;
+  const isMixed = heldChunks.has(socket) && !isSameLine(heldChunks.get(socket), source);
+  heldChunks.set(socket, isMixed ? undefined : source);
 }
 
 /** A corked or busy socket joins its writes, so they keep a line only if they all have the same. */
@@ -126,7 +139,10 @@ function noteWrite(socket: NodeInternal): void {
   const caller = findCaller();
   const origin = caller === undefined ? origins.get(executionAsyncResource()) : undefined;
   const own = origin !== undefined && isOnlyCause(origin, latest) ? origin.series.source : caller?.source;
-  const isMixed = socket.writableLength > 0 && !isSameLine(latest?.source, own);
+  const followsOtherWrite = socket.writableLength > 0 && !isSameLine(latest?.source, own);
+  const hasOtherChunks = heldChunks.has(socket) && !isSameLine(heldChunks.get(socket), own);
+  const isMixed = followsOtherWrite || hasOtherChunks;
+  heldChunks.delete(socket);
   latestWrites.set(socket, { source: isMixed ? undefined : own, callback: callbackCount, origin: own && origin });
 }
 
