@@ -41,6 +41,8 @@ const forwardSignals = `
     Object.assign(new Signal(), { onsignal }).start(require('node:os').constants.signals[name]);
   require('node:worker_threads').parentPort.postMessage('ready');`;
 
+const pollMs = 100;
+
 /** Without worker threads, the runs block the main thread, so an ordinary signal listener would not see Ctrl-C. */
 export async function watchInterruptsOfSearch(workers: number): Promise<Interrupts & Partial<InterruptibleRuns>> {
   return workers === 0 ? watchInterruptsDuringRuns() : watchInterrupts(stopSignals);
@@ -56,12 +58,17 @@ export async function watchInterruptsDuringRuns(deadline = new Deadline()): Prom
   watchdog.startSigintWatchdog();
   const thread = new Worker(forwardSignals, { eval: true, env: {}, execArgv: ['--expose-internals', '--no-warnings'] });
   await once(thread, 'message').catch(() => undefined);
+  const checkSignal = () => {
+    if (watchdog.watchdogHasPendingSigint()) deadline.interrupt();
+  };
+  // A signal between two runs reaches no listener, for example while the base revision works in its own process.
+  const poll = setInterval(checkSignal, pollMs).unref();
   let isWatching = true;
   return {
     deadline,
     withInterrupts(action) {
       const done = runInterruptible(() => {
-        if (watchdog.watchdogHasPendingSigint()) deadline.interrupt();
+        checkSignal();
         return deadline.isInterrupted ? undefined : action();
       });
       if (done === undefined) deadline.interrupt();
@@ -69,6 +76,7 @@ export async function watchInterruptsDuringRuns(deadline = new Deadline()): Prom
     },
     stop() {
       unwatchOutput();
+      clearInterval(poll);
       void thread.terminate();
       if (isWatching && watchdog.stopSigintWatchdog()) deadline.interrupt();
       isWatching = false;
