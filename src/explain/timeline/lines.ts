@@ -29,8 +29,8 @@ export function linesAt(...indices: readonly (number | undefined)[]): readonly L
 }
 
 /** A row of a timeline has 100 columns. Its text and its source line share those that time and actor leave. */
-const sharedColumns = 62;
-const minTextLength = 32;
+const sharedColumns = 65;
+const minTextLength = 38;
 
 function maxTextLengthOf({ source }: TraceEntry): number {
   return Math.max(minTextLength, sharedColumns - (source ? `${source.file}:${source.line}`.length : 0));
