@@ -16,7 +16,7 @@ import {
 import type { HopGraph } from '../graph/hop-graph.ts';
 import type { MessageSubject } from '../subject.ts';
 import { formatTime } from '../trace/describe.ts';
-import { quoteTransfer, textOf } from '../trace/transfer-text.ts';
+import { quoteTransfer, shapeOf, textOf } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { Cause } from './cause.ts';
 import { describeEnding } from './holders.ts';
@@ -35,16 +35,17 @@ export function subscriptionsOf({ graph, endIndex }: MessageSubject, waiter: Nod
   );
   const model = queriesOf(graph, example.to, 0, (first ?? example).index).findLast(isOnConnection);
   if (model === undefined) return [];
-  const wordsOf = (text: string): readonly string[] => text.match(/[a-z]+/gi) ?? [];
-  const words = wordsOf(textOf(graph, model));
+  const wordsOf = (request: Transfer): readonly string[] => shapeOf(textOf(graph, request)).match(/[a-z]+/gi) ?? [];
+  const words = wordsOf(model);
+  const isJson = textOf(graph, model).startsWith('{');
   // Later words may differ, because a request after a reconnect has a cursor. In JSON, the first word is only a key.
-  const start = ` ${words.slice(0, textOf(graph, model).startsWith('{') ? 2 : 1).join(' ')} `;
+  const start = ` ${words.slice(0, isJson ? 2 : 1).join(' ')} `;
   const isAlike = (request: Transfer) => {
-    const own = wordsOf(textOf(graph, request));
+    const own = wordsOf(request);
+    const { length: shared } = words.filter((word) => own.includes(word));
     // One write may have a subscription and a retried message.
-    return carriesMessage(graph, request)
-      ? words.every((word) => own.includes(word))
-      : ` ${own.join(' ')} `.includes(start);
+    if (carriesMessage(graph, request)) return shared === words.length;
+    return ` ${own.join(' ')} `.includes(start) && (!isJson || 2 * shared > words.length);
   };
   return requestsOf(graph, waiter, 0, endIndex)
     .filter(({ to }) => graph.programOf(to) === graph.programOf(model.to))

@@ -28,7 +28,7 @@ export function serversOf({ graph, path, endIndex }: MessageSubject): readonly N
   return [...new Set([...readers, ...writers])].filter((node) => !graph.isClient(node));
 }
 
-export function holds(subject: MessageSubject, node: NodeId): boolean {
+function holds(subject: MessageSubject, node: NodeId): boolean {
   return (erasureAt(subject, node) ?? memoryLossAt(subject, node)) === undefined;
 }
 
@@ -219,7 +219,7 @@ function describeEnd(subject: MessageSubject, copy: Copy, index: number): CopyEn
   const entry = graph.at(index);
   const name = graph.nameOf(node);
   const file = fileNameOf(copy.file);
-  const wrote = `${name} wrote ${path.id} to ${file}`;
+  const wrote = `${name} wrote ${path.id} to ${copy.renames.length === 0 ? '' : 'a file that became '}${file}`;
   if (index === writeIndex) {
     const fix = 'Do not acknowledge a message whose write has failed';
     return { step: 'disk-error', text: `${name} failed to write ${path.id} to ${file}`, fix, shows: [] };

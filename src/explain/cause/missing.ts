@@ -16,16 +16,7 @@ import { quoteTransfer } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { Cause } from './cause.ts';
 import { brokenWait, subscriptionsOf, unreadCause, waitOf } from './connection.ts';
-import {
-  describeEnding,
-  erasureAt,
-  hasOnDisk,
-  holds,
-  type Loss,
-  lossOf,
-  serversOf,
-  storesMessages,
-} from './holders.ts';
+import { describeEnding, erasureAt, hasOnDisk, type Loss, lossOf, serversOf, storesMessages } from './holders.ts';
 
 /** The place where a message stopped: `node` had it, and `next` did not get it. */
 interface Stop {
@@ -176,11 +167,12 @@ function stopCause(subject: MessageSubject, { node, next, input, output }: Stop)
     };
   }
   const servers = serversOf(subject).filter((each) => each !== next);
-  const holder = servers.find((each) => hasOnDisk(subject, each)) ?? servers.findLast((each) => holds(subject, each));
+  // Only a file proves that a server has kept a message, and has not merely read it.
+  const holder = [node, ...servers].find((each) => hasOnDisk(subject, each));
   const isUnstored = storesMessages(graph, node) && copiesOf(graph, path, node, endIndex).length === 0;
   const files = isUnstored ? `. tutti finds other messages in the files of ${nameOf(node)}, but not this one` : '';
   const isOwn = error !== undefined || holder === undefined || isUnstored;
-  const start = isOwn ? read : `${nameOf(holds(subject, node) ? node : holder)} has ${path.id}`;
+  const start = isOwn ? read : `${nameOf(holder)} has ${path.id}`;
   return {
     ...cause,
     ...wait,

@@ -183,7 +183,9 @@ function describeReport(
     }
     case 'readReturned': {
       const ids = detail[2].map(({ id }) => id);
-      return `reads the history from position ${detail[1]}, and gets ${listIds(ids, followed) || 'nothing'}`;
+      const repeated = followed.find((id) => ids.indexOf(id) < ids.lastIndexOf(id));
+      const result = repeated === undefined ? listIds(ids, followed) : `${repeated} more than once`;
+      return `reads the history from position ${detail[1]}, and gets ${result || 'nothing'}`;
     }
     default:
       return undefined;

@@ -103,6 +103,13 @@ describe('a message that a client misses', () => {
     expect(causeOf([...feed, ...chunk, uploaded('c1-2'), pause], skipped)).toBe('not-sent server');
   });
 
+  it('does not take the end of a subscription in JSON for a new one', () => {
+    const subscribe = '{"id":1,"method":"subscription","params":{"input":{"seen":0},"path":"said"}}';
+    const feed = [second.connect, second.asks(subscribe), passed('c1-1', second), second.call(c2, 'close')];
+    const stop = first.asks('{"id":1,"method":"subscription.stop"}');
+    expect(causeOf([...feed, uploaded('c1-2'), stop, pause], skipped)).toBe('not-reopened client');
+  });
+
   it('does not say that a client never asked again, if a later message has reached it', () => {
     const back = [first.call(c2, 'close'), uploaded('c1-2'), second.connect, second.asks('resume')];
     expect(missed(...back, passed('c1-3', second))).toBe('not-answered server');
