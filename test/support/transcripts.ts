@@ -140,7 +140,7 @@ async function outcomeOf(command: string, work: string, env: NodeJS.ProcessEnv):
 function withoutWallTime(text: string): string {
   return text
     .replace(/^progress: .*\n/gm, '')
-    .replace(/^([✓✗?] .*) \([\d.,]+[mu]?s\)$/gm, '$1 (TIME)')
+    .replace(/^([✓✗?] .*) \([\d.,]+[mu]?s\)$/gm, '$1')
     .replace(/^.* took \S+ of wall time: .*\n( {10,}\S.*\n)*/gm, '')
     .replace(/^( *speed +)\S.*$/gm, '$1TIME')
     .replace(/"(wallMs|workers|runsPerS|eventsPerS)": [\d.]+/g, '"$1": TIME');
