@@ -50,7 +50,7 @@ export function describeFault(graph: HopGraph, index: number, followed: readonly
     const { from, to, packets } = entry.detail;
     const namesOf = (nodes: readonly NodeId[]) =>
       nodes.length > 2 ? `${nodes.length} nodes` : nodes.map(graph.nameOf).join(', ');
-    const arrow = isMirror(entry, graph.entries[index + 1]) ? '↔' : '→';
+    const arrow = isMirror(entry, graph.entries[index + 1]) ? '⇄' : '→';
     const text = `the link is ${linkStates[entry.what]}${packets === undefined ? '' : ` for ${packets}`}${end}`;
     return { actor: `${namesOf(from)} ${arrow} ${namesOf(to)}`, text };
   }
