@@ -13,6 +13,11 @@ export function readIfPossible(path: string): string | undefined {
   }
 }
 
+/** Returns no lines if the text has a line break that V8 counts and an editor does not, because numbers then differ. */
+export function linesOfCode(text: string): readonly string[] {
+  return /[\u2028\u2029]|\r(?!\n)/.test(text) ? [] : text.split('\n');
+}
+
 export function isCodeFile(path: string): boolean {
   return /\.[cm]?[jt]sx?$/.test(path);
 }

@@ -148,11 +148,16 @@ function retryCause({ graph, path, endIndex }: MessageSubject, hops: readonly Tr
   };
 }
 
+const idField = /"(?:id|key|nonce|seq)":\s*(?:"[^"]*"|\d+)/g;
+
 /** Compares the random ids of two attempts. Returns undefined if they have none, or share only some. */
 function compareIds(graph: HopGraph, first: Transfer, second: Transfer) {
   const ofFirst = randomIdsOf(graph, first);
   const ofSecond = randomIdsOf(graph, second);
   if (ofFirst.length === 0 || ofSecond.length === 0) return undefined;
   if (ofFirst.join() === ofSecond.join()) return 'the same id';
-  return ofFirst.some((id) => ofSecond.includes(id)) ? undefined : 'different ids';
+  // A short id may be equal, while a random one only traces the request.
+  const fieldsOf = (hop: Transfer): readonly string[] => textOf(graph, hop).match(idField) ?? [];
+  const hasEqualField = fieldsOf(first).some((field) => fieldsOf(second).includes(field));
+  return hasEqualField || ofFirst.some((id) => ofSecond.includes(id)) ? undefined : 'different ids';
 }

@@ -45,7 +45,12 @@ export function lossOf(subject: MessageSubject): Loss | undefined {
   const { graph, target } = subject;
   const servers = serversOf(subject);
   const stores = servers.filter((node) => hasOnDisk(subject, node));
-  const erasures = servers.flatMap((node) => erasureAt(subject, node) ?? []).sort(byIndex);
+  const isGone = servers.every((node) => !holds(subject, node));
+  const matters = (loss: Loss) => isGone || isSource(subject, loss);
+  const erasures = servers
+    .flatMap((node) => erasureAt(subject, node) ?? [])
+    .filter(matters)
+    .sort(byIndex);
   const erasure = erasures.at(-1);
   if (erasure !== undefined) {
     // A replicated program may lose a message although one of its replicas still has it.
@@ -58,7 +63,7 @@ export function lossOf(subject: MessageSubject): Loss | undefined {
   const asked = losses.findLast(
     ({ node, index }) => ![undefined, target].includes(queryTo(subject, node, index)?.from),
   );
-  const keeper = losses.findLast(({ node }) => storesMessages(graph, node)) ?? asked;
+  const keeper = losses.filter(matters).findLast(({ node }) => storesMessages(graph, node)) ?? asked;
   if (keeper !== undefined) return withQuery(subject, keeper);
   if (losses.length < servers.length) return undefined;
   const last = lastOf(losses);
@@ -74,6 +79,12 @@ export function lossOf(subject: MessageSubject): Loss | undefined {
     shows: losses.map(({ index }) => index),
     hops: losses.flatMap(({ hops }) => hops),
   });
+}
+
+/** Whether anybody gets messages from the node, or asks for them. A loss in an audit log, for example, harms nobody. */
+function isSource(subject: MessageSubject, { node, index }: Loss): boolean {
+  const hasSent = subject.graph.transfers.some((each) => each.from === node && each.ids.length > 0);
+  return hasSent || queryTo(subject, node, index) !== undefined;
 }
 
 export function storesMessages(graph: HopGraph, node: NodeId): boolean {
@@ -193,12 +204,33 @@ function diskErasureAt(subject: MessageSubject, node: NodeId): Loss | undefined 
   const end = describeEnd(subject, copy, index);
   const shows = [copy.writeIndex, copy.renames.at(-1), ...end.shows];
   const loss = { node, index, hops, writeIndex: copy.writeIndex, ...end, shows };
+  const hidden = hiddenCopyAt(subject, node);
+  if (hidden !== undefined && end.fix !== undefined) {
+    const text = `${end.text}. It had also synced ${fileNameOf(hidden)}, which may have it in another encoding`;
+    return { ...loss, step: 'last-seen', text, fix: undefined, writeIndex: undefined };
+  }
   const durable = copies.findLast((each) => each !== copy && isSynced(graph, each));
   if (durable === undefined || end.step !== 'not-synced') return withAcknowledgement(subject, loss);
   // The acknowledgement was right when it was given.
   const fix = end.fix && 'Sync the new copy before you remove the old one';
   const text = `${end.text}. It had removed its older, synced copy`;
   return { ...loss, text, fix, shows: [...shows, durable.writeIndex, durable.endIndex] };
+}
+
+/** Returns a file without any readable message that the node synced between its read and the acknowledgement. */
+function hiddenCopyAt({ graph, path, endIndex }: MessageSubject, node: NodeId): string | undefined {
+  const [input] = inputsOf(graph, path, node, endIndex);
+  const outcomeIndex = graph.outcomes.get(path.id);
+  if (input === undefined || outcomeIndex === undefined) return undefined;
+  const calls = graph.indicesOf(node, input.readIndex, outcomeIndex).flatMap((index) => {
+    const entry = graph.at(index);
+    return entry.what === 'disk' ? { name: entry.name, file: String(entry.diskArguments[0]), entry } : [];
+  });
+  const isUnreadable = (file: string) => {
+    const writes = calls.filter((call) => call.name === 'write' && call.file === file);
+    return writes.length > 0 && writes.every(({ entry }) => graph.idsIn(entry.diskArguments[2]).length === 0);
+  };
+  return calls.find(({ name, file }) => name === 'sync' && isUnreadable(file))?.file;
 }
 
 function isSynced(graph: HopGraph, { syncIndex }: Copy): boolean {

@@ -4,7 +4,7 @@
  */
 import { relative, resolve } from 'node:path';
 import { withForwardSlashes } from '../../base/files/folders.ts';
-import { calleeAt, isCodeFile, readIfPossible } from '../../base/files/source-text.ts';
+import { calleeAt, isCodeFile, linesOfCode, readIfPossible } from '../../base/files/source-text.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { SourceFinder, SourceLine } from '../../simulator/index.ts';
 import { runUnguarded } from '../../simulator/sandbox/guard.ts';
@@ -47,7 +47,7 @@ export class ProtocolSources implements SourceFinder {
     const file = withForwardSlashes(relative('.', resolve(location.file)));
     const text = getOrCreate(this.#texts, file, () => readIfPossible(file));
     // The file may have been edited since it was loaded, or a loader may have compiled it without a source map.
-    const isCall = calleeAt(text?.split('\n')[location.line - 1] ?? '', location.column) !== undefined;
+    const isCall = calleeAt(linesOfCode(text ?? '')[location.line - 1] ?? '', location.column) !== undefined;
     return isCall ? { file, line: location.line } : undefined;
   };
 }

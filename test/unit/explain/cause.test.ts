@@ -242,6 +242,18 @@ describe('the last holder of a lost message', () => {
     expect(fixOf(...compacted)).not.toBe(fixOf(stored, answered));
   });
 
+  it('gets no fix if it has synced bytes that may be the message', () => {
+    const encoded = [write('3f9a1c', 'store'), disk('sync', 'store')];
+    expect(causeOf([uploaded('c1-2'), encoded, stored, answered, powerLoss('c1-2')], lost)).toBe('last-seen server');
+  });
+
+  it('is not a program that nobody reads', () => {
+    const audited = [backend.connect, ...backend.asks(text('c1-2')), { ...stored, node: db }];
+    const erased = { ...disk('truncate', 'log', 0), node: db };
+    const steps = [passed('c1-1'), uploaded('c1-2'), audited, answered, erased, read('c1-1')];
+    expect(causeOf(steps, lost)).toBe('not-sent server');
+  });
+
   it('gets no fix if the message was never acknowledged', () => {
     expect(causeOf([uploaded('c1-2'), stored, powerLoss('c1-2')], lost)).toBe('not-synced server');
   });

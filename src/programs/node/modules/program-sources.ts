@@ -6,7 +6,7 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, join, relative, resolve } from 'node:path';
 import { ancestorsOf, contains, withForwardSlashes } from '../../../base/files/folders.ts';
-import { calleeAt, isCodeFile, readIfPossible } from '../../../base/files/source-text.ts';
+import { calleeAt, isCodeFile, linesOfCode, readIfPossible } from '../../../base/files/source-text.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import type { HostCall, SourceFinder, SourceLine } from '../../../simulator/index.ts';
 import { type FrameOwner, libraryOf } from './calls.ts';
@@ -87,7 +87,7 @@ export class ProgramSources implements SourceFinder {
   #read(root: string, path: string): ProjectFile | undefined {
     return getOrCreate(this.#files, path, () => {
       const text = isInProject(root, path) && isCodeFile(realpathSync(path)) ? readIfPossible(path) : undefined;
-      return text === undefined ? undefined : { text, lines: text.split('\n'), changedMs: statSync(path).mtimeMs };
+      return text === undefined ? undefined : { text, lines: linesOfCode(text), changedMs: statSync(path).mtimeMs };
     });
   }
 }
