@@ -14,9 +14,10 @@ import {
   retransmissionOf,
 } from '../graph/connections.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
+import { textCountIn } from '../graph/routes.ts';
 import type { MessageSubject } from '../subject.ts';
 import { formatTime } from '../trace/describe.ts';
-import { quoteTransfer, shapeOf, textOf } from '../trace/transfer-text.ts';
+import { promptUs, quoteTransfer, shapeOf, textOf } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import type { Cause } from './cause.ts';
 import { describeEnding } from './holders.ts';
@@ -140,11 +141,19 @@ export function waitOf(subject: MessageSubject, requests: readonly Transfer[], s
     const text = `it was not sent to ${waiter}, which had asked for ${quote}`;
     return { ...place, step: 'not-sent', text, shows: [request.index] };
   }
+  if (isInAnswer(subject, request)) return undefined;
   const isStream = earlier !== undefined && endOfResponse(graph, earlier, later.index) === undefined;
   const close = isStream ? endOfConnection(graph, earlier, earlier.from, later.index) : undefined;
   const asked = `${waiter} asked ${graph.nameOf(request.to)} for ${quote}${close ? ' after a reconnect' : ''}`;
   const shows = [close?.index, request.index, answer?.index];
   return { ...place, step: 'not-answered', text: `${asked}, and the answer lacks it`, shows };
+}
+
+/** An answer may take several writes, and the finding may occur between them. */
+function isInAnswer({ graph, path }: MessageSubject, request: Transfer): boolean {
+  const answers = answersTo(graph, request, graph.entries.length);
+  const untilUs = graph.timeOf(answers[0]?.index ?? request.index) + promptUs;
+  return answers.some((each) => graph.timeOf(each.index) <= untilUs && textCountIn(graph, path, each) > 0);
 }
 
 const lossPhrases: Readonly<Record<string, string>> = {

@@ -11,7 +11,7 @@ import type { HopGraph } from '../graph/hop-graph.ts';
 import { endsOf } from '../graph/routes.ts';
 import { countBytes, describeEvent, describePacket, fileNameOf, truncateText } from '../trace/describe.ts';
 import { describeStateChanges, dropsItem, stateChanges } from '../trace/state-changes.ts';
-import { commandsOf, shorten } from '../trace/transfer-text.ts';
+import { commandsOf, shortenCommands } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
 import { describeFault, type Phrase, withoutActor } from './faults.ts';
 
@@ -88,10 +88,11 @@ function describeWrite(graph: HopGraph, transfer: Transfer, followed: readonly M
   const focus = ids.find((id) => followed.includes(id));
   const commands = commandsOf(graph, transfer).map(({ text }) => text);
   const own = commands.filter((text) => focus !== undefined && followed.some((id) => text.includes(id)));
-  const text = (own.length > 0 ? own : commands).join('; ');
+  const shown = own.length > 0 ? own : commands;
+  const text = shown.join('; ');
   if (text === '') return describeEmpty(transfer);
   const maxTextLength = maxTextLengthOf(graph.at(transfer.index));
-  const short = shorten(text, maxTextLength, focus);
+  const short = shortenCommands(shown, maxTextLength, focus);
   const named = ids.length <= maxListedIds && focus !== undefined ? ids.filter((id) => followed.includes(id)) : ids;
   if (named.every((id) => short.includes(id))) return short;
   const list = listIds(ids, followed);

@@ -62,7 +62,16 @@ export function textOf(graph: Messages, transfer: Transfer): string {
 
 /** Returns the content in backticks, short enough for a sentence. */
 export function quoteTransfer(graph: Messages, transfer: Transfer): string {
-  return `\`${shorten(textOf(graph, transfer), 64)}\``;
+  const texts = commandsOf(graph, transfer).map(({ text }) => text);
+  return `\`${shortenCommands(texts, 64)}\``;
+}
+
+/** Keeps only the first command if not all fit, because a cut across two commands reads like one that was never sent. */
+export function shortenCommands(texts: readonly string[], maxLength: number, focus?: string): string {
+  const [first = '', ...others] = texts;
+  const whole = texts.join('; ');
+  if (others.length === 0 || whole.length <= maxLength) return shorten(whole, maxLength, focus);
+  return `${shorten(first, maxLength - '; …'.length, focus)}; …`;
 }
 
 /** Returns the abbreviated random ids in the content, such as UUIDs. */

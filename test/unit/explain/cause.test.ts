@@ -103,6 +103,13 @@ describe('a message that a client misses', () => {
     expect(causeOf([...feed, ...chunk, uploaded('c1-2'), pause], skipped)).toBe('not-sent server');
   });
 
+  it('does not say that an answer lacks the message, if its rest has it', () => {
+    const before = [passed('c1-1'), uploaded('c1-2'), reconnect, second.answers('ok'), delivers(c2, 'c1-3')];
+    const [, finding] = runOf(before, skipped);
+    const [trace] = runOf([...before, second.answers(text('c1-2'))], skipped);
+    expect(explanationOf(trace, finding)?.difference?.step).not.toBe('not-answered');
+  });
+
   it('does not take the end of a subscription in JSON for a new one', () => {
     const subscribe = '{"id":1,"method":"subscription","params":{"input":{"seen":0},"path":"said"}}';
     const feed = [second.connect, second.asks(subscribe), passed('c1-1', second), second.call(c2, 'close')];
