@@ -192,7 +192,7 @@ function longSteps(graph: HopGraph, lines: readonly Line[], faults: readonly num
   const steps = toSteps(graph, lines, followed);
   const indices = steps.flatMap(({ index }) => index ?? []);
   const tags = connectionTags(graph, indices);
-  const tagged = steps.map((step) => ({ ...step, text: step.text + (tags.get(step.index ?? -1) ?? '') }));
+  const tagged = steps.map((step) => ({ ...step, actor: step.actor + (tags.get(step.index ?? -1) ?? '') }));
   const omitted = faults.filter((index) => !indices.includes(index));
   return omitted.length === 0 ? tagged : withStep(tagged, omissionOf(graph, omitted));
 }
@@ -241,7 +241,7 @@ function connectionTags(graph: HopGraph, indices: readonly number[]): ReadonlyMa
   const tags = groupBy(onSockets, pairOf).flatMap((ofPair) => {
     const ofConnections = groupBy(ofPair, connectionAt);
     if (ofConnections.length === 1) return [];
-    return ofConnections.flatMap((own, nth) => own.map((index) => [index, ` [connection ${nth + 1}]`] as const));
+    return ofConnections.flatMap((own, nth) => own.map((index) => [index, ` [${nth + 1}]`] as const));
   });
   return new Map(tags);
 }

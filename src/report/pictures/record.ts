@@ -191,7 +191,7 @@ function renumber(placed: readonly Placed[], spans: readonly Span[], nodes: read
 function placeStep(step: TimelineStep, entries: readonly TraceEntry[], narrator: Narrator): Placed {
   const { index, event, atUs, actor, text, mark } = step;
   // A node is the subject of the text, but a link such as `c1 ↔ c2` is not.
-  const label = `${actor}${/[→↔]/.test(actor) ? ':' : ''} ${text}`.trimStart();
+  const label = `${actor}${/[→⇄]/.test(actor) ? ':' : ''} ${text}`.trimStart();
   if (index === undefined) {
     const draft: Draft = { event, atUs, node: 0, kind: mark ?? 'step', level: 'timeline', label, messageIds: [] };
     return { index: entries.findLastIndex((entry) => entry.event <= event) + 0.5, draft, step };
