@@ -1,7 +1,8 @@
 /** Formats the event backlogs of programs that have a `capacity` limit. */
 
 import type { Backlog } from '../run/index.ts';
-import { type Column, columnWidths, formatCount, formatRow, shortDuration } from './format.ts';
+import { formatCount, shortDuration } from './format.ts';
+import { type Column, columnWidths, formatRow } from './width.ts';
 
 /** A shorter busy period is not reported, because it cannot explain a delay. */
 const minBusyUs = 1_000_000;

@@ -1,8 +1,6 @@
-/** Numbers, columns and colours. Independent of the locale, so that output is the same everywhere. */
+/** Numbers and colours. Independent of the locale, so that output is the same everywhere. */
 
 import { Chalk } from 'chalk';
-import { escapeLineBreaks } from '../base/escape.ts';
-import { widestOf } from './width.ts';
 
 /** `1234567` as `1,234,567`. Integers only. */
 export function formatCount(count: number): string {
@@ -38,37 +36,6 @@ export function shortDuration(us: number): string {
 export function formatTimestamp(atUs: number): string {
   const seconds = Math.floor(atUs / 1_000_000);
   return `${formatCount(seconds)}.${String(atUs % 1_000_000).padStart(6, '0')}s`;
-}
-
-export interface Column {
-  /** `right` for numbers. */
-  readonly align: 'left' | 'right';
-  readonly paint?: (text: string) => string;
-}
-
-/** Returns the width of each column, which is that of its widest cell. */
-export function columnWidths(rows: readonly (readonly string[])[]): number[] {
-  const widths: number[] = [];
-  for (const row of rows) {
-    row.forEach((cell, index) => {
-      widths[index] = Math.max(widths[index] ?? 0, widestOf([cell]));
-    });
-  }
-  return widths;
-}
-
-/** One row: two spaces between columns, none at the end; empty columns (of width 0) leave no gap. */
-export function formatRow(row: readonly string[], widths: readonly number[], columns: readonly Column[]): string {
-  const cells: string[] = [];
-  row.forEach((cell, index) => {
-    const width = widths[index] ?? 0;
-    if (width === 0) return;
-    const column = columns[index];
-    const padding = ' '.repeat(Math.max(0, width - widestOf([cell])));
-    const painted = column?.paint === undefined || cell === '' ? cell : column.paint(cell);
-    cells.push(column?.align === 'right' ? padding + painted : painted + padding);
-  });
-  return escapeLineBreaks(cells.join('  ').trimEnd());
 }
 
 /** Colours by meaning. Without colours, each function returns its text unchanged. */

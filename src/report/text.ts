@@ -7,7 +7,7 @@ import { escapeLineBreaks, escapeOutput } from '../base/escape.ts';
 import { formatTime } from '../explain/trace/describe.ts';
 import type { Verdict } from '../judge/index.ts';
 import type { SourceLine } from '../simulator/index.ts';
-import { type Colors, type Column, columnWidths, formatRow, shortDuration } from './format.ts';
+import { type Colors, shortDuration } from './format.ts';
 import { stateTableLines } from './state-table.ts';
 import {
   type Fact,
@@ -18,7 +18,7 @@ import {
   type Summary,
   type VerdictLine,
 } from './summary.ts';
-import { maxColumns, padEnd, truncate, widestOf, wrap } from './width.ts';
+import { type Column, columnWidths, formatRow, maxColumns, padEnd, truncate, widestOf, wrap } from './width.ts';
 
 const indent = '   ';
 const gap = '  ';

@@ -2,6 +2,7 @@
 
 import stringWidth from 'string-width';
 import wrapAnsi from 'wrap-ansi';
+import { escapeLineBreaks } from '../base/escape.ts';
 
 /** Only a command may be wider. */
 export const maxColumns = 100;
@@ -27,4 +28,35 @@ export function truncate(line: string, width: number): string {
     start += segment;
   }
   return `${start}…`;
+}
+
+export interface Column {
+  /** `right` for numbers. */
+  readonly align: 'left' | 'right';
+  readonly paint?: (text: string) => string;
+}
+
+/** Returns the width of each column, which is that of its widest cell. */
+export function columnWidths(rows: readonly (readonly string[])[]): number[] {
+  const widths: number[] = [];
+  for (const row of rows) {
+    row.forEach((cell, index) => {
+      widths[index] = Math.max(widths[index] ?? 0, widestOf([cell]));
+    });
+  }
+  return widths;
+}
+
+/** One row: two spaces between columns, none at the end; empty columns (of width 0) leave no gap. */
+export function formatRow(row: readonly string[], widths: readonly number[], columns: readonly Column[]): string {
+  const cells: string[] = [];
+  row.forEach((cell, index) => {
+    const width = widths[index] ?? 0;
+    if (width === 0) return;
+    const column = columns[index];
+    const padding = ' '.repeat(Math.max(0, width - widestOf([cell])));
+    const painted = column?.paint === undefined || cell === '' ? cell : column.paint(cell);
+    cells.push(column?.align === 'right' ? padding + painted : painted + padding);
+  });
+  return escapeLineBreaks(cells.join('  ').trimEnd());
 }

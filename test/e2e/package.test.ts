@@ -68,14 +68,14 @@ describeLinux('a client', ['python3', 'go'], () => {
   }
 
   it('in Python runs with the packed library', () => {
-    expect(runClient('python3 -S client.py')).toContain('10 acknowledged');
+    expect(runClient('python3 -S client.py')).toContain('passed: 20 deliveries');
   });
 
   it('in Go runs with the packed library', () => {
     cpSync(join(root, 'src/clients/user/tutti.go'), join(project, 'tutti/tutti.go'));
     writeFileSync(join(project, 'go.mod'), 'module client\ngo 1.18\n');
     shell('go build -o main');
-    expect(runClient('./main')).toContain('10 acknowledged');
+    expect(runClient('./main')).toContain('passed: 20 deliveries');
   });
 });
 
