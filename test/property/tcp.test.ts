@@ -118,10 +118,12 @@ it('streams between programs arrive intact and once under every network fault of
       guarantees: { history: none },
       programs: { server: { run: ./server.cjs }, client: { run: ./client.cjs, role: client, after: [server] } },
       network: { ${packets.join(', ')} }, faults: [${links.map((fault) => `{ every: 1s..3s, at-least: 0, ${fault} }`)}] }`;
-    const { verdict, findings } = simulate(`${temporaryFolder({ ...echoChat, 'tutti.yaml': scenario })}/tutti.yaml`, {
+    const { questions, findings } = simulate(`${temporaryFolder({ ...echoChat, 'tutti.yaml': scenario })}/tutti.yaml`, {
       seed,
     });
-    expect({ verdict, findings }).toEqual({ verdict: 'passed', findings: [] });
+    // With some seeds, a rare packet fault never happens.
+    const doubts = questions.filter(({ kind }) => kind !== 'expectation');
+    expect({ doubts, findings }).toEqual({ doubts: [], findings: [] });
   };
   fc.assert(fc.property(fc.nat(), fc.subarray(packetFaults), fc.subarray(linkFaults), check), {
     numRuns: Math.ceil((fc.readConfigureGlobal().numRuns ?? 100) / 25),

@@ -43,6 +43,8 @@ export function expectSameFindings(options: RunOptions): void {
   const withoutDelays = (counts: typeof direct.counts) => ({
     ...counts,
     exempted: counts.exempted.filter(({ kind }) => kind !== 'late'),
+    // Nor does it show that a server is lost permanently, which is when an outage begins to count.
+    longestOutage: result.faults.has('retire') ? null : counts.longestOutage,
   });
   expect([logged, withoutDelays(judgement.counts)]).toEqual([
     mergeViolations(direct.violations()).map(essence),

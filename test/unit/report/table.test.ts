@@ -118,7 +118,7 @@ describe('the counts', () => {
       { name: 'combined', text: '1 failed, 1 inconclusive' },
       { name: 'random runs', text: '1 passed, 1 failed, 1 inconclusive' },
     ]);
-    expect(summary).toMatchObject({ tables: [], verdict: { outcome: '1 finding, in 3 of 6 tests and 3 random runs' } });
+    expect(summary).toMatchObject({ tables: [], verdict: { outcome: '1 finding, in 3 of 9 tests and random runs' } });
   });
 
   it('end with a longer search, if the time ran out before the smoke tests', () => {

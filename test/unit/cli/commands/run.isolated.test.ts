@@ -150,7 +150,7 @@ describe('tutti run', () => {
       expect(report.scenarios[0]?.counters.runs).toBe(2);
       const text = fakeTerminal(interrupt);
       await runScenarios([fileWith(small)], { seeds: '9' }, text.terminal);
-      expect(text.printed.at(-1)).toMatch(/inconclusive: interrupted, .* 2 seeds /);
+      expect(text.printed.at(-1)).toMatch(/inconclusive: interrupted, .* 2 seeds\b/);
     },
   );
 
