@@ -39,12 +39,13 @@ export function expectSameFindings(options: RunOptions): void {
   const { result, isFinished, judgement } = runAndJudge(options);
   const logged = judgement.findings.map(essence);
   const direct = execute(options, {}).checker.messages.findings(isFinished);
+  const losesServers = result.faults.has('retire') || result.faults.has('wipe');
   // A log does not show when clients were connected, so it exempts no delay for that reason.
   const withoutDelays = (counts: typeof direct.counts) => ({
     ...counts,
     exempted: counts.exempted.filter(({ kind }) => kind !== 'late'),
     // Nor does it show that a server is lost permanently, which is when an outage begins to count.
-    longestOutage: result.faults.has('retire') ? null : counts.longestOutage,
+    longestOutage: losesServers ? null : counts.longestOutage,
   });
   expect([logged, withoutDelays(judgement.counts)]).toEqual([
     mergeViolations(direct.violations()).map(essence),

@@ -405,7 +405,7 @@ describe('rule 4: the differences from healthy traffic', () => {
       stored('c1-2'),
       backend.asks(text('c1-2')),
     ]);
-    expectInOrder(lines, /listen general/, /db crashes/, /server → db c1-2/);
+    expectInOrder(lines, /listen general/, /db crashes/, /server → db \[2] c1-2/);
   });
 });
 
