@@ -6,7 +6,10 @@ import type { RandomStream } from '../../../simulator/random/index.ts';
 import type { Attack, Tactic } from './attack.ts';
 import { someOf } from './rules.ts';
 
-/** Hits some groups of nodes again and again, each at its own pace. Only this tactic crashes clients. */
+/**
+ * Hits groups of nodes again and again, each at its own pace. Most runs hit only one group, because an outage of the
+ * servers would mask the faults of the clients. Only this tactic crashes clients.
+ */
 export function randomFaults(attack: Attack, random: RandomStream): Tactic {
   const { links, crashes, nodes, clients } = attack.rules;
   const { unitUs } = attack;
@@ -18,15 +21,19 @@ export function randomFaults(attack: Attack, random: RandomStream): Tactic {
     const fault = attack.inject(rule, drawTargets(attack, random, group, rule), attack.nodes);
     fault.endAt(attack.nowUs + 1 + random.logUniform(longestUs / 8, longestUs));
   };
-  for (const group of someOf(random, attack.groups)) {
+  const groups = random.chance(70) ? [random.oneOf(attack.groups)] : someOf(random, attack.groups);
+  for (const group of groups) {
     const isOfClients = group.every((node) => !attack.victims.includes(node));
     // Each sort of fault gets the same share, however many rules it has.
     for (const rules of [links, crashes, nodes, isOfClients ? clients : []]) {
       const used = someOf(random, rules);
       if (used.length === 0) continue;
       const isPermanent = used.some((rule) => retiresNode(attack.ruleAt(rule)));
-      const gapUs = isPermanent ? attack.remainingUs / 2 : random.logUniform(unitUs / 2, 5 * unitUs);
-      attack.repeat(random, gapUs, () => inject(random.oneOf(used), group, 1.5 * gapUs));
+      // A client recovers without an election, so it can take faults more often.
+      const shortestGapUs = isOfClients ? unitUs / 5 : unitUs / 2;
+      const gapUs = isPermanent ? attack.remainingUs / 2 : random.logUniform(shortestGapUs, 3 * unitUs);
+      const longestUs = random.oneOf([1.5, 1.5, 5]) * gapUs;
+      attack.repeat(random, gapUs, () => inject(random.oneOf(used), group, longestUs));
     }
   }
   return {};
