@@ -8,9 +8,9 @@ import type { RandomStream } from '../../../simulator/random/index.ts';
 import type { Attack, Tactic } from './attack.ts';
 import { crashAtRandomTimes, crashAtRareEvents, crashSoleHolders } from './crashes.ts';
 import { Gates } from './gates.ts';
+import { burstsAndCommands, steadyMessages } from './messages-and-commands.ts';
 import { Periods } from './periods.ts';
 import { diskDamage, latePackets, randomFaults } from './random-faults.ts';
-import { burstsAndCommands, steadyMessages } from './requests.ts';
 
 interface Strategy {
   readonly name: string;
