@@ -9,6 +9,9 @@
  * - A server asks its new predecessor for missing updates directly, not through the master.
  * - So a new predecessor may send new updates before the missing ones, and the successor buffers these early updates.
  *   In the paper, the predecessor first sends the missing updates.
+ * - Acknowledgements are cumulative, and a server repeats its last one to a new predecessor.
+ * - Peers repeat their pending requests to a new head, which ignores those that it has applied. A server keeps the
+ *   requests that arrive before it knows that it is the head. The paper leaves retries to the clients.
  * - Left out: queries, and the extension of a chain.
  *
  * Two messages of one sender keep their order only over FIFO links.

@@ -10,7 +10,9 @@
  *   buffers proposals that overtake an earlier one.
  * - A follower also accepts `NewLeader` for a later epoch than it has promised, and stores that promise with the
  *   history. In step f.2.1 of the paper, it starts again.
- * - Acknowledgements and commits are cumulative, and the first `Commit` takes the place of COMMIT-LD.
+ * - A new leader waits for its own promise, and not only for those of a quorum.
+ * - Acknowledgements and commits are cumulative. The first `Commit` or `Ping` that commits anything takes the place of
+ *   COMMIT-LD.
  * - Left out: snapshots, and replacing a leader that can send but not receive.
  *
  * Cost with n peers: 3 (n - 1) + 1 packets, and four message delays.
