@@ -6,7 +6,7 @@ import type { TimelineStep } from '../../run/result.ts';
 import { eventKinds, isFault, type LostData, operationOf, sidesOf, type TraceEntry } from '../../simulator/index.ts';
 import { copiesOf, loses } from '../graph/copies.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
-import { describeEvent, fileNameOf, formatTime } from '../trace/describe.ts';
+import { describeEvent, fileNameOf, formatTime, linkStateOf } from '../trace/describe.ts';
 
 export type Phrase = Pick<TimelineStep, 'actor' | 'text'>;
 
@@ -51,7 +51,7 @@ export function describeFault(graph: HopGraph, index: number, followed: readonly
     const namesOf = (nodes: readonly NodeId[]) =>
       nodes.length > 2 ? `${nodes.length} nodes` : nodes.map(graph.nameOf).join(', ');
     const arrow = isMirror(entry, graph.entries[index + 1]) ? '⇄' : '→';
-    const text = `the link is ${linkStates[entry.what]}${packets === undefined ? '' : ` for ${packets}`}${end}`;
+    const text = `the link is ${linkStateOf(entry)}${packets === undefined ? '' : ` for ${packets}`}${end}`;
     return { actor: `${namesOf(from)} ${arrow} ${namesOf(to)}`, text };
   }
   const actor = entry.node === 0 ? '' : graph.nameOf(entry.node);
@@ -59,8 +59,6 @@ export function describeFault(graph: HopGraph, index: number, followed: readonly
   if (losses !== '') return { actor, text: `loses power, and ${losses}` };
   return { actor, text: withoutActor(actor, nameOfFault(graph, index)) + end };
 }
-
-const linkStates = { cut: 'cut', clog: 'clogged', grey: 'slow and lossy' };
 
 export function withoutActor(actor: string, sentence: string): string {
   const subject = [`${actor} `, `${actor}: `].find((each) => sentence.startsWith(each)) ?? '';

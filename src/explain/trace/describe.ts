@@ -27,12 +27,12 @@ const tabPhrases: Readonly<Record<TabAction, string>> = {
   launch: 'starts its browser again',
 };
 
-const linkPhrases = {
-  cut: 'links are cut',
-  'link-restored': 'a link fault ends',
-  clog: 'links are clogged',
-  grey: 'links are slow and lossy',
-};
+const linkStates = { cut: 'cut', clog: 'clogged', grey: 'slow' };
+
+/** The state into which a fault puts its links, such as `clogged`. */
+export function linkStateOf({ what, detail }: EntryOf<'cut' | 'clog' | 'grey'>): string {
+  return detail.isLossy ? 'slow and lossy' : linkStates[what];
+}
 
 /** Describes one trace entry, without its time. */
 export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
@@ -101,8 +101,9 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'cut':
     case 'clog':
     case 'grey':
+      return `links are ${linkStateOf(entry)}: ${describeLinks(entry.detail, nameOf)}`;
     case 'link-restored':
-      return `${linkPhrases[entry.what]}: ${describeLinks(entry.detail, nameOf)}`;
+      return `a link fault ends: ${describeLinks(entry.detail, nameOf)}`;
     case 'reset':
       return `the network resets ${node}'s end of a connection to ${nameOf(entry.detail.peer)}`;
     case 'disk-fault':

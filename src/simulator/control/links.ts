@@ -75,10 +75,11 @@ export class LinkControl {
     return fault;
   }
 
-  #detailOf(fault: AffectedTraffic): Links {
-    const { from, to, packets } = fault;
+  #detailOf(fault: LinkFault): Links {
+    const { from, to, packets }: AffectedTraffic = fault;
+    const isLossy = fault.kind === 'grey' && fault.lossPpm > 0;
     const id = getOrCreate(this.#ids, fault, () => ++this.#lastId);
-    return { id, from: [...from], to: [...to], ...(packets !== undefined && { packets }) };
+    return { id, from: [...from], to: [...to], ...(packets !== undefined && { packets }), ...(isLossy && { isLossy }) };
   }
 
   #endFault(fault: LinkFault): void {

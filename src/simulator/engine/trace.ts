@@ -183,6 +183,8 @@ export interface Links {
   readonly to: readonly NodeId[];
   /** The only kind of packet that the fault affects. */
   readonly packets?: string;
+  /** Set for a grey link that also loses packets. */
+  readonly isLossy?: true;
 }
 
 /** The `detail` of `rot` is the file. */

@@ -56,7 +56,8 @@ describe('packets and link faults', () => {
 
   it('are described', () => {
     expect(told('clog', ends)).toBe('links are clogged: n1, n2 to n3');
-    expect(told('grey', ends)).toBe('links are slow and lossy: n1, n2 to n3');
+    expect(told('grey', ends)).toBe('links are slow: n1, n2 to n3');
+    expect(told('grey', { ...ends, isLossy: true })).toBe('links are slow and lossy: n1, n2 to n3');
     expect(told('link-restored', ends)).toBe('a link fault ends: n1, n2 to n3');
     expect(told('disk', undefined, 'sync')).toBe('n1: the disk completes a sync');
     expect(told('disk', 'io', 'sync')).toBe('n1: the disk fails a sync (io)');
