@@ -272,7 +272,7 @@ export function nameOfScenario(text: string, absolutePath: string): string {
 /** `scenarios/Leader crash.yaml` → `leader-crash`, and `chat/tutti.yaml` → `chat`. */
 function nameFromFile(file: string): string {
   const [stem = '', folder = stem] = file
-    .replace(/\.ya?ml$/i, '')
+    .replace(/\.(ya?ml|m?[jt]s)$/i, '')
     .split(/[\\/]/)
     .reverse();
   const base = stem === 'tutti' ? folder : stem;

@@ -34,6 +34,15 @@ it.each([
   expect(ended).toMatchObject({ code: 2, err: expect.stringContaining(message) });
 });
 
+it('the failures of a protocol file are named after that file', async () => {
+  const peer = '() => ({ broadcast() {}, receive() {} })';
+  const source = `import { defineProtocol } from 'tutti/contract';
+export default defineProtocol({ name: 'mute', peer: ${peer} });`;
+  const folder = temporaryFolder({ 'My_Draft.mjs': source });
+  const words = ['explore', './My_Draft.mjs', '--seeds', '1', '--workers', '0', '--no-shrink'];
+  expect((await tutti(folder, words)).out).toMatch(/failures.my-draft-lost-/);
+});
+
 const replicated = {
   protocol: 'rooms',
   model: { lost: 1, damaged: 0 },

@@ -39,7 +39,7 @@ export function protocolPathOf(scenarioFile: string, name: string): string {
  */
 export function scenarioTextOf(file: string, content: string): string {
   if (!isProtocolModule(file)) return content;
-  return `name: everything\nprotocol: ${JSON.stringify(`./${basename(file)}`)}\nchaos: everything\n`;
+  return `protocol: ${JSON.stringify(`./${basename(file)}`)}\nchaos: everything\n`;
 }
 
 /** Whether a file that is given in place of a scenario is a protocol. */
