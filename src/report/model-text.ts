@@ -5,8 +5,10 @@ import { pluralize } from './format.ts';
 
 interface ModelPart {
   readonly text: string;
-  /** Whether a run has had this fault. An assumption, such as reliable links, needs no run. */
+  /** Whether a run has had this fault, as often as a stated number says. An assumption needs no run. */
   isMet(counters: Counters): boolean;
+  /** As much of this part as a run has met, such as `loss of 1 replica` for `loss of a minority`. */
+  testedTexts(counters: Counters): readonly string[];
 }
 
 /** Returns a text such as `reliable links, crash-stop of a minority`. */
@@ -14,10 +16,14 @@ export function modelText(model: ModelPlan): string {
   return textOf(partsOf(model));
 }
 
-/** Leaves out the parts of a protocol's model that no run has met. The tests of programs have their own table. */
+/** Claims only as much of a protocol's model as its runs have met. The tests of programs have their own table. */
 export function testedModelLines(counters: Counters): string[] {
   const texts = counters.checked.models.map(({ model, protocol }) =>
-    textOf(protocol === 'programs' ? nodePartsOf(model) : partsOf(model).filter((part) => part.isMet(counters))),
+    protocol === 'programs'
+      ? textOf(nodePartsOf(model))
+      : partsOf(model)
+          .flatMap((part) => part.testedTexts(counters))
+          .join(', '),
   );
   return [...new Set(texts)].filter((text) => text !== '').map((text) => `model: ${text}`);
 }
@@ -32,8 +38,29 @@ function textOf(parts: readonly ModelPart[]): string {
   return parts.map(({ text }) => text).join(', ');
 }
 
+function plainPart(text: string, isMet: ModelPart['isMet']): ModelPart {
+  return { text, isMet, testedTexts: (counters) => (isMet(counters) ? [text] : []) };
+}
+
 function assumption(text: string): ModelPart {
-  return { text, isMet: () => true };
+  return plainPart(text, () => true);
+}
+
+/** The size of `all` and of `minority` differs between runs, so a pass states the number that they have reached. */
+function limitPart<Word extends string>(
+  limit: number | Word,
+  describe: (limit: number | Word) => string,
+  mostOf: (counters: Counters) => number,
+): ModelPart {
+  const stated = typeof limit === 'number' ? limit : undefined;
+  return {
+    text: describe(limit),
+    isMet: (counters) => mostOf(counters) >= (stated ?? 1),
+    testedTexts(counters) {
+      const count = Math.min(mostOf(counters), stated ?? Number.POSITIVE_INFINITY);
+      return count === 0 ? [] : [describe(count)];
+    },
+  };
 }
 
 function partsOf(model: ModelPlan): readonly ModelPart[] {
@@ -43,13 +70,12 @@ function partsOf(model: ModelPlan): readonly ModelPart[] {
 /** Programs have only these parts, because their links are TCP and UDP. */
 function nodePartsOf(model: ModelPlan): readonly ModelPart[] {
   const { detector, lost, damaged } = model;
-  const lostCount = typeof lost === 'number' ? lost : 1;
-  const ofDisks: ModelPart = { text: pluralize(damaged, 'damaged disk'), isMet: ({ faults }) => 'rot' in faults };
+  const damagedText = (count: number) => pluralize(count, 'damaged disk');
   return [
     failuresPart(model),
     ...(detector === 'none' ? [] : [assumption(`a ${detector} failure detector`)]),
-    ...lostTexts(lost).map((text): ModelPart => ({ text, isMet: ({ mostWiped }) => mostWiped >= lostCount })),
-    ...(damaged === 0 ? [] : [ofDisks]),
+    ...lostParts(lost),
+    ...(damaged === 0 ? [] : [limitPart<never>(damaged, damagedText, ({ mostFailed }) => mostFailed.damaged)]),
   ];
 }
 
@@ -57,13 +83,14 @@ const packetLosses = ['drop', 'cut', 'grey-drop', 'tail-drop'];
 
 function linksPart({ links }: ModelPlan): ModelPart {
   if (links !== 'fair-loss') return assumption(links === 'fifo' ? 'FIFO links' : 'reliable links');
-  return { text: 'fair-loss links', isMet: ({ faults }) => packetLosses.some((name) => name in faults) };
+  return plainPart('fair-loss links', ({ faults }) => packetLosses.some((name) => name in faults));
 }
 
 function failuresPart({ failures, faulty }: ModelPlan): ModelPart {
   if (failures === 'none') return assumption('no failures');
   const outcome = failures === 'crash-stop' ? 'stopped' : 'restarted';
-  return { text: `${failures} of ${faultyText(faulty)}`, isMet: ({ nodeFailures }) => nodeFailures[outcome] > 0 };
+  const mostOf = ({ nodeFailures, mostFailed }: Counters) => (nodeFailures[outcome] > 0 ? mostFailed.faulty : 0);
+  return limitPart<'all' | 'minority'>(faulty, (limit) => `${failures} of ${faultyText(limit)}`, mostOf);
 }
 
 function faultyText(faulty: ModelPlan['faulty']): string {
@@ -71,8 +98,12 @@ function faultyText(faulty: ModelPlan['faulty']): string {
   return faulty === 'all' ? 'any number of nodes' : 'a minority';
 }
 
-function lostTexts(lost: ModelPlan['lost']): readonly string[] {
-  if (typeof lost === 'object') return lost.map(({ count, nodes }) => `loss of ${count} of ${nodes.join(' and ')}`);
-  if (lost === 'minority') return ['loss of a minority'];
-  return lost === 0 ? [] : [`loss of ${pluralize(lost, 'replica')}`];
+function lostParts(lost: ModelPlan['lost']): readonly ModelPart[] {
+  if (typeof lost === 'object')
+    return lost.map(({ count, nodes }) => assumption(`loss of ${count} of ${nodes.join(' and ')}`));
+  return lost === 0 ? [] : [limitPart(lost, lostText, ({ mostFailed }) => mostFailed.lost)];
+}
+
+function lostText(lost: number | 'minority'): string {
+  return `loss of ${lost === 'minority' ? 'a minority' : pluralize(lost, 'replica')}`;
 }

@@ -308,8 +308,7 @@ export interface RunResult extends Judgement {
   readonly faults: ReadonlyMap<string, number>;
   readonly bounds: Bounds;
   readonly failedGroups: FailedGroups;
-  /** The most nodes of one shard or tier, or the most peers, that were wiped. */
-  readonly mostWiped: number;
+  readonly mostFailed: MostFailed;
   /** The results of those of the scenario's `tests` that have begun. */
   readonly tests: readonly TestResult[];
   /** How often each coverage point was reached. */
@@ -458,4 +457,14 @@ export const finalCrashName = 'final-crash';
 export interface FailedGroups {
   readonly restarted: readonly string[];
   readonly stopped: readonly string[];
+}
+
+/** How far a run has gone towards the model's limits of the same names. */
+export interface MostFailed {
+  /** The most servers and peers that crashes have kept down at once. */
+  readonly faulty: number;
+  /** The most wiped nodes in one of `storageGroupsOf`. */
+  readonly lost: number;
+  /** The most nodes with a corrupt file in one of these groups. */
+  readonly damaged: number;
 }

@@ -15,7 +15,7 @@ import { describeSeed } from '../simulator/random/index.ts';
 import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
 import { type Execution, execute, executeOnce, isCutOff, isEarlyEnd } from './execution.ts';
 import { boundsOf } from './facts/bounds.ts';
-import { failedGroupsOf, mostWipedOf } from './facts/failed-groups.ts';
+import { failedGroupsOf, mostFailedOf } from './facts/failed-groups.ts';
 import { finalReadsOf } from './facts/final-reads.ts';
 import { allowedExitsOf, findingsOf } from './facts/findings.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
@@ -132,7 +132,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     faults,
     bounds: boundsOf(execution),
     failedGroups: failedGroupsOf(simulator),
-    mostWiped: mostWipedOf(simulator),
+    mostFailed: mostFailedOf(simulator),
     sometimes: sometimesCounts,
     unreachedCoveragePoints: coveragePoints.filter((name) => !sometimesCounts.has(name)),
     outsideModel: damage?.exceededBy ?? [],

@@ -174,6 +174,27 @@ describe('the adversary', () => {
     expect(Math.max(...crashes)).toBe(3);
   });
 
+  function wipedNodesOf(scenario: object): readonly (readonly string[])[] {
+    const faults = [{ when: 'adversary', wipe: 'chosen' }] as const;
+    const prepared = prepareScenario({ workload: { broadcasts: 5 }, faults, ...scenario }, {});
+    return casesOf(prepared, 30).map((each) => {
+      const { participants, counters } = execute({ system: prepared, case: each }, {}).simulator;
+      return participants.filter(({ id }) => counters.at('wipe', id) > 0).map(({ name }) => name);
+    });
+  }
+
+  it('wipes replicas, and no other server of a layout', () => {
+    const wiped = wipedNodesOf({ protocol: 'channel-servers', model: { lost: 1 } }).flat();
+    expect(new Set(wiped.filter((name) => !/^c\d/.test(name)))).toEqual(new Set(['db']));
+  });
+
+  it('wipes only a minority of the peers of each room', () => {
+    const small = ['c1', 'c2', 'c3'];
+    const topology = { clients: 7, rooms: { small: { members: small }, large: { members: ['c4', 'c5', 'c6', 'c7'] } } };
+    const runs = wipedNodesOf({ protocol: 'zab', model: { lost: 'minority' }, topology });
+    expect(Math.max(...runs.map((wiped) => wiped.filter((name) => small.includes(name)).length))).toBe(1);
+  });
+
   it.each([
     [{ at: '1s', crash: 'chosen' }, 'but this fault has another timing'],
     [{ when: 'adversary', every: '1s', crash: 'chosen' }, '"every" cannot be used with "when"'],

@@ -52,9 +52,9 @@ const replicated = {
   chaos: [],
 };
 
-async function passWith(faults: readonly object[]): Promise<string> {
+async function passWith(faults: readonly object[], model: object = replicated.model): Promise<string> {
   const words = ['explore', '--test', 'random', '--seeds', '2', '--workers', '0', '--verbose'];
-  const { code, out } = await tutti(folderWith({ ...replicated, faults }), words);
+  const { code, out } = await tutti(folderWith({ ...replicated, faults, model }), words);
   expect(code, out).toBe(0);
   return out;
 }
@@ -65,8 +65,22 @@ it('a pass lists its faults by class, and claims only the parts of the model tha
     { at: '200ms', crash: 'gw1' },
   ]);
   expect(out).toMatch(/Faults +crashes: crash 2\n +power-loss: wipe 2\n/);
-  expect(out).toContain('model: crash-recovery of any number of nodes, loss of 1 replica\n');
+  expect(out).toContain('model: crash-recovery of up to 1 node, loss of 1 replica\n');
   expect(out).toContain('in the model, but in no run: fair-loss links\n');
+});
+
+it.each([
+  { second: '250ms', faulty: 'all', claim: '2 nodes', gap: '' },
+  { second: '900ms', faulty: 'all', claim: '1 node', gap: '' },
+  { second: '900ms', faulty: 2, claim: '1 node', gap: ', crash-recovery of up to 2 nodes' },
+])('a pass claims the most nodes that were down at once: %j', async ({ second, faulty, claim, gap }) => {
+  const faults = [
+    { at: '200ms', crash: 's1r1', restart: '100ms' },
+    { at: second, crash: 's1r2', restart: '100ms' },
+  ];
+  const out = await passWith(faults, { faulty, lost: 0, damaged: 0 });
+  expect(out).toContain(`model: crash-recovery of up to ${claim}\n`);
+  expect(out).toContain(`in no run: fair-loss links${gap}\n`);
 });
 
 it.each(['crash', 'wipe'])('the %s of a client tests no part of the model', async (verb) => {

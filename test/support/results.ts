@@ -65,7 +65,7 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     endedEarly: false,
     outsideModel: [],
     failedGroups: { restarted: [], stopped: [] },
-    mostWiped: 0,
+    mostFailed: { faulty: 0, lost: 0, damaged: 0 },
     latencyUs: { p50: 2_100, p99: 19_000, max: 412_000 },
     reconnects: { count: 0, p50: 0, p99: 0, max: 0 },
     skippedChecks: [],

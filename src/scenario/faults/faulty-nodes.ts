@@ -3,7 +3,8 @@
  * kills a process checks this limit first, so searches, replays and shrinking all respect it.
  */
 
-import { neverFails } from '../../contract/groups.ts';
+import { groupBy } from '../../base/lists.ts';
+import { hasServersBesidePeers, neverFails } from '../../contract/groups.ts';
 import type { Model } from '../../contract/index.ts';
 import type { FaultTarget } from './control.ts';
 import type { ClusterView } from './target-resolver.ts';
@@ -29,8 +30,7 @@ export function mayFail(
     // With spare replicas, a minority of the shard can be a majority of its voters.
     const voterSets = node.spec.role === 'replica' ? (votersOf?.(node.spec.shard ?? 1) ?? []) : [];
     const voterGroups = voterSets.map((voters) => group.filter(({ id = 0 }) => voters.includes(id)));
-    const roomGroups = (node.spec.rooms ?? []).map((room) => group.filter(({ spec }) => spec.rooms?.includes(room)));
-    const ownGroups = [group, ...voterGroups, ...roomGroups].filter((members) => members.includes(node));
+    const ownGroups = [group, ...voterGroups, ...roomGroupsOf(node, group)].filter((members) => members.includes(node));
     return ownGroups.every((members) => faultyCountOf(members) < members.length / 2);
   });
 }
@@ -58,6 +58,22 @@ function isCounted({ spec: { role, isPeer, program } }: FailingNode): boolean {
  */
 export function failureGroupOf({ spec: { role, tier, shard = 1 } }: FailingNode): string {
   return role === 'replica' ? `shard ${shard}` : (tier ?? role);
+}
+
+/** For each room of a peer, its members in `group`. A minority of all peers can be a majority of one room. */
+export function roomGroupsOf<Node extends FailingNode>(node: Node, group: readonly Node[]): readonly Node[][] {
+  return (node.spec.rooms ?? []).map((room) => group.filter(({ spec }) => spec.rooms?.includes(room)));
+}
+
+/**
+ * The groups in which a protocol's `model.lost` and `model.damaged` count: the replicas of each shard, the peers, and
+ * each tier beside peers. The model does not claim to survive the loss of any other server.
+ */
+export function storageGroupsOf<Node extends FailingNode>(nodes: readonly Node[]): readonly (readonly Node[])[] {
+  const areTiersCounted = hasServersBesidePeers(nodes.map(({ spec }) => spec));
+  const isStorage = ({ spec: { role, isPeer } }: Node) =>
+    role === 'server' ? areTiersCounted : role === 'replica' || isPeer;
+  return groupBy(nodes.filter(isStorage), failureGroupOf);
 }
 
 /** A node that has yet to boot for the first time has not failed. */

@@ -3,7 +3,7 @@
  * restarts, and its ticks say less than those of a replicated protocol.
  */
 import { groupBy } from '../../base/lists.ts';
-import { failureGroupOf } from '../../run/facts/failed-groups.ts';
+import { coverageGroupOf } from '../../run/facts/failed-groups.ts';
 import type { FailedGroups } from '../../run/result.ts';
 import type { SimNodeSpec } from '../../simulator/index.ts';
 
@@ -20,9 +20,9 @@ export function untestedFailuresOf(
   nodes: readonly SimNodeSpec[],
   runs: readonly FailedGroups[],
 ): readonly UntestedFailure[] {
-  return groupBy(nodes, failureGroupOf).flatMap((members) => {
+  return groupBy(nodes, coverageGroupOf).flatMap((members) => {
     const [first] = members;
-    const group = failureGroupOf(first);
+    const group = coverageGroupOf(first);
     const failure = group === undefined ? undefined : missingFailureOf(group, runs);
     if (failure === undefined) return [];
     return { nodes: members.map(({ name }) => name), failure, isReliable: first.isReliable === true };

@@ -119,8 +119,8 @@ const counters = fields({
   faults: byName(sum),
   /** The runs in which a server or a peer has restarted, or has stopped permanently. Clients do not count. */
   nodeFailures: fields({ restarted: sum, stopped: sum }),
-  /** The most nodes of one shard or tier, or the most peers, that one run has wiped. */
-  mostWiped: max,
+  /** The highest values of any run. See `MostFailed`. */
+  mostFailed: fields({ faulty: max, lost: max, damaged: max }),
   outsideModel: fields({ runs: sum, faults: texts }),
   /** The conclusive runs with a power loss, and those of them that lost data or had a finding. */
   powerLosses: fields({ runs: sum, harmful: sum }),

@@ -34,7 +34,7 @@ export function countersOf(result: RunResult, job = 0, ownSeed?: string): Counte
     packets: result.packets,
     faults: Object.fromEntries(result.faults),
     nodeFailures: { restarted: Number(restarted.length > 0), stopped: Number(stopped.length > 0) },
-    mostWiped: result.mostWiped,
+    mostFailed: result.mostFailed,
     outsideModel: { runs: Number(outsideModel.length > 0), faults: outsideModel },
     powerLosses: powerLossesOf(result),
     sometimes: Object.fromEntries(result.sometimes),

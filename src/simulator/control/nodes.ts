@@ -26,6 +26,10 @@ const meets: Readonly<Record<StartCondition, (node: SimNode) => boolean | undefi
   completed: ({ spec }) => spec.program?.hasCompleted,
 };
 
+function isServerOrPeer({ spec: { role, isPeer } }: SimNode): boolean {
+  return role !== 'client' || isPeer === true;
+}
+
 /**
  * Boots, crashes, pauses and slows down nodes, and records each change as an event. It also acts as the supervisor that
  * restarts programs. Pauses and slowdowns end with the process. A call that would change nothing is ignored.
@@ -33,6 +37,8 @@ const meets: Readonly<Record<StartCondition, (node: SimNode) => boolean | undefi
 export class NodeControl {
   /** Whether a process with a `state()` has booted. */
   hasStates = false;
+  /** The most servers and peers that crashes and power losses have kept down at once. */
+  mostDown = 0;
   readonly #nodes: SimNodes;
   readonly #participants: readonly SimNode[];
   readonly #serviceQueues: ServiceQueues;
@@ -187,7 +193,7 @@ export class NodeControl {
     const node = this.#node(id);
     if (node.state === 'down') return;
     this.#log.counters.count('crash');
-    this.#downByFault.add(id);
+    this.#markDownByFault(node);
     this.#crash(node);
   }
 
@@ -238,7 +244,7 @@ export class NodeControl {
       this.#runner.powerOff(node);
       this.#runner.endProcess(node);
       this.#startsUs.delete(id);
-      this.#downByFault.add(id);
+      this.#markDownByFault(node);
       node.disk.losePower(model, this.#log.tracer && ((detail) => this.#log.trace({ what: 'data-loss', detail }, id)));
       this.#log.observer.lostPower(id);
       this.#services.detector?.onCrash(node);
@@ -375,6 +381,13 @@ export class NodeControl {
       if (node.hasStopped) this.#crash(node);
       if (node.spec.program === undefined || this.#downByFault.has(node.id)) this.restart(node.id);
     }
+  }
+
+  #markDownByFault(node: SimNode): void {
+    this.#downByFault.add(node.id);
+    if (!isServerOrPeer(node)) return;
+    const down = [...this.#downByFault].filter((id) => isServerOrPeer(this.#node(id)));
+    this.mostDown = Math.max(this.mostDown, down.length);
   }
 
   #stopAfter(

@@ -2,7 +2,7 @@
 
 import { retiresNode } from '../../../scenario/faults/action.ts';
 import type { FaultTarget } from '../../../scenario/faults/control.ts';
-import { failureGroupOf, mayFail } from '../../../scenario/faults/faulty-nodes.ts';
+import { failureGroupOf, mayFail, roomGroupsOf, storageGroupsOf } from '../../../scenario/faults/faulty-nodes.ts';
 import { kindOf } from '../../../scenario/faults/index.ts';
 import type { ClusterView } from '../../../scenario/faults/target-resolver.ts';
 import type { FaultRule } from '../../../scenario/index.ts';
@@ -66,15 +66,15 @@ export class FailureBudget {
     return left.length >= this.#minClients;
   }
 
-  /** `model.lost` counts the replicas of each shard, the servers of each tier, and the peers. */
   #mayLose(node: FaultTarget, failing: readonly FaultTarget[]): boolean {
     const { model, participants } = this.#options;
-    const { role, isPeer, isFixedLeader } = node.spec;
-    if (role === 'client' && !isPeer) return true;
-    if (role === 'gateway' || isFixedLeader) return false;
-    const group = participants.filter((other) => failureGroupOf(other) === failureGroupOf(node));
-    const lostCount = group.filter((other) => other.retired || failing.includes(other)).length;
-    return typeof model.lost === 'number' ? lostCount <= model.lost : 2 * lostCount < group.length;
+    if (isClient(node) && !node.spec.isPeer) return true;
+    const group = storageGroupsOf(participants).find((members) => members.includes(node));
+    if (group === undefined || node.spec.isFixedLeader) return false;
+    const lostCountOf = (members: readonly FaultTarget[]) =>
+      members.filter((other) => other.retired || failing.includes(other)).length;
+    if (typeof model.lost === 'number') return lostCountOf(group) <= model.lost;
+    return [group, ...roomGroupsOf(node, group)].every((members) => 2 * lostCountOf(members) < members.length);
   }
 }
 

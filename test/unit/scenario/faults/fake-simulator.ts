@@ -85,6 +85,7 @@ export class FakeSimulator implements SimulatorControl {
 
   readonly nodeControl: SimulatorControl['nodeControl'] = {
     hasStates: false,
+    mostDown: 0,
     signal: (id, name) => void this.#set(id, 'up', name),
     terminate: (id) => void this.#set(id, 'down', 'terminate'),
     upgrade: (id) => this.#note('upgrade', [id]),
