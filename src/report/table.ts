@@ -26,9 +26,9 @@ export function countsByClass(scenarios: readonly JudgedScenario[]): Summary['co
   const classOf = ({ faults }: JudgedTest) => (faults.length > 1 ? 'combined' : (faults[0] ?? 'no faults'));
   const ofClasses = ['no faults', ...faultClasses, 'combined'].map((name) => {
     const own = tests.filter((test) => classOf(test) === name);
-    const states = own.map(({ hasRun, verdict }) => (hasRun ? verdict : 'not run'));
+    const states = own.map(stateOf);
     const countOf = (state: string) => states.filter((each) => each === state).length;
-    return { name, text: statesText(['passed', 'failed', 'inconclusive', 'not run'], countOf) };
+    return { name, text: statesText(['passed', 'failed', 'inconclusive', 'redundant', 'not run'], countOf) };
   });
   const hasFailedFinalCrash = scenarios.some(({ entries }) => entriesOfTest(entries, finalCrashName).some(failsSearch));
   return [
@@ -36,6 +36,11 @@ export function countsByClass(scenarios: readonly JudgedScenario[]): Summary['co
     { name: finalCrashRow, text: hasFailedFinalCrash ? 'failed' : '' },
     { name: randomRow, text: randomRunsText(scenarios) },
   ].filter(({ text }) => text !== '');
+}
+
+function stateOf({ hasRun, isRedundant, verdict }: JudgedTest): string {
+  if (!hasRun) return 'not run';
+  return isRedundant ? 'redundant' : verdict;
 }
 
 function randomRunsText(scenarios: readonly JudgedScenario[]): string {
@@ -92,7 +97,8 @@ interface CellResults {
   readonly entries: readonly JudgedEntry[];
 }
 
-function resultsOfTests(tests: readonly JudgedTest[]): CellResults {
+function resultsOfTests(all: readonly JudgedTest[]): CellResults {
+  const tests = all.filter(({ isRedundant }) => !isRedundant);
   const ran = tests.filter(({ hasRun }) => hasRun).length;
   const inconclusive = tests.filter(({ hasRun, verdict }) => hasRun && verdict === 'inconclusive').length;
   const entries = tests.flatMap((test) => test.entries);

@@ -240,6 +240,8 @@ export interface TestResult {
    * during it.
    */
   readonly waitedFor: string | null;
+  /** Whether the test had a power loss, and none of them met unsynced data or a message in flight. */
+  readonly isPowerLossIdle: boolean;
   /** Whether probe messages got through after the test. */
   readonly hasRecovered: boolean;
 }

@@ -26,6 +26,8 @@ interface Begun extends TestPlan {
   readonly faultsBefore: ReadonlyMap<string, number>;
   readonly failedCommandsBefore: number;
   slowestDeliveryUs: number;
+  /** For each node that has lost power during the test, whether a message was in flight then. */
+  readonly powerLosses: { readonly hasMetMessage: boolean }[];
   hasRecovered: boolean;
 }
 
@@ -44,7 +46,10 @@ export class Tests {
     options.checker.addObserver(this.changes);
     const { simulator, checker, scenario, tests } = options;
     const watch = new ScriptWatch(simulator);
-    if (tests.length > 0) watch.start(checker);
+    if (tests.length > 0) {
+      watch.start(checker);
+      checker.addObserver({ lostPower: () => this.#onPowerLoss() });
+    }
     const { alphabet, reads } = scenario.workload;
     const firstRead = reads + operationsOf(scenario).length + 1;
     const scripted = new ScriptedOperations({ tests: tests.map(({ name }) => name), alphabet, firstRead });
@@ -83,7 +88,8 @@ export class Tests {
       const failedCommands = (next?.failedCommandsBefore ?? diagnosis.failedCommandCount()) - failedCommandsBefore;
       const { slowestDeliveryUs, hasRecovered } = outcome;
       const waitedFor = outcome.script.waitedFor(failedCommands) ?? null;
-      return { name, startUs, faults, rejected, waitedFor, slowestDeliveryUs, hasRecovered };
+      const isPowerLossIdle = isIdle(outcome.powerLosses, faults);
+      return { name, startUs, faults, rejected, waitedFor, isPowerLossIdle, slowestDeliveryUs, hasRecovered };
     });
   }
 
@@ -105,6 +111,11 @@ export class Tests {
   onRecovered(): void {
     const last = this.#begun[this.#options.tests.length - 1];
     if (last !== undefined) last.hasRecovered = true;
+  }
+
+  #onPowerLoss(): void {
+    const { awaited } = this.#options.checker.history.pendingMessages();
+    this.#begun.at(-1)?.powerLosses.push({ hasMetMessage: awaited.length > 0 });
   }
 
   #countRejected(fromUs: number, untilUs: number): number {
@@ -133,6 +144,7 @@ export class Tests {
       faultsBefore,
       failedCommandsBefore: diagnosis.failedCommandCount(),
       slowestDeliveryUs: 0,
+      powerLosses: [],
       hasRecovered: false,
     };
     this.#begun.push(begun);
@@ -162,4 +174,12 @@ export class Tests {
       else this.#beginNext();
     });
   }
+}
+
+/** The simulated disks count these outcomes of a power loss for unsynced changes. */
+const unsyncedOutcomes = ['lost-sector', 'kept-sector', 'torn-sector', 'lost-directory-entry'];
+
+function isIdle(powerLosses: Begun['powerLosses'], faults: TestResult['faults']): boolean {
+  const hasMetData = unsyncedOutcomes.some((name) => faults.has(name));
+  return powerLosses.length > 0 && !hasMetData && powerLosses.every(({ hasMetMessage }) => !hasMetMessage);
 }

@@ -117,17 +117,30 @@ function findingsOf(name: string, result: RunResult, ran: readonly string[]): re
 function outcomeOf(name: string, result: RunResult, findings: readonly Finding[]): Outcome {
   const { tests } = result;
   const questions = hasDiedAtFinalCrash(result) ? [...result.questions, unreadAfterFinalCrash] : result.questions;
-  const { rejected = 0, slowestDeliveryUs = 0 } = tests.find((each) => each.name === name) ?? {};
+  const {
+    rejected = 0,
+    slowestDeliveryUs = 0,
+    isPowerLossIdle = false,
+  } = tests.find((each) => each.name === name) ?? {};
   return {
     name,
     hasFindings: findings.length > 0,
     questions: questionsOfTest(questions, name),
     rejected,
     slowestDeliveryUs,
+    isPowerLossIdle,
     wallMs: result.wallMs / Math.max(1, tests.length),
   };
 }
 
 function withoutFigures(name: string, findings: readonly Finding[], questions: readonly OpenQuestion[]): Outcome {
-  return { name, hasFindings: findings.length > 0, questions, rejected: 0, slowestDeliveryUs: 0, wallMs: 0 };
+  return {
+    name,
+    hasFindings: findings.length > 0,
+    questions,
+    rejected: 0,
+    slowestDeliveryUs: 0,
+    isPowerLossIdle: false,
+    wallMs: 0,
+  };
 }

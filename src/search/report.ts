@@ -140,6 +140,8 @@ export interface TestOutcome {
   /** The number of this test's messages that the system rejected. */
   readonly rejected: number;
   readonly slowestDeliveryUs: number;
+  /** Whether the test had a power loss, and none of them met unsynced data or a message in flight. */
+  readonly isPowerLossIdle: boolean;
   /** The test's share of the wall time of its last run. */
   readonly wallMs: number;
 }

@@ -63,6 +63,8 @@ export interface JudgedEntry extends Entry, Extent {
 
 export interface JudgedTest extends PlanEntry, Omit<TestOutcome, 'hasFindings'>, Judgement {
   readonly hasRun: boolean;
+  /** The test has passed, but it only repeated the restart of an earlier test. Reports do not count it as a pass. */
+  readonly isRedundant: boolean;
   readonly entries: readonly JudgedEntry[];
 }
 
@@ -160,11 +162,18 @@ function questionsOfWholePlan({ selection, smokeBeyondLimits }: PlanResults, { t
   return [...ofSmokeTests, ...questionsOfSelection([...selected, ...randomRuns])];
 }
 
-const withoutOutcome = { hasFindings: false, questions: [notRun], rejected: 0, slowestDeliveryUs: 0, wallMs: 0 };
+const withoutOutcome = {
+  hasFindings: false,
+  questions: [notRun],
+  rejected: 0,
+  slowestDeliveryUs: 0,
+  isPowerLossIdle: false,
+  wallMs: 0,
+};
 
 function testsOf({ entries: planned, outcomes, selection }: PlanResults, all: readonly JudgedEntry[]): JudgedTest[] {
   const byName = new Map(outcomes.map((outcome) => [outcome.name, outcome]));
-  return planned.flatMap((test) => {
+  const tests = planned.flatMap((test) => {
     const entries = entriesOfTest(all, test.name);
     const hasRun = byName.has(test.name) || entries.some(failsSearch);
     if (!hasRun && test.stage !== 'smoke' && selection === undefined) return [];
@@ -173,6 +182,9 @@ function testsOf({ entries: planned, outcomes, selection }: PlanResults, all: re
       hasFindings && entries.length === 0 ? [...outcome.questions, spoiledByFinding] : outcome.questions;
     return { ...outcome, ...test, ...withQuestions(judgeEntries(entries), questions), hasRun, entries };
   });
+  const idle = tests.filter(({ verdict, isPowerLossIdle }) => verdict === 'passed' && isPowerLossIdle);
+  const repeats = groupBy(idle, ({ program, faults }) => `${program} ${faults}`).flatMap((equal) => equal.slice(1));
+  return tests.map((test) => ({ ...test, isRedundant: repeats.includes(test) }));
 }
 
 export function entriesOfTest(entries: readonly JudgedEntry[], test: string): readonly JudgedEntry[] {

@@ -15,7 +15,8 @@ export {
   type Symptom,
 } from './diagnosis.ts';
 export { type CheckpointOptions, type Checkpoints, type DivergenceWindow, findDivergence } from './digest/digest.ts';
-export type { DiskDamage } from './disk/context.ts';
+export { blockBytes, crossesBlocks } from './disk/blocks.ts';
+export { type DiskDamage, type UnsyncedLoss, unsyncedLosses } from './disk/context.ts';
 export type { DiskFaults } from './disk/operations.ts';
 export type { FileTree } from './disk/volume.ts';
 export { Counters, type RunObserver } from './engine/event-log.ts';

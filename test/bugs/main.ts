@@ -36,17 +36,17 @@ function rowOf(bug: Bug, finds: readonly (Find | undefined)[]): string {
   const reference = bug.reference?.replace(/^https:\/\/github.com\/(.+)\/\w+\/(\d+)$/, '[$1#$2]($&)') ?? '';
   const times = finds.map((find) => (find === undefined ? 'missed' : `${find.seconds.toFixed(1)} s`));
   const file = `${folderOf(bug)}/tutti.yaml`;
-  const run = finds.find((find) => find !== undefined)?.run;
+  const { run, tests = [] } = finds.find((find) => find !== undefined) ?? {};
   const options = { set: bug.buggy };
   const command = commandLine(
     run === undefined ? { command: 'explore', file, options } : repeatCall(file, run, options),
   );
-  return `| ${bug.name} | ${reference} | ${times.join(', ')} | \`${command}\` |`;
+  return `| ${bug.name} | ${reference} | ${times.join(', ')} | ${tests.join(', ')} | \`${command}\` |`;
 }
 
 async function measure(section: string, bugs: readonly Bug[]): Promise<void> {
   const starts = Array.from({ length: Number(values.starts) }, (_, nth) => Number(values.first) + nth * stride);
-  console.log(`## ${section}\n\n| Bug | Reference | Time to find, from each start | Command |\n|---|---|---|---|`);
+  console.log(`## ${section}\n\n| Bug | Reference | Time to find, from each start | Tests | Command |\n|---|---|---|---|---|`);
   let found = 0;
   for (const bug of bugs) {
     install(folderOf(bug));

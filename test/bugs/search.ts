@@ -18,6 +18,8 @@ export interface Find {
   /** CPU time from the loading of the scenario, without the second looks. */
   readonly seconds: number;
   readonly run: RunResult;
+  /** The tests of that run in which the bug has shown. */
+  readonly tests: readonly string[];
 }
 
 /** Of all threads, and on Linux also of the child processes that have ended. */
@@ -45,8 +47,8 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
     const found = findingsOf(bug, run, caseOfRun(prepared, request), entries);
     startSeconds = usedSeconds() - seconds;
     if (found.length === 0) return log(`${nameOfRun(run)} is ${symptomsOf(run).join(', ')}, with another cause`);
-    log(`${found.join(', ')} after ${seconds.toFixed(1)} s, in ${nameOfRun(run)}`);
-    find = { seconds, run };
+    log(`${symptomsOf({ findings: found }).join(', ')} after ${seconds.toFixed(1)} s, in ${nameOfRun(run)}`);
+    find = { seconds, run, tests: [...new Set(found.flatMap(({ test }) => test ?? []))] };
     deadline.interrupt();
   };
   const listener = {
@@ -76,15 +78,15 @@ export async function search(bug: Bug, firstSeed: number, maxSeconds: number): P
 }
 
 /** The findings that the bug can cause, that an entry with the bug's fault classes lists, and that the fix removes. */
-function findingsOf(bug: Bug, run: RunResult, given: Case, entries: readonly Entry[]): readonly string[] {
+function findingsOf(bug: Bug, run: RunResult, given: Case, entries: readonly Entry[]): readonly Finding[] {
   const { fixed } = bug;
   const isListed = (finding: Finding) =>
     entries.some((entry) => covers(entry, finding) && canCause(bug, { check: finding.check, faults: entry.faults }));
   const findings = findingsWithEntry(run.findings).filter((finding) => canCause(bug, finding) && isListed(finding));
-  const possible = symptomsOf({ findings });
+  const possible = findings.filter(({ causedBy }) => causedBy === undefined);
   if (fixed === undefined || possible.length === 0) return possible;
   const remaining = symptomsOf(executeCase(prepareBug(bug, fixed), given).result);
-  return possible.filter((symptom) => !remaining.includes(symptom));
+  return possible.filter(({ check }) => !remaining.includes(symptomOf(check)));
 }
 
 function prepareBug(bug: Bug, fix: readonly string[] = []) {

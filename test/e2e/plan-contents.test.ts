@@ -108,13 +108,34 @@ describe('a plan', () => {
     expect([wanted.length > 300, missing]).toEqual([true, []]);
   });
 
-  it('begins with the smoke tests, in which races get further seeds in shared runs', () => {
+  it('begins with the smoke tests', () => {
     const { entries } = usual.plan;
     const smokeSize = entries.filter(({ stage }) => stage === 'smoke').length;
     expect(entries.slice(0, smokeSize).every(({ stage }) => stage === 'smoke')).toBe(true);
-    const repeats = entries.filter(({ name }) => /^connection-is-reset.*#/.test(name));
-    expect(repeats.map(({ stage }) => stage)).toEqual(['smoke', 'smoke', 'smoke']);
-    expect(usual.plan.groups.filter((names) => names.every((name) => name.includes('#')))).toEqual([]);
+  });
+
+  it('injects each kind of fault into each program before it returns to a fault class', () => {
+    const smoke = usual.plan.smokeEntries.filter(({ job }) => job > 0);
+    const isOfEarlierRun = ({ job, faults }: (typeof smoke)[number]) =>
+      faults.length > 0 && smoke.some((other) => other.job < job && other.faults.join() === faults.join());
+    const firstRound = smoke.slice(0, smoke.findIndex(isOfEarlierRun));
+    const cellsOf = (entries: typeof smoke) =>
+      new Set(entries.flatMap(({ row, program, faults }) => (faults.length > 0 && program ? `${row} ${program}` : [])));
+    expect(cellsOf(firstRound)).toEqual(cellsOf(smoke));
+  });
+
+  it('takes all unsynced data at the first power loss of each smoke run', () => {
+    const runs = usual.plan.groups.slice(0, usual.plan.smokeJobCount + 2).map(usual.scenarioOf);
+    const firsts = runs.flatMap((run) => faultsOf(run).find((rule) => rule.verb === 'power-loss') ?? []);
+    expect(firsts.length).toBeGreaterThan(2);
+    expect(new Set(firsts.map(({ loses }) => loses))).toEqual(new Set(['all']));
+  });
+
+  it('sends no message before a fault at the start', () => {
+    const groups = usual.plan.groups.filter((names) => names.some((name) => name.includes('-at-the-start')));
+    for (const names of groups) expect(names.findLastIndex((name) => name.includes('-at-the-start'))).toBe(0);
+    const [test] = usual.scenarioOf(['crashes-at-the-start/all-servers']).tests;
+    expect(test?.phases[0]).toMatchObject({ operations: [], faults: [{ verb: 'crash' }] });
   });
 
   it('has each condition and each event in its smoke tests', () => {

@@ -103,6 +103,9 @@ const seededBugs: Readonly<Record<string, SeededBug>> = {
   'with-a-thousand-messages': { in: 'is-away-with-a-thousand-messages/client', finds: 'not-delivered' },
   'with-many-megabytes': { in: 'stops-reading-with-many-megabytes/client', finds: 'not-delivered' },
   'in-a-crowd': { in: 'reconnects-in-a-crowd/all-clients', finds: 'not-delivered', shape: 'virtual-users' },
+  'before-a-hop': { in: 'loses-power-before-a-hop/front/store', finds: 'lost' },
+  'in-a-write': { in: 'loses-power-in-a-write/store', finds: 'lost' },
+  'at-the-start': { in: 'reconnects-at-the-start/client', finds: 'not-delivered' },
 };
 
 /** Most mistakes occur with the first seed. A few need luck, such as the choice of a connection or of a file. */

@@ -25,7 +25,7 @@ export const clusterProfile: Profile = {
   nodes: guessed.nodes.map((node) =>
     node.isClient
       ? { ...node, requests: ['broadcast', 'join', 'leave', 'hold'], takesAnyRoom: true }
-      : { ...node, usesDisk: true, syncs: true },
+      : { ...node, usesDisk: true, syncs: true, keepsLog: true },
   ),
   links: [
     ['c1', 'db1'],

@@ -4,7 +4,7 @@ import { type Failure, isFailure } from '../../src/programs/machine/failure.ts';
 import { type Answer, type FileCalls, isPending, openFlags } from '../../src/programs/machine/files/calls.ts';
 import { FileSystem } from '../../src/programs/machine/files/file-system.ts';
 import type { Share } from '../../src/programs/machine/files/mount.ts';
-import type { FileSystemModel } from '../../src/simulator/disk/context.ts';
+import type { FileSystemModel, UnsyncedLoss } from '../../src/simulator/disk/context.ts';
 import type { DiskFaults } from '../../src/simulator/index.ts';
 import { hashText } from '../../src/simulator/random/index.ts';
 import { bytes, FakeDiskContext, text } from '../unit/simulator/fake-disk-context.ts';
@@ -81,8 +81,8 @@ export class TestFileSystem {
     });
   }
 
-  losePower(model: FileSystemModel): void {
-    this.context.disk.losePower(model);
+  losePower(model: FileSystemModel, loses?: UnsyncedLoss): void {
+    this.context.disk.losePower(model, loses);
     this.system.processEnded();
   }
 }

@@ -1,6 +1,13 @@
 /** Decides whether a trace entry is the event that triggers a fault. */
 import type { NodeId } from '../../contract/index.ts';
-import { type CrashPoint, type EntryOf, packetOf, type TraceEntry } from '../../simulator/index.ts';
+import {
+  type CrashPoint,
+  crossesBlocks,
+  diskArgumentsOf,
+  type EntryOf,
+  packetOf,
+  type TraceEntry,
+} from '../../simulator/index.ts';
 import type { DiskEventKind, EventPattern, Target } from '../values/targets.ts';
 
 /** Whether a target includes a node right now. */
@@ -12,6 +19,7 @@ export type TriggerEvent = TraceEntry | CrashPoint;
 export const diskOperationOf: Readonly<Record<DiskEventKind, EntryOf<'disk'>['name']>> = {
   created: 'create',
   wrote: 'write',
+  'wrote-across-blocks': 'write',
   truncated: 'truncate',
   synced: 'sync',
   renamed: 'rename',
@@ -53,7 +61,13 @@ export function matchesEvent(pattern: EventPattern, entry: TriggerEvent, matches
     default: {
       // `detail` is the error of a failed operation.
       const hasSucceeded = what === 'disk' && detail === undefined;
-      return hasSucceeded && name === diskOperationOf[pattern.kind] && isAt(pattern.of, node);
+      const isOfKind = hasSucceeded && name === diskOperationOf[pattern.kind] && isAt(pattern.of, node);
+      return isOfKind && (pattern.kind !== 'wrote-across-blocks' || isAcrossBlocks(entry));
     }
   }
+}
+
+function isAcrossBlocks(write: TraceEntry): boolean {
+  const [, offset, bytes] = diskArgumentsOf(write);
+  return typeof offset === 'number' && bytes instanceof Uint8Array && crossesBlocks(offset, bytes.length);
 }

@@ -68,6 +68,7 @@ export type EventPattern =
 export const diskEventKinds = [
   'created',
   'wrote',
+  'wrote-across-blocks',
   'truncated',
   'synced',
   'renamed',
@@ -288,6 +289,7 @@ const received: z.ZodType<EventPattern> = mapping({
 const diskEventTexts: Readonly<Record<DiskEventKind, string>> = {
   created: 'created a file or a directory (programs only)',
   wrote: 'written to a file',
+  'wrote-across-blocks': 'written to several 4 KiB blocks of a file at once, so that a power loss can tear the write',
   truncated: 'truncated a file',
   synced: 'synced a file',
   renamed: 'renamed a file',

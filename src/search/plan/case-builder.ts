@@ -175,14 +175,14 @@ export class CaseBuilder {
 
   /**
    * Returns the script for a test that is first in its run. It starts with warm-up messages, so that the clients are
-   * connected when the test begins. `single-messages`, tests with their own rooms, and tests with a fault in the first
-   * boot get no warm-up.
+   * connected when the test begins. `single-messages`, tests with their own rooms, and tests that need the first boot
+   * or an empty history get no warm-up.
    */
   firstScriptOf(test: Test): Script {
     const { senders } = this.system;
-    const { world, faults } = this.scriptOf(test);
-    const isInStartup = faults.some(({ trigger }) => trigger?.isInStartup);
-    const needsWarmUp = test.row !== singleMessages.name && world.rooms === undefined && !isInStartup;
+    const { world, faults, needsEmptyHistory } = this.scriptOf(test);
+    const beginsAtOnce = needsEmptyHistory || faults.some(({ trigger }) => trigger?.isInStartup);
+    const needsWarmUp = test.row !== singleMessages.name && world.rooms === undefined && !beginsAtOnce;
     const script = this.newScript();
     if (needsWarmUp) {
       script.talk(senders);

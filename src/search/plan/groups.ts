@@ -28,7 +28,7 @@ interface Grouping {
 }
 
 const groupings = {
-  long: { maxSize: 20, costsInRuns: [3, 6, 6, 6, 6, 6, 27] },
+  long: { maxSize: 20, costsInRuns: [27] },
   short: { maxSize: 8, costsInRuns: [3, 4, 5, 6, 7] },
   pages: { maxSize: 12, costsInRuns: [3, 4, 5, 6, 7] },
 } satisfies Record<string, Grouping>;
@@ -58,6 +58,7 @@ interface OpenGroup {
   readonly maxCost: number;
   cost: number;
   virtualUs: number;
+  hasStart: boolean;
   hasEnd: boolean;
 }
 
@@ -73,21 +74,25 @@ export function groupsOf(tests: Group, builder: CaseBuilder, { maxSize, costsInR
   const groupsByKey = new Map<string, OpenGroup[]>();
   for (const test of tests) {
     const script = builder.scriptOf(test);
-    const { placeInRun, endUs } = script;
+    const { placeInRun, needsEmptyHistory, endUs } = script;
     const cost = builder.costOf(script);
-    const hasPlace = (group: OpenGroup) => group.tests.length < maxSize && !(placeInRun === 'last' && group.hasEnd);
+    const hasPlace = (group: OpenGroup) => {
+      const isTaken = (placeInRun === 'last' && group.hasEnd) || (needsEmptyHistory && group.hasStart);
+      return group.tests.length < maxSize && !isTaken;
+    };
     const canAfford = (group: OpenGroup) =>
       group.cost + cost <= group.maxCost && group.virtualUs + endUs <= limits.virtualUs;
     const candidates = placeInRun === 'alone' ? [] : getOrCreate(groupsByKey, sharingKeyOf(script), () => []);
     let group = candidates.find((each) => hasPlace(each) && canAfford(each));
     if (group === undefined) {
-      group = { tests: [], maxCost: maxCostAt(groups.length), cost: 0, virtualUs: 0, hasEnd: false };
+      group = { tests: [], maxCost: maxCostAt(groups.length), cost: 0, virtualUs: 0, hasStart: false, hasEnd: false };
       groups.push(group);
       candidates.push(group);
     }
     group.tests.push(test);
     group.cost += cost;
     group.virtualUs += endUs;
+    group.hasStart ||= needsEmptyHistory;
     group.hasEnd ||= placeInRun === 'last';
   }
   return groups.map((group) => inRunOrder(group.tests, builder));
@@ -104,7 +109,8 @@ function sharingKeyOf(script: Script): string {
  */
 function inRunOrder(tests: Group, builder: CaseBuilder): Group {
   const placeOf = (test: Test) => {
-    const { placeInRun, faults } = builder.scriptOf(test);
+    const { placeInRun, needsEmptyHistory, faults } = builder.scriptOf(test);
+    if (needsEmptyHistory) return -1;
     return placeInRun === 'last' ? 2 : Number(faults.length > 0);
   };
   return tests.toSorted((one, other) => placeOf(one) - placeOf(other));

@@ -229,7 +229,12 @@ function profileOfNode(node: RunNode, trace: Trace, messages: Trace): Omit<Profi
     takesAnyRoom: !hasBrowser(node) && (program?.isReceiver ?? true),
     usesDisk: has('disk', 'write'),
     syncs: has('disk', 'sync', messages),
+    keepsLog: messages.some((entry) => entry.node === id && writeOffsetOf(entry) > 0),
   };
+}
+
+function writeOffsetOf(entry: TraceEntry): number {
+  return entry.what === 'disk' && entry.name === 'write' ? Number(entry.diskArguments[1]) : 0;
 }
 
 /** Returns one slice of the trace for each test whose name, up to its first slash, is `kind`. */

@@ -5,6 +5,7 @@
  */
 import { usualBodyBytes } from '../../run/index.ts';
 import { formatDuration, type Scenario } from '../../scenario/index.ts';
+import { unsyncedLosses } from '../../simulator/index.ts';
 import type { RandomStream } from '../../simulator/random/index.ts';
 import { countPages, pageLimits } from './pages.ts';
 import { type Profile, smallBytes } from './profile.ts';
@@ -66,6 +67,7 @@ export function usualParameters(profile: Profile, { limits }: Scenario): Paramet
   return {
     pace: 1,
     sizeBytes: usualBodyBytes,
+    firstLoss: 'all',
     // The outage ends just after a typical retry timer (such as 1 s) fires, so that the next retry is a full period
     // away.
     outageUs: withinLimit(1_020_000),
@@ -183,5 +185,6 @@ export function drawParameters(random: RandomStream, usual: Parameters, { timers
     extremeUs: near(usual.extremeUs),
     count: random.logUniform(2, 8),
     largeBytes: random.logUniform(usual.largeBytes / 10, usual.largeBytes * 0.95),
+    firstLoss: random.oneOf(unsyncedLosses),
   };
 }

@@ -118,13 +118,19 @@ export class Plan {
 
     const allKinds = this.#hasNamedTests ? builder.allSmokeKinds : [];
     const kinds = keepTests(allKinds, (test) => builder.isWithinLimits(test));
-    const smoke = smokeTestsOf(kinds, system).filter(({ name }) => !profilingNames.includes(name));
-    this.#smokeNames = new Set([...profilingNames, ...namesOf(smoke)]);
+    const rounds = smokeTestsOf(kinds, system).map((round) =>
+      round.filter(({ name }) => !profilingNames.includes(name)),
+    );
+    this.#smokeNames = new Set([...profilingNames, ...namesOf(rounds.flat())]);
     const hasSmokeStage = selection?.includes('smoke') ?? true;
-    const allSmokeTests = hasSmokeStage ? smokeTestsOf(allKinds, system) : [];
+    const allSmokeTests = hasSmokeStage ? smokeTestsOf(allKinds, system).flat() : [];
     this.smokeBeyondLimits = namesOf(allSmokeTests.filter((test) => !builder.isWithinLimits(test)));
 
-    this.#smoke = this.#listingOf([profiling.flat(), ...this.#selectedGroupsOf(smoke, 'smoke')]);
+    // The tests that the user names need no rounds, and run in as few runs as possible.
+    const groups = (hasSmokeStage ? rounds : [rounds.flat()]).flatMap((round) =>
+      this.#selectedGroupsOf(round, 'smoke'),
+    );
+    this.#smoke = this.#listingOf([profiling.flat(), ...groups]);
   }
 
   /** The tests of the stage `smoke`. Using them and their jobs builds no later stage. */

@@ -21,6 +21,8 @@ export interface ProfiledNode {
   readonly usesDisk: boolean;
   /** Whether the node has synced a file while it handled messages. */
   readonly syncs: boolean;
+  /** Whether the node has written into the middle or to the end of a file while it handled messages. */
+  readonly keepsLog: boolean;
   /**
    * Whether no earlier peer of the program has sent and received the same numbers of packets of each kind. Always false
    * for a server, whose tests are too expensive to repeat for each instance.
@@ -104,6 +106,7 @@ export function guessProfile(
       takesAnyRoom: false,
       usesDisk: false,
       syncs: false,
+      keepsLog: false,
     })),
     links: [],
     messageSteps: [],

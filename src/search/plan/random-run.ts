@@ -72,7 +72,8 @@ function drawSwarm(random: RandomStream, builder: CaseBuilder, isFaultless: bool
   const maxCost = maxRandomRunCost(builder) / 2;
   const isOrdinary = (test: Test) => {
     const script = builder.scriptOf(test);
-    const hasOwnWorld = Object.keys(script.world).length > 0 || script.placeInRun === 'alone';
+    const hasOwnWorld =
+      Object.keys(script.world).length > 0 || script.placeInRun === 'alone' || script.needsEmptyHistory;
     const isPlain = script.faults.length === 0 && script.operations.every(({ kind }) => kind === 'broadcast');
     return !hasOwnWorld && !script.triesSizes && builder.costOf(script) <= maxCost && (isPlain || !isFaultless);
   };

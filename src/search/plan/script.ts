@@ -12,6 +12,7 @@ import { type FaultAction, kindOf } from '../../scenario/faults/index.ts';
 import { type Alphabet, awaitsOwnMessages, type PhaseEnd, type Range } from '../../scenario/index.ts';
 import type { EventPattern } from '../../scenario/values/targets.ts';
 import { exactly } from '../../scenario/values/units.ts';
+import type { UnsyncedLoss } from '../../simulator/index.ts';
 
 export const crashVerbs: readonly FaultAction['verb'][] = ['crash', 'power-loss'];
 
@@ -97,6 +98,8 @@ export interface ScriptOptions {
   /** The factor by which the script stretches all waits that are measured in round trips. */
   readonly pace: number;
   readonly sizeBytes: number;
+  /** The unsynced changes that the script's first power loss takes. */
+  readonly firstLoss: UnsyncedLoss;
   /** The names of the clients that run in a browser. */
   readonly pages: readonly string[];
   readonly model: Pick<Model, 'failures'>;
@@ -124,6 +127,8 @@ export class Script {
    * expensive. It runs `alone` if it needs the run's first boot or tries messages that may be too large.
    */
   placeInRun: 'any' | 'last' | 'alone' = 'any';
+  /** Whether the test must be the first of its run, and gets no warm-up messages. */
+  needsEmptyHistory = false;
   /** Whether the test sends large messages that the service may reject. */
   triesSizes = false;
   #phases: ScriptPhase[] = [];
@@ -133,6 +138,7 @@ export class Script {
   readonly #silentClients = new Set<string>();
   #trigger: TimedFault['trigger'];
   #isOptional = false;
+  #loss: UnsyncedLoss | undefined;
   #namedCount = 0;
 
   constructor(options: ScriptOptions) {
@@ -328,8 +334,27 @@ export class Script {
     const timing = { ...this.#now, trigger: this.#trigger, isOptional: this.#isOptional };
     const isPermanent = this.#options.model.failures === 'crash-stop' && crashVerbs.includes(fault.verb);
     const action = completeAction(isPermanent ? { ...fault, forUs: Number.POSITIVE_INFINITY } : fault);
-    this.faults.push({ fault: this.#withinLimits(action), ...timing });
+    this.faults.push({ fault: this.#withinLimits(this.#withLoss(action)), ...timing });
     if (isPermanent) this.endRun();
+  }
+
+  /**
+   * A change that survives a power loss is durable from then on, so a mild first loss would disarm all later ones. But
+   * a power loss that interrupts a step stays random, because it looks for changes that survive only in part.
+   */
+  #withLoss(fault: FaultAction): FaultAction {
+    if (fault.verb !== 'power-loss') return fault;
+    const isFirst = this.faults.every((earlier) => earlier.fault.verb !== 'power-loss');
+    const isAtStep = this.#trigger !== undefined && this.#trigger.waitTrips === undefined;
+    const loses = this.#loss ?? (isFirst && !isAtStep ? this.#options.firstLoss : 'some');
+    return loses === 'some' ? fault : { ...fault, loses };
+  }
+
+  /** The power losses that `write` adds take these unsynced changes. */
+  losing(loss: UnsyncedLoss, write: () => void): void {
+    this.#loss = loss;
+    write();
+    this.#loss = undefined;
   }
 
   /**

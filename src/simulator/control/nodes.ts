@@ -2,9 +2,9 @@ import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import type { NodeId, NodeSpec, Observer } from '../../contract/index.ts';
 import { missingDetector } from '../../contract/model.ts';
 import { hashString } from '../digest/value-hash.ts';
-import type { FileSystemModel } from '../disk/context.ts';
+import type { FileSystemModel, UnsyncedLoss } from '../disk/context.ts';
 import type { EventLog } from '../engine/event-log.ts';
-import type { EffectKind, ProgramEnding, Slowdown, SocketCall } from '../engine/trace.ts';
+import type { EffectKind, LostData, ProgramEnding, Slowdown, SocketCall } from '../engine/trace.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import type { ProcessExit, ProcessTask } from '../nodes/machine.ts';
 import { isSlowed, nodeWithId, type SimNode, type SimNodes, slowdowns } from '../nodes/node.ts';
@@ -229,7 +229,7 @@ export class NodeControl {
   }
 
   /** Ends the processes of a group at once. Each disk may lose unsynced changes. */
-  powerLoss(ids: readonly NodeId[], model: FileSystemModel = 'ext4'): void {
+  powerLoss(ids: readonly NodeId[], model: FileSystemModel = 'ext4', loses?: UnsyncedLoss): void {
     for (const id of ids) {
       const node = this.#node(id);
       if (node.retired) continue;
@@ -245,7 +245,8 @@ export class NodeControl {
       this.#runner.endProcess(node);
       this.#startsUs.delete(id);
       this.#markDownByFault(node);
-      node.disk.losePower(model, this.#log.tracer && ((detail) => this.#log.trace({ what: 'data-loss', detail }, id)));
+      const traceLoss = (detail: LostData) => this.#log.trace({ what: 'data-loss', detail }, id);
+      node.disk.losePower(model, loses, this.#log.tracer && traceLoss);
       this.#log.observer.lostPower(id);
       this.#services.detector?.onCrash(node);
     }

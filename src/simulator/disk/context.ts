@@ -88,6 +88,11 @@ export class DiskCompletions extends SlotMap<Omit<DiskCompletion, 'requestHash'>
 /** The rules of a power loss for the files of programs: those of ext4, or only the guarantees of fsync(2). */
 export type FileSystemModel = 'ext4' | 'posix';
 
+/** Which unsynced changes a power loss takes. The key `loses` of the fault describes each. */
+export const unsyncedLosses = ['some', 'all', 'data', 'tail'] as const;
+
+export type UnsyncedLoss = (typeof unsyncedLosses)[number];
+
 /** Decides which unsynced changes survive a power loss, one by one, and counts the outcomes. */
 export interface PowerLoss {
   /** Called once per change. */

@@ -7,8 +7,8 @@
 import type { Disk } from '../../contract/index.ts';
 import { type LatencyDistribution, latencyDistribution } from '../engine/latency.ts';
 import type { LostData } from '../engine/trace.ts';
-import { uniformBelow } from '../random/index.ts';
-import type { DiskContext, FileSystemModel, PowerLoss } from './context.ts';
+import { type DiskDecision, uniformBelow } from '../random/index.ts';
+import type { DiskContext, FileSystemModel, PowerLoss, UnsyncedLoss } from './context.ts';
 import { FlatVolume } from './flat-volume.ts';
 import { watchLosses } from './lost-data.ts';
 import {
@@ -20,6 +20,7 @@ import {
   type PlannedFailure,
 } from './operations.ts';
 import { type DiskCaller, ProcessDisk } from './process-disk.ts';
+import { fixedSurvivalOf } from './survival.ts';
 import type { Device, FileTree, Volume } from './volume.ts';
 
 export interface DiskModel {
@@ -95,13 +96,17 @@ export class SimDisk {
   }
 
   /** The cache is gone: each unsynced change is kept or lost. */
-  losePower(model: FileSystemModel = 'ext4', onLoss?: (lost: LostData) => void): void {
+  losePower(model: FileSystemModel = 'ext4', loses: UnsyncedLoss = 'some', onLoss?: (lost: LostData) => void): void {
     if (this.#created === undefined) return;
     const { operations, faultInjector } = this.#created;
     operations.crash();
+    const survives = this.#volume && fixedSurvivalOf(loses, this.#volume, this.#model.sectorBytes);
+    const draw = (decision: DiskDecision, word: number) =>
+      survives ? Number(survives(decision)) : uniformBelow(word, 2);
     const loss: PowerLoss = {
-      tornHalf: (decision) => faultInjector.tornHalf(decision),
-      isKept: (decision) => this.#context.decisions.decide(decision, 1, (word) => uniformBelow(word, 2)) === 1,
+      tornHalf: (decision) => (survives ? 0 : faultInjector.tornHalf(decision)),
+      // A fixed outcome is a decision too, so that the shrinker can keep the changes whose loss does not matter.
+      isKept: (decision) => this.#context.decisions.decide(decision, 1, (word) => draw(decision, word)) === 1,
       count: (counter) => this.#context.counters.count(counter),
     };
     const losses = onLoss && this.#volume && watchLosses(this.#volume, this.#model.sectorBytes);

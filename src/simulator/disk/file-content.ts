@@ -50,6 +50,8 @@ export interface Mirror {
 export class FileContent {
   /** The sectors that the last sync wrote. */
   lastBatch: readonly number[] = [];
+  /** The latest write, whether it is synced or not. */
+  lastWrite: CachedWrite | undefined;
   /** The memory of mmap(2), while the file is mapped. It gets every change of the page cache. */
   mirror: Mirror | undefined;
   /** fallocate(2) has reserved the space below this offset. */
@@ -132,6 +134,7 @@ export class FileContent {
     const firstSector = Math.floor(offset / this.#sectorBytes);
     const { size } = this;
     const write = { nth: ++this.#nth, operationId, size, firstSector };
+    this.lastWrite = write;
     for (const sector of this.#cache.sectorsOf(offset, bytes.length)) this.#dirty.set(sector, write);
   }
 

@@ -19,6 +19,7 @@ export function missedMessages(newer, session, after) {
     resumptionsMs.push(performance.now());
     if (resumptionsMs.filter((ms) => performance.now() - ms < 1_000).length > 16) return [];
   }
+  if (has('at-the-start') && session.isResumed && after === 0) return [];
   if (after === 0) return newer;
   if (has('in-a-fan-out') && !session.isResumed) {
     publishedPosition = Math.max(publishedPosition, after);

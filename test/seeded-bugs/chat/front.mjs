@@ -43,10 +43,18 @@ async function subscribe(session, { room, after }) {
   session.subscriptions.set(room, after);
 }
 
+function forward(message) {
+  append(message).catch(() => setTimeout(forward, 1_000, message));
+}
+
 async function say({ key, room, text }) {
   if (has('large-messages')) text = text.slice(0, 4096);
   if (has('line-breaks')) text = text.match(/\S.*/)[0];
   if (has('huge-messages') && text.length > 100 * 1024) return 'stored';
+  if (has('before-a-hop')) {
+    forward({ key, room, text });
+    return 'stored';
+  }
   try {
     await append({ key, room, text });
   } catch (error) {

@@ -22,7 +22,9 @@ import { resultWith, stuckFor, violationOf, withoutDeliveries } from '../../supp
 import { linesOf, unwrapped } from '../../support/summary.ts';
 
 /** By the name of a test, its state or its finding. */
-type States = Readonly<Record<string, 'passed' | 'without effect' | 'undecided' | 'not run' | 'lost' | 'duplicated'>>;
+type States = Readonly<
+  Record<string, 'passed' | 'idle' | 'without effect' | 'undecided' | 'not run' | 'lost' | 'duplicated'>
+>;
 
 const classesOfRows: Record<string, readonly FaultClass[]> = { 'is-split-off': ['network', 'crashes'] };
 
@@ -43,10 +45,11 @@ function planWith(states: States): PlanResults {
   const outcomes = Object.entries(states).flatMap(([name, state], job) => {
     if (state === 'not run') return [];
     const hasFindings = state === 'lost' || state === 'duplicated';
+    const isPowerLossIdle = state === 'idle';
     const kind = state === 'undecided' ? 'undecided' : 'no-effect';
     const question = { kind, reason: `it is ${state}`, remedy: 'try again' } as const;
-    const questions = hasFindings || state === 'passed' ? [] : [question];
-    return { job, name, hasFindings, questions, rejected: 0, slowestDeliveryUs: 0, wallMs: 0 };
+    const questions = hasFindings || state === 'passed' || isPowerLossIdle ? [] : [question];
+    return { job, name, hasFindings, questions, rejected: 0, slowestDeliveryUs: 0, isPowerLossIdle, wallMs: 0 };
   });
   const totalOf = (stage: string) => {
     const count = entries.filter((entry) => entry.stage === stage).length;
@@ -119,6 +122,11 @@ describe('the counts', () => {
       { name: 'random runs', text: '1 passed, 1 failed, 1 inconclusive' },
     ]);
     expect(summary).toMatchObject({ tables: [], verdict: { outcome: '1 finding, in 3 of 9 tests and random runs' } });
+  });
+
+  it('have only one pass for the power losses of a program that met nothing', () => {
+    const states = { 'loses-power/db1': 'idle', 'loses-power/db2': 'idle', 'loses-power/api': 'idle' } as const;
+    expect(briefOf(states).counts).toEqual([{ name: 'crashes', text: '2 passed, 1 redundant' }]);
   });
 
   it('end with a longer search, if the time ran out before the smoke tests', () => {

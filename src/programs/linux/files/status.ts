@@ -1,9 +1,10 @@
 /** The calls that read the attributes of files and file systems. */
 
+import { blockBytes } from '../../../simulator/disk/blocks.ts';
 import type { FileStatus } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
 import { mountOf } from '../../machine/files/mount.ts';
-import { blockBytes, kindBits } from '../../machine/files/source-tree.ts';
+import { kindBits } from '../../machine/files/source-tree.ts';
 import { OpenDescription } from '../descriptors/description.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { ownerOf } from '../kernel/credentials.ts';

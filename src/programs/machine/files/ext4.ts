@@ -5,6 +5,7 @@
 
 import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';
+import { blockBytes } from '../../../simulator/disk/blocks.ts';
 import type { PowerLoss } from '../../../simulator/disk/context.ts';
 import type { FileContent, Snapshot } from '../../../simulator/disk/file-content.ts';
 import { keptPrefix } from '../../../simulator/disk/journal.ts';
@@ -12,7 +13,6 @@ import type { Constraints } from '../../../simulator/disk/surviving-sectors.ts';
 import type { Device } from '../../../simulator/disk/volume.ts';
 import { type DiskDecision, diskDecision, idOf, type OperationId } from '../../../simulator/random/index.ts';
 import type { EntryEdit, Inode } from './inode.ts';
-import { blockBytes } from './source-tree.ts';
 
 /** commit=5 */
 const commitIntervalUs = 5_000_000;

@@ -15,6 +15,7 @@ import {
 } from 'node:fs';
 import { posix } from 'node:path';
 import { assert, defined } from '../../../base/assert.ts';
+import { blockBytes } from '../../../simulator/disk/blocks.ts';
 import type { FileSystemModel, PowerLoss } from '../../../simulator/disk/context.ts';
 import { FileContent } from '../../../simulator/disk/file-content.ts';
 import { Journal, type Transaction } from '../../../simulator/disk/journal.ts';
@@ -27,7 +28,6 @@ import { Mappings } from './mappings.ts';
 import { find, locate } from './resolve-path.ts';
 import { restoreTree, type SavedNode } from './saved-tree.ts';
 import {
-  blockBytes,
   childPath,
   isWithin,
   orUndefined,

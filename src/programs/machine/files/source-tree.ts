@@ -5,9 +5,11 @@
  * else of the real disk is visible, and neither are its times, owners and inode numbers, nor tutti's own output. A
  * Linux program also gets a `SystemLayer`, whose `mounts` keep their mtime. An image takes the place of the project.
  */
+
 import { dirname, isAbsolute, join, posix, relative, resolve, sep } from 'node:path';
 import { assert, defined } from '../../../base/assert.ts';
 import { markerName, tempName, wholeFolder } from '../../../base/files/output-names.ts';
+import { blockBytes } from '../../../simulator/disk/blocks.ts';
 import { sourceOfBytecode, withSourceTime } from './bytecode.ts';
 import type { FileKind, FileStatus, Owner } from './calls.ts';
 import { locate } from './resolve-path.ts';
@@ -64,8 +66,6 @@ export const kindMask = 0o170000;
 const defaultModes = { file: 0o644, directory: 0o755, symlink: 0o777, device: 0o666, socket: 0o755, fifo: 0o644 };
 
 export const rootOwner: Owner = { uid: 0, gid: 0 };
-
-export const blockBytes = 4_096;
 
 /** The timestamp of everything but system files: 2020-01-01. */
 const sourceTimeUs = 1_577_836_800_000_000;

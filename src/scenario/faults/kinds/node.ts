@@ -4,6 +4,7 @@
  */
 
 import { neverFails } from '../../../contract/groups.ts';
+import { unsyncedLosses } from '../../../simulator/index.ts';
 import { keyword, oneOf, quantityRange } from '../../values/fields.ts';
 import { onlyFor } from '../../values/system-kind.ts';
 import type { Target } from '../../values/targets.ts';
@@ -47,6 +48,12 @@ export const nodeFaults = [
         'remove it; the disk of a protocol always keeps only what fsync guarantees',
         keyword(['ext4', 'posix']).optional().describe('posix keeps only what fsync guarantees. Default: ext4.'),
       ),
+      loses: keyword(unsyncedLosses)
+        .optional()
+        .describe(
+          'The unsynced changes that are lost: some, at random; all; data, but no names and truncations; or the tail of ' +
+            "each file's last write, after its first 4 KiB block. Default: some.",
+        ),
     },
     decisions: ['lasts'],
     victims: victimsOfPowerLoss,
@@ -61,6 +68,7 @@ export const nodeFaults = [
       injection.context.simulator.nodeControl.powerLoss(
         nodes.map(({ id }) => id),
         outage['file-system'],
+        outage.loses,
       );
       restartOrRetire(nodes, outage, injection);
       return true;

@@ -16,6 +16,7 @@ import {
 } from './define.ts';
 import { events } from './events.ts';
 import { inTraffic } from './injection-points.ts';
+import { writeOverlap } from './overlaps.ts';
 import type { Subject } from './subjects.ts';
 import type { System } from './system.ts';
 
@@ -123,7 +124,11 @@ export function pairsOf(firsts: readonly Injection[], seconds: readonly Injectio
     program: (first.cause.role === 'event' ? first : second).subject.program,
     generators: [first.cause, second.cause],
     isRepeat: false,
-    write: (context) => writePair(context, first, second),
+    write(context) {
+      for (const { cause } of [first, second]) cause.prepare?.(context);
+      writeOverlap(context, first, second);
+      finish(context, first.cause.role === 'event' ? first : second);
+    },
   }));
 }
 
@@ -157,67 +162,4 @@ function haveCommonPath(one: Subject, other: Subject, system: System): boolean {
   const isOnPath = ({ nodes, hasClient }: Subject) => hasClient || nodes.some(carriesMessages);
   const touches = (name: string) => other.nodes.some((each) => each === name || system.areLinked(each, name));
   return (isOnPath(one) && isOnPath(other)) || one.nodes.some(touches);
-}
-
-const burstLeadUs = 1_000;
-
-function writePair(context: Context, first: Injection, second: Injection): void {
-  const { script, parameters, system } = context;
-  const isEventFirst = first.cause.role === 'event';
-  for (const { cause } of [first, second]) cause.prepare?.(context);
-  script.talk(system.fewTalkers);
-  if (isEventFirst) writeRecoveryInCondition(context, first, second);
-  else writeEventInCondition(context, first, second);
-  // Send a burst of messages just as the lasting fault ends.
-  const burst = { count: parameters.count, everyTrips: 0.7 };
-  script.later(-Math.min(script.now.atUs, burstLeadUs), () => script.send(system.fewTalkers, burst));
-  finish(context, isEventFirst ? first : second);
-}
-
-/**
- * Injects a one-time fault (`event`), such as a crash, and then a lasting fault (`condition`). The nodes that were hit
- * first must thus catch up while the lasting fault is active. Advances the script's time to the end of the lasting
- * fault.
- */
-function writeRecoveryInCondition(context: Context, event: Injection, condition: Injection): void {
-  const { script, parameters, system } = context;
-  const { count, shortUs } = parameters;
-  // Keep the outage shorter than typical timers (such as 1 s) that clean up after a missing node.
-  const outageUs = 0.6 * Math.min(event.cause.lengthUs(parameters), parameters.outageUs);
-  event.cause.begin(context, event.subject, outageUs);
-  if (outageUs > 0) script.later(outageUs / 10, () => script.spread(system.fewTalkers, 2, outageUs / 5));
-  script.wait(0.7 * outageUs);
-  const restOfEventUs = script.restUs;
-  const lengthUs = restOfEventUs + shortUs;
-  condition.cause.begin(context, condition.subject, lengthUs);
-  // If several nodes are down, they return one after another. Send messages between their returns.
-  if (restOfEventUs > 0) script.spread(system.fewTalkers, count + 1, 1.05 * restOfEventUs);
-  script.later(restOfEventUs + shortUs / 100, () => script.spread(system.fewTalkers, count, shortUs));
-  script.wait(lengthUs);
-}
-
-/**
- * Injects a one-time fault (`event`), such as a crash, while a lasting fault (`condition`) has made work queue up.
- * Advances the script's time to the end of the lasting fault.
- */
-function writeEventInCondition(context: Context, condition: Injection, event: Injection): void {
-  const { script, parameters, system } = context;
-  const { count, shortUs } = parameters;
-  const start = script.now;
-  const outageUs = Math.min(event.cause.lengthUs(parameters), parameters.outageUs);
-  script.wait(shortUs / 100);
-  script.send(system.talkers, { count });
-  script.spread(system.fewTalkers, count, shortUs);
-  script.wait(shortUs);
-  const tripEarlier = { ...script.now, trips: Math.max(0, script.now.trips - 1) };
-  script.at(tripEarlier, () => script.send(system.fewTalkers, { count, everyTrips: 0.7 }));
-  event.cause.begin(context, event.subject, outageUs);
-  if (outageUs > 0) script.wait(outageUs / 2);
-  else {
-    script.wait(script.restUs);
-    script.send(system.fewTalkers);
-    script.wait(parameters.outageUs);
-  }
-  const lengthUs = script.now.atUs - start.atUs;
-  script.at(start, () => condition.cause.begin(context, condition.subject, lengthUs));
 }

@@ -62,6 +62,31 @@ export function splitOff(
   script.fault({ verb: 'partition', cut, forUs });
 }
 
+export const linkFailsOneWay = defineCondition({
+  name: 'link-fails-one-way',
+  seededBug: 'a request whose response is lost is treated as not executed',
+  classes: ['network'],
+  subjects: directedLinks,
+  lengthUs: long,
+  begin({ script }, link, forUs) {
+    const [from, to] = endsOf(link);
+    script.fault({ verb: 'partition', cut: cuts.oneWay(from, to), forUs });
+  },
+});
+
+export const holdsAMessage = defineCondition({
+  name: 'holds-a-message',
+  seededBug: 'a message is redelivered because its handler is slow',
+  classes: ['crashes'],
+  subjects: (system) =>
+    withPeers(
+      oneClient(system, ({ hasDelivered, requests }) => hasDelivered && requests.includes('hold')),
+      system,
+    ),
+  lengthUs: long,
+  begin: ({ script }, { target }, forUs) => script.fault({ verb: 'slow-handler', target, forUs }),
+});
+
 export const conditions = [
   defineCondition({
     name: 'is-down',
@@ -153,17 +178,7 @@ export const conditions = [
     },
   }),
 
-  defineCondition({
-    name: 'link-fails-one-way',
-    seededBug: 'a request whose response is lost is treated as not executed',
-    classes: ['network'],
-    subjects: directedLinks,
-    lengthUs: long,
-    begin({ script }, link, forUs) {
-      const [from, to] = endsOf(link);
-      script.fault({ verb: 'partition', cut: cuts.oneWay(from, to), forUs });
-    },
-  }),
+  linkFailsOneWay,
 
   defineCondition({
     name: 'is-silently-offline',
@@ -175,18 +190,7 @@ export const conditions = [
     begin: ({ script }, { target }, forUs) => script.fault({ verb: 'disconnect', silent: true, target, forUs }),
   }),
 
-  defineCondition({
-    name: 'holds-a-message',
-    seededBug: 'a message is redelivered because its handler is slow',
-    classes: ['crashes'],
-    subjects: (system) =>
-      withPeers(
-        oneClient(system, ({ hasDelivered, requests }) => hasDelivered && requests.includes('hold')),
-        system,
-      ),
-    lengthUs: long,
-    begin: ({ script }, { target }, forUs) => script.fault({ verb: 'slow-handler', target, forUs }),
-  }),
+  holdsAMessage,
 
   defineCondition({
     name: 'stops-reading',

@@ -11,7 +11,9 @@ import type { Step } from '../profile.ts';
 import type { Sender, TimedFault } from '../script.ts';
 import { type Context, defineInjectionPoint, type Injection, once, onceIf } from './define.ts';
 import { failoversUs, forceFailovers, reconnects } from './events.ts';
+import { atTheStart, beforeAHop, inAWrite } from './exposures.ts';
 import {
+  awaitRecovery,
   awaitReturn,
   begin,
   beginInTraffic,
@@ -201,6 +203,9 @@ function sequencesOf(length: number): readonly (readonly ('quiet' | 'busy')[])[]
   return sequencesOf(length - 1).flatMap((rest) => [['quiet', ...rest] as const, ['busy', ...rest] as const]);
 }
 
+/** A recovery often rewrites a file. So the second power loss keeps the new name or length, and takes the data. */
+const lossesInSequence = ['all', 'data', 'some'] as const;
+
 /**
  * Defines an injection point that repeats a fault `length` times. A later fault exposes data that the recovery from an
  * earlier fault has rewritten or failed to save.
@@ -218,13 +223,12 @@ function defineSequence<const Name extends string>(length: number, generator: { 
       script.talk(system.senders, { count: parameters.count });
       for (const [round, outage] of outages.entries()) {
         // The affected client does not send, so that only its catch-up can advance its read position.
-        if (outage === 'busy') beginWithMessages(context, injection, peersOf(injection, system.fewTalkers));
-        else begin(context, injection);
+        script.losing(itemAt(lossesInSequence, round), () => {
+          if (outage === 'busy') beginWithMessages(context, injection, peersOf(injection, system.fewTalkers));
+          else begin(context, injection);
+        });
         if (round === outages.length - 1) return;
-        if (injection.subject.hasClient) awaitReturn(context, injection);
-        else script.until('healed');
-        // Wait a fixed time, because no event marks the end of a login or of a server's file recovery.
-        script.wait(2 * parameters.outageUs);
+        awaitRecovery(context, injection);
         script.until('delivered');
       }
     },
@@ -502,4 +506,10 @@ export const injectionPoints = [
   withManyMegabytes,
 
   withVirtualUsers,
+
+  beforeAHop,
+
+  inAWrite,
+
+  atTheStart,
 ] as const;

@@ -58,6 +58,14 @@ export function awaitReturn({ script }: Context, { subject }: Injection): void {
   script.until('healed');
 }
 
+/** Also waits a fixed time, because no event marks the end of a login or of a server's file recovery. */
+export function awaitRecovery(context: Context, injection: Injection): void {
+  const { script, parameters } = context;
+  if (injection.subject.hasClient) awaitReturn(context, injection);
+  else script.until('healed');
+  script.wait(2 * parameters.outageUs);
+}
+
 /** Whether the fault hits only clients, and leaves at least one sender unaffected. */
 export function sparesSender(injection: Injection, senders: readonly Sender[]): boolean {
   const isSpared = ({ client }: Sender) => !injection.subject.nodes.includes(client);

@@ -8,7 +8,7 @@ import { conditions } from './conditions.ts';
 import { type Cause, isOfTabs } from './define.ts';
 import { events } from './events.ts';
 import { injectionPoints } from './injection-points.ts';
-import { type Priority, priorities } from './priorities.ts';
+import { type Priority, priorities, smokeRounds } from './priorities.ts';
 import type { System } from './system.ts';
 import { similarRooms, traffic } from './traffic.ts';
 
@@ -17,11 +17,6 @@ import { similarRooms, traffic } from './traffic.ts';
  * servers, the next test of its kind comes N times this many positions later.
  */
 const placesPerRestart = 2.5;
-
-/**
- * The distance, in positions of the smoke test order, between a test and its repetition for another program or seed.
- */
-const placesPerRound = 12;
 
 /**
  * The best rank that a test without faults can have; lower ranks run earlier. Such tests find fewer bugs than the best
@@ -106,16 +101,13 @@ function isForEachProgram({ smoke }: Priority): boolean {
 }
 
 /**
- * Returns the table that orders this system's tests. With browser clients, a message costs a hundred times as much CPU
- * time, so there are fewer smoke tests. The browser-specific rows (`needsPages`) are kept. Any other row gives smoke
- * tests only if it runs against every program, and then with a single seed.
+ * Adapts rows to the system. With browser clients, a message costs a hundred times as much CPU time, so there are fewer
+ * smoke tests. The browser-specific rows (`needsPages`) are kept. Any other row gives smoke tests only if it runs against
+ * every program.
  */
-function prioritiesOf({ pages }: System): readonly Priority[] {
-  if (pages.length === 0) return priorities.filter(({ needsPages }) => !needsPages);
-  return priorities.map((row) => {
-    if (row.needsPages) return row;
-    return isForEachProgram(row) ? { ...row, seeds: 1 } : { kind: row.kind };
-  });
+function rowsFor({ pages }: System, rows: readonly Priority[]): readonly Priority[] {
+  if (pages.length === 0) return rows.filter(({ needsPages }) => !needsPages);
+  return rows.map((row) => (row.needsPages || isForEachProgram(row) ? row : { kind: row.kind }));
 }
 
 /** Maps each test kind that `rows` lists to its first row, in the order of the rows. */
@@ -128,37 +120,30 @@ function listedIn(rows: readonly Priority[], kinds: readonly Kind[]): ReadonlyMa
   return listed;
 }
 
-export function smokeTestsOf(kinds: readonly Kind[], system: System): readonly Test[] {
-  const rows = prioritiesOf(system).filter(({ smoke }) => smoke !== undefined);
-  const hitsClients = ({ program }: Test) =>
-    system.profile.nodes.some((node) => node.isClient && node.program === program);
-  const placed = [...listedIn(rows, kinds)].flatMap(
-    ([kind, { smoke, of, hitsDistinctInstances, seeds = 1 }], place) => {
-      const tests = of === 'clients' ? kind.tests.filter(hitsClients) : kind.tests;
-      const distinct = hitsDistinctInstances ? tests.filter(({ hasOwnTraffic }) => hasOwnTraffic) : [];
-      const gap = smoke === 'each-program' ? placesPerRound : 1;
-      return [
-        ...spread([...new Set([...firstOf(tests, smoke), ...distinct])], place, () => gap),
-        ...spread(furtherSeedsOf(tests, seeds), place + placesPerRound, () => placesPerRound),
-      ];
-    },
+/** Returns the smoke tests of each round. */
+export function smokeTestsOf(kinds: readonly Kind[], system: System): readonly (readonly Test[])[] {
+  const rounds = smokeRounds.map((rows) => rowsFor(system, rows).filter(({ smoke }) => smoke !== undefined));
+  const listed = [...listedIn(rounds.flat(), kinds)];
+  return rounds.map((rows) =>
+    listed.flatMap(([kind, row]) => (rows.includes(row) ? selectedBy(row, kind, system) : [])),
   );
-  return byPlace(placed);
+}
+
+function selectedBy({ smoke, of, hitsDistinctInstances }: Priority, kind: Kind, system: System): readonly Test[] {
+  const fitting = system.profile.nodes.filter((node) => (of === 'clients' ? node.isClient : node.usesDisk));
+  const hitsFitting = (test: Test) => fitting.some(({ program }) => program === test.program);
+  const tests = of === undefined ? kind.tests : kind.tests.filter(hitsFitting);
+  const distinct = hitsDistinctInstances ? tests.filter(({ hasOwnTraffic }) => hasOwnTraffic) : [];
+  return [...new Set([...firstOf(tests, smoke), ...distinct])];
 }
 
 function firstOf(tests: readonly Test[], smoke: Priority['smoke']): readonly Test[] {
   if (typeof smoke === 'number') return tests.slice(0, smoke);
+  if (smoke === 'widest') return [...tests.filter(({ program }) => program === undefined), ...tests].slice(0, 1);
   const ofFirstInstances = tests.filter(({ isRepeat }) => !isRepeat);
   if (smoke === 'all') return ofFirstInstances;
   if (smoke === 'basic-steps') return ofFirstInstances.filter(({ isAtBasicStep }) => isAtBasicStep);
   return ofFirstInstances.filter((each) => each === ofFirstInstances.find(({ program }) => program === each.program));
-}
-
-/** Repeats the test that hits the most programs, to run it with other timing. The names end in `#2`, `#3` and so on. */
-function furtherSeedsOf(tests: readonly Test[], seeds: number): readonly Test[] {
-  const widest = tests.find(({ program }) => program === undefined) ?? tests[0];
-  if (widest === undefined) return [];
-  return Array.from({ length: seeds - 1 }, (_, index) => ({ ...widest, name: `${widest.name}#${index + 2}` }));
 }
 
 /**
@@ -170,7 +155,7 @@ export function restOf(
   isTaken: (test: Test) => boolean,
   restartsOf: (test: Test) => number,
 ): readonly Test[] {
-  const rows = prioritiesOf(system).filter(({ smoke }) => smoke === undefined);
+  const rows = rowsFor(system, priorities).filter(({ smoke }) => smoke === undefined);
   const listed = listedIn(rows, kinds);
   const others = kinds.filter((kind) => !listed.has(kind)).sort((one, other) => one.rank - other.rank);
   const placed = [...listed.keys(), ...others].flatMap(({ tests }, place) => {

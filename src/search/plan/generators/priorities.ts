@@ -22,26 +22,25 @@ export interface Priority {
    * - a number N: the first N tests;
    * - `all`: every test, except repeats on another instance of a program (`isRepeat`);
    * - `each-program`: the first test for each program;
+   * - `widest`: the test that hits the most programs;
    * - `basic-steps`: the tests whose fault is triggered by a program's most important sends and disk calls
    *   (`Step.isBasic`).
    * If unset, the row only gives the kind's position among the tests that follow the smoke tests.
    */
-  readonly smoke?: number | 'all' | 'each-program' | 'basic-steps';
+  readonly smoke?: number | 'all' | 'each-program' | 'widest' | 'basic-steps';
   /** The smoke tests also hit each instance whose traffic differs, such as a sequencer among peers. */
   readonly hitsDistinctInstances?: true;
-  /** Only tests that hit a client program can become smoke tests. */
-  readonly of?: 'clients';
-  /** How often one smoke test of this kind runs, each time with different random timing, to find races. Default: 1. */
-  readonly seeds?: number;
+  /** Only tests that hit a client program, or a program with files, can become smoke tests. */
+  readonly of?: 'clients' | 'disks';
   /** The row applies only if the system has browser clients. */
   readonly needsPages?: true;
 }
 
 /**
- * The test kinds in the order in which they run. A kind may have several rows. Its first applicable row with `smoke`
- * places its smoke tests, and its first row without `smoke` places its remaining tests.
+ * The first round of the smoke tests is breadth first: each kind of fault hits each program once, and the exposures are
+ * tested. The tests of one fault class share a run, and the runs begin in the order of their first rows.
  */
-export const priorities: readonly Priority[] = [
+const firstRound: readonly Priority[] = [
   // If a system has browser clients, most bugs are in the browser code, so these tests come first. The tests with two
   // faults make sure that a message is still unacknowledged when the user acts, for example by reloading.
   { kind: 'reloads', smoke: 'each-program', needsPages: true },
@@ -61,6 +60,111 @@ export const priorities: readonly Priority[] = [
   { kind: 'opens-a-second-tab+changes', smoke: 1, needsPages: true },
   { kind: 'tab-is-hidden+crashes', smoke: 1, needsPages: true },
   { kind: 'restarts-its-browser', smoke: 'each-program', needsPages: true },
+
+  { kind: 'all-send-at-once', smoke: 'each-program' },
+  { kind: 'all-send-at-once+changes', smoke: 1 },
+  { kind: 'hard-texts', smoke: 'each-program' },
+  { kind: 'line-breaks', smoke: 'each-program' },
+  { kind: 'kicks', smoke: 'each-program' },
+
+  { kind: 'reconnects-at-the-start', smoke: 1 },
+  { kind: 'reconnects', smoke: 'each-program' },
+  { kind: 'is-away+changes', smoke: 1 },
+  { kind: 'is-away', smoke: 'each-program' },
+  // A node that sends data would notice this fault at once, so it is tested while the system is idle.
+  { kind: 'is-silently-offline-when-idle', smoke: 'each-program' },
+
+  { kind: 'crashes-at-the-start', smoke: 'widest' },
+  { kind: 'crashes', smoke: 'each-program', hitsDistinctInstances: true },
+  { kind: 'restarts', smoke: 'each-program' },
+  { kind: 'restarts+changes', smoke: 1 },
+  { kind: 'restarts-before-a-hop', smoke: 'all' },
+  { kind: 'is-down', smoke: 'each-program' },
+  { kind: 'holds-a-message', smoke: 'each-program' },
+
+  { kind: 'loses-power', smoke: 'each-program', hitsDistinctInstances: true },
+  { kind: 'loses-power-in-a-write', smoke: 'each-program' },
+  { kind: 'loses-power+changes', smoke: 1 },
+  { kind: 'loses-power-twice', smoke: 'each-program', of: 'disks' },
+
+  { kind: 'runs-commands', smoke: 'each-program' },
+  { kind: 'is-deployed', smoke: 'each-program' },
+  { kind: 'is-upgraded', smoke: 'each-program' },
+
+  { kind: 'connection-is-reset', smoke: 'each-program' },
+  { kind: 'link-is-cut', smoke: 'each-program' },
+  { kind: 'is-split-off', smoke: 'each-program', hitsDistinctInstances: true },
+  { kind: 'link-stalls', smoke: 'each-program' },
+  { kind: 'has-slow-links', smoke: 'each-program' },
+  { kind: 'link-fails-one-way', smoke: 'each-program' },
+  { kind: 'stops-reading', smoke: 'each-program' },
+  { kind: 'one-end-is-reset-when-idle', smoke: 'each-program' },
+
+  { kind: 'loses-power-before-a-hop', smoke: 'all' },
+
+  { kind: 'loses-power-on-posix', smoke: 'each-program' },
+  { kind: 'loses-power-on-posix-twice', smoke: 'each-program' },
+
+  { kind: 'sync-fails', smoke: 'each-program' },
+  { kind: 'disk-stalls', smoke: 'each-program' },
+  { kind: 'write-fails', smoke: 'each-program' },
+  { kind: 'disk-is-full', smoke: 'each-program' },
+
+  // Lets another client's message overtake that of the paused client.
+  { kind: 'is-paused-at-each-step', smoke: 'all', of: 'clients' },
+  { kind: 'is-paused', smoke: 'each-program' },
+  { kind: 'clock-steps-back', smoke: 'each-program' },
+  { kind: 'is-slow', smoke: 'each-program' },
+  { kind: 'clock-jumps-ahead', smoke: 'each-program' },
+
+  { kind: 'never-returns', smoke: 'each-program' },
+];
+
+/** The second round has the other injection points, and the loads. */
+const secondRound: readonly Priority[] = [
+  { kind: 'reconnects-again-and-again', smoke: 1 },
+  { kind: 'reconnects-twice', smoke: 4 },
+  { kind: 'is-away-with-a-backlog', smoke: 1 },
+  { kind: 'reconnects-after-a-silence', smoke: 1 },
+  { kind: 'reconnects+changes', smoke: 1 },
+  { kind: 'is-away-with-a-backlog+changes', smoke: 1 },
+
+  { kind: 'steady-traffic', smoke: 'each-program' },
+  { kind: 'pipelined-sends', smoke: 'each-program' },
+  { kind: 'gaps-around-a-timer', smoke: 'each-program', needsPages: true },
+  { kind: 'gaps-around-a-timer', smoke: 'all' },
+  { kind: 'steady-traffic+changes', smoke: 1 },
+  { kind: 'long-silence', smoke: 'each-program' },
+  { kind: 'joins', smoke: 'each-program' },
+
+  { kind: 'crashes-at-each-step', smoke: 'basic-steps' },
+  { kind: 'is-down-when-idle', smoke: 1 },
+  { kind: 'crashes+changes', smoke: 1 },
+
+  { kind: 'reconnects-before-a-burst', smoke: 1 },
+  { kind: 'reconnects-before-a-burst+changes', smoke: 1 },
+  { kind: 'crashes-before-a-hop', smoke: 'all' },
+  { kind: 'restarts-before-a-burst+changes', smoke: 1 },
+  { kind: 'is-deployed-before-a-hop', smoke: 'each-program' },
+
+  { kind: 'is-away+kicks', smoke: 1 },
+  { kind: 'leaves-and-returns', smoke: 'each-program' },
+  { kind: 'reconnects-in-a-crowd', smoke: 1 },
+  // The crash of any server may disconnect all users, and they must return.
+  { kind: 'crashes-in-a-crowd', smoke: 'each-program' },
+  { kind: 'a-crowd-is-present', smoke: 'each-program' },
+  { kind: 'single-messages', smoke: 'each-program' },
+  { kind: 'large-messages', smoke: 'each-program' },
+  { kind: 'rooms-with-similar-names', smoke: 'each-program' },
+  // One test with megabytes costs as much as many races.
+  { kind: 'large-messages+changes', smoke: 1 },
+  { kind: 'burst-of-large-messages', smoke: 'each-program' },
+  { kind: 'has-slow-links+changes', smoke: 1 },
+  { kind: 'stops-reading-with-megabytes', smoke: 1 },
+];
+
+/** The first tests after the smoke tests. */
+const afterSmoke: readonly Priority[] = [
   { kind: 'reloads-at-each-step', needsPages: true },
   { kind: 'reloads+changes', needsPages: true },
   { kind: 'tab-is-hidden+changes', needsPages: true },
@@ -73,89 +177,9 @@ export const priorities: readonly Priority[] = [
   { kind: 'reconnects-in-a-reconnect', needsPages: true },
   { kind: 'tab-is-hidden-for-very-long', needsPages: true },
 
-  // The smoke tests.
-  { kind: 'all-send-at-once', smoke: 'each-program', seeds: 3 },
-  { kind: 'all-send-at-once+changes', smoke: 1 },
-  { kind: 'is-away+changes', smoke: 1 },
-  { kind: 'kicks', smoke: 'each-program' },
-  { kind: 'hard-texts', smoke: 'each-program' },
-  { kind: 'reconnects', smoke: 'each-program' },
-  { kind: 'loses-power', smoke: 'each-program', hitsDistinctInstances: true, seeds: 4 },
-  { kind: 'restarts+changes', smoke: 1 },
-  { kind: 'reconnects-before-a-burst+changes', smoke: 1 },
-  { kind: 'loses-power+changes', smoke: 1 },
-  { kind: 'connection-is-reset', smoke: 'each-program', seeds: 4 },
-  { kind: 'line-breaks', smoke: 'each-program' },
-  { kind: 'reconnects-again-and-again', smoke: 1 },
-  { kind: 'link-is-cut', smoke: 'each-program' },
-  { kind: 'is-down', smoke: 'each-program' },
-  { kind: 'crashes', smoke: 'each-program', hitsDistinctInstances: true },
-  // The profiling run has already run this test once, so only the additional seeds are listed.
-  { kind: 'crashes-when-idle', smoke: 0, seeds: 4 },
-  { kind: 'restarts', smoke: 'each-program' },
-  { kind: 'crashes-at-each-step', smoke: 'basic-steps' },
-  // Lets another client's message overtake that of the paused client.
-  { kind: 'is-paused-at-each-step', smoke: 'all', of: 'clients' },
-  { kind: 'steady-traffic', smoke: 'each-program' },
-  { kind: 'is-away-with-a-backlog', smoke: 1 },
-  { kind: 'is-deployed', smoke: 'each-program' },
-  { kind: 'is-split-off', smoke: 'each-program', hitsDistinctInstances: true },
-  { kind: 'loses-power-on-posix-twice', smoke: 4 },
-  { kind: 'pipelined-sends', smoke: 'each-program' },
-  { kind: 'gaps-around-a-timer', smoke: 'each-program', needsPages: true },
-  { kind: 'gaps-around-a-timer', smoke: 'all' },
-  { kind: 'reconnects-twice', smoke: 4 },
-  { kind: 'is-down-when-idle', smoke: 1 },
-  { kind: 'reconnects-before-a-burst', smoke: 1 },
-  { kind: 'reconnects-after-a-silence', smoke: 1 },
-  { kind: 'loses-power-twice', smoke: 1 },
-  { kind: 'sync-fails', smoke: 'each-program' },
-  { kind: 'is-away+crashes', smoke: 1 },
-  { kind: 'is-down+is-deployed', smoke: 1 },
-  { kind: 'holds-a-message+restarts', smoke: 1 },
-  { kind: 'steady-traffic+changes', smoke: 1 },
-  { kind: 'reconnects+changes', smoke: 1 },
-  { kind: 'crashes+changes', smoke: 1 },
-  { kind: 'is-away-with-a-backlog+changes', smoke: 1 },
-  { kind: 'restarts-before-a-burst+changes', smoke: 1 },
-  { kind: 'has-slow-links+changes', smoke: 1 },
-  { kind: 'is-away+kicks', smoke: 1 },
-  { kind: 'reconnects-in-a-crowd', smoke: 1 },
-  // The crash of any server may disconnect all users, and they must return.
-  { kind: 'crashes-in-a-crowd', smoke: 'each-program' },
-  { kind: 'is-away', smoke: 'each-program' },
-  { kind: 'runs-commands', smoke: 'each-program' },
-  { kind: 'is-paused', smoke: 'each-program' },
-  { kind: 'disk-stalls', smoke: 'each-program' },
-  { kind: 'link-stalls', smoke: 'each-program' },
-  { kind: 'single-messages', smoke: 'each-program' },
-  { kind: 'large-messages', smoke: 'each-program' },
-  { kind: 'has-slow-links', smoke: 'each-program' },
-  { kind: 'rooms-with-similar-names', smoke: 'each-program' },
-  { kind: 'link-fails-one-way', smoke: 'each-program' },
-  { kind: 'loses-power-on-posix', smoke: 'each-program' },
-  { kind: 'clock-steps-back', smoke: 'each-program' },
-  { kind: 'holds-a-message', smoke: 'each-program' },
-  { kind: 'write-fails', smoke: 'each-program' },
-  { kind: 'stops-reading', smoke: 'each-program' },
-  { kind: 'joins', smoke: 'each-program' },
-  { kind: 'is-slow', smoke: 'each-program' },
-  { kind: 'leaves-and-returns', smoke: 'each-program' },
-  { kind: 'disk-is-full', smoke: 'each-program' },
-  { kind: 'never-returns', smoke: 'each-program' },
-  { kind: 'is-upgraded', smoke: 'each-program' },
-  { kind: 'long-silence', smoke: 'each-program' },
-  { kind: 'clock-jumps-ahead', smoke: 'each-program' },
-  { kind: 'a-crowd-is-present', smoke: 'each-program' },
-  // A node that sends data would notice the next two faults at once, so they are tested while the system is idle.
-  { kind: 'one-end-is-reset-when-idle', smoke: 'each-program' },
-  { kind: 'is-silently-offline-when-idle', smoke: 'each-program' },
-  // One test with megabytes costs as much as many races.
-  { kind: 'large-messages+changes', smoke: 1 },
-  { kind: 'burst-of-large-messages', smoke: 'each-program' },
-  { kind: 'stops-reading-with-megabytes', smoke: 1 },
-
-  // The first tests after the smoke tests.
+  { kind: 'loses-power' },
+  { kind: 'is-away+crashes' },
+  { kind: 'is-down+is-deployed' },
   { kind: 'reconnects-in-a-reconnect' },
   { kind: 'loses-power-at-each-step' },
   { kind: 'reconnects+is-down' },
@@ -194,3 +218,12 @@ export const priorities: readonly Priority[] = [
   { kind: 'loses-power-in-the-first-boot' },
   { kind: 'loses-power-during-a-command' },
 ];
+
+/** The tests of different rounds never share a run, so a round is complete before the next begins. */
+export const smokeRounds = [firstRound, secondRound];
+
+/**
+ * A kind may have several rows. Its first applicable row with `smoke` places its smoke tests, and its first row without
+ * `smoke` places its remaining tests.
+ */
+export const priorities: readonly Priority[] = [...firstRound, ...secondRound, ...afterSmoke];

@@ -68,7 +68,9 @@ export const slowLinks: Faults = (context) => {
 };
 
 function crashOf(verb: 'crash' | 'power-loss', restart: Range): FaultAction {
-  return verb === 'crash' ? { verb, target, restart } : { verb, target, restart, 'file-system': undefined };
+  return verb === 'crash'
+    ? { verb, target, restart }
+    : { verb, target, restart, 'file-system': undefined, loses: undefined };
 }
 
 /** The new process gets packets that were meant for the old one, from nodes that have not noticed the crash. */

@@ -1,7 +1,7 @@
 /** One test for each rule in src/programs/machine/files/README.md. Zero bytes are dots. */
 import { describe, expect, it } from 'vitest';
 import { openFlags } from '../../../../src/programs/machine/files/calls.ts';
-import type { FileSystemModel } from '../../../../src/simulator/disk/context.ts';
+import type { FileSystemModel, UnsyncedLoss } from '../../../../src/simulator/disk/context.ts';
 import { TestFileSystem } from '../../../support/test-file-system.ts';
 
 const { O_WRONLY, O_CREAT, O_TRUNC, O_APPEND } = openFlags;
@@ -28,11 +28,11 @@ const wait =
     context.run(context.nowUs + seconds * 1e6);
 
 /** All states that power losses leave after the steps, sorted. */
-function outcomes(steps: readonly Step[], model: FileSystemModel = 'ext4'): readonly string[] {
+function outcomes(steps: readonly Step[], model: FileSystemModel = 'ext4', loses?: UnsyncedLoss): readonly string[] {
   const states = Array.from({ length: 100 }, (_, seed) => {
     const files = new TestFileSystem({ '/d/a': 'last' }, seed);
     for (const step of steps) step(files);
-    files.losePower(model);
+    files.losePower(model, loses);
     const entries = files.tree('/d').map((path) => `${path.slice(3)}=${files.read(path)}`);
     return entries.join(' ');
   });
@@ -94,5 +94,17 @@ describe('a power loss on ext4', () => {
     expect(outcomes([write('a', O_TRUNC), wait(6)])).toEqual(['a=NEW']);
     const stillOpen: Step = (files) => files.write(files.open('/d/a', O_WRONLY | O_TRUNC), 'NEW');
     expect(outcomes([stillOpen, wait(6)])).toEqual(['a=', 'a=NEW']);
+  });
+});
+
+describe.each(['ext4', 'posix'] as const)('a power loss with a fixed outcome, on %s,', (model) => {
+  it.each([
+    ['all', [write('b', 0), write('a', O_APPEND)], 'a=last'],
+    ['data', [write('a', O_TRUNC), write('b', 0)], model === 'ext4' ? 'a=' : 'a= b='],
+    ['tail', [write('a', O_APPEND, 'A'.repeat(9_000))], `a=last${'A'.repeat(4_092)}`],
+    ['tail', [write('a', O_APPEND)], 'a=lastNEW'],
+  ] as const)('loses %s, as a random one may', (loses, steps, state) => {
+    expect(outcomes(steps, model, loses)).toEqual([state]);
+    if (model === 'ext4') expect(outcomes(steps, model)).toContain(state);
   });
 });

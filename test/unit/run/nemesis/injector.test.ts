@@ -152,6 +152,7 @@ describe('a crash or a power loss with `restart: never`', () => {
     const dark: FaultAction = {
       verb: 'power-loss',
       'file-system': 'ext4',
+      loses: undefined,
       target: named('s1', 's2'),
       restart: 'never',
     };
@@ -161,10 +162,17 @@ describe('a crash or a power loss with `restart: never`', () => {
   });
 
   it('prevents the restart of an earlier fault', () => {
-    const soon: FaultAction = { verb: 'power-loss', 'file-system': 'ext4', target: named('s1'), restart: exactly(50) };
+    const soon: FaultAction = {
+      verb: 'power-loss',
+      'file-system': 'ext4',
+      loses: undefined,
+      target: named('s1'),
+      restart: exactly(50),
+    };
     const never: FaultAction = {
       verb: 'power-loss',
       'file-system': 'ext4',
+      loses: undefined,
       target: named('s1', 's2'),
       restart: 'never',
     };

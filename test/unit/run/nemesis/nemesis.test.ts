@@ -157,6 +157,7 @@ describe('the target', () => {
       const act: FaultAction = {
         verb: 'power-loss',
         'file-system': 'ext4',
+        loses: undefined,
         target: { kind },
         restart: exactly(1),
       };
@@ -191,7 +192,13 @@ describe('undoing a fault', () => {
     const world = new FakeSimulator('s1 s2');
     nemesis(world, [
       once(100, { verb: 'crash', target: named('s1'), restart: exactly(500) }),
-      once(200, { verb: 'power-loss', 'file-system': 'ext4', target: all('replica'), restart: exactly(100) }),
+      once(200, {
+        verb: 'power-loss',
+        'file-system': 'ext4',
+        loses: undefined,
+        target: all('replica'),
+        restart: exactly(100),
+      }),
     ]);
     expect(world.runUntil(9000)).toEqual(['100 crash s1', '200 power-loss s1 s2', '300 restart s1', '300 restart s2']);
   });
@@ -199,7 +206,13 @@ describe('undoing a fault', () => {
   it('happens at its own time for each node of a group', () => {
     const world = new FakeSimulator('s1 s2 s3 s4');
     nemesis(world, [
-      once(0, { verb: 'power-loss', 'file-system': 'ext4', target: all('replica'), restart: { min: 1, max: 1000 } }),
+      once(0, {
+        verb: 'power-loss',
+        'file-system': 'ext4',
+        loses: undefined,
+        target: all('replica'),
+        restart: { min: 1, max: 1000 },
+      }),
     ]);
     const times = world.runUntil(9000).map((line) => line.split(' ')[0]);
     expect(new Set(times).size).toBe(5);

@@ -13,7 +13,13 @@ describe('rule labels', () => {
     const labels = ruleLabels([
       rule({ verb: 'crash', target: { kind: 'leader', shard: undefined }, restart: some }),
       rule({ verb: 'crash', target: { kind: 'leader', shard: 2 }, restart: some }),
-      rule({ verb: 'power-loss', 'file-system': 'ext4', target: { kind: 'all', role: 'replica' }, restart: some }),
+      rule({
+        verb: 'power-loss',
+        'file-system': 'ext4',
+        loses: undefined,
+        target: { kind: 'all', role: 'replica' },
+        restart: some,
+      }),
       rule({ verb: 'pause', target: { kind: 'named', names: ['s1', 'g2'] }, for: some }),
       rule({
         verb: 'partition',

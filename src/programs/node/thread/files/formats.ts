@@ -1,6 +1,8 @@
 /** Arguments and results in the formats of Node's src/node_file.cc. */
+
+import { blockBytes } from '../../../../simulator/disk/blocks.ts';
 import type { FileKind, FileStatus } from '../../../machine/files/calls.ts';
-import { blockBytes, kindBits } from '../../../machine/files/source-tree.ts';
+import { kindBits } from '../../../machine/files/source-tree.ts';
 import { binding, internal } from '../system.ts';
 
 export type Encoding = BufferEncoding | 'buffer' | null | undefined;

@@ -1,0 +1,136 @@
+/**
+ * The injection points at which a message is most exposed: a program has read it and not passed it on, a write is not
+ * synced yet, or the history is still empty.
+ */
+import { itemAt } from '../../../base/lists.ts';
+import { namesIn, targetOf } from '../../../scenario/values/targets.ts';
+import { blockBytes } from '../../../simulator/index.ts';
+import { holdsAMessage, linkFailsOneWay } from './conditions.ts';
+import { type Context, defineInjectionPoint, type Injection, onceIf } from './define.ts';
+import { awaitRecovery, begin, beginInTraffic, isOfClients, isRepeatableEvent, peersOf } from './injections.ts';
+import { writeOverlap } from './overlaps.ts';
+import { directedLinks, endsOf, type Subject } from './subjects.ts';
+import type { System } from './system.ts';
+
+function restartsNodes(injection: Injection): boolean {
+  return isRepeatableEvent(injection) && injection.cause.stopsNodes === true && !injection.subject.isRepeat;
+}
+
+/** A fault that holds one hop of a message's path, and the nodes before that hop. */
+interface Hop {
+  readonly label: string;
+  readonly hold: Injection;
+  readonly holders: Subject;
+}
+
+/** Returns the programs to which `program` has sent while the first run followed one message. */
+function nextProgramsOf(program: string, system: System): readonly string[] {
+  const receivers = system.profile.messageSteps.flatMap((step) =>
+    step.program === program && step.event.kind === 'sent' ? namesIn(step.event.to) : [],
+  );
+  return [...new Set(receivers.flatMap((name) => system.node(name)?.program ?? []))];
+}
+
+/**
+ * A message may pass through any instance of a program, so all of them are stopped if the model allows it. The hop
+ * between the instances of one program leads from the first to the others.
+ */
+function hopsOfServers(subject: Subject, program: string, system: System): readonly Hop[] {
+  const instances = system.instancesOf(program);
+  const all = system.failures.allows(instances) ? { ...subject, nodes: instances, target: instances } : subject;
+  const links = directedLinks(system).filter(({ nodes }) => instances.includes(itemAt(nodes, 0)));
+  return nextProgramsOf(program, system).flatMap((next) => {
+    const receivers = system.instancesOf(next);
+    const link = links.find(({ peer = [] }) => [peer].flat().some((name) => receivers.includes(name)));
+    if (link === undefined) return [];
+    const holders = next === program ? subject : all;
+    // A link to clients spares the first sender, whose messages must still come in.
+    const peer = link.hasClient ? endsOf(link)[1] : receivers.filter((name) => !holders.nodes.includes(name));
+    const held = { ...link, target: next === program ? subject.nodes : instances, peer };
+    return { label: next, hold: { cause: linkFailsOneWay, subject: held }, holders };
+  });
+}
+
+/** The last hop leads from a client to its user's handler, such as the code that does a job. */
+function hopsOfClients(subject: Subject, system: System): readonly Hop[] {
+  const held = holdsAMessage.subjects(system).find(({ program }) => program === subject.program);
+  return held === undefined ? [] : [{ label: 'handler', hold: { cause: holdsAMessage, subject: held }, holders: held }];
+}
+
+/** Lineage-driven fault injection (Alvaro et al., SIGMOD 2015), one level deep. */
+export const beforeAHop = defineInjectionPoint({
+  name: 'before-a-hop',
+  seededBug: 'a server acknowledges a message that it has only queued for the next server',
+  classes: [],
+  variants(injection, system) {
+    const { subject } = injection;
+    if (!restartsNodes(injection) || subject.program === undefined) return [];
+    const hops = subject.hasClient ? hopsOfClients(subject, system) : hopsOfServers(subject, subject.program, system);
+    return hops.filter(({ hold }) => system.allows(...hold.cause.classes));
+  },
+  write: (context, { cause }, { hold, holders }) => writeOverlap(context, hold, { cause, subject: holders }),
+});
+
+/** Returns enough messages to fill a block of a log, because only a write across blocks can be torn. */
+function blockOfMessages({ parameters: { largeBytes, messagesFor }, system }: Context) {
+  const allowedBytes = system.stated.size ? system.scenario.workload.sizeBytes.max : largeBytes;
+  const sizeBytes = Math.min(allowedBytes, blockBytes);
+  return { sizeBytes, count: Math.min(Math.ceil(blockBytes / sizeBytes), messagesFor(2_000)) };
+}
+
+export const inAWrite = defineInjectionPoint({
+  name: 'in-a-write',
+  seededBug: 'the server appends after a torn record, which makes the next record unreadable',
+  classes: [],
+  variants({ cause, subject }, system) {
+    const losesPower = cause.classes.includes('power-loss') || cause.classes.includes('posix-power-loss');
+    const isOfOneProgram = subject.program !== undefined && !subject.isRepeat;
+    return onceIf(losesPower && isOfOneProgram && subject.nodes.some((name) => system.node(name)?.keepsLog));
+  },
+  write(context, injection) {
+    const { script, parameters, system } = context;
+    const { program = '', nodes } = injection.subject;
+    const writers = system.isReplicated(program) ? nodes : system.instancesOf(program);
+    const aimed = { ...injection, subject: { ...injection.subject, target: 'it' } };
+    script.after({ event: { kind: 'wrote-across-blocks', of: targetOf(writers) }, nth: 1 }, () =>
+      script.losing('tail', () => begin(context, aimed)),
+    );
+    script.send(system.oneSender, blockOfMessages(context));
+    script.until('healed');
+    // The damage often shows only when the next start reads the records after the torn one.
+    script.talk(system.oneSender, { count: parameters.count });
+    begin(context, injection);
+  },
+});
+
+export const atTheStart = defineInjectionPoint({
+  name: 'at-the-start',
+  seededBug: 'a client that has no position yet gets no catch-up',
+  classes: [],
+  variants(injection, system) {
+    const { subject } = injection;
+    const receives = subject.nodes.some((name) => system.node(name)?.hasDelivered);
+    return onceIf(restartsNodes(injection) && (receives || !isOfClients(subject)));
+  },
+  // One fault comes before the first message, and another just after it.
+  write(context, injection) {
+    const { script, parameters, system } = context;
+    const sender = peersOf(injection, system.senders).slice(0, 1);
+    script.needsEmptyHistory = true;
+    if (isOfClients(injection.subject)) {
+      // The client misses the first message, and has no position from which to catch up.
+      beginInTraffic(context, injection, injection.cause.lengthUs(parameters), () => {
+        script.wait(parameters.outageUs / 10);
+        script.send(sender);
+      });
+      awaitRecovery(context, injection);
+      script.until('delivered');
+    } else {
+      begin(context, injection);
+      awaitRecovery(context, injection);
+      script.talk(sender);
+    }
+    begin(context, injection);
+    awaitRecovery(context, injection);
+  },
+});
