@@ -49,6 +49,8 @@ export class Attack {
   readonly nodes: readonly FaultTarget[];
   /** The servers and peers. */
   readonly victims: readonly FaultTarget[];
+  /** The other nodes. */
+  readonly clients: readonly FaultTarget[];
   /** All nodes, by shard, tier or role. */
   readonly groups: readonly (readonly FaultTarget[])[];
   /** The node that last reported that it leads. */
@@ -71,6 +73,7 @@ export class Attack {
     this.rules = sortRules(options.rules);
     this.nodes = nodes;
     this.victims = servers.length > 0 ? servers : nodes;
+    this.clients = nodes.filter((node) => !this.victims.includes(node));
     this.groups = groupBy(nodes, failureGroupOf);
   }
 

@@ -139,11 +139,10 @@ export class Periods implements Tactic {
   }
 
   #blockLinks(): void {
-    const { nodes, victims } = this.#attack;
+    const { nodes, victims, clients } = this.#attack;
     const { linkRules, kindRules, minorityPercent, clientPercent, linkPercent, kindPercent } = this.#habits;
     if (this.#random.chance(minorityPercent)) this.#inject(linkRules, this.#drawSides());
     // A client's retry would put a lost message back in its place, and so hide the loss.
-    const clients = nodes.filter((node) => !victims.includes(node));
     this.#inject(linkRules, { target: this.#some(clients, clientPercent), other: victims });
     for (const node of this.#some(victims, linkPercent))
       this.#inject(linkRules, { target: [node], other: this.#some(victims, 50) });

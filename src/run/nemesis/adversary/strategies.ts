@@ -10,7 +10,7 @@ import { crashAtRandomTimes, crashAtRareEvents, crashSoleHolders } from './crash
 import { Gates } from './gates.ts';
 import { burstsAndCommands, steadyMessages } from './messages-and-commands.ts';
 import { Periods } from './periods.ts';
-import { diskDamage, latePackets, randomFaults } from './random-faults.ts';
+import { diskDamage, faultsOfClients, faultsOfServers, latePackets } from './random-faults.ts';
 
 interface Strategy {
   readonly name: string;
@@ -24,6 +24,8 @@ const periods = (attack: Attack, random: RandomStream) => new Periods(attack, ra
 const gates = (attack: Attack, random: RandomStream) => new Gates(attack, random);
 
 const hasGates = ({ rules }: Attack) => rules.links.length + rules.kinds.length > 0;
+/** The other strategies cover the gates, but no disconnects. */
+const needsRandomFaults = (attack: Attack) => !hasGates(attack) || attack.rules.clients.length > 0;
 const hasCrashes = ({ rules }: Attack) => rules.crashes.length > 0;
 const hasPermanentCrashes = (attack: Attack) => attack.rules.crashes.some((rule) => retiresNode(attack.ruleAt(rule)));
 
@@ -53,11 +55,16 @@ const strategies: readonly Strategy[] = [
     tactics: [gates, crashSoleHolders, burstsAndCommands],
   },
   {
-    name: 'random faults',
-    weight: 6,
-    // The other strategies cover the gates and faults of servers.
-    isPossible: (attack) => !hasGates(attack) || attack.rules.clients.length > 0,
-    tactics: [randomFaults, latePackets, diskDamage, steadyMessages],
+    name: 'faults of servers',
+    weight: 5,
+    isPossible: needsRandomFaults,
+    tactics: [faultsOfServers, latePackets, diskDamage, steadyMessages],
+  },
+  {
+    name: 'faults of clients',
+    weight: 4,
+    isPossible: (attack) => needsRandomFaults(attack) && attack.clients.length > 0,
+    tactics: [faultsOfClients, latePackets, diskDamage, steadyMessages],
   },
 ];
 
