@@ -22,6 +22,7 @@ interface BatchFacts<Run> {
   readonly runs: number;
   readonly verdicts: Readonly<Record<string, number>>;
   readonly firstRun: { readonly questions: readonly OpenQuestion[] } | null;
+  readonly outcomes: { readonly acknowledged: number };
   readonly acknowledgedChanges: Readonly<Record<string, number>>;
   readonly coverage: {
     readonly completeRuns: number;
@@ -92,12 +93,14 @@ function coverageGapsOf<Run>(facts: BatchFacts<Run>, options: BatchOptions<Run>)
 function gapsOfExpectation(
   expectation: UnmetExpectation,
   metCount: number,
-  { coverage, acknowledgedChanges }: BatchFacts<unknown>,
+  { coverage, outcomes, acknowledgedChanges }: BatchFacts<unknown>,
   unit: string,
 ): readonly OpenQuestion[] {
   const { kind, name, wanted, ofPpm } = expectation;
   const unless = (isMet: boolean) => (isMet ? [] : [questionOfUnmet(expectation)]);
   if (kind === 'change') return unless((acknowledgedChanges[name] ?? 0) > 0);
+  // A run in which no sender reports an outcome does not report this gap, but does not close it either.
+  if (kind === 'acknowledgement') return unless(metCount > 0 && outcomes.acknowledged > 0);
   // A run in which no server restarts does not report persistence as untested, but has not tested it either.
   if (kind === 'persistence') return unless(coverage.completeRunsTestingPersistence > 0);
   if (kind !== 'at-least') return unless(metCount > 0);

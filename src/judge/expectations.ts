@@ -10,6 +10,7 @@ export const anyRunPpm = 0;
 export const unmetKinds = [
   'deliveries',
   'echoes',
+  'acknowledgement',
   'agreement',
   'persistence',
   'rejected',
@@ -26,6 +27,7 @@ export const unmetKinds = [
  *
  * - `deliveries`: no message was delivered.
  * - `echoes`: every delivery may be a local echo.
+ * - `acknowledgement`: the sender `name` reported the outcome `unknown`, and never got an acknowledgement.
  * - `agreement`: no room has two correct receivers.
  * - `persistence`: a server restarted, but nothing could show whether messages survived.
  * - `fault-rule`: an entry of the scenario's `faults` never happened.
@@ -54,6 +56,12 @@ export function questionOfUnmet({ kind, name, found, wanted }: UnmetExpectation)
       return nothingDelivered;
     case 'echoes':
       return onlyEchoes;
+    case 'acknowledgement':
+      return {
+        kind: 'no-acknowledgement',
+        reason: `${name} never got an acknowledgement`,
+        remedy: 'check that the service answers each send, and that the client reports the answer',
+      };
     case 'agreement':
       return untestedAgreement;
     case 'persistence':

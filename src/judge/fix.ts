@@ -75,7 +75,7 @@ function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuest
   const isRequired = ({ kind, ofPpm }: UnmetExpectation) => {
     const isGoalOfSearch = kind === 'sometimes' || kind === 'at-least';
     if (isGoalOfSearch || ofPpm !== allRunsPpm) return false;
-    if (extent === 'shrunk') return kind === 'deliveries' || kind === 'persistence';
+    if (extent === 'shrunk') return ['deliveries', 'acknowledgement', 'persistence'].includes(kind);
     return extent === 'whole';
   };
   // A script that has timed out may have stopped before the phase that exposes the finding.

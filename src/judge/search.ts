@@ -1,5 +1,6 @@
 /** The reasons for which a search or its test plan is inconclusive. */
 
+import type { FaultClass } from '../scenario/index.ts';
 import { isCoverageGap, type Judgement, type OpenQuestion } from './verdict.ts';
 
 /** The reason for an inconclusive verdict if a run has timed out, or its worker has died. */
@@ -15,16 +16,23 @@ export function divergence(reason: string): OpenQuestion {
   return { kind: 'diverged', reason, remedy: 'make the code depend only on the inputs that tutti simulates' };
 }
 
+interface PlannedTest extends Judgement {
+  readonly name: string;
+  readonly faults: readonly FaultClass[];
+}
+
 /**
- * A test in which no message was delivered makes the entire scenario inconclusive. Returns that reason for the first
- * such test. Tests that had no effect, or did not run, do not change the scenario's verdict.
+ * A test in which the system did not work at all makes the entire scenario inconclusive: no message was delivered, or a
+ * sender got no acknowledgement although the test has no fault. Returns that reason for the first such test, because
+ * the combined verdict of all runs drops it as soon as another run closes the gap. Tests that had no effect, or did not
+ * run, do not change the scenario's verdict.
  */
-export function questionsOfPlan(tests: readonly (Judgement & { readonly name: string })[]): readonly OpenQuestion[] {
-  for (const { name, questions } of tests) {
-    // Only `no-delivery` needs handling here. The combined verdict of all runs drops that reason as soon as any run
-    // delivers a message, although the system did not work at all in this test.
-    const silence = questions.find(({ kind }) => kind === 'no-delivery');
-    if (silence !== undefined) return [{ ...silence, reason: `${silence.reason} in ${name}` }];
+export function questionsOfPlan(tests: readonly PlannedTest[]): readonly OpenQuestion[] {
+  for (const { name, faults, questions } of tests) {
+    const gap = questions.find(
+      ({ kind }) => kind === 'no-delivery' || (kind === 'no-acknowledgement' && faults.length === 0),
+    );
+    if (gap !== undefined) return [{ ...gap, reason: `${gap.reason} in ${name}` }];
   }
   return [];
 }

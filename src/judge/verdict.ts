@@ -81,8 +81,9 @@ export const questionKinds = [
   'base',
   // Two executions of one run differ.
   'diverged',
-  // The remaining four kinds are coverage gaps: the run shows nothing wrong, but has tested too little.
+  // The remaining five kinds are coverage gaps: the run shows nothing wrong, but has tested too little.
   'no-delivery',
+  'no-acknowledgement',
   'persistence',
   'no-effect',
   'expectation',
@@ -175,7 +176,13 @@ export function withQuestions<Judged extends Judgement>(judged: Judged, question
   return { ...judged, ...merge(judged, { questions }) };
 }
 
-const coverageGaps: readonly OpenQuestion['kind'][] = ['no-delivery', 'persistence', 'no-effect', 'expectation'];
+const coverageGaps: readonly OpenQuestion['kind'][] = [
+  'no-delivery',
+  'no-acknowledgement',
+  'persistence',
+  'no-effect',
+  'expectation',
+];
 
 /**
  * A coverage gap can be closed by another run. Any other reason for an inconclusive verdict may hide a finding, so

@@ -129,7 +129,7 @@ export class ProgramDiagnosis implements Diagnosis {
     for (const { name, status } of this.#programs) {
       for (const [step, { count, reason }] of status.stepFailures) {
         if (count < 2 || this.#hasEverWorked(status.name, step)) continue;
-        const message = `${step} has never worked in the program ${status.name}: it failed ${count} times in ${name}, last with "${reason}"`;
+        const message = `${step} has never worked in the program ${status.name}: its last attempt in ${name} failed with "${reason}"`;
         return { message, path: ['programs', status.name] };
       }
     }

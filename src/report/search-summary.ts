@@ -1,6 +1,6 @@
 /** Fills the summary of `run`, `explore` and `merge`. */
 
-import { groupBy } from '../base/lists.ts';
+import { groupBy, itemAt } from '../base/lists.ts';
 import { formatOrder } from '../contract/guarantees.ts';
 import { incomplete } from '../judge/index.ts';
 import { nameOfRun } from '../run/index.ts';
@@ -166,6 +166,7 @@ function openFacts(report: JudgedReport, isVerbose: boolean): Fact[] {
     const facts = [
       ...questionFacts({ verdict, questions }),
       ...(verdict !== 'failed' || isVerbose ? inconclusiveTestFacts(scenario) : []),
+      ...fact('Open', verdict === 'passed' ? inconclusiveRunLines(scenario) : [], 'warning'),
       ...fact(
         'Cut off',
         cutOff.flatMap((run) => cutOffLines(run, verdict === 'inconclusive')),
@@ -175,6 +176,14 @@ function openFacts(report: JudgedReport, isVerbose: boolean): Fact[] {
     ];
     return [...fact('Scenario', scenarios.length > 1 && facts.length > 0 ? [suite.name] : []), ...facts];
   });
+}
+
+/** Gives the reasons of the first few inconclusive runs. They need no remedy, because other runs have closed the gaps. */
+function inconclusiveRunLines({ counters }: JudgedScenario): string[] {
+  const { count, examples } = counters.randomRuns.inconclusive;
+  const reasonOf = ({ questions }: (typeof examples)[number]) => itemAt(questions, 0).reason;
+  const lines = groupBy(examples, reasonOf).map((runs) => `${runs.map(nameOfRun).join(', ')}: ${reasonOf(runs[0])}`);
+  return count > examples.length ? [...lines, `and ${pluralize(count - examples.length, 'more run')}`] : lines;
 }
 
 /** With `hasQuestion`, an open question has already named a run without a result. */

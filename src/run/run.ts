@@ -154,8 +154,10 @@ function persistenceOf(found: Persistence, finalReads: FinalReads | null, { simu
 
 function unmetOf(execution: Execution, gaps: Pick<RunCounts, 'isSilent' | 'isPersistenceUntestable'>) {
   const { scenario, simulator, checker, phases, nemesis, statistics, operations } = execution;
+  const sender = checker.messages.queries.unacknowledgedSender;
   return unmetExpectations(scenario, {
     ...gaps,
+    unacknowledgedSender: sender === undefined ? undefined : simulator.node(sender).name,
     isAgreementUntested: lacksSecondReceiver(execution),
     deliveries: checker.messages.deliveryCount,
     broadcasts: statistics.broadcasts,
@@ -243,7 +245,7 @@ function rejectTabsWithoutPage({ scenario, simulator, nemesis }: Execution): voi
  * Treats a client that has never worked as a setup error, unless a fault, a crash or an unready server may be the
  * cause.
  */
-function rejectBrokenClient({ verdict, findings, stuck, crashes }: RunResult, execution: Execution): void {
+function rejectBrokenClient({ verdict, findings, questions, stuck, crashes }: RunResult, execution: Execution): void {
   const hasOtherCause =
     Number.isFinite(execution.simulator.counters.firstFaultEvent) ||
     execution.end === 'resources' ||
@@ -251,8 +253,11 @@ function rejectBrokenClient({ verdict, findings, stuck, crashes }: RunResult, ex
     crashes.length > 0 ||
     findings.some(({ kind }) => kind === undefined) ||
     ['crash-loop', 'exited', 'not-ready', 'overloaded'].includes(stuck?.cause ?? '');
+  // If messages arrive without an acknowledgement, the client does reach the service, so its setup is right.
+  const kinds = questions.map(({ kind }) => kind);
+  const hasArrived = kinds.includes('no-acknowledgement') && !kinds.includes('no-delivery');
   const isFlawless = verdict === 'passed' && findings.length === 0;
-  const mistake = isFlawless || hasOtherCause ? undefined : execution.diagnosis.findBrokenClient();
+  const mistake = isFlawless || hasArrived || hasOtherCause ? undefined : execution.diagnosis.findBrokenClient();
   if (mistake === undefined) return;
   const remedy = 'The run had no fault, so check the client, and the address and credentials that it uses';
   throw new SetupError(

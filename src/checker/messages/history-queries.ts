@@ -66,6 +66,21 @@ export class HistoryQueries {
     return [...this.#store.rooms.values()].some((room) => room.messages.length > 0 && countIn(room) > 1);
   }
 
+  /**
+   * A sender that has reported the outcome `unknown`, and never got an acknowledgement, not even for a probe message. If
+   * others got one, the sender must have sent a probe. Otherwise a fault may have hit its only message, and it had no
+   * second chance: it has stopped, has left, or is not in the sample of a large room.
+   */
+  get unacknowledgedSender(): NodeId | undefined {
+    const messages = [...this.#store.messages.values()];
+    const unknown = messages.filter(({ outcome }) => outcome === 'unknown');
+    if (unknown.length === 0) return undefined;
+    const acknowledged = sendersOf(messages.filter(({ outcome }) => outcome === 'acknowledged'));
+    const probers = sendersOf(messages.filter(({ isProbe }) => isProbe));
+    const unacknowledged = [...sendersOf(unknown)].filter((sender) => !acknowledged.has(sender));
+    return unacknowledged.find((sender) => acknowledged.size === 0 || probers.has(sender));
+  }
+
   /** The servers that restarted after a message was acknowledged or delivered. */
   get restartedServers(): ReadonlySet<NodeId> {
     const firstSeq = [...this.#store.messages.values()].reduce(
@@ -138,4 +153,8 @@ export class HistoryQueries {
     const { messages } = this.#store.room(room);
     return messages.filter((each) => each.committedSeq < beforeSeq && !deletionOf(each)).map(({ id }) => id);
   }
+}
+
+function sendersOf(messages: readonly MessageRecord[]): ReadonlySet<NodeId | undefined> {
+  return new Set(messages.map(({ sender }) => sender));
 }

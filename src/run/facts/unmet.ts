@@ -22,6 +22,8 @@ export interface RunCounts {
    * undelivered.
    */
   readonly isSilent: boolean;
+  /** The name of a sender that reports outcomes, and never got an acknowledgement. */
+  readonly unacknowledgedSender?: string | undefined;
   /** The messages that clients were asked to send, and how many of them the system rejected. */
   readonly broadcasts: number;
   readonly rejected: number;
@@ -51,6 +53,7 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
     if (found < wanted) unmet.push({ kind, name, found, wanted, ofPpm });
   };
   if (runCounts.isSilent) require(runCounts.deliveries > 0 ? 'echoes' : 'deliveries', 'deliveries', 0);
+  if (runCounts.unacknowledgedSender !== undefined) require('acknowledgement', runCounts.unacknowledgedSender, 0);
   if (runCounts.isPersistenceUntestable) require('persistence', 'history', 0);
   const rejectedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.rejectedPpm) / 1_000_000);
   if (runCounts.rejected > rejectedAtMost) {

@@ -97,6 +97,8 @@ function coverageOf(result: RunResult, run: RunId, ownSeed: string | undefined):
 }
 
 function nameOfExpectation({ kind, name, wanted, ofPpm }: UnmetExpectation): string {
+  // The runs of a search have different senders, so a run without one of them must not close its gap.
+  if (kind === 'acknowledgement') return kind;
   return kind === 'at-least' ? `${kind} ${name} ${wanted} ${ofPpm}` : `${kind} ${name}`;
 }
 

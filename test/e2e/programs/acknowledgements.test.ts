@@ -11,6 +11,13 @@ it.each(['waits', 'timeout'])('a server that acknowledges nothing after its rest
   expect(findings).toHaveLength(1);
 });
 
+it.each([{}, lateCrash])('is inconclusive if each send times out, although its message arrives: %j', (faults) => {
+  expect(runChat('no-acks timeout', { ...oneSender, ...faults })).toMatchObject({
+    verdict: 'inconclusive',
+    questions: [{ kind: 'no-acknowledgement', reason: 'c1 never got an acknowledgement' }],
+  });
+});
+
 it('needs no acknowledgement if the guarantees promise no outcome', () => {
   const keys = { ...oneSender, ...lateCrash, guarantees: { delivery: 'at-most-once' } };
   expect(runChat('restart-ends-acks timeout', keys).verdict).toBe('passed');
@@ -19,7 +26,6 @@ it('needs no acknowledgement if the guarantees promise no outcome', () => {
 it.each([
   { trait: 'restart-loses-ack', probes: 3 },
   { trait: 'restart-loses-ack timeout', probes: 3 },
-  { trait: 'no-acks timeout', probes: 1 },
   { trait: 'late-ack', probes: 1 },
   { trait: 'no-acks', probes: 1 },
 ])('a server with $trait passes, and gets $probes probes', ({ trait, probes }) => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { UnmetExpectation } from '../../../src/judge/index.ts';
+import { questionOfUnmet } from '../../../src/judge/expectations.ts';
+import { merge, questionsOfPlan, type UnmetExpectation } from '../../../src/judge/index.ts';
 import { entriesOf } from '../../../src/report/entries.ts';
 import { type RunResult, run, type SelfCheck } from '../../../src/run/index.ts';
 import { addCounters } from '../../../src/search/totals/counters.ts';
@@ -111,6 +112,26 @@ describe('a gap in coverage', () => {
     const untestable = unmet('persistence', 'history');
     expect(judge(passed, [untestable, { persistence: 'not-exercised' }])[0]).toBe('inconclusive');
     expect(judge(passed, [untestable, { persistence: 'tested' }])).toEqual(['passed']);
+  });
+
+  it('of acknowledgements is closed only by a run in which each sender got one', () => {
+    const outcomes = (acknowledged: number) => ({ outcomes: { acknowledged, rejected: 0, unknown: 0 } });
+    const lacking = (sender: string, acknowledged = 0) => ({
+      ...unmet('acknowledgement', sender),
+      ...outcomes(acknowledged),
+    });
+    const open = ['inconclusive', 'c1 never got an acknowledgement'];
+    expect(judge(passed, [lacking('c1'), outcomes(1)])).toEqual(['passed']);
+    expect(judge(passed, [lacking('c1'), outcomes(0)])).toEqual(open);
+    expect(judge(passed, [lacking('c1', 1), lacking('c2', 1)])).toEqual(open);
+  });
+
+  it('of acknowledgements stays open in a test without faults', () => {
+    const judgement = merge({ questions: unmet('acknowledgement', 'c2').unmet.map(questionOfUnmet) });
+    expect(questionsOfPlan([{ name: 'restart', faults: ['crashes'], ...judgement }])).toEqual([]);
+    expect(questionsOfPlan([{ name: 'burst', faults: [], ...judgement }])).toMatchObject([
+      { reason: 'c2 never got an acknowledgement in burst' },
+    ]);
   });
 
   it('of a count needs the required share of the runs', () => {

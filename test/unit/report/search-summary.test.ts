@@ -63,9 +63,12 @@ describe('a pass', () => {
     expect(linesOf(summaryOf(searchOf([{ unmet }, {}])), 'Gaps').join()).not.toContain('failed-sync');
   });
 
-  it('counts its inconclusive seeds', () => {
-    const { verdict } = summaryOf(searchOf([{}, withoutDeliveries]));
-    expect(verdict).toMatchObject({ verdict: 'passed', outcome: '4,800 deliveries, 2 seeds, 1 inconclusive' });
+  it('counts its inconclusive seeds, and gives their reasons', () => {
+    const summary = summaryOf(searchOf([{}, withoutDeliveries]));
+    expect(summary.verdict).toMatchObject({ verdict: 'passed', outcome: '4,800 deliveries, 2 seeds, 1 inconclusive' });
+    expect(linesOf(summary, 'Open')).toEqual(['seed 2: nothing was delivered']);
+    const many = summaryOf(searchOf([{}, ...Array(7).fill(withoutDeliveries)]));
+    expect(linesOf(many, 'Open')).toEqual([expect.stringMatching(/^seed 2, .* seed 6: nothing/), 'and 2 more runs']);
   });
 
   it('shows the worst expected finding, and names the others', () => {
