@@ -1,6 +1,6 @@
-/** The heal waits for a fault that an event has triggered. */
+/** The heal waits for a fault that an event has triggered, or that the last operation may still trigger. */
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { type RunOptions, runWithDetails, traceOf } from '../../src/run/index.ts';
 import { caseOf } from '../../src/scenario/index.ts';
@@ -23,7 +23,7 @@ function optionsWith(changes: object): RunOptions {
 function run(options: RunOptions) {
   const { result, details } = runWithDetails(options, { keepsTrace: true });
   const timeOf = (kind: string) => traceOf(details).entries.find(({ what }) => what === kind)?.atUs ?? 0;
-  return { ...result, pausedUs: timeOf('heal') - timeOf('pause') };
+  return { ...result, healUs: timeOf('heal'), pausedUs: timeOf('heal') - timeOf('pause') };
 }
 
 it('lasts beyond the last operation, also in the recorded case', () => {
@@ -42,4 +42,36 @@ it('begins no further fault while the heal waits', () => {
 it('leaves the run inconclusive if a limit cuts it short', () => {
   const options = optionsWith({ limits: { virtual: '25s' } });
   expect(run(options)).toMatchObject({ verdict: 'inconclusive', limit: { key: 'virtual' } });
+});
+
+describe('a trigger', () => {
+  const crash = { after: { observed: 'applied' }, crash: 'it', restart: '100ms' } as const;
+  const withOneMessage = (...faults: readonly object[]) =>
+    optionsWith({
+      protocol: 'rooms',
+      workload: { broadcasts: 0 },
+      operations: [{ at: '2s', client: 'c1', broadcast: 'general' }],
+      topology: { clients: 2, rooms: ['general'] },
+      heal: { within: '3s' },
+      faults,
+    });
+
+  it('hits the last message, also in the recorded case', () => {
+    const options = withOneMessage(crash);
+    const seeded = run(options);
+    expect(seeded.verdict).toBe('passed');
+    expect(seeded.faults.get('crash')).toBe(1);
+    expect(run({ ...options, case: recordedCase(options) }).digest).toBe(seeded.digest);
+  });
+
+  it('ends once the last message has an outcome', () => {
+    const { verdict, healUs } = run(withOneMessage({ ...crash, nth: 1_000 }));
+    expect(verdict).toBe('inconclusive');
+    expect(healUs).toBeLessThan(2_100_000);
+  });
+
+  it('ends after `heal.within` if no outcome comes', () => {
+    const ofSender = { after: { observed: 'broadcast' }, crash: 'it', restart: 'never' };
+    expect(run(withOneMessage(ofSender, { ...crash, nth: 1_000 })).healUs).toBe(5_000_000);
+  });
 });

@@ -300,6 +300,14 @@ export class Nemesis {
       this.#onFaultDue({ name, entry }, rule, nth, delayUs);
   }
 
+  /** Whether a rule of the workload with `after`, and without `until`, has not injected all its faults yet. */
+  get awaitsTrigger(): boolean {
+    return this.#rules.slice(0, this.#firstOfTests).some(({ timing, isInStartup }, rule) => {
+      if (timing.kind !== 'after' || timing.untilUs !== undefined || isInStartup) return false;
+      return itemAt(this.#faultCounts, rule) < timing.times;
+    });
+  }
+
   get isFrozen(): boolean {
     return this.#state === 'frozen';
   }

@@ -43,7 +43,7 @@ export interface RunSetup {
   readonly broadcastOf: FurtherBroadcasts;
   /** When the planned operations and faults are over. The adversary may go on after that. */
   readonly stepsEndUs: number;
-  /** The planned end of the fault-injection phase. Tests may extend the phase beyond this time. */
+  /** The planned end of the fault-injection phase. Tests and armed triggers may extend the phase beyond this time. */
   readonly chaosEndUs: number;
 }
 
