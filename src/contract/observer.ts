@@ -8,7 +8,10 @@ export type Outcome = 'acknowledged' | 'rejected' | 'unknown';
 /** One row of the list of messages that an application shows. */
 export interface ListEntry {
   readonly message: Message;
-  /** True for an unacknowledged entry, such as a local echo. It is no delivery, and its place is not checked. */
+  /**
+   * True for an unacknowledged entry, such as a local echo, or for a prefix of a message that still grows. It is no
+   * delivery, and its place is not checked.
+   */
   readonly isPending: boolean;
 }
 

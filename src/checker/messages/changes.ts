@@ -38,6 +38,18 @@ export function versionWith(content: string | undefined, message: MessageRecord)
   return edits.find((edit) => edit.content === content) ?? (isOriginal ? message : undefined);
 }
 
+/**
+ * Like `versionWith`, but `content` may be only a prefix of the text. A prefix that ends inside a character ends with
+ * U+FFFD, which is ignored.
+ */
+export function versionBeginningWith(content: string | undefined, message: MessageRecord): Version | undefined {
+  const whole = versionWith(content, message);
+  if (whole !== undefined || content === undefined) return whole;
+  const prefix = content.replace(/\ufffd$/, '');
+  const edits = message.changes.filter(({ kind }) => kind === 'edit');
+  return [message, ...edits].find((version) => version.content?.startsWith(prefix));
+}
+
 /** Whether the edit or deletion has certainly taken effect before the event `seq`, so that the system must keep it. */
 export function isSettled(change: Change, { guarantees, faults }: Facts, seq = never): boolean {
   const { target, sentSeq, acknowledgedSeq } = change;

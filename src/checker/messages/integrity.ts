@@ -1,11 +1,11 @@
 /**
  * Checks that a message that a node reports was really sent in that room, and with that content. The tombstone that a
- * client shows for a deleted message may have any content.
+ * client shows for a deleted message may have any content, and a pending entry of a list may be a prefix.
  */
 
 import type { MessageId, RoomId } from '../../contract/index.ts';
 import type { AnomalyReporter } from './anomaly-reporter.ts';
-import { versionWith } from './changes.ts';
+import { versionBeginningWith, versionWith } from './changes.ts';
 import type { MessageCopy, Receipt } from './events.ts';
 import type { MessageStore } from './message-store.ts';
 import type { Change, MessageCheckerOptions, MessageRecord, Room } from './records.ts';
@@ -40,6 +40,29 @@ export class IntegrityCheck {
     if (version === message) message.content = content;
     if (version === undefined) this.#reporter.reportAltered(message, content, receipt);
     return message;
+  }
+
+  /**
+   * Like `check`, for a pending entry of a list, which may still grow. An entry that has not got beyond its id belongs to
+   * no message yet, because the id may be incomplete:
+   *
+   * 1. The list shows c1-1.
+   * 2. c1 sends c1-12, and a second entry begins to grow.
+   * 3. That entry reads `c1-1` for a moment. It is no duplicate.
+   */
+  checkPending(copy: MessageCopy, receipt: Receipt): MessageRecord | undefined {
+    const { message: id, content } = copy;
+    const message = this.#messages.get(id);
+    const mayEndInId = content !== undefined && (content === id || message === undefined);
+    if (mayEndInId && this.mayGrowIntoId(content, receipt.room)) return undefined;
+    const isPrefix = message?.room.name === receipt.room && versionBeginningWith(content, message) !== undefined;
+    return isPrefix ? message : this.check(copy, receipt);
+  }
+
+  /** Whether the text is a prefix of an id. Searches from the newest message, which is the most likely one to grow. */
+  mayGrowIntoId(text: string, room: RoomId): boolean {
+    const { messages } = this.#store.room(room);
+    return messages.findLast(({ id, content }) => id.startsWith(text) && content !== text) !== undefined;
   }
 
   checkPlaceholders(ids: readonly MessageId[], receipt: Receipt): void {

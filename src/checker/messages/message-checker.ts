@@ -16,7 +16,7 @@ import {
 } from '../../contract/index.ts';
 import { Anomalies } from './anomalies.ts';
 import { AnomalyReporter } from './anomaly-reporter.ts';
-import { isChange, type Version, versionWith } from './changes.ts';
+import { isChange, type Version, versionBeginningWith, versionWith } from './changes.ts';
 import { Clients } from './clients.ts';
 import { DeclaredLosses } from './declared-losses.ts';
 import type { Causes, EventOf, HistoryEvent, HistoryPosition, Receipt } from './events.ts';
@@ -42,7 +42,7 @@ import { RemovalCheck } from './removals.ts';
 import { checkStates, differenceOfStates } from './states.ts';
 import { withdrawCommits } from './uniformity.ts';
 import { VersionCheck } from './versions.ts';
-import type { VisibleList } from './visible-list.ts';
+import type { Entry, VisibleList } from './visible-list.ts';
 
 export class MessageChecker {
   /** The number of deliveries, including duplicates but not probe messages. */
@@ -459,12 +459,13 @@ export class MessageChecker {
     if (receiver !== undefined) receiver.showsList = true;
     const added = event.entries.map((entry) => {
       const { message: id, isPending } = entry;
-      const message = this.#integrity.check(entry, event);
+      const message = isPending ? this.#integrity.checkPending(entry, event) : this.#integrity.check(entry, event);
       const isSettled = message !== undefined && !isPending;
       const isNew = isSettled && !before?.has(message);
       if (receiver !== undefined && isNew)
         this.#delivered({ type: 'delivered', node, room: room.name, message: id, seq, atUs });
-      return { id, message, version: message && versionWith(entry.content, message), isPending };
+      const versionOf = isPending ? versionBeginningWith : versionWith;
+      return { id, message, version: message && versionOf(entry.content, message), isPending };
     });
     // The list no longer has to show messages that have scrolled out at the top, but report those that were already
     // late.
@@ -477,7 +478,8 @@ export class MessageChecker {
 
   #checkChanges(room: Room, list: VisibleList, event: EventOf<'listed'>): void {
     const receiver = room.receiverOf(event.node);
-    const ids = list.entries.map(({ id }) => id);
+    const isGrowing = ({ id, isPending }: Entry) => isPending && this.#integrity.mayGrowIntoId(id, room.name);
+    const ids = list.entries.filter((entry) => !isGrowing(entry)).map(({ id }) => id);
     this.#integrity.checkPlaceholders(ids, event);
     for (const change of this.#versions.listed(room, list, event).filter(isChange)) {
       if (receiver !== undefined) this.#removals.check(change, receiver, event);

@@ -8,7 +8,7 @@ import { type MessageRecord, nameOfMessage, never } from './records.ts';
 
 export interface Entry {
   readonly id: MessageId;
-  /** Undefined for the tombstone of a deleted message, and for a message that nobody sent in this room. */
+  /** Undefined for a tombstone, for a pending entry that may end within its id, and for a message that nobody sent. */
   readonly message: MessageRecord | undefined;
   /** The displayed version: the original message or an edit. Undefined if the text is altered or unknown. */
   readonly version: MessageRecord | undefined;

@@ -32,6 +32,12 @@ export function showsText(shown: string, sent: string): boolean {
   return ellipsis === undefined ? word === firstWord : firstWord.startsWith(word);
 }
 
+/** Whether the element may be on its way to showing this version: it shows at most a part of the word after the id. */
+export function beginsText(shown: string, sent: string): boolean {
+  const beginning = beginningOf(shown, idOf(sent));
+  return beginning !== undefined && beginningOf(sent, idOf(sent))?.startsWith(beginning) === true;
+}
+
 /** The id and the word after it, as a text for `showsText`. Undefined if the element lacks the id. */
 export function beginningOf(shown: string, id: string): string | undefined {
   const index = indexOfId(shown, id);

@@ -3,7 +3,7 @@ import type { UserRequests } from './requests.ts';
 
 /**
  * A message in the list that the user sees: its text, or an object with its text. Set `pending` while the service has
- * not acknowledged the message, as for a local echo.
+ * not acknowledged the message, as for a local echo, or while the text is only a prefix, as for a streamed answer.
  */
 export type ListEntry = string | { readonly text: string; readonly pending?: boolean | undefined };
 

@@ -3,7 +3,7 @@
  * the version behind each element. The checker then gets the text as it was sent.
  */
 import { getOrCreate } from '../../base/maps.ts';
-import { idOf, indexOfId, showsText } from '../../clients/browser/texts.ts';
+import { beginningOf, beginsText, idOf, indexOfId, showsText } from '../../clients/browser/texts.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { ReportedList } from './user-messages.ts';
 
@@ -34,7 +34,8 @@ export class SentTexts {
       const text = this.#recognized.get(shown) ?? this.#textBehind(shown, onSeveral);
       if (text === undefined) return [];
       this.#recognized.set(shown, text);
-      return { text, isPending: wasPending.has(index) };
+      const isPending = wasPending.has(index);
+      return { text: isPending ? this.#growingText(shown, text) : text, isPending };
     });
     const pending = entries.flatMap(({ isPending }, index) => (isPending ? index : []));
     return { ...list, texts: entries.map(({ text }) => text), pending };
@@ -43,6 +44,17 @@ export class SentTexts {
   /** The entries that `recognize` has left out of this list. */
   unrecognizedIn({ texts }: ReportedList): readonly string[] {
     return texts.filter((shown) => !this.#recognized.has(shown));
+  }
+
+  /**
+   * A pending element may end within the word that `showsText` compares. If no word follows its id, the id may be
+   * incomplete too, and the checker gets only that.
+   */
+  #growingText(shown: string, text: string): string {
+    const id = idOf(text);
+    if (beginningOf(shown, id) === `${id} `) return id;
+    const versions = this.versionsOf(id);
+    return versions.includes(text) ? text : (versions.findLast((sent) => beginsText(shown, sent)) ?? text);
   }
 
   /** If the element shows no version, this is its text from the id on: an altered message, or a placeholder. */

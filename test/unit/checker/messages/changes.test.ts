@@ -275,6 +275,11 @@ describe('placeholders', () => {
     ).toEqual([expect.stringMatching(/^deletion-reverted/)]);
   });
 
+  it('do not include an entry that has grown only to a part of an id', () => {
+    const growing = shows('b', 'm1 deleted m3 m=m?');
+    expect(findingsOf([remove('acknowledged'), growing, allShow('m1 deleted m3')])).toEqual([]);
+  });
+
   it('are no more than the deletions', () => {
     expect(findingsOf([remove('acknowledged'), allShow('m1 deleted m3 other')])).toEqual([
       expect.stringMatching(/^never-broadcast/),

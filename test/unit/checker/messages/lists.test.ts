@@ -35,6 +35,9 @@ function check(script: string, options: CheckOptions = {}) {
 const sent = (...ids: readonly string[]) => ids.map((id) => `a broadcast ${id}; ${id} acknowledged`).join('; ');
 const four = sent('m1', 'm2', 'm3', 'm4');
 const concurrent = 'x broadcast m1; y broadcast m2; z broadcast m3; m1 acknowledged; m2 acknowledged; m3 acknowledged';
+const hello = 'a broadcast m1=hello; m1 acknowledged';
+/** As in a simulated run, each text begins with its id. */
+const similarIds = 'a broadcast m1=m1_hi; m1 acknowledged; a broadcast m12=m12_ho; m12 acknowledged';
 const anyOrder: CheckOptions = { guarantees: { order: 'none' } };
 const perSender: CheckOptions = { guarantees: { order: 'per-sender' } };
 const atLeastOnce: CheckOptions = { guarantees: { delivery: 'at-least-once' } };
@@ -49,6 +52,11 @@ describe('a list', () => {
     ['is loaded again', `${four}; b: m1 m2 m3 m4; b:; b: m3 m4; b restarted; b: m4; b: m1 m2 m3 m4`],
     ['moves an echo when it settles', `b broadcast own; b: own?; ${sent('m1')}; b: own? m1; b: m1 own`],
     ['keeps or drops a rejected echo', `${sent('m1')}; b broadcast own; own rejected; b: m1 own?; b: m1`],
+    ['shows a message while it grows', `${hello}; b: m1=?; b: m1=hel?; b: m1=hello?; b: m1=hello`],
+    ['begins a growing message again', `${hello}; b: m1=hell?; b:; b: m1=h?; b: m1=hello`],
+    ['grows a message whose text is not logged', `${sent('m1')}; b: m1=hel?; b: m1=hello`],
+    ['grows an id', `${similarIds}; b: m1=m1_hi m=m?; b: m1=m1_hi m1=m1?; b: m1=m1_hi m12=m12_ho`],
+    ['keeps a part of a rejected message', `${hello}; b broadcast own=text; own rejected; b: m1=hello own=te?`],
     ['begins with one of concurrent messages', `${concurrent}; b: m3`],
     ['has a retry without its original', `${concurrent}; c joined; c: m1 m2 m3 m1; b: m3 m1`, atLeastOnce],
     ['has a redelivery of what has scrolled out', `${four}; b: m1 m2 m3 m4; b: m2 m3 m4 m1`, atLeastOnce],
@@ -71,6 +79,13 @@ describe('a list', () => {
     ['b shows m1 below m2', `${four}; b: m2 m1 m3 m4; b: ^ m2 m1 m3 m4`, atLeastOnce],
     ['b shows ghost in general, but nobody sent it', 'b: ghost?'],
     ['b shows m1 as', 'a broadcast m1=hello; b: m1=hallo'],
+    ['b shows m1 as', `${hello}; b: m1=hel?; b: m1=helel?; b: m1=hello`],
+    ['b shows m1 as', `${hello}; b: m1=hel?; b: m1=hel`],
+    ['b shows m1 twice', `${hello}; b: m1=hel? m1=h?; b: m1=hello`],
+    ['b shows m1 twice', `${hello}; b: m1=hel? m1=hello`],
+    ['b shows m2 in general, but nobody sent it', `${similarIds}; b: m2=m2?`],
+    ['no client ever got it; b shows [m1 (pending)]', `${hello}; b: m1=hel?`],
+    ['no client ever got it; b shows []', `${hello}; b: m1=hel?; b:`],
     ['b got m1, which was rejected', 'a broadcast m1; m1 rejected; b: m1'],
     ['no client ever got it; b shows [m1, m2, m4]', `${four}; b: m1 m2 m4`],
     ['no client ever got it; b shows […, m2, m3]', `${four}; b: m1 m2 m3`],

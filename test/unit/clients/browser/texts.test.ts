@@ -40,6 +40,14 @@ describe('a rendered text', () => {
     expect(recognize(shown)).toEqual([text]);
   });
 
+  it.each([
+    ['a part of its first word', 'c1-1 dol▌ 12:04', plain],
+    ['only an id, which may be incomplete', 'c1-1▌', 'c1-1'],
+    ['a repeated piece', 'c1-1 dodo', 'c1-1 dodo'],
+  ])('may still grow if it is pending, and has %s', (_, shown, text) => {
+    expect(sent.recognize({ texts: [shown], pending: [0], fromStart: false }, onSeveral).texts).toEqual([text]);
+  });
+
   it('is left out without an id, and the marks of the others follow', () => {
     const list = { texts: ['c2 has joined', 'c1-13 dolce', 'c1-1 dolce'], pending: [0, 2], fromStart: true };
     expect(sent.recognize(list, onSeveral)).toEqual({ texts: [plain], pending: [0], fromStart: true });
