@@ -678,6 +678,10 @@ export type ScenarioEvent =
       readonly wrote: ScenarioTarget;
     }
   | {
+      /** One of these nodes has written to several 4 KiB blocks of a file at once, so that a power loss can tear the write. The fault is injected before the process gets the result. */
+      readonly 'wrote-across-blocks': ScenarioTarget;
+    }
+  | {
       /** One of these nodes has truncated a file. The fault is injected before the process gets the result. */
       readonly truncated: ScenarioTarget;
     }
@@ -780,6 +784,8 @@ export type ScenarioFault = {
       readonly restart?: DurationRange | 'never';
       /** posix keeps only what fsync guarantees. Default: ext4. */
       readonly 'file-system'?: 'ext4' | 'posix';
+      /** The unsynced changes that are lost: some, at random; all; data, but no names and truncations; or the tail of each file's last write, after its first 4 KiB block. Default: some. */
+      readonly loses?: 'some' | 'all' | 'data' | 'tail';
     }
   | {
       /** The process is paused: packets queue, timers fire late. */
