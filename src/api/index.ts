@@ -29,6 +29,7 @@ export type {
   FailedGroups,
   FailureReport,
   FinalReads,
+  MostFailed,
   PacketCounts,
   Percentiles,
   ReportedFacts,

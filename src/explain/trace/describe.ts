@@ -27,6 +27,8 @@ const tabPhrases: Readonly<Record<TabAction, string>> = {
   launch: 'starts its browser again',
 };
 
+const processPhrases = { boot: 'boots', upgrade: 'is upgraded', pause: 'is paused', resume: 'resumes' };
+
 const linkStates = { cut: 'cut', clog: 'clogged', grey: 'slow' };
 
 /** The state into which a fault puts its links, such as `clogged`. */
@@ -65,8 +67,6 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `${node}: ${describeDiskOperation(entry)}`;
     case 'operation':
       return `${node} is asked to ${describeOperation(entry.detail)}`;
-    case 'boot':
-      return `${node} boots`;
     case 'crash':
       return `${node} ${describeCrash(entry)}`;
     case 'exit-reason':
@@ -79,14 +79,13 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `${node}: ${printable(entry.detail)}`;
     case 'signal':
       return `${node} gets ${entry.name}`;
-    case 'upgrade':
-      return `${node} is upgraded`;
     case 'power-loss':
       return `${node} loses power${describeInterruption(entry.interruption)}${entry.name === 'posix' ? ' (file-system: posix, harsher than ext4)' : ''}`;
+    case 'boot':
+    case 'upgrade':
     case 'pause':
-      return `${node} is paused`;
     case 'resume':
-      return `${node} resumes`;
+      return `${node} ${processPhrases[entry.what]}`;
     case 'degrade':
     case 'slowdown-end':
       return describeSlowdown(entry, node);

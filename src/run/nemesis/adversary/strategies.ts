@@ -26,6 +26,10 @@ const gates = (attack: Attack, random: RandomStream) => new Gates(attack, random
 const hasGates = ({ rules }: Attack) => rules.links.length + rules.kinds.length > 0;
 /** The other strategies cover the gates, but no disconnects. */
 const needsRandomFaults = (attack: Attack) => !hasGates(attack) || attack.rules.clients.length > 0;
+const hitsOnlyClients = ({ rules, clients }: Attack) =>
+  clients.length > 0 &&
+  rules.clients.length > 0 &&
+  rules.links.length + rules.crashes.length + rules.nodes.length === 0;
 const hasCrashes = ({ rules }: Attack) => rules.crashes.length > 0;
 const hasPermanentCrashes = (attack: Attack) => attack.rules.crashes.some((rule) => retiresNode(attack.ruleAt(rule)));
 
@@ -57,7 +61,7 @@ const strategies: readonly Strategy[] = [
   {
     name: 'faults of servers',
     weight: 5,
-    isPossible: needsRandomFaults,
+    isPossible: (attack) => needsRandomFaults(attack) && !hitsOnlyClients(attack),
     tactics: [faultsOfServers, latePackets, diskDamage, steadyMessages],
   },
   {
