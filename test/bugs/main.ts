@@ -46,7 +46,9 @@ function rowOf(bug: Bug, finds: readonly (Find | undefined)[]): string {
 
 async function measure(section: string, bugs: readonly Bug[]): Promise<void> {
   const starts = Array.from({ length: Number(values.starts) }, (_, nth) => Number(values.first) + nth * stride);
-  console.log(`## ${section}\n\n| Bug | Reference | Time to find, from each start | Tests | Command |\n|---|---|---|---|---|`);
+  console.log(
+    `## ${section}\n\n| Bug | Reference | Time to find, from each start | Tests | Command |\n|---|---|---|---|---|`,
+  );
   let found = 0;
   for (const bug of bugs) {
     install(folderOf(bug));

@@ -115,7 +115,7 @@ describe('a plan', () => {
   });
 
   it('injects each kind of fault into each program before it returns to a fault class', () => {
-    const smoke = usual.plan.smokeEntries.filter(({ job }) => job > 0);
+    const smoke = usual.plan.smokeEntries.filter(({ job, row }) => job > 0 && row !== 'pairs');
     const isOfEarlierRun = ({ job, faults }: (typeof smoke)[number]) =>
       faults.length > 0 && smoke.some((other) => other.job < job && other.faults.join() === faults.join());
     const firstRound = smoke.slice(0, smoke.findIndex(isOfEarlierRun));
@@ -280,12 +280,6 @@ describe('a plan', () => {
     });
     for (const { name } of usual.plan.entries.filter(({ stage }) => stage === 'smoke'))
       expect(plan.caseOf([name], '1'), name).toEqual(usual.plan.caseOf([name], '1'));
-  });
-
-  it('has two reconnects in its smoke tests, with each combination of traffic and silence', () => {
-    const twice = usual.plan.entries.filter((entry) => entry.stage === 'smoke' && isMeant(entry, 'reconnects-twice'));
-    const labels = twice.map(({ name }) => name.split('/').at(-1));
-    expect(labels.sort()).toEqual(['busy-busy', 'busy-quiet', 'quiet-busy', 'quiet-quiet']);
   });
 });
 

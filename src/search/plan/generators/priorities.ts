@@ -84,7 +84,6 @@ const firstRound: readonly Priority[] = [
 
   { kind: 'loses-power', smoke: 'each-program', hitsDistinctInstances: true },
   { kind: 'loses-power-in-a-write', smoke: 'each-program' },
-  { kind: 'loses-power+changes', smoke: 1 },
   { kind: 'loses-power-twice', smoke: 'each-program', of: 'disks' },
 
   { kind: 'runs-commands', smoke: 'each-program' },
@@ -120,34 +119,25 @@ const firstRound: readonly Priority[] = [
   { kind: 'never-returns', smoke: 'each-program' },
 ];
 
-/** The second round has the other injection points, and the loads. */
+/** The second round has further injection points, and the loads. Each is an exposure, or the test of a known bug. */
 const secondRound: readonly Priority[] = [
   { kind: 'reconnects-again-and-again', smoke: 1 },
-  { kind: 'reconnects-twice', smoke: 4 },
   { kind: 'is-away-with-a-backlog', smoke: 1 },
   { kind: 'reconnects-after-a-silence', smoke: 1 },
-  { kind: 'reconnects+changes', smoke: 1 },
-  { kind: 'is-away-with-a-backlog+changes', smoke: 1 },
 
   { kind: 'steady-traffic', smoke: 'each-program' },
   { kind: 'pipelined-sends', smoke: 'each-program' },
   { kind: 'gaps-around-a-timer', smoke: 'each-program', needsPages: true },
   { kind: 'gaps-around-a-timer', smoke: 'all' },
-  { kind: 'steady-traffic+changes', smoke: 1 },
   { kind: 'long-silence', smoke: 'each-program' },
   { kind: 'joins', smoke: 'each-program' },
 
   { kind: 'crashes-at-each-step', smoke: 'basic-steps' },
-  { kind: 'is-down-when-idle', smoke: 1 },
-  { kind: 'crashes+changes', smoke: 1 },
 
   { kind: 'reconnects-before-a-burst', smoke: 1 },
-  { kind: 'reconnects-before-a-burst+changes', smoke: 1 },
   { kind: 'crashes-before-a-hop', smoke: 'all' },
-  { kind: 'restarts-before-a-burst+changes', smoke: 1 },
-  { kind: 'is-deployed-before-a-hop', smoke: 'each-program' },
+  { kind: 'is-down+is-deployed', smoke: 1 },
 
-  { kind: 'is-away+kicks', smoke: 1 },
   { kind: 'leaves-and-returns', smoke: 'each-program' },
   { kind: 'reconnects-in-a-crowd', smoke: 1 },
   // The crash of any server may disconnect all users, and they must return.
@@ -159,7 +149,6 @@ const secondRound: readonly Priority[] = [
   // One test with megabytes costs as much as many races.
   { kind: 'large-messages+changes', smoke: 1 },
   { kind: 'burst-of-large-messages', smoke: 'each-program' },
-  { kind: 'has-slow-links+changes', smoke: 1 },
   { kind: 'stops-reading-with-megabytes', smoke: 1 },
 ];
 
@@ -179,7 +168,7 @@ const afterSmoke: readonly Priority[] = [
 
   { kind: 'loses-power' },
   { kind: 'is-away+crashes' },
-  { kind: 'is-down+is-deployed' },
+  { kind: 'reconnects-twice' },
   { kind: 'reconnects-in-a-reconnect' },
   { kind: 'loses-power-at-each-step' },
   { kind: 'reconnects+is-down' },
@@ -201,6 +190,17 @@ const afterSmoke: readonly Priority[] = [
   { kind: 'huge-messages' },
   { kind: 'stops-reading-with-many-megabytes' },
   { kind: 'outlives-each-timer' },
+  { kind: 'is-down-when-idle' },
+  { kind: 'is-deployed-before-a-hop' },
+  { kind: 'loses-power+changes' },
+  { kind: 'reconnects+changes' },
+  { kind: 'crashes+changes' },
+  { kind: 'steady-traffic+changes' },
+  { kind: 'is-away-with-a-backlog+changes' },
+  { kind: 'reconnects-before-a-burst+changes' },
+  { kind: 'restarts-before-a-burst+changes' },
+  { kind: 'has-slow-links+changes' },
+  { kind: 'is-away+kicks' },
   { kind: 'restarts+is-paused' },
   { kind: 'disk-stalls+sync-fails' },
   { kind: 'is-upgraded-when-idle' },
