@@ -53,11 +53,15 @@ export class LinkControl {
     this.#network.allowRandomFaults(isAllowed);
   }
 
-  /** Ends all random packet faults, and all link faults except on links of retired nodes. */
+  /** Ends all random packet faults, and all link faults except those that block a link of a retired node. */
   heal(retired: ReadonlySet<NodeId>): void {
     this.#network.disableRandomFaults();
     for (const fault of this.#network.linkFaults.all) {
-      for (const rest of restrictedTo(fault, retired)) {
+      // A replica can still lead over a slow link, or one that blocks only some kinds of packets. The checker would
+      // take it for cut off, so it would not be crashed. These faults therefore end for retired nodes too.
+      const { packets }: AffectedTraffic = fault;
+      const blocksLink = fault.kind !== 'grey' && packets === undefined;
+      for (const rest of blocksLink ? restrictedTo(fault, retired) : []) {
         this.#network.linkFaults.add(rest);
         this.#log.observer.outageStarted(rest);
       }

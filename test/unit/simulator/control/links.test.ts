@@ -149,6 +149,20 @@ describe('the run observer', () => {
     expect(told).toEqual(['outageStarted 1>2', 'outageStarted 2>1', 'outageEnded 1>2', 'outageEnded 2>1']);
   });
 
+  it('sees only the blocked links of a retired node outlast the heal', () => {
+    const { spy, told } = watched();
+    const { simulator } = pair(0, { observer: spy });
+    simulator.schedule(1, () => {
+      simulator.links.cut([1], [2]);
+      simulator.links.grey([2], [1], { lossPpm: 1, delayUs: { min: 1, max: 1 } });
+      simulator.nodeControl.retire(2);
+      told.length = 0;
+      simulator.heal();
+    });
+    simulator.run();
+    expect(told.filter((event) => event.startsWith('outageStarted'))).toEqual(['outageStarted 1>2']);
+  });
+
   it('receives a full buffer as an outage, until it drains or heal ends it', () => {
     const bandwidth = { bytesPerS: 1_000_000, bufferBytes: 60 };
     const drained = watched();
