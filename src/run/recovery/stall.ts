@@ -11,8 +11,8 @@ interface StallContext extends RecoveryContext {
   readonly nemesis: Nemesis;
 }
 
-/** A stall may last for hours. After so many polls, each further one waits for a share of the stall so far. */
-const pollBackoff = { afterPolls: 1_000, sharePercent: 2 };
+/** A stall may last for hours, so the time between two polls is at least this share of the stall so far. */
+const pollSharePercent = 2;
 
 export class Stall {
   /** The probe messages of the current recovery. */
@@ -49,8 +49,7 @@ export class Stall {
 
   /** The time until the next poll of a wait that usually polls every `intervalUs`. */
   nextPollUs(intervalUs: number): number {
-    const isLong = this.faultFreeUs > pollBackoff.afterPolls * intervalUs;
-    return isLong ? Math.floor((this.faultFreeUs * pollBackoff.sharePercent) / 100) : intervalUs;
+    return Math.max(intervalUs, Math.floor((this.faultFreeUs * pollSharePercent) / 100));
   }
 
   get awaitsProbes(): boolean {

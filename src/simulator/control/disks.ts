@@ -60,6 +60,10 @@ export class DiskControl {
     return this.#stalled.has(id);
   }
 
+  isWriting(id: NodeId): boolean {
+    return this.#disk(id).isWriting;
+  }
+
   isFull(id: NodeId): boolean {
     return this.#full.has(id);
   }

@@ -142,6 +142,11 @@ export class SimDisk {
     return (this.#volume?.cached().size ?? 0) === 0;
   }
 
+  /** Whether a change or a sync is in flight. */
+  get isWriting(): boolean {
+    return this.#created?.operations.isWriting ?? false;
+  }
+
   /** The size of all files, synced or not. */
   get sizeBytes(): number {
     let sizeBytes = 0;

@@ -96,6 +96,11 @@ export class DiskOperations {
     this.#context = context;
   }
 
+  /** Whether a change or a sync is in flight. */
+  get isWriting(): boolean {
+    return [...this.#inFlight].some(({ operation }) => !readOnlyKinds.has(operation.kind));
+  }
+
   /** Begins an operation. Its effect and then `done` follow, unless a crash comes first. */
   issue<Value>(incarnation: number, operation: DiskOperation<Value>, done: DiskCallback<Value>): void {
     const { kind } = operation;

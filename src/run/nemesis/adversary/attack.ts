@@ -97,6 +97,11 @@ export class Attack {
     return this.groups.find((group) => group.includes(node)) ?? [node];
   }
 
+  /** Whether the node waits for its disk to store something. */
+  isWriting({ id }: FaultTarget): boolean {
+    return this.#options.simulator.disks.isWriting(id);
+  }
+
   /** Calls `act` after `delayUs` and one more microsecond, unless the attack is over by then. */
   after(delayUs: number, act: () => void): void {
     const atUs = this.nowUs + 1 + Math.floor(delayUs);

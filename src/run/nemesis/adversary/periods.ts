@@ -6,6 +6,9 @@
  * 1. r1 leads, and is cut off with a message that only r1 has.
  * 2. r2 receives a vote, a rare packet. A few events of r2 later, the period ends.
  * 3. r1 is connected again. Now r2 is cut off or crashed, in the middle of its takeover.
+ *
+ * A rare packet may also overtake its sender's disk. Then the sender can forget what it has said, and the only node that
+ * has acted on the packet is cut off.
  */
 import { getOrCreate } from '../../../base/maps.ts';
 import type { FaultTarget } from '../../../scenario/faults/control.ts';
@@ -39,7 +42,19 @@ function drawHabits(random: RandomStream, { rules }: Attack) {
     commandPercent: random.oneOf([0, 30, 100]),
     /** The share of node faults that hit all replicas of a shard, or all peers. */
     wholeGroupPercent: random.oneOf([0, 60]),
+    /** The probability that a rare packet ends the period, if its sender is still writing. */
+    overtakingPercent: random.oneOf([0, 0, 50]),
   };
+}
+
+/** The nodes that a period begins with. */
+interface Victims {
+  /** These nodes crash or stall. Undefined if the period has no such fault. */
+  readonly failing: readonly FaultTarget[] | undefined;
+  /** The period's minority includes this node. */
+  readonly isolated: FaultTarget;
+  /** This node may get a command. */
+  readonly commanded: FaultTarget;
 }
 
 export class Periods implements Tactic {
@@ -67,29 +82,46 @@ export class Periods implements Tactic {
     const countdown = this.#countdown;
     if (countdown?.event.node !== node) return;
     const runsHandler = what === 'receive' || what === 'detection' || what === 'disk' || what === 'timer';
-    if (runsHandler && --countdown.eventsLeft === 0) this.#beginPeriod(countdown.event);
+    if (runsHandler && --countdown.eventsLeft === 0) this.#beginPeriod(this.#drawVictims(countdown.event));
   }
 
   /** Each period waits for only some kinds. Otherwise it would always end at the first step of an election. */
   onRareEvent(event: RareEvent): void {
     const random = this.#random;
     if (event.isSend || this.#countdown !== undefined) return;
+    const hasOvertakenDisk = event.sender !== event.node && this.#attack.isWriting(event.sender);
+    if (hasOvertakenDisk && random.chance(this.#habits.overtakingPercent)) {
+      this.#beginPeriod({ failing: [event.sender], isolated: event.node, commanded: event.node });
+      return;
+    }
     const isAwaited = getOrCreate(this.#awaitedKinds, event.kind, () => random.chance(this.#habits.awaitedPercent));
     if (!isAwaited || random.chance(30)) return;
     const eventsLeft = random.oneOf([0, 0, 0, 1, 1, 2, 3, 4]);
-    if (eventsLeft === 0) this.#beginPeriod(event);
+    if (eventsLeft === 0) this.#beginPeriod(this.#drawVictims(event));
     else this.#countdown = { event, eventsLeft };
   }
 
   #endPeriodAfter(lengthUs: number): void {
     const period = this.#period;
     this.#attack.after(lengthUs, () => {
-      if (this.#period === period) this.#beginPeriod(undefined);
+      if (this.#period === period) this.#beginPeriod(this.#drawVictims(undefined));
     });
   }
 
   /** Without `event`, the time of the previous period is over. */
-  #beginPeriod(event: RareEvent | undefined): void {
+  #drawVictims(event: RareEvent | undefined): Victims {
+    const random = this.#random;
+    const { nodeFaultPercent } = this.#habits;
+    // The previous minority may have acted on its own, and its crash takes its delayed packets with it.
+    const exposed = event === undefined || this.#minority.includes(event.node) ? this.#minority : [event.node];
+    const failsNodes = random.chance(event === undefined ? nodeFaultPercent / 2 : nodeFaultPercent);
+    const anyone = random.oneOf(this.#attack.victims);
+    const involved = event === undefined ? [this.#attack.leader ?? anyone] : [event.node, event.sender];
+    const isolated = random.oneOf([anyone, ...involved]);
+    return { failing: failsNodes ? exposed : undefined, isolated, commanded: event?.node ?? isolated };
+  }
+
+  #beginPeriod({ failing, isolated, commanded }: Victims): void {
     const attack = this.#attack;
     const random = this.#random;
     const habits = this.#habits;
@@ -99,18 +131,10 @@ export class Periods implements Tactic {
     this.#countdown = undefined;
     this.#awaitedKinds.clear();
     this.#endSomeFaults();
-
-    // The previous minority may have acted on its own, and its crash takes its delayed packets with it.
-    const exposed = event === undefined || this.#minority.includes(event.node) ? this.#minority : [event.node];
-    const nodeFaultPercent = event === undefined ? habits.nodeFaultPercent / 2 : habits.nodeFaultPercent;
-    if (random.chance(nodeFaultPercent)) this.#failNodes(exposed);
-
-    const anyone = random.oneOf(attack.victims);
-    const involved = event === undefined ? [attack.leader ?? anyone] : [event.node, event.sender];
-    const victim = random.oneOf([anyone, ...involved]);
-    this.#minority = this.#drawMinority(victim);
+    if (failing !== undefined) this.#failNodes(failing);
+    this.#minority = this.#drawMinority(isolated);
     this.#blockLinks();
-    if (random.chance(habits.commandPercent)) attack.command(random, event?.node ?? victim);
+    if (random.chance(habits.commandPercent)) attack.command(random, commanded);
     this.#endPeriodAfter(random.integer(attack.unitUs, habits.maxPeriodUnits * attack.unitUs));
   }
 

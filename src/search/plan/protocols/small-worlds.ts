@@ -95,8 +95,10 @@ export function smallWorld(random: RandomStream, input: ChaosInput, nth: number)
     ...(losesNodes ? [wipes] : []),
     ...(random.chance(10) ? [rot] : []),
   ];
+  // A protocol without timers never retransmits, so only the network can show how it handles an old packet.
+  const stragglers = !profile.usesTimers && random.chance(50) ? wholeExchanges : itemAt(smallWorlds, index).stragglers;
   return withDrawn(input, cluster, {
-    ...(allows('straggler') && itemAt(smallWorlds, index).stragglers?.(unitUs)),
+    ...(allows('straggler') && stragglers?.(unitUs)),
     workload: { sizeBytes: exactly(16), rejectedPpm: fraction.max, ...workload },
     // A command could make the lost node the only voter, which no model survives.
     adversary: { timeoutUs: roundedUs(unitUs), commands: losesNodes ? [] : commands, ...adversary },
