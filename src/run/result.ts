@@ -241,7 +241,7 @@ export interface TestResult {
    */
   readonly waitedFor: string | null;
   /** Whether the test had a power loss, and none of them met unsynced data or a message in flight. */
-  readonly isPowerLossIdle: boolean;
+  readonly hasHarmlessPowerLoss: boolean;
   /** Whether probe messages got through after the test. */
   readonly hasRecovered: boolean;
 }

@@ -2,7 +2,9 @@
  * Runs the tests of a scenario one after another, so that they share the boot and the final reads. The next test begins
  * when the system has recovered, even after a finding. If the system does not recover, the remaining tests are skipped.
  */
+
 import { operationsOf, type TestPlan } from '../scenario/index.ts';
+import { lostDataCounters } from '../simulator/index.ts';
 import type { TimedOperation } from '../simulator/random/index.ts';
 import { ChangeLog } from './counters/statistics.ts';
 import { type AfterTestOptions, awaitTimeToHeal, recoverBetweenTests } from './recovery/after-test.ts';
@@ -88,8 +90,8 @@ export class Tests {
       const failedCommands = (next?.failedCommandsBefore ?? diagnosis.failedCommandCount()) - failedCommandsBefore;
       const { slowestDeliveryUs, hasRecovered } = outcome;
       const waitedFor = outcome.script.waitedFor(failedCommands) ?? null;
-      const isPowerLossIdle = isIdle(outcome.powerLosses, faults);
-      return { name, startUs, faults, rejected, waitedFor, isPowerLossIdle, slowestDeliveryUs, hasRecovered };
+      const hasHarmlessPowerLoss = hasMetNothing(outcome.powerLosses, faults);
+      return { name, startUs, faults, rejected, waitedFor, hasHarmlessPowerLoss, slowestDeliveryUs, hasRecovered };
     });
   }
 
@@ -176,10 +178,7 @@ export class Tests {
   }
 }
 
-/** The simulated disks count these outcomes of a power loss for unsynced changes. */
-const unsyncedOutcomes = ['lost-sector', 'kept-sector', 'torn-sector', 'lost-directory-entry'];
-
-function isIdle(powerLosses: Begun['powerLosses'], faults: TestResult['faults']): boolean {
-  const hasMetData = unsyncedOutcomes.some((name) => faults.has(name));
+function hasMetNothing(powerLosses: Begun['powerLosses'], faults: TestResult['faults']): boolean {
+  const hasMetData = faults.has('kept-sector') || lostDataCounters.some((name) => faults.has(name));
   return powerLosses.length > 0 && !hasMetData && powerLosses.every(({ hasMetMessage }) => !hasMetMessage);
 }

@@ -120,7 +120,7 @@ function outcomeOf(name: string, result: RunResult, findings: readonly Finding[]
   const {
     rejected = 0,
     slowestDeliveryUs = 0,
-    isPowerLossIdle = false,
+    hasHarmlessPowerLoss = false,
   } = tests.find((each) => each.name === name) ?? {};
   return {
     name,
@@ -128,7 +128,7 @@ function outcomeOf(name: string, result: RunResult, findings: readonly Finding[]
     questions: questionsOfTest(questions, name),
     rejected,
     slowestDeliveryUs,
-    isPowerLossIdle,
+    hasHarmlessPowerLoss,
     wallMs: result.wallMs / Math.max(1, tests.length),
   };
 }
@@ -140,7 +140,7 @@ function withoutFigures(name: string, findings: readonly Finding[], questions: r
     questions,
     rejected: 0,
     slowestDeliveryUs: 0,
-    isPowerLossIdle: false,
+    hasHarmlessPowerLoss: false,
     wallMs: 0,
   };
 }

@@ -122,7 +122,7 @@ const outcomeSchema = z.object({
   questions: questionsSchema,
   rejected: countSchema,
   slowestDeliveryUs: countSchema,
-  isPowerLossIdle: z.boolean().describe('no power loss of the test met unsynced data or a message in flight'),
+  hasHarmlessPowerLoss: z.boolean().describe('no power loss of the test met unsynced data or a message in flight'),
   wallMs: z.number(),
 });
 

@@ -141,7 +141,7 @@ export interface TestOutcome {
   readonly rejected: number;
   readonly slowestDeliveryUs: number;
   /** Whether the test had a power loss, and none of them met unsynced data or a message in flight. */
-  readonly isPowerLossIdle: boolean;
+  readonly hasHarmlessPowerLoss: boolean;
   /** The test's share of the wall time of its last run. */
   readonly wallMs: number;
 }

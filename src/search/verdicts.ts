@@ -167,7 +167,7 @@ const withoutOutcome = {
   questions: [notRun],
   rejected: 0,
   slowestDeliveryUs: 0,
-  isPowerLossIdle: false,
+  hasHarmlessPowerLoss: false,
   wallMs: 0,
 };
 
@@ -182,8 +182,8 @@ function testsOf({ entries: planned, outcomes, selection }: PlanResults, all: re
       hasFindings && entries.length === 0 ? [...outcome.questions, spoiledByFinding] : outcome.questions;
     return { ...outcome, ...test, ...withQuestions(judgeEntries(entries), questions), hasRun, entries };
   });
-  const idle = tests.filter(({ verdict, isPowerLossIdle }) => verdict === 'passed' && isPowerLossIdle);
-  const repeats = groupBy(idle, ({ program, faults }) => `${program} ${faults}`).flatMap((equal) => equal.slice(1));
+  const harmless = tests.filter(({ verdict, hasHarmlessPowerLoss }) => verdict === 'passed' && hasHarmlessPowerLoss);
+  const repeats = groupBy(harmless, ({ program, faults }) => `${program} ${faults}`).flatMap((equal) => equal.slice(1));
   return tests.map((test) => ({ ...test, isRedundant: repeats.includes(test) }));
 }
 

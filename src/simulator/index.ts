@@ -16,7 +16,7 @@ export {
 } from './diagnosis.ts';
 export { type CheckpointOptions, type Checkpoints, type DivergenceWindow, findDivergence } from './digest/digest.ts';
 export { blockBytes, crossesBlocks } from './disk/blocks.ts';
-export { type DiskDamage, type UnsyncedLoss, unsyncedLosses } from './disk/context.ts';
+export { type DiskDamage, lostDataCounters, type UnsyncedLoss, unsyncedLosses } from './disk/context.ts';
 export type { DiskFaults } from './disk/operations.ts';
 export type { FileTree } from './disk/volume.ts';
 export { Counters, type RunObserver } from './engine/event-log.ts';

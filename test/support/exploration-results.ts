@@ -56,7 +56,7 @@ export function testsOf(planned: readonly string[], failing?: string): RunResult
       rejected: 0,
       waitedFor: null,
       slowestDeliveryUs: 0,
-      isPowerLossIdle: false,
+      hasHarmlessPowerLoss: false,
       hasRecovered: name !== failing,
     };
   });

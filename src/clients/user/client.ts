@@ -50,6 +50,7 @@ export class Client<Connection, Cursor> {
   #delayMs = minDelayMs;
   #isOnline = true;
   #isListening = false;
+  #hasReportedOutcome = false;
   #wake = () => {};
 
   constructor(
@@ -100,7 +101,9 @@ export class Client<Connection, Cursor> {
     if (session.state === 'open') for (const room of this.#rooms) void this.#receive(session, connection, room);
     while (session.state === 'open') {
       const isIdle = session.sends.length === 0;
-      const mayOverlap = this.#definition.pipeline && !isChange(this.#outbox[0]);
+      // Sends without a timeout could all hang and go unnoticed, so their pipeline opens only after the first outcome.
+      const isPipelineOpen = this.#definition.pipeline && (this.#reconnects || this.#hasReportedOutcome);
+      const mayOverlap = isPipelineOpen && !isChange(this.#outbox[0]);
       const maySend = this.#commands.length === 0 && (isIdle || mayOverlap);
       const command = isIdle ? this.#commands.shift() : undefined;
       const next = maySend ? this.#outbox.shift() : undefined;
@@ -272,6 +275,7 @@ export class Client<Connection, Cursor> {
         if (error instanceof GivenUp) givenUp = error;
         this.#unacknowledged(session, message, error);
       }
+      this.#hasReportedOutcome = true;
       session.sends.shift();
       this.#wake();
     }

@@ -163,7 +163,10 @@ export interface ClientDefinition<Connection, Cursor, Setup = unknown> {
   reconnect?: boolean | undefined;
   /** Whether to retry a failed send on the next connection, until it is acknowledged or rejected. Default: false. */
   retry?: boolean | undefined;
-  /** Whether to call `send` for each message in order, without waiting for earlier acknowledgements. Default: false. */
+  /**
+   * Whether to call `send` for each message in order, without waiting for earlier acknowledgements. With
+   * `reconnect: false`, the second send still waits for the outcome of the first. Default: false.
+   */
   pipeline?: boolean | undefined;
   /**
    * The time limit in milliseconds of each call of `connect`, `send`, `edit`, `delete`, `kick`, `command` and `close`.

@@ -5,6 +5,7 @@ import { divergence, isCutShort, type UnmetExpectation, withoutCoverageGaps } fr
 import { isCoverageGap } from '../../judge/verdict.ts';
 import { describeNonDeterminism, type SelfCheck } from '../../run/non-determinism.ts';
 import { finalCrashName, labelOfRun, type RunResult } from '../../run/result.ts';
+import { lostDataCounters } from '../../simulator/index.ts';
 import { type Counters, noCounters, type RunId } from './counters.ts';
 
 /** `job` is the position of the run in its search, and `ownSeed` the seed that its scenario states. */
@@ -160,7 +161,7 @@ function failuresOf({ findings, failedChecks, counts }: RunResult): Counters['fa
 function powerLossesOf({ faults, findings, verdict }: RunResult): Counters['powerLosses'] {
   const hasPowerLoss = faults.has('power-loss') || faults.has('posix-power-loss');
   if (!hasPowerLoss || verdict === 'inconclusive') return noCounters.powerLosses;
-  const hasLostData = ['lost-sector', 'torn-sector', 'lost-directory-entry'].some((name) => faults.has(name));
+  const hasLostData = lostDataCounters.some((name) => faults.has(name));
   return { runs: 1, harmful: Number(hasLostData || findings.length > 0) };
 }
 

@@ -93,6 +93,9 @@ export const unsyncedLosses = ['some', 'all', 'data', 'tail'] as const;
 
 export type UnsyncedLoss = (typeof unsyncedLosses)[number];
 
+/** The counters of the unsynced changes that a power loss has taken. `kept-sector` counts those that it has left. */
+export const lostDataCounters = ['lost-sector', 'torn-sector', 'lost-directory-entry'] as const;
+
 /** Decides which unsynced changes survive a power loss, one by one, and counts the outcomes. */
 export interface PowerLoss {
   /** Called once per change. */
@@ -100,5 +103,5 @@ export interface PowerLoss {
   /** Whether only the first half (1) or the second (2) of a sector is new, or all or nothing (0). */
   tornHalf(decision: DiskDecision): 0 | 1 | 2;
   /** `torn-write`: only a part of a write survives. */
-  count(counter: 'lost-sector' | 'kept-sector' | 'torn-sector' | 'torn-write' | 'lost-directory-entry'): void;
+  count(counter: (typeof lostDataCounters)[number] | 'kept-sector' | 'torn-write'): void;
 }

@@ -1,6 +1,9 @@
 /** A system that has acknowledged messages has recovered only when it acknowledges them again. */
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { simulate } from '../../../src/api/index.ts';
 import { lateCrash, oneSender, runChat } from '../../support/fixture-chat.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const run = (traits: string) => runChat(traits, { ...oneSender, ...lateCrash });
 
@@ -32,4 +35,39 @@ it.each([
   const { verdict, packets, broadcasts } = run(trait);
   expect(verdict).toBe('passed');
   expect(packets.broadcasts - broadcasts).toBe(probes);
+});
+
+it.each([
+  { answer: 'await call(text)', verdict: 'passed' },
+  { answer: 'await call(text); await new Promise(() => {})', verdict: 'failed' },
+])('a pipeline without timeouts whose send is `$answer` has $verdict', ({ answer, verdict }) => {
+  const client = `import { defineClient } from 'tutti/user';
+    import { connect } from 'node:net';
+    import { json } from 'node:stream/consumers';
+    import { setTimeout as sleep } from 'node:timers/promises';
+    const call = (text) => json(connect(3000, 'server').end(text));
+    defineClient({
+      reconnect: false,
+      pipeline: true,
+      async send(_, { text }) { ${answer}; },
+      async *receive() {
+        for (;; await sleep(500)) yield { list: await call(''), fromStart: true };
+      },
+    });`;
+  const server = `const texts = [];
+    require('net').createServer({ allowHalfOpen: true }, (socket) => {
+      socket.setEncoding('utf8').on('data', (text) => texts.push(text));
+      socket.on('end', () => socket.end(JSON.stringify(texts)));
+    }).listen(3000);`;
+  const scenario = {
+    programs: {
+      server: { run: './server.cjs' },
+      client: { run: './client.mjs', role: 'client', count: 2, after: ['server'] },
+    },
+    topology: { rooms: ['general'] },
+    workload: { broadcasts: 4, every: '100ms' },
+    heal: { within: '10s' },
+  };
+  const folder = temporaryFolder({ 'client.mjs': client, 'server.cjs': server, 'chat.yaml': JSON.stringify(scenario) });
+  expect(simulate(join(folder, 'chat.yaml')).verdict).toBe(verdict);
 });

@@ -23,7 +23,7 @@ import { linesOf, unwrapped } from '../../support/summary.ts';
 
 /** By the name of a test, its state or its finding. */
 type States = Readonly<
-  Record<string, 'passed' | 'idle' | 'without effect' | 'undecided' | 'not run' | 'lost' | 'duplicated'>
+  Record<string, 'passed' | 'harmless' | 'without effect' | 'undecided' | 'not run' | 'lost' | 'duplicated'>
 >;
 
 const classesOfRows: Record<string, readonly FaultClass[]> = { 'is-split-off': ['network', 'crashes'] };
@@ -45,11 +45,11 @@ function planWith(states: States): PlanResults {
   const outcomes = Object.entries(states).flatMap(([name, state], job) => {
     if (state === 'not run') return [];
     const hasFindings = state === 'lost' || state === 'duplicated';
-    const isPowerLossIdle = state === 'idle';
+    const hasHarmlessPowerLoss = state === 'harmless';
     const kind = state === 'undecided' ? 'undecided' : 'no-effect';
     const question = { kind, reason: `it is ${state}`, remedy: 'try again' } as const;
-    const questions = hasFindings || state === 'passed' || isPowerLossIdle ? [] : [question];
-    return { job, name, hasFindings, questions, rejected: 0, slowestDeliveryUs: 0, isPowerLossIdle, wallMs: 0 };
+    const questions = hasFindings || state === 'passed' || hasHarmlessPowerLoss ? [] : [question];
+    return { job, name, hasFindings, questions, rejected: 0, slowestDeliveryUs: 0, hasHarmlessPowerLoss, wallMs: 0 };
   });
   const totalOf = (stage: string) => {
     const count = entries.filter((entry) => entry.stage === stage).length;
@@ -125,7 +125,11 @@ describe('the counts', () => {
   });
 
   it('have only one pass for the power losses of a program that met nothing', () => {
-    const states = { 'loses-power/db1': 'idle', 'loses-power/db2': 'idle', 'loses-power/api': 'idle' } as const;
+    const states = {
+      'loses-power/db1': 'harmless',
+      'loses-power/db2': 'harmless',
+      'loses-power/api': 'harmless',
+    } as const;
     expect(briefOf(states).counts).toEqual([{ name: 'crashes', text: '2 passed, 1 redundant' }]);
   });
 

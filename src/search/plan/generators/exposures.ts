@@ -7,14 +7,10 @@ import { namesIn, targetOf } from '../../../scenario/values/targets.ts';
 import { blockBytes } from '../../../simulator/index.ts';
 import { holdsAMessage, linkFailsOneWay } from './conditions.ts';
 import { type Context, defineInjectionPoint, type Injection, onceIf } from './define.ts';
-import { awaitRecovery, begin, beginInTraffic, isOfClients, isRepeatableEvent, peersOf } from './injections.ts';
+import { awaitRecovery, begin, beginInTraffic, isOfClients, peersOf, restartsNodes } from './injections.ts';
 import { writeOverlap } from './overlaps.ts';
 import { directedLinks, endsOf, type Subject } from './subjects.ts';
 import type { System } from './system.ts';
-
-function restartsNodes(injection: Injection): boolean {
-  return isRepeatableEvent(injection) && injection.cause.stopsNodes === true && !injection.subject.isRepeat;
-}
 
 /** A fault that holds one hop of a message's path, and the nodes before that hop. */
 interface Hop {
@@ -64,7 +60,7 @@ export const beforeAHop = defineInjectionPoint({
   classes: [],
   variants(injection, system) {
     const { subject } = injection;
-    if (!restartsNodes(injection) || subject.program === undefined) return [];
+    if (!restartsNodes(injection) || subject.isRepeat || subject.program === undefined) return [];
     const hops = subject.hasClient ? hopsOfClients(subject, system) : hopsOfServers(subject, subject.program, system);
     return hops.filter(({ hold }) => system.allows(...hold.cause.classes));
   },
@@ -110,7 +106,7 @@ export const atTheStart = defineInjectionPoint({
   variants(injection, system) {
     const { subject } = injection;
     const receives = subject.nodes.some((name) => system.node(name)?.hasDelivered);
-    return onceIf(restartsNodes(injection) && (receives || !isOfClients(subject)));
+    return onceIf(restartsNodes(injection) && !subject.isRepeat && (receives || !isOfClients(subject)));
   },
   // One fault comes before the first message, and another just after it.
   write(context, injection) {

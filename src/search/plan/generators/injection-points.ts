@@ -23,6 +23,7 @@ import {
   isRepeatableEvent,
   peersOf,
   reconnectPatienceUs,
+  restartsNodes,
   sparesSender,
 } from './injections.ts';
 import {
@@ -215,8 +216,9 @@ function defineSequence<const Name extends string>(length: number, generator: { 
     ...generator,
     classes: [],
     variants(injection) {
-      const applies = isRepeatableEvent(injection) && injection.cause.stopsNodes;
-      return applies ? sequencesOf(length).map((outages) => ({ label: outages.join('-'), outages })) : [];
+      return restartsNodes(injection)
+        ? sequencesOf(length).map((outages) => ({ label: outages.join('-'), outages }))
+        : [];
     },
     write(context, injection, { outages }) {
       const { script, parameters, system } = context;
@@ -285,8 +287,7 @@ export const injectionPoints = [
     seededBug: 'a message is lost between reading the history and subscribing',
     classes: ['network'],
     variants(injection) {
-      const { cause, subject } = injection;
-      return onceIf(isRepeatableEvent(injection) && !!cause.stopsNodes && subject.program !== undefined);
+      return onceIf(restartsNodes(injection) && injection.subject.program !== undefined);
     },
     write(context, injection) {
       const { script, parameters, system } = context;
@@ -443,7 +444,7 @@ export const injectionPoints = [
     seededBug: 'a cleanup timer removes a client that has just reconnected',
     classes: [],
     variants(injection, system) {
-      const timersUs = isRepeatableEvent(injection) && injection.cause.stopsNodes ? timersForFaults(system) : [];
+      const timersUs = restartsNodes(injection) ? timersForFaults(system) : [];
       return timersUs.flatMap((timerUs) => [
         { label: `${formatDuration(timerUs)}/before`, timerUs, sign: -1 },
         { label: `${formatDuration(timerUs)}/after`, timerUs, sign: 1 },

@@ -23,6 +23,11 @@ export function isRepeatableEvent(injection: Injection): boolean {
   return isRepeatable(injection) && injection.cause.role === 'event';
 }
 
+/** Whether the fault stops nodes or connections, which then come back, and whether it can be repeated. */
+export function restartsNodes(injection: Injection): boolean {
+  return isRepeatableEvent(injection) && injection.cause.stopsNodes === true;
+}
+
 export function isLastingCondition(injection: Injection): boolean {
   return isRepeatable(injection) && injection.cause.role === 'condition';
 }
