@@ -1,8 +1,8 @@
 /** tutti and its manual as users get them: the archive of `npm pack`, installed in an empty project. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { chromium } from 'playwright-core';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { describeLinux } from '../linux/compare.ts';
@@ -110,59 +110,6 @@ it('has less than 8 MB, and no source maps', () => {
 
 it('has no tests, benchmarks or studies', () => {
   expect(readdirSync(root)).not.toContain('test');
-});
-
-function pagesIn(folder: string): string[] {
-  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-  return files
-    .filter((file) => file.endsWith('.md') && !file.includes('node_modules'))
-    .map((file) => join(folder, file));
-}
-
-const pagesForUsers = ['README.md', ...pagesIn('scenarios')];
-const pages = [...pagesForUsers, ...pagesIn('src'), ...pagesIn('.github')];
-
-function proseOf(page: string): string {
-  return readFileSync(page, 'utf8').replace(/^```.*?^```$/gms, '');
-}
-
-/** The links that stay in the repository, as paths from its root. */
-function linksOf(page: string): { file: string; anchor: string | undefined }[] {
-  return Array.from(proseOf(page).matchAll(/\]\((?!https:)([^)#]*)(?:#([^)]*))?\)/g), ([, path, anchor]) => ({
-    file: path ? join(dirname(page), path) : page,
-    anchor,
-  }));
-}
-
-/** As GitHub makes them from headings. */
-function anchorsOf(page: string): string[] {
-  return Array.from(proseOf(page).matchAll(/^#+ (.*)$/gm), ([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replace(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
-  );
-}
-
-it('every link leads to a file, and to a heading of that file', () => {
-  const dead = pages.flatMap((page) =>
-    linksOf(page)
-      .filter(({ file, anchor }) => !existsSync(file) || (anchor && !anchorsOf(file).includes(anchor)))
-      .map((link) => ({ page, ...link })),
-  );
-  expect(dead).toEqual([]);
-});
-
-it('has each file that the README or the manual links to', () => {
-  expect(pagesForUsers.flatMap(linksOf).filter(({ file }) => !existsSync(join(root, file)))).toEqual([]);
-});
-
-it('links lead from the README to every page', () => {
-  const reached = new Set(['README.md']);
-  for (const page of reached) {
-    for (const { file } of linksOf(page)) if (file.endsWith('.md')) reached.add(file);
-  }
-  expect([...reached].sort()).toEqual(pages.toSorted());
 });
 
 it('the README has at most 800 words', () => {

@@ -1,5 +1,5 @@
 // A user of your web application, in Playwright's steps. Adapt the steps and the two selectors.
-// node_modules/tutti/scenarios/manual/browser.md also has `setup`, `edit`, `delete` and `older`.
+// node_modules/tutti/scenarios/manual/pages.md also has `setup`, `edit`, `delete` and `older`.
 import { definePage } from 'tutti/browser';
 
 const { SERVER, HOST_RULES = '' } = process.env;

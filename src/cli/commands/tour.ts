@@ -152,5 +152,5 @@ const nextSteps = `Next:
   npx tutti run channel-100k        the same room with 100,000 members
   npx tutti init                    beside a compose file: a scenario and a client for your own services
   npx tutti init --program my-chat  a Node service and its scenario, to try all of this
-  scenarios/manual/tutorial.md      from a compose file to a proven fix and a regression
+  scenarios/manual/first-chat.md    find and fix the bugs of a small chat, with only Node
   scenarios/manual/bugs.md          the bugs that tutti has found in real products`;

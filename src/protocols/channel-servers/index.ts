@@ -6,7 +6,7 @@
  *                       database ◀─────────┘          ring manager: decides which channel servers own rooms
  *
  * The article gives the tiers and the path of a message. Positions, retries, cursors and polling are ours, so a finding
- * says nothing about the real service. `scenarios/manual/channel-servers.md` has the details.
+ * says nothing about the real service. `scenarios/manual/slack.md` has the details.
  */
 import type { Protocol } from '../../contract/index.ts';
 import { settings } from './config.ts';

@@ -48,7 +48,7 @@ function line<Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, summ
   return z.object({ event: z.literal(kind).describe(summary), ...shape, time });
 }
 
-const lineSchema = z.discriminatedUnion('event', [
+export const lineSchema = z.discriminatedUnion('event', [
   line('broadcast', 'the node sends a new message', {
     node,
     message,
