@@ -6,13 +6,15 @@ import { tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { applyEdits } from '../support/transcripts.ts';
 
-const path = 'scenarios/manual/correct-chat.md';
+const path = 'scenarios/manual/first-chat.md';
 const page = readFileSync(path, 'utf8');
-const stepPattern = /^## (.*?)\n(.*?)^```sh\nnpx tutti (run.*?) +# exits with 1\n```\n(.*?)(?=^## )/gms;
+
+/** A step is a section with a `run` that fails. The edits before that command bring the bug, and those after it fix it. */
+const stepPattern = /^## (.*)\n([\s\S]*?)npx tutti (run.*?)(?: +# exits with 1\n```)?\n([\s\S]*)/;
 
 /** The cause of the first finding of each step, and whether it has a fix. */
 const causes = {
-  'Catch up by cursor': ['not-read', false],
+  'Find and fix a bug': ['not-read', false],
   'Store before acknowledging': ['not-stored', true],
   'Frame any text': ['altered', false],
   'Number on the server': ['swapped', false],
@@ -22,7 +24,8 @@ const causes = {
 };
 
 it('each step fixes a failure with the cause that it describes', { timeout: 600_000 }, async () => {
-  const steps = [...page.matchAll(stepPattern)];
+  const sections = page.split(/^(?=## )/m);
+  const steps = sections.map((section) => stepPattern.exec(section)).filter((step) => step !== null);
   expect(steps.map(([, heading]) => heading)).toEqual(Object.keys(causes));
   const folder = temporaryFolder();
   await tutti(folder, ['init', '--program']);

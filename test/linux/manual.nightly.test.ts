@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findBinary } from '../../src/programs/binaries.ts';
 import { imageEnvironment, imageTools } from '../support/images.ts';
-import { browserPages, composePages, linuxPages } from '../support/manual.ts';
+import { browserPages, composePages, linuxPages, servicePages } from '../support/manual.ts';
 import { asUserProject, describeTranscripts } from '../support/transcripts.ts';
 import { describeLinux } from './compare.ts';
 
@@ -33,6 +33,14 @@ function withRedisImage(work: string): Record<string, string> {
   execFileSync('buildah', ['build', '--format', 'docker', '--tag', 'redis:7', context], options);
   return { ...asUserProject(work), ...environment };
 }
+
+/** The page begins in the reader's own project. */
+function withApplication(work: string): Record<string, string> {
+  cpSync('test/fixtures/own-service', work, { recursive: true });
+  return asUserProject(work);
+}
+
+describeLinux('the manual with a database', ['postgres'], () => describeTranscripts(servicePages, withApplication));
 
 describeLinux('the manual', ['redis-server', 'python3'], () => describeTranscripts(linuxPages, asUserProject));
 

@@ -48,7 +48,7 @@ describeLinux('/dev/tutti', ['node'], () => {
   });
 
   it('accepts each report of the manual', () => {
-    const lines = readFileSync('scenarios/manual/python-and-go.md', 'utf8').match(/\{"type".*?\}/g) ?? [];
+    const lines = readFileSync('scenarios/clients/README.md', 'utf8').match(/\{"type".*?\}/g) ?? [];
     const { findings } = runScript(lines.map((line) => `echo '${line}'\n`).join(''));
     const descriptions = findings.map(({ description }) => description).join('\n');
     expect(descriptions).toContain('the stock is negative');

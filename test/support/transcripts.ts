@@ -9,7 +9,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import { describe, it } from 'vitest';
 import { fixedToday } from './command.ts';
 import { temporaryFolder } from './temporary-folder.ts';
@@ -95,7 +95,10 @@ export function applyEdits(text: string, folder: string): void {
   for (const { groups } of text.matchAll(blockPattern)) {
     const { language, content = '' } = groups!;
     const file = /^(?:#|\/\/) (\S+\.\w+)\n/.exec(content)?.[1];
-    if (file !== undefined) writeFileSync(join(folder, file), content);
+    if (file !== undefined) {
+      mkdirSync(dirname(join(folder, file)), { recursive: true });
+      writeFileSync(join(folder, file), content);
+    }
     if (language === 'diff') applyDiff(content, folder);
   }
 }
