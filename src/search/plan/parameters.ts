@@ -150,26 +150,6 @@ export function longestAffordableTimerUs(system: Timed): number {
   return Math.max(0, ...timersWithin(maxSilenceCostUs / system.profile.eventCostUs, system));
 }
 
-const retriesUs = [secondUs / 2, 1.5 * secondUs, 3.5 * secondUs, 7.5 * secondUs];
-
-/**
- * Returns the durations at which to test a lasting fault, in ascending order. Each ends just after one of the first
- * retries of an exponential backoff, or just after one of the system's timers. Of similar durations, only the longest
- * is kept.
- */
-export function ladderOf(system: Timed): readonly number[] {
-  const waitsUs = [
-    ...retriesUs,
-    ...timersWithin(1_500, system)
-      .filter(isOutageLength)
-      .slice(0, 2 * maxTimers),
-  ];
-  const lengthsUs = waitsUs.map((us) => Number((1.1 * us).toPrecision(2))).sort((one, other) => other - one);
-  const rungsUs: number[] = [];
-  for (const us of lengthsUs) if (us < 0.7 * (rungsUs[0] ?? system.scenario.limits.absenceUs)) rungsUs.unshift(us);
-  return rungsUs;
-}
-
 export function drawParameters(random: RandomStream, usual: Parameters, { timersUs }: Profile): Parameters {
   const near = (value: number) => random.logUniform(value / 3, 2 * value);
   const timerUs = random.oneOf(timersUs.filter((us) => us <= usual.longUs)) ?? secondUs;

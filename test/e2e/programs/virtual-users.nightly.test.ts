@@ -99,7 +99,7 @@ describe('the plan', () => {
   it.each([
     ['batch-skips', 'a-crowd-is-present', 24],
     ['storm-sheds-catch-up', 'reconnects-in-a-crowd/all-clients', 24],
-    ['one-socket-per-user', 'steady-traffic', 3],
+    ['one-socket-per-user', 'all-send-at-once', 3],
   ])('finds %s in %s, with %i clients', async (bug, test, clients) => {
     const folder = folderOf(bug, { users: 12, devices: 2 });
     const { verdict, entries } = scenarioOf(await reportOf(folder, 'run', '--test', test));

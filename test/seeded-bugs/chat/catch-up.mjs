@@ -28,7 +28,6 @@ export function missedMessages(newer, session, after) {
   if (has('reconnects')) return [];
   if (has('is-away') && session.wasExpired) return [];
   if (has('after-a-silence') && session.quietMs > 3 * minuteMs) return [];
-  if (has('for-each-length') && session.isResumed) return newer.filter(youngerThan(2_500));
   if (has('for-very-long')) return newer.filter(youngerThan(10 * minuteMs));
   if (has('with-a-backlog')) return newer.slice(0, 50);
   if (has('with-a-thousand-messages')) return newer.slice(-1_000);

@@ -35,7 +35,7 @@ async function logIn({ device, rooms, signal, lost }) {
   });
   const { head } = await link.ask({ type: 'login', device, rooms });
   const formerHead = heads.get(device) ?? 0;
-  const skipsTo = has('three-times') && attempts > 3 ? head : has('in-a-reconnect') ? formerHead : 0;
+  const skipsTo = has('in-a-reconnect') ? formerHead : 0;
   heads.set(device, head);
   return { device, link, inbox, skipsTo, close: () => link.close() };
 }

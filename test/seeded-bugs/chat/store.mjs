@@ -46,7 +46,7 @@ async function commit() {
   const isCompactionDue = (messages.length % messagesPerCompaction) + fresh.length >= messagesPerCompaction;
   if (isCompactionDue && has('at-a-rare-branch')) await log.empty();
   if (isCompactionDue) sometimes('compacting');
-  if (isCompactionDue) await log.rewrite(has('steady-traffic') ? messages : [...messages, ...fresh]);
+  if (isCompactionDue) await log.rewrite([...messages, ...fresh]);
   else if (fresh.length > 0) await log.append(fresh);
   for (const message of fresh) {
     messages.push(message);

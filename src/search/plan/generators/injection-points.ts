@@ -6,7 +6,7 @@ import { defined } from '../../../base/assert.ts';
 import { itemAt } from '../../../base/lists.ts';
 import { formatDuration } from '../../../scenario/index.ts';
 import { cuts, targetOf } from '../../../scenario/values/targets.ts';
-import { ladderOf, timersForFaults } from '../parameters.ts';
+import { timersForFaults } from '../parameters.ts';
 import type { Step } from '../profile.ts';
 import type { Sender, TimedFault } from '../script.ts';
 import { type Context, defineInjectionPoint, type Injection, once, onceIf } from './define.ts';
@@ -24,7 +24,6 @@ import {
   peersOf,
   reconnectPatienceUs,
   restartsNodes,
-  sparesSender,
 } from './injections.ts';
 import {
   withABacklog,
@@ -195,47 +194,39 @@ function writeWithOldMessages(context: Context, injection: Injection, lengthUs: 
 
 const aroundTimerUs = 3_000;
 
-/**
- * Returns all sequences of `length` labels, one label per outage. Clients send messages during a `busy` outage, and
- * none during a `quiet` one.
- */
-function sequencesOf(length: number): readonly (readonly ('quiet' | 'busy')[])[] {
-  if (length === 0) return [[]];
-  return sequencesOf(length - 1).flatMap((rest) => [['quiet', ...rest] as const, ['busy', ...rest] as const]);
-}
-
 /** A recovery often rewrites a file. So the second power loss keeps the new name or length, and takes the data. */
-const lossesInSequence = ['all', 'data', 'some'] as const;
+const lossesOfTwo = ['all', 'data'] as const;
 
-/**
- * Defines an injection point that repeats a fault `length` times. A later fault exposes data that the recovery from an
- * earlier fault has rewritten or failed to save.
- */
-function defineSequence<const Name extends string>(length: number, generator: { name: Name; seededBug: string }) {
-  return defineInjectionPoint({
-    ...generator,
-    classes: [],
-    variants(injection) {
-      return restartsNodes(injection)
-        ? sequencesOf(length).map((outages) => ({ label: outages.join('-'), outages }))
-        : [];
-    },
-    write(context, injection, { outages }) {
-      const { script, parameters, system } = context;
-      script.talk(system.senders, { count: parameters.count });
-      for (const [round, outage] of outages.entries()) {
-        // The affected client does not send, so that only its catch-up can advance its read position.
-        script.losing(itemAt(lossesInSequence, round), () => {
-          if (outage === 'busy') beginWithMessages(context, injection, peersOf(injection, system.fewTalkers));
-          else begin(context, injection);
-        });
-        if (round === outages.length - 1) return;
-        awaitRecovery(context, injection);
-        script.until('delivered');
-      }
-    },
-  });
-}
+/** Clients send messages during a `busy` outage, and none during a `quiet` one. */
+const pairsOfOutages = [
+  ['quiet', 'quiet'],
+  ['busy', 'quiet'],
+  ['quiet', 'busy'],
+  ['busy', 'busy'],
+] as const;
+
+/** The second fault exposes data that the recovery from the first has rewritten or failed to save. */
+const twice = defineInjectionPoint({
+  name: 'twice',
+  seededBug: 'the server rewrites its log at each start, and does not sync the new one',
+  classes: [],
+  variants: (injection) =>
+    restartsNodes(injection) ? pairsOfOutages.map((outages) => ({ label: outages.join('-'), outages })) : [],
+  write(context, injection, { outages }) {
+    const { script, parameters, system } = context;
+    script.talk(system.senders, { count: parameters.count });
+    for (const [round, outage] of outages.entries()) {
+      // The affected client does not send, so that only its catch-up can advance its read position.
+      script.losing(itemAt(lossesOfTwo, round), () => {
+        if (outage === 'busy') beginWithMessages(context, injection, peersOf(injection, system.fewTalkers));
+        else begin(context, injection);
+      });
+      if (round === outages.length - 1) return;
+      awaitRecovery(context, injection);
+      script.until('delivered');
+    }
+  },
+});
 
 export const injectionPoints = [
   inTraffic,
@@ -249,10 +240,7 @@ export const injectionPoints = [
     write: (context, _, { step, aimed }) => writeAtStep(context, aimed, step),
   }),
 
-  defineSequence(2, {
-    name: 'twice',
-    seededBug: 'the server rewrites its log at each start, and does not sync the new one',
-  }),
+  twice,
 
   defineInjectionPoint({
     name: 'again-and-again',
@@ -337,18 +325,6 @@ export const injectionPoints = [
       );
       script.wait(2 * outageUs);
       script.send(system.talkers);
-    },
-  }),
-
-  defineInjectionPoint({
-    name: 'for-each-length',
-    seededBug: 'a session can be resumed after its buffered messages have expired',
-    classes: [],
-    variants: (injection, system) =>
-      isLastingCondition(injection) ? ladderOf(system).map((us) => ({ label: formatDuration(us), us })) : [],
-    write(context, injection, { us }) {
-      if (sparesSender(injection, context.system.senders)) writeWithOldMessages(context, injection, us);
-      else writeInTraffic(context, injection, us);
     },
   }),
 
@@ -485,11 +461,6 @@ export const injectionPoints = [
       script.spread(system.talkers, 10 * parameters.count, spanUs);
       forceFailovers(context, program);
     },
-  }),
-
-  defineSequence(3, {
-    name: 'three-times',
-    seededBug: 'a client never resets its retry counter, and stops catching up',
   }),
 
   withMegabytes,

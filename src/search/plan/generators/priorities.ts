@@ -125,7 +125,6 @@ const secondRound: readonly Priority[] = [
   { kind: 'is-away-with-a-backlog', smoke: 1 },
   { kind: 'reconnects-after-a-silence', smoke: 1 },
 
-  { kind: 'steady-traffic', smoke: 'each-program' },
   { kind: 'pipelined-sends', smoke: 'each-program' },
   { kind: 'gaps-around-a-timer', smoke: 'each-program', needsPages: true },
   { kind: 'gaps-around-a-timer', smoke: 'all' },
@@ -181,7 +180,6 @@ const afterSmoke: readonly Priority[] = [
   { kind: 'connection-is-reset-at-each-step' },
   { kind: 'reconnects-at-each-step' },
   { kind: 'link-stalls-at-each-step' },
-  { kind: 'reconnects-three-times' },
   { kind: 'link-stalls-in-a-reconnect' },
   // The heavy loads and long waits follow the cheap races.
   { kind: 'is-away-with-a-thousand-messages' },
@@ -195,7 +193,6 @@ const afterSmoke: readonly Priority[] = [
   { kind: 'loses-power+changes' },
   { kind: 'reconnects+changes' },
   { kind: 'crashes+changes' },
-  { kind: 'steady-traffic+changes' },
   { kind: 'is-away-with-a-backlog+changes' },
   { kind: 'reconnects-before-a-burst+changes' },
   { kind: 'restarts-before-a-burst+changes' },

@@ -130,15 +130,6 @@ export const traffic = [
   }),
 
   defineTraffic({
-    name: 'steady-traffic',
-    seededBug: 'the server loses the messages that trigger a compaction of its log',
-    variants: once,
-    write({ script, parameters: { messagesFor }, system: { senders } }) {
-      script.talk(senders, { count: Math.ceil(messagesFor(3_000) / senders.length), everyTrips: 1.3 });
-    },
-  }),
-
-  defineTraffic({
     // Requests all messages at once. A client that waits for each acknowledgement sends them back to back instead.
     name: 'pipelined-sends',
     seededBug: 'a client mistakes a rate-limit response for an acknowledgement',
