@@ -3,7 +3,7 @@
  * and it waits until the servers have recovered from earlier faults. A failed setup is never reported as a finding.
  */
 import { formatDuration } from '../../scenario/index.ts';
-import { type ClientSetup, OutOfResources, type Simulator } from '../../simulator/index.ts';
+import { type ClientSetup, type Diagnosis, OutOfResources, type Simulator } from '../../simulator/index.ts';
 import { SetupError } from './layout.ts';
 
 const pollIntervalUs = 10_000;
@@ -21,7 +21,7 @@ const limit = { baseUs: 60_000_000, perUserUs: 1_000_000 };
 const afterFault = { waitUs: 10_000_000, retryUs: 2_000_000 };
 
 /** @throws SetupError from the simulator's loop if the setup fails in a run without a fault. */
-export function runClientSetup(simulator: Simulator, setup: ClientSetup, done: () => void): void {
+export function runClientSetup(simulator: Simulator, diagnosis: Diagnosis, setup: ClientSetup, done: () => void): void {
   const followsFault = () => Number.isFinite(simulator.counters.firstInjectedFaultEvent);
   const limitUs = limit.baseUs + limit.perUserUs * setup.names.length;
   const beginUs = simulator.nowUs + (followsFault() ? afterFault.waitUs : 0);
@@ -37,22 +37,27 @@ export function runClientSetup(simulator: Simulator, setup: ClientSetup, done: (
     if (followsFault() && !isOverdue) return simulator.schedule(simulator.nowUs + afterFault.retryUs, retry);
     const problem =
       state.name === 'failed' ? `failed: ${state.error}` : `has not ended within ${formatDuration(limitUs)}`;
-    throw errorOf(state.program, problem, followsFault());
+    const text = `the setup of the program ${state.program} ${problem}`;
+    throw followsFault() ? errorAfterFault(text) : errorWithCause(text, state.program, simulator, diagnosis);
   };
   const retry = () => (simulator.nowUs < beginUs + limitUs ? attempt() : poll());
   simulator.schedule(beginUs, attempt);
 }
 
 /**
- * Builds the error for a failed client setup. If a fault preceded the failure, the error makes the run inconclusive and
- * not failed. The service may be broken, but the setup may also just conflict with its own earlier attempt.
+ * This error makes the run inconclusive and not failed. The service may be broken, but the setup may also just conflict
+ * with its own earlier attempt.
  */
-function errorOf(program: string, problem: string, followsFault: boolean): Error {
-  const text = `the setup of the program ${program} ${problem}`;
-  if (followsFault) {
-    const causes = 'The service has not recovered from the fault in its startup, or the setup cannot be repeated';
-    return new OutOfResources(`${text}. ${causes}`);
-  }
-  const remedy = 'If the service was still starting, give it a `ready` check, and name it in `after`';
-  return new SetupError(`${text}. ${remedy}`, ['programs', program]);
+function errorAfterFault(text: string): Error {
+  const causes = 'The service has not recovered from the fault in its startup, or the setup cannot be repeated';
+  return new OutOfResources(`${text}. ${causes}`);
+}
+
+/** The setup makes the first request of a run, so it meets most mistakes of a new scenario, such as a wrong host. */
+function errorWithCause(text: string, program: string, { participants }: Simulator, diagnosis: Diagnosis): Error {
+  const nodes = participants.filter(({ spec }) => spec.program?.name === program).map(({ id }) => id);
+  const { root, output } = diagnosis.explain({ cause: 'not-ready', nodes, reason: text });
+  const cause = root?.reason ?? 'If the service was still starting, give it a `ready` check, and name it in `after`';
+  const printed = output.flatMap(({ node, lines }) => lines.map((line) => `\n  ${node}: ${line}`));
+  return new SetupError(`${text}. ${cause}${printed.join('')}`, ['programs', program]);
 }
