@@ -48,7 +48,6 @@ export default {
     'nats-server',
     'openssl',
     'perf',
-    'tshark',
   ],
   exclude: ['types'],
   ignoreExportsUsedInFile: true,

@@ -4,9 +4,10 @@ import { type Colors, colorsAt } from '../report/format.ts';
 import { failingReports, replaySummary } from '../report/replay-summary.ts';
 import { runSummary } from '../report/run-summary.ts';
 import { summaryText } from '../report/text.ts';
-import { hasFinding, type RunReport, type RunResult } from '../run/index.ts';
+import { hasFinding } from '../run/index.ts';
 import type { Replay } from '../search/failures/replay.ts';
 import { safeOutput, withTokens } from './safe-output.ts';
+import type { Run } from './simulate.ts';
 
 export interface ReportTextOptions {
   /** Default: no colours. */
@@ -21,7 +22,7 @@ export interface ReportTextOptions {
  * @example
  * console.log(reportText(simulate('tutti.yaml')));
  */
-export function reportText(result: (RunResult & RunReport) | Replay, options: ReportTextOptions = {}): string {
+export function reportText(result: Run | Replay, options: ReportTextOptions = {}): string {
   const { colors = colorsAt(0), verbose: isVerbose } = options;
   const summary =
     'answer' in result

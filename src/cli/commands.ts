@@ -25,7 +25,7 @@ interface CommandEntry {
 const clusterCommands: readonly CommandEntry[] = [
   {
     name: 'serve',
-    summary: 'run one node, or a local cluster (--local)',
+    summary: 'run a local cluster, or one node of a configuration',
     load: async () => (await import('./commands/cluster/serve.ts')).serveCommand,
   },
   {
@@ -50,21 +50,9 @@ const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/explore.ts')).exploreCommand,
   },
   {
-    name: 'compare',
-    group: 'Simulate:',
-    summary: 'show which guarantees several protocols keep, and at what cost',
-    load: async () => (await import('./commands/compare.ts')).compareCommand,
-  },
-  {
-    name: 'plan',
-    group: 'Simulate:',
-    summary: 'list the tests that explore tries, or print one as a scenario',
-    load: async () => (await import('./commands/plan.ts')).planCommand,
-  },
-  {
     name: 'replay',
     group: 'Simulate:',
-    summary: 'repeat a failure, or recheck all open failures',
+    summary: 'repeat or shrink a failure, or recheck all open failures',
     load: async () => (await import('./commands/replay.ts')).replayCommand,
   },
   {
@@ -78,6 +66,18 @@ const commands: readonly CommandEntry[] = [
     group: 'Simulate:',
     summary: 'mark a failure as a known issue in its scenario file',
     load: async () => (await import('./commands/accept.ts')).acceptCommand,
+  },
+  {
+    name: 'merge',
+    group: 'Simulate:',
+    summary: 'combine the results of a search that ran on several machines',
+    load: async () => (await import('./commands/merge.ts')).mergeCommand,
+  },
+  {
+    name: 'compare',
+    group: 'Simulate:',
+    summary: 'show which guarantees several protocols keep, and at what cost',
+    load: async () => (await import('./commands/compare.ts')).compareCommand,
   },
   {
     name: 'tour',
@@ -100,26 +100,8 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'list',
     group: 'Get started:',
-    summary: 'list scenarios, protocols, properties, faults or scenario keys',
+    summary: 'list scenarios, tests, protocols, properties, faults or keys',
     load: async () => (await import('./commands/list.ts')).listCommand,
-  },
-  {
-    name: 'schema',
-    group: 'Get started:',
-    summary: 'print the JSON Schema of a file format',
-    load: async () => (await import('./commands/schema.ts')).schemaCommand,
-  },
-  {
-    name: 'shrink',
-    group: 'Work with results:',
-    summary: 'reduce a failure to the faults and operations that it needs',
-    load: async () => (await import('./commands/shrink.ts')).shrinkCommand,
-  },
-  {
-    name: 'merge',
-    group: 'Work with results:',
-    summary: 'combine the results of a search that ran on several machines',
-    load: async () => (await import('./commands/merge.ts')).mergeCommand,
   },
   {
     name: 'check',

@@ -1,7 +1,7 @@
 /** Extracts COMMAND from `replay --exec NODE COMMAND`, whose arguments may look like tutti's own options. */
 
 /** The options that can be combined with `--exec`, `--copy`, `--screens` and `--playwright`. */
-export const optionsOfVisit = ['until', 'found', 'set', 'protocol'];
+export const optionsOfVisit = ['until', 'found', 'set', 'protocol', 'test'];
 
 /** `--exec db ls -l` becomes `--exec=db --exec=ls --exec=-l`, which commander reads as a list. */
 export function withExecWordsAsValues(words: readonly string[]): readonly string[] {

@@ -20,12 +20,12 @@ import {
   regressionFilesOf,
   regressionFolderName,
 } from '../search/failures/regressions.ts';
-import { caseOfSeed } from '../search/load/generated.ts';
 import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../search/load/own-protocol.ts';
 import { chooseProtocol, type PreparedScenario, prepare, type ScenarioInput } from '../search/load/prepare.ts';
 import { fileProblem, usageError } from './errors.ts';
 import { defaultFolder, type OptionValues, type scenarioOptions } from './options.ts';
 import { OutputFolder } from './output-folder.ts';
+import { caseOfChoice } from './run-plan.ts';
 import { scenariosByName, shortPath } from './scenario-names.ts';
 import { toolVersion as nameAndVersion } from './terminal.ts';
 
@@ -310,13 +310,16 @@ export interface FileChoice {
   readonly set?: readonly string[] | undefined;
   /** Chooses the failure as it was before shrinking. */
   readonly found?: boolean | undefined;
+  /** Chooses one test of a scenario's plan. */
+  readonly test?: string | undefined;
 }
 
 /** Reads a failure file or a saved run, and loads its current system. @throws InputError */
 export function openRunFile(
   file: string,
-  { protocol, set, found }: FileChoice,
+  { protocol, set, found, test }: FileChoice,
 ): RunFile & { readonly prepared: PreparedScenario } {
+  if (test !== undefined) throw InputError.of('--test', `${file} is not a scenario`, 'leave the option out');
   const text = readText(file);
   const read = readRunFile(text, file);
   if (!('case' in read)) throw new InputError([read]);
@@ -335,7 +338,8 @@ export function openRunFile(
 export function openFailure(given: string, choice: FileChoice): PreparedFailure {
   if (parseScenarioAndSeed(given) !== undefined) {
     const { prepared, seed } = prepareSeed(given, choice);
-    return withInputErrors(prepared, () => recordFailure(given, prepared, caseOfSeed(prepared, seed), seed));
+    const record = () => recordFailure(given, prepared, caseOfChoice(prepared, seed, choice.test), seed);
+    return withInputErrors(prepared, record);
   }
   const opened = openRunFile(given, choice);
   const { failure, prepared } = opened;

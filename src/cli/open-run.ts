@@ -8,9 +8,9 @@ import { changesSinceRecording } from '../search/failures/changes.ts';
 import type { Failure } from '../search/failures/failure.ts';
 import { withErrorsInFile } from '../search/failures/file.ts';
 import { replayOptionsOf } from '../search/failures/replay.ts';
-import { caseOfSeed } from '../search/load/generated.ts';
 import type { PreparedScenario } from '../search/load/prepare.ts';
 import { type FileChoice, openRunFile, parseScenarioAndSeed, prepareSeed } from './inputs.ts';
+import { caseOfChoice } from './run-plan.ts';
 
 export type RunChoice = FileChoice;
 
@@ -38,7 +38,7 @@ export function openRun(given: string, choice: RunChoice): OpenedRun {
   }
   const { prepared, seed } = prepareSeed(given, choice);
   const withErrors = <Value>(action: () => Value) => withInputErrors(prepared, action);
-  const options = { system: prepared, case: withErrors(() => caseOfSeed(prepared, seed)) };
+  const options = { system: prepared, case: withErrors(() => caseOfChoice(prepared, seed, choice.test)) };
   return { prepared, failure: undefined, withErrors, options };
 }
 

@@ -7,9 +7,9 @@
 import { type Command, Option } from 'commander';
 import { expandPattern } from '../base/files/patterns.ts';
 import type { ExitCode } from '../judge/exit-codes.ts';
-import { optionFlag } from '../report/command.ts';
+import { maxFirstSeed, optionFlag } from '../report/command.ts';
 import { InputError } from '../scenario/errors.ts';
-import { duration, type QuantityKind, readQuantity } from '../scenario/values/units.ts';
+import { duration, readQuantity } from '../scenario/values/units.ts';
 import { setShowsSecrets } from '../search/load/show-secrets.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -202,7 +202,7 @@ export const runAndExploreOptions = {
     },
     seed: {
       short: 's',
-      value: 'seed',
+      value: 'number',
       help: "the first seed (default: 1; the scenario's own for run without --seeds, and for a test plan)",
     },
     test: {
@@ -229,20 +229,17 @@ export function parseCount(option: string, text: string, min: number, max: numbe
   throw InputError.of(option, `expected a number from ${min} to ${max}, found ${JSON.stringify(text)}`);
 }
 
-export function parseMs(option: string, text: string): number {
-  const us = parseQuantity(option, text, duration);
-  if (us < 1_000) throw InputError.of(option, `expected at least 1ms, found ${JSON.stringify(text)}`);
-  return us / 1_000;
+/** @throws InputError unless the value of `--seed` is a number from which a command can count up. */
+export function parseSeed(text: string): number {
+  return parseCount('--seed', text, 1, maxFirstSeed);
 }
 
-export function parseQuantity(option: string, text: string, kind: QuantityKind): number {
-  const read = readQuantity(kind, text);
-  if ('value' in read) return read.value;
-  throw InputError.of(option, read.problem, read.remedy);
+export function parseMs(option: string, text: string): number {
+  const read = readQuantity(duration, text);
+  if (!('value' in read)) throw InputError.of(option, read.problem, read.remedy);
+  if (read.value < 1_000) throw InputError.of(option, `expected at least 1ms, found ${JSON.stringify(text)}`);
+  return read.value / 1_000;
 }
 
 /** The upper limit of `--workers`. */
 export const maxWorkers = 256;
-
-/** The upper limit of `--runs`. */
-export const maxRuns = 9_999_999;

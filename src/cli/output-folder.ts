@@ -183,6 +183,6 @@ export function tryWrite(out: string, text: string): ScenarioError | undefined {
     writeAtomically(out, [text]);
     return undefined;
   } catch (error) {
-    return fileProblem(error, 'give another file: --out FILE');
+    return fileProblem(error);
   }
 }

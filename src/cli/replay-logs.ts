@@ -30,7 +30,7 @@ type Until = EventFilter['until'];
 
 /** Returns exit code 0 even if the run fails, so that `tutti replay --logs | grep` works with `pipefail`. */
 export function replayLogs(given: string, request: LogsRequest, until: Until, terminal: Terminal): ExitCode {
-  allowOnly(request, 'logs', ['found', 'protocol', 'set', 'until', 'json']);
+  allowOnly(request, 'logs', ['found', 'protocol', 'set', 'test', 'until', 'json']);
   terminal.progress(`${given}  replaying`);
   const { prepared, failure, options, withErrors } = openRun(given, request);
   const { result, lines, printers, endUs } = withErrors(() => record(options, request, until, failure?.finding));

@@ -38,7 +38,7 @@ export async function replaySeed(
   filter: EventFilter,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { protocol, set, json, verbose: isVerbose } = request;
+  const { test, protocol, set, json, verbose: isVerbose } = request;
   const opened = openRun(file, request);
   const { prepared, options } = opened;
   const outputs = [...traceFiles(request), ...pictureFiles(request)];
@@ -48,7 +48,7 @@ export async function replaySeed(
   terminal.progress(`${file}  replaying`);
   const result = opened.withErrors(() => execute(opened, request));
   const listing = listEvents(options, result.finding?.event, filter, terminal);
-  const command = commandLine({ command: 'replay', file, options: { protocol, set } });
+  const command = commandLine({ command: 'replay', file, options: { test, protocol, set } });
   const exitCode = exitCodeOf(result);
   if (!json) {
     const shown = hasFinding(result) ? [{ report: withTimelineOfReplay(result, listing) }] : [];

@@ -2,16 +2,15 @@
 
 import { SetupError } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
-import { seedError } from '../scenario/index.ts';
+import type { Case } from '../scenario/index.ts';
 import type { ExploredScenario, ExplorePlan } from '../search/explore.ts';
 import { variationCount } from '../search/failures/variations.ts';
 import type { PlannedRun } from '../search/job.ts';
-import { type ProfilingHooks, planOf, testsMeant } from '../search/load/generated.ts';
+import { caseOfSeed, type ProfilingHooks, planOf, testsMeant } from '../search/load/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../search/load/prepare.ts';
 import { type Plan as ChaosPlan, randomStage } from '../search/plan/index.ts';
 import { randomSearchOf } from '../search/random-search.ts';
-import type { Plan } from './inputs.ts';
-import { maxSeeds, parseCount } from './options.ts';
+import { maxSeeds, parseCount, parseSeed } from './options.ts';
 
 interface RunSelection {
   readonly seed?: string;
@@ -31,7 +30,7 @@ export interface RunPlan extends ExplorePlan {
 }
 
 /** @throws InputError for a wrong seed. */
-export function planRuns({ regressions, scenarios: given }: Plan, options: RunSelection): RunPlan {
+export function planRuns({ regressions, scenarios: given }: ExplorePlan, options: RunSelection): RunPlan {
   const scenarios = given.map(({ input, prepared }) => ({ input, prepared, runs: runsOf(prepared, options) }));
   const ofScenarios = scenarios.reduce((total, { runs }) => total + runs.length, 0);
   return { regressions, scenarios, runCount: ofScenarios + regressions.length * (1 + variationCount) };
@@ -86,15 +85,23 @@ export function batchSeeds(
   start: string | undefined,
   count: string | undefined,
 ): readonly string[] {
-  const problem = start === undefined ? undefined : seedError(start);
-  if (problem !== undefined) throw InputError.of('--seed', problem);
-  if (count === undefined) return [start ?? scenarioSeed];
-  const length = parseCount('--seeds', count, 1, maxSeeds);
-  if (start !== undefined && length === 1) return [start];
-  if (start !== undefined && !/^(0|[1-9]\d{0,14})$/.test(start)) {
-    const remedy = 'give a number, or leave out --seeds';
-    throw InputError.of('--seed', `cannot count up from ${JSON.stringify(start)}`, remedy);
-  }
-  const first = Number(start ?? 1);
+  if (start === undefined && count === undefined) return [scenarioSeed];
+  const first = parseSeed(start ?? '1');
+  const length = parseCount('--seeds', count ?? '1', 1, maxSeeds);
   return Array.from({ length }, (_, index) => String(first + index));
+}
+
+/**
+ * Returns the case of a seed, or that of one test of the plan with this seed.
+ *
+ * @throws InputError unless `test` selects exactly one test.
+ */
+export function caseOfChoice(prepared: PreparedScenario, seed: string, test: string | undefined): Case {
+  if (test === undefined) return caseOfSeed(prepared, seed);
+  const plan = measurePlan(prepared, '--test');
+  const selected = testsMeant([test], plan);
+  const names = selected.includes(test) ? [test] : selected;
+  if (names.length === 1) return plan.caseOf(names, seed);
+  const message = `"${test}" selects ${names.length} tests, but a replay makes one run`;
+  throw InputError.of('--test', message, `name one, such as ${names[0]}`);
 }

@@ -1,7 +1,7 @@
 /**
- * Writes the files of `--trace` and `--pcap`. Entries are written during the run, so a crash of this process loses at
- * most the last `maxPendingBytes` of each file. The exception is a run with secrets: masking needs complete streams, so
- * its entries are written when the run ends or is interrupted.
+ * Writes the file of `--trace`. Entries are written during the run, so a crash of this process loses at most the last
+ * `maxPendingBytes`. The exception is a run with secrets: masking needs complete streams, so its entries are written
+ * when the run ends.
  */
 
 import { openStream } from '../base/files/write.ts';
@@ -12,7 +12,7 @@ import { traceEndLine, traceHeaderLine, traceLine } from '../report/index.ts';
 import { nodeNamesOf, type RunOptions, type RunResult } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import type { SystemUnderTest, TraceEntry, Tracer } from '../simulator/index.ts';
+import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { fileProblem, usageError } from './errors.ts';
 import type { OptionValues } from './options.ts';
@@ -20,86 +20,44 @@ import { toolVersion } from './terminal.ts';
 
 export const traceOptions = {
   trace: { value: 'file', help: 'write every event of the run to a file, as JSON lines' },
-  pcap: { value: 'file', help: 'write the network traffic of the programs to a file, for Wireshark' },
 } as const;
 
 type TraceRequest = OptionValues<typeof traceOptions>;
 
-/** The requested files, each with the name of its option. */
-export function traceFiles(request: TraceRequest): (readonly [keyof TraceRequest, string])[] {
-  return (['trace', 'pcap'] as const).flatMap((option) => {
-    const file = request[option];
-    return file === undefined ? [] : [[option, file] as const];
-  });
-}
-
-type TracedRun = Pick<RunOptions, 'system' | 'case'>;
-
-export interface TraceFile {
-  begin(run: TracedRun): Tracer;
-  /** Writes the last line and closes the files. */
-  end(result: RunResult): void;
-  /** Returns the first write error. Nothing is written to a file after its error. */
-  close(): ScenarioError | undefined;
+/** The requested file, with the name of its option. */
+export function traceFiles({ trace }: TraceRequest): (readonly [keyof TraceRequest, string])[] {
+  return trace === undefined ? [] : [['trace', trace]];
 }
 
 /**
- * Makes one run, and writes the requested trace files. @throws InputError if a file could not be written completely.
+ * Makes one run, and writes its trace if that is requested.
+ *
+ * @throws FileError if the file cannot be opened; InputError if it could not be written completely.
  */
 export function withTrace<Ran extends { readonly result: RunResult }>(
-  request: TraceRequest,
-  traced: TracedRun,
+  { trace: path }: TraceRequest,
+  traced: Pick<RunOptions, 'system' | 'case'>,
   run: (tracer: Tracer | undefined) => Ran,
 ): Ran {
-  const trace = openTrace(request, traced.system.code);
+  if (path === undefined) return run(undefined);
+  const { scenario, code, mutant = null } = traced.system;
+  const seed = describeSeed(traced.case);
+  const nodes = nodeNamesOf(traced);
+  const nameOf = (node: number) => nodes[node - 1] ?? 'the environment';
+  const file = openBuffered(path);
+  const tracer = new MaskingTracer((entry) => file.writeLine(traceLine(entry, nameOf, describeEvent)));
   try {
-    const ran = run(trace?.begin(traced));
-    trace?.end(ran.result);
-    const problem = trace?.close();
+    file.writeLine(traceHeaderLine({ toolVersion, scenario: scenario.name, protocol: code.name, mutant, seed, nodes }));
+    const ran = run(tracer);
+    const overflow = tracer.flush();
+    if (overflow === undefined) file.writeLine(traceEndLine(ran.result));
+    const problem = overflow ?? file.close();
     if (problem !== undefined) throw new InputError([problem]);
     return ran;
   } finally {
-    trace?.close();
+    tracer.flush();
+    file.close();
   }
-}
-
-/**
- * Opens the files of `--trace` and `--pcap`. Returns undefined if neither is requested.
- *
- * @throws InputError if the system has no traffic to capture; FileError if a file cannot be written.
- */
-export function openTrace(request: TraceRequest, { name, captureTraffic }: SystemUnderTest): TraceFile | undefined {
-  if (traceFiles(request).length === 0) return undefined;
-  if (request.pcap !== undefined && captureTraffic === undefined) {
-    const message = `${name} is a protocol, and its packets are not TCP; only programs have traffic for Wireshark`;
-    throw InputError.of('--pcap', message, 'use --trace or --html to see its packets');
-  }
-  const lines = request.trace === undefined ? undefined : openBuffered(request.trace, 'the trace is incomplete');
-  const capture = request.pcap === undefined ? undefined : openBuffered(request.pcap, 'the capture is incomplete');
-  const writeLine = (line: string) => lines?.write(Buffer.from(`${line}\n`));
-  let tracer: MaskingTracer | undefined;
-  const close = () => [tracer?.flush(), lines?.close(), capture?.close()].find((problem) => problem !== undefined);
-  return {
-    begin(run) {
-      const { scenario, mutant = null } = run.system;
-      const seed = describeSeed(run.case);
-      const nodes = nodeNamesOf(run);
-      const nameOf = (node: number) => nodes[node - 1] ?? 'the environment';
-      writeLine(traceHeaderLine({ toolVersion, scenario: scenario.name, protocol: name, mutant, seed, nodes }));
-      const traffic = capture && captureTraffic?.(nodes, capture.write);
-      tracer = new MaskingTracer((entry) => {
-        if (lines !== undefined) writeLine(traceLine(entry, nameOf, describeEvent));
-        traffic?.record(entry);
-      });
-      return tracer;
-    },
-    end(result) {
-      if (tracer?.flush() === undefined) writeLine(traceEndLine(result));
-      // Close the trace files before results are printed, because a failed write to stdout ends the process.
-      close();
-    },
-    close,
-  };
 }
 
 const maxHeldEntries = 2_000_000;
@@ -128,7 +86,7 @@ class MaskingTracer implements Tracer {
   flush(): ScenarioError | undefined {
     for (const entry of maskedEntries(this.#held.splice(0), this.#secrets)) this.#write(entry);
     if (!this.#isCutShort) return undefined;
-    const message = `the trace or capture is incomplete: tutti can mask secrets in at most ${maxHeldEntries} entries`;
+    const message = `the trace is incomplete: tutti can mask secrets in at most ${maxHeldEntries} entries`;
     return usageError('tutti', message, 'add --show-secrets to write all of them');
   }
 }
@@ -136,7 +94,7 @@ class MaskingTracer implements Tracer {
 const maxPendingBytes = 1 << 18;
 
 /** Never splits a record between two writes, so an interrupt leaves only whole records. */
-function openBuffered(path: string, consequence: string) {
+function openBuffered(path: string) {
   const file = openStream(path);
   const pending: Uint8Array[] = [];
   let pendingBytes = 0;
@@ -146,17 +104,17 @@ function openBuffered(path: string, consequence: string) {
     try {
       if (problem === undefined) action();
     } catch (error) {
-      problem = fileProblem(error, consequence);
+      problem = fileProblem(error, 'the trace is incomplete');
     }
   };
   const flush = () => {
-    // Empty the buffer before writing, so that no record is written twice if an interrupt aborts this function.
     const records = pending.splice(0);
     pendingBytes = 0;
     attempt(() => file.write(Buffer.concat(records)));
   };
   return {
-    write(record: Uint8Array): void {
+    writeLine(line: string): void {
+      const record = Buffer.from(`${line}\n`);
       pending.push(record);
       pendingBytes += record.length;
       if (pendingBytes > maxPendingBytes) flush();

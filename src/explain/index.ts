@@ -62,7 +62,7 @@ export function explanationOf(trace: Trace, finding: Violation): Explanation | u
 export function explainFinding(trace: Trace, result: ReportedFacts, finding: Finding, isShrunk = false): FailureReport {
   const report = failureReportOf(result, withExplanation(trace, finding));
   if (!covers(trace, finding.event)) {
-    const text = 'the run is too long to trace; `tutti shrink` shortens it';
+    const text = 'the run is too long to trace; `tutti replay --shrink` shortens it';
     const timeline = [{ atUs: finding.atUs, event: finding.event, actor: '', text, mark: 'violation' } as const];
     return { ...report, timeline, shortTimeline: timeline };
   }

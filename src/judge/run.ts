@@ -192,7 +192,7 @@ export function judgeLog(log: LogFacts): Judgement {
 const failedRead: OpenQuestion = {
   kind: 'history',
   reason: 'a final read got no answer',
-  remedy: 'let the client read the history, or use --history none',
+  remedy: 'let the client read the history, or use --set guarantees.history=none',
 };
 
 function echoQuestion({ messageId, room }: Violation): OpenQuestion {

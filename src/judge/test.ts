@@ -12,9 +12,8 @@ export interface TestFacts {
 export function questionsOfScript({ name, waitedFor }: TestFacts): readonly OpenQuestion[] {
   if (waitedFor === null) return [];
   const reason = `no effect: the test timed out waiting for ${waitedFor}`;
-  return [
-    { kind: 'no-effect', test: name, reason, remedy: 'see what happened instead, with `tutti run --trace FILE`' },
-  ];
+  const remedy = 'see what happened instead, with `tutti replay SCENARIO --test NAME`';
+  return [{ kind: 'no-effect', test: name, reason, remedy }];
 }
 
 /** Selects the questions of a run that concern one of its tests. */

@@ -35,7 +35,7 @@ import {
   sharedMemoryDirectory,
 } from './machine/files/source-tree.ts';
 import { type MachineOptions, ProgramMachine, type Version } from './machine/machine.ts';
-import { addressOf, Capture, codec, Hosts, type Packet } from './machine/network/index.ts';
+import { addressOf, codec, Hosts, type Packet } from './machine/network/index.ts';
 import { PreemptionBudget } from './machine/preemption-budget.ts';
 import { SentTexts } from './machine/sent-texts.ts';
 import { SharedSetup } from './machine/shared-setup.ts';
@@ -115,7 +115,6 @@ export function programSystem(
     positions: 'sparse',
     enforcesHandlerLimit: true,
     hasSources: programs.some(({ run }) => run !== undefined),
-    captureTraffic: (names, write) => new Capture(names, write),
     projects: programs.map(({ paths }) => paths.sourceRoot),
     explainDivergence: () => (programs.some(({ run }) => run === undefined) ? processor.untrapped() : undefined),
     findOwnFailure(name) {

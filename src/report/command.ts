@@ -10,7 +10,7 @@ type OptionValues = Readonly<Record<string, string | boolean | readonly string[]
 
 /** An invocation of the command line. */
 export interface CommandCall {
-  readonly command: 'accept' | 'run' | 'replay' | 'explore' | 'shrink' | 'keep';
+  readonly command: 'accept' | 'run' | 'replay' | 'explore' | 'keep';
   readonly file: string | readonly string[];
   readonly options?: OptionValues;
 }
@@ -20,16 +20,23 @@ export function scenarioOptionsOf({ protocolSpecifier, mutant, sets }: Suite): O
   return { protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
 }
 
+/** The upper limit of `--seed`. */
+export const maxFirstSeed = 1e12;
+
+/** Whether `--seed` takes this seed. A scenario or a test may have any text as its seed. */
+export function isSeedNumber(seed: string): boolean {
+  return /^[1-9]\d*$/.test(seed) && Number(seed) <= maxFirstSeed;
+}
+
 /**
  * Returns the command that repeats a run. A run shared by several tests needs `explore`, because `tutti run` would run
  * each test separately.
  */
 export function repeatCall(file: string, { seed, planned = [] }: RunIdentity, options: OptionValues = {}): CommandCall {
-  if (planned.length <= 1) return { command: 'run', file, options: { test: planned, seed, ...options } };
-  // `explore --seed` accepts only a positive integer. Any other seed must be the one in the scenario file, which
-  // `explore` uses by default, so the option can be omitted.
-  const count = /^[1-9]\d{0,11}$/.test(seed) ? seed : undefined;
-  return { command: 'explore', file, options: { test: planned, seed: count, ...options } };
+  const command = planned.length <= 1 ? 'run' : 'explore';
+  if (isSeedNumber(seed)) return { command, file, options: { test: planned, seed, ...options } };
+  const sets = Array.isArray(options.set) ? options.set : [];
+  return { command, file, options: { test: planned, ...options, set: [...sets, `seed=${JSON.stringify(seed)}`] } };
 }
 
 /** The call as a line for a shell, with quotes where needed. */

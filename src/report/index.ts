@@ -4,7 +4,7 @@ export { annotations, jobSummary, junitText } from './ci.ts';
 export { commandLine, pathInFolder, repeatCall } from './command.ts';
 export { type Colors, colorsAt, formatCount, pluralize } from './format.ts';
 export { reportJson } from './json.ts';
-export { type ErrorJson, type ReportJson, reportJsonSchema, reportSchema } from './json-schema.ts';
+export { type ErrorJson, type ReportJson, reportSchema } from './json-schema.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
 export { searchSummary } from './search-summary.ts';
 export { traceEndLine, traceHeaderLine, traceLine } from './trace.ts';

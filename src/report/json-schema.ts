@@ -90,10 +90,6 @@ export const reportSchema = savedReportSchema.partial().extend({
   scenarios: z.array(judgedScenarioSchema),
 });
 
-export function reportJsonSchema(): object {
-  return { title: 'Results of tutti', ...z.toJSONSchema(reportSchema) };
-}
-
 type DeepReadonly<Value> = unknown extends Value ? Value : { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
 
 export type ReportJson = DeepReadonly<z.infer<typeof reportSchema>>;

@@ -1,4 +1,4 @@
-/** The summaries of the commands that repeat a failure file: `replay`, `keep` and `shrink`. */
+/** The summaries of the commands that repeat a failure file: `replay`, `replay --shrink` and `keep`. */
 
 import { groupBy, itemAt } from '../base/lists.ts';
 import { describeKeyUnder } from '../checker/index.ts';
@@ -172,12 +172,13 @@ export function shrinkSummary(
   // The recorded finding is never waived, even if the scenario expects it.
   const { verdict } = merge({ findings: [{ ...finding, waiver: null }] });
   const facts = [...neededFacts(counterexample), ...(out === undefined ? [] : replayFact(out, { set: failure.set }))];
+  const options = { shrink: true, set: failure.set };
   const canContinue = out !== undefined && counterexample?.isMinimal === false;
   return {
     findings: report === undefined ? [] : [blockOf(report, facts)],
     counts: [],
     facts: [...(report === undefined ? facts : []), ...changeFacts(changes, failure)],
-    next: canContinue ? commandLine({ command: 'shrink', file: out, options: { set: failure.set } }) : undefined,
+    next: canContinue ? commandLine({ command: 'replay', file: out, options }) : undefined,
     verdict: { verdict, subject: name, outcome: outcomeOfShrink(counterexample) },
   };
 }
@@ -189,7 +190,7 @@ function outcomeOfShrink(counterexample: Counterexample | undefined): string {
   return `${isMinimal ? 'shrunk' : 'partly shrunk'} ${sizes}, in ${pluralize(runs, 'run')}`;
 }
 
-/** `tutti shrink` has no result, because Ctrl-C came first. */
+/** `replay --shrink` has no result, because Ctrl-C came first. */
 export function unshrunkSummary(file: string, reason: string, facts: readonly Fact[] = []): Summary {
   const { verdict } = merge({ questions: [incomplete] });
   const next = commandLine({ command: 'replay', file });

@@ -1,4 +1,4 @@
-/** The summary of a single run. The API, `replay`, `keep` and `shrink` add their own facts and outcome to it. */
+/** The summary of a single run. The API, `replay` and `keep` add their own facts and outcome to it. */
 
 import { isSameKey } from '../contract/finding-key.ts';
 import {

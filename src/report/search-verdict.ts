@@ -3,7 +3,7 @@
 import { failsSearch } from '../judge/gate.ts';
 import { nameOfRun } from '../run/index.ts';
 import { endedRunsOf, type JudgedReport, type JudgedScenario, joinedByCause, unitOf } from '../search/verdicts.ts';
-import { type CommandCall, commandLine, scenarioOptionsOf } from './command.ts';
+import { type CommandCall, commandLine, isSeedNumber, scenarioOptionsOf } from './command.ts';
 import { isOpen, rerunCall, shownScenarios } from './entries.ts';
 import { formatCount, pluralize } from './format.ts';
 import { inconclusiveTestsOf } from './plan-facts.ts';
@@ -130,12 +130,16 @@ export function nextStepOf(report: JudgedReport): string | undefined {
   return call && commandLine(call);
 }
 
-/** The command has to execute the run twice. `tutti run` repeats its first seed only if it has several seeds. */
+/**
+ * The command has to execute the run twice. `tutti explore` repeats the first run of the tests that `--test` selects.
+ * `tutti run` repeats its first seed only if it has several seeds.
+ */
 function divergenceCalls({ suite, counters }: JudgedScenario): CommandCall[] {
   return counters.coverage.diverged.examples.map((run) => {
     const call = rerunCall(suite, run);
-    const twice = call.command === 'explore' ? { selfCheck: '100%' } : { seeds: '2' };
-    return { ...call, options: { ...call.options, ...twice } };
+    if (suite.isRegression) return call;
+    if (run.planned.length > 0) return { ...call, command: 'explore' };
+    return isSeedNumber(run.seed) ? { ...call, options: { ...call.options, seeds: '2' } } : call;
   });
 }
 

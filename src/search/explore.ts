@@ -153,7 +153,7 @@ function searchesOf({ regressions, scenarios }: ExplorePlan, jobs: readonly Jobs
 }
 
 function suiteOf(prepared: PreparedScenario): Suite {
-  const { file, scenario, code, mutant, sets, protocolSpecifier } = prepared;
+  const { file, scenario, code, mutant, sets, replacements } = prepared;
   return {
     isRegression: false,
     file,
@@ -161,7 +161,7 @@ function suiteOf(prepared: PreparedScenario): Suite {
     fileStem: fileStemOf(prepared),
     protocol: code.name,
     mutant: mutant ?? null,
-    protocolSpecifier: protocolSpecifier ?? null,
+    protocolSpecifier: replacements.protocol ?? null,
     sets,
     seed: scenario.seed,
     expect: scenario.expect,

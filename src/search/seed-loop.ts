@@ -49,6 +49,8 @@ export interface SeedLoopOptions {
   readonly timeoutMs?: number | undefined;
   /** The fraction of runs to repeat and compare, in parts per million. Any fraction above 0 includes the first run. */
   readonly selfCheckPpm: number;
+  /** The values of `--test`. */
+  readonly tests?: readonly string[] | undefined;
   readonly stopOnFirst: boolean;
   /** Once this deadline is interrupted, no more runs start. */
   readonly deadline: Deadline;
@@ -124,7 +126,11 @@ export class SeedLoop {
     await job.run(this.#runnerOf(worker, job, finished));
     // A failed run has an entry, or is covered by one. The run that describes that entry is its check.
     const last = finished.findLast(({ hasFailed }) => !hasFailed);
-    const isChecked = !search.report.suite.isRegression && isSelfChecked(job.jobIndex, this.#options.selfCheckPpm);
+    const { tests, selfCheckPpm } = this.#options;
+    // The tests that the user has selected begin after the profiling job. Their check replaces its deferred one.
+    const isFirstSelected = search.hasPlan && tests !== undefined && job.jobIndex === 1;
+    const isSampled = isSelfChecked(isFirstSelected ? 0 : job.jobIndex, selfCheckPpm);
+    const isChecked = isSampled && !search.report.suite.isRegression;
     // The check of the profiling job waits until the search ends, to report findings sooner.
     if (isChecked && job.measuresProfile) search.profilingRun = last;
     else if (isChecked && last !== undefined) await this.#repeat(worker, last, job.deadline);

@@ -4,7 +4,7 @@
  */
 import type { ContractViolation, DiskReader, NodeId, Protocol, Topology } from '../contract/index.ts';
 import type { Diagnosis } from './diagnosis.ts';
-import type { SourceFinder, Tracer } from './engine/trace.ts';
+import type { SourceFinder } from './engine/trace.ts';
 import type { ProgramStatus } from './nodes/program-status.ts';
 import type { SimNodeSpec } from './nodes/spec.ts';
 
@@ -40,8 +40,6 @@ export interface SystemUnderTest extends Declarations {
   readonly violationsAtLoad?: readonly ContractViolation[];
   /** Its handlers wait for other threads, and enforce the limit of CPU time on those. */
   readonly enforcesHandlerLimit?: boolean;
-  /** Set if its packets are TCP segments. The tracer writes them as a pcapng file. `names` are those of the nodes. */
-  readonly captureTraffic?: (names: readonly string[], write: (block: Uint8Array) => void) => Tracer;
   /** The values to mask in the reports of a run that has read these files. Without it, nothing is masked. */
   readonly findCredentials?: ((filesRead: Iterable<string>) => readonly string[]) | undefined;
   /** The likely cause, on this machine, of a run that does not repeat. */

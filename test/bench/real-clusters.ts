@@ -24,7 +24,7 @@ export type Defer = (cleanUp: () => unknown) => void;
 const room = 'general';
 const timeoutMs = 60_000;
 
-/** The cluster of `tutti cluster serve --local`, without its limit on the rate of a user. */
+/** The cluster of a bare `tutti cluster serve`, without its limit on the rate of a user. */
 export async function startTutti(folder: string, senders: number, defer: Defer): Promise<RealCluster> {
   const users = Array.from({ length: senders }, (_, nth) => `user${nth}`);
   const file = await ensureLocalCluster(folder, { ports: await freePorts(localPortCount), users });
@@ -32,7 +32,7 @@ export async function startTutti(folder: string, senders: number, defer: Defer):
   const config = readConfig(file);
   for (const name of Object.keys(config.nodes)) {
     const lines: string[] = [];
-    const { child, ended, isListening } = spawnServer([file, '--node', name], (line) => lines.push(line));
+    const { child, ended, isListening } = spawnServer([file, name], (line) => lines.push(line));
     defer(() => child.kill('SIGKILL') && ended);
     if (!(await isListening)) throw new Error(`${name} does not start: ${lines.join('\n')}`);
   }

@@ -35,7 +35,7 @@ it('leaves the length of stack traces as it was after a refused call', () => {
 it('prints the same in another folder, time zone and locale', async () => {
   const traceIn = async (environment: Record<string, string>) => {
     const folder = temporaryFolder({ 'main.cjs': fixture('unrepeatable'), 'tutti.yaml': scenario });
-    await tutti(folder, ['run', 'tutti.yaml', '--trace', 'trace.jsonl'], { environment });
+    await tutti(folder, ['replay', 'tutti.yaml', '--trace', 'trace.jsonl'], { environment });
     return readFileSync(join(folder, 'trace.jsonl'), 'utf8')
       .match(/.*"printed".*/g)
       ?.join('\n');

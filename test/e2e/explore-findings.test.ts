@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { loadFailure } from '../../src/api/index.ts';
+import { loadFailure, shrink } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { asFound, failureOf } from '../../src/search/failures/failure.ts';
 import { failureText } from '../../src/search/failures/file-text.ts';
@@ -147,8 +147,10 @@ it('the first run of shrinking has the failed test alone, and replaces the run a
   const file = entries[0]!.file!;
   const { case: shared, finding } = loadFailure(join(folder, file));
   expect(shared.tests.length).toBeGreaterThan(1);
-  await tutti(folder, ['shrink', file, '--runs', '1', '--out', 'alone.json']);
-  expect(asFound(loadFailure(join(folder, 'alone.json'))).case.tests).toMatchObject([{ name: finding.test }]);
+  const alone = join(folder, 'alone.json');
+  const shrunk = shrink(loadFailure(join(folder, file)), { runs: 1, scenario: join(folder, 'chat.yaml') });
+  writeFileSync(alone, failureText(shrunk, alone));
+  expect(asFound(loadFailure(alone)).case.tests).toMatchObject([{ name: finding.test }]);
   for (const options of [[], ['--found']])
     expect((await tutti(folder, ['replay', 'alone.json', ...options])).code).toBe(1);
 });

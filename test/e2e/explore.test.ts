@@ -43,7 +43,7 @@ describe('an exploration with worker threads', () => {
   ])('has the same report of $kind without threads, and in merged shards', async ({ text, options }) => {
     const folder = temporaryFolder({ 's/lossy.yaml': text, 's/calm.yaml': small });
     const explore = (...words: readonly string[]) =>
-      reportOf(folder, 'explore', 's', '--seeds', '4', '--self-check', '30%', ...options, ...words);
+      reportOf(folder, 'explore', 's', '--seeds', '4', ...options, ...words);
     const whole = await explore('--workers', '2');
     expect(whole.exitCode).toBe(1);
     expect(scenarioOf(whole).entries[0]?.counterexample === null).toBe(options.length > 0);

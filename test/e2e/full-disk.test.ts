@@ -18,7 +18,7 @@ function folderWithScenario(): string {
 describe.skipIf(process.platform === 'win32')('with a full disk', () => {
   it('a trace is reported as incomplete', async () => {
     const folder = folderWithScenario();
-    const { code, err } = await tutti(folder, ['run', 's.yaml', '--trace', 't.jsonl'], { maxFileBlocks: 2 });
+    const { code, err } = await tutti(folder, ['replay', 's.yaml', '--trace', 't.jsonl'], { maxFileBlocks: 2 });
     expect([code, err]).toEqual([2, `t.jsonl: ${tooLarge}\n  the trace is incomplete\n`]);
   });
 

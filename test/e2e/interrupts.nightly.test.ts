@@ -15,7 +15,7 @@ const traits = 'double no-dedupe skip';
 const commands = [
   ['run chat.yaml --seeds 999', 'SIGINT'],
   ['explore chat.yaml --seeds 2 --workers 1', 'SIGTERM'],
-  ['shrink chat.yaml:2', 'SIGINT'],
+  ['replay chat.yaml:2 --shrink', 'SIGINT'],
 ] as const;
 
 it.each(commands)('tutti %s has saved each announced failure after %s', async (words, signal) => {
@@ -34,7 +34,7 @@ it.each(commands)('tutti %s has saved each announced failure after %s', async (w
   // A fast machine may be done, and without a handler the signal itself ends the process.
   expect([130, 1, 0, null], context).toContain(code);
   const announced = Array.from(printed.matchAll(/failures\/(\S+\.json)/g), ([, name]) => name);
-  if (code === 130 && !words.startsWith('shrink')) expect(announced, context).not.toEqual([]);
+  if (code === 130 && !words.endsWith('--shrink')) expect(announced, context).not.toEqual([]);
   expect(saved(), context).toEqual(expect.arrayContaining(announced));
   for (const name of saved()) expect(replay(join(out, name)).answer, `${name} ${context}`).toBe('occurs');
 });

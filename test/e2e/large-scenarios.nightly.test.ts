@@ -1,8 +1,7 @@
 /** Large scenarios by the build: they get more heap than Node gives by default, and end as others do. */
-import { readFileSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { type CommandOptions, type CommandResult, tutti } from '../support/command.ts';
+import { type CommandOptions, type CommandResult, startTutti, tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const large = `
@@ -40,12 +39,13 @@ describe('a large scenario', () => {
   });
 
   it('can be interrupted through its first process', async () => {
-    const folder = temporaryFolder({ 'large.yaml': large.replace('broadcasts: 4', 'broadcasts: 100000') });
-    const trace = join(folder, 'trace');
-    const interruptAt = () => (statSync(trace, { throwIfNoEntry: false })?.size ?? 0) > 0;
-    const { code, out } = await run(folder, ['--trace', trace], { interruptAt });
+    const long = large.replace('broadcasts: 4', 'broadcasts: 100000');
+    const running = telling.replace("relay('telling')", "relay('telling', () => console.log('running'))");
+    const folder = temporaryFolder({ 'large.yaml': long, 'telling.ts': running });
+    const interruptAt = () => command.err().includes('running');
+    const command = startTutti(folder, ['run', 'large.yaml', '--protocol', './telling.ts'], { interruptAt });
+    const { code, out } = await command.ended;
     expect(code).toBe(130);
     expect(out).toMatch(/^\? large is inconclusive: interrupted, .*\n$/);
-    expect(readFileSync(trace, 'utf8')).not.toContain('tutti-trace-end');
   });
 });

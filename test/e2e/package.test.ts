@@ -97,7 +97,7 @@ it.each([
     folder,
   );
   expect(shell('node_modules/.bin/vitest run', folder)).toMatch(/Tests +4 passed/);
-  const report = shell(`${tutti} init --program && ${tutti} run tutti.yaml --html run.html; echo "exit $?"`, folder);
+  const report = shell(`${tutti} init --program && ${tutti} run tutti.yaml --reporter html; echo "exit $?"`, folder);
   expect(report).toMatch(/✗ not delivered.*exit 1\n$/s);
 });
 

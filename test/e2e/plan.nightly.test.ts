@@ -32,11 +32,11 @@ async function search(folder: string, options: Partial<ExplorationOptions>) {
 const countersOf = async (folder: string, ...words: readonly string[]) =>
   scenarioOf(await reportOf(folder, ...words)).counters;
 
-it('tutti plan lists the tests that explore tries, and random runs follow', async () => {
+it('tutti list tests shows the tests that explore tries, and random runs follow', async () => {
   const folder = temporaryFolder(filesOf({ ...chat, chaos: [] }));
-  expect((await tutti(folder, ['plan'])).out).toMatch(/line-breaks +\d+ +the server truncates a text/);
-  const smoke = (await tutti(folder, ['plan', '--list', 'smoke'])).out.trimEnd().split('\n');
-  const planned: PlanEntry[] = JSON.parse((await tutti(folder, ['plan', '--json'])).out).tests;
+  expect((await tutti(folder, ['list', 'tests'])).out).toMatch(/line-breaks +\d+ +the server truncates a text/);
+  const smoke = (await tutti(folder, ['list', 'tests', '--test', 'smoke'])).out.trimEnd().split('\n');
+  const planned: PlanEntry[] = JSON.parse((await tutti(folder, ['list', 'tests', '--json'])).out).tests;
   const smokeJobs = planned.find(({ stage }) => stage !== 'smoke')!.job;
   const { verdict, tests, runs } = await search(folder, { seeds: smokeJobs + 2 });
   expect(verdict).toBe('passed');

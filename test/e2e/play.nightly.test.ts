@@ -49,7 +49,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     expect([exitCode, replayed.digest]).toEqual([1, ...(await digests())]);
     expect(await texts('.findings b')).toEqual([replayed.finding.description]);
 
-    await tutti(folder, ['play', file, '--out', 'failure.html']);
+    await tutti(folder, ['play', file, '--html', 'failure.html']);
     const failure = await open('failure.html');
     expect(await failure.digests()).toEqual([replayed.digest]);
     await failure.page.getByRole('checkbox').click();
@@ -97,7 +97,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
   });
 
   it('says where the saved run of an own protocol belongs, and which settings it needs', async () => {
-    await tutti(folder, ['play', './own.ts', '--set', 'topology.clients=4', '--out', 'four.html']);
+    await tutti(folder, ['play', './own.ts', '--set', 'topology.clients=4', '--html', 'four.html']);
     const { texts, digests, save } = await open('four.html');
     const file = await save();
     expect(readFileSync(join(folder, file), 'utf8')).not.toContain(folder);
@@ -110,7 +110,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
   });
 
   it('reports a faulty handler, and keeps the actions', async () => {
-    await tutti(folder, ['play', './own.ts', '--set', 'limits.handler=2s', '--out', 'own.html']);
+    await tutti(folder, ['play', './own.ts', '--set', 'limits.handler=2s', '--html', 'own.html']);
     const { page, click, texts } = await open('own.html');
     await click('Send');
     const errors = { throw: /<b>no<\/b>.*own\.ts:4/, random: /Math\.random.*own\.ts:5/, loop: /does not return/ };

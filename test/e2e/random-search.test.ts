@@ -28,7 +28,7 @@ it('a search is inconclusive until its smoke tests have run, unless it selects o
 it.each([
   ['explore --test crashes', 'only random runs'],
   ['run --test steps', 'only random runs'],
-  ['plan', 'no test plan'],
+  ['list tests', 'no test plan'],
 ])('tutti %s is an error', async (words, message) => {
   const ended = await tutti(folderWith(cheap), words.split(' '));
   expect(ended).toMatchObject({ code: 2, err: expect.stringContaining(message) });

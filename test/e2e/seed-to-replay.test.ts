@@ -31,12 +31,12 @@ it('leads from a seed to a file, and from there to the same failure', async () =
   expect(existsSync(join(folder, entries[0]?.file ?? 'none'))).toBe(true);
 });
 
-it('replay and shrink take a scenario with a seed', async () => {
+it('replay takes a scenario with a seed', async () => {
   const folder = temporaryFolder({ 'lossy.yaml': lossy, 'calm.yaml': lossy.replace('40%', '0%') });
   expect(await replayJson(folder, 'calm.yaml:3')).toMatchObject({ exitCode: 0, seed: '3' });
   const { exitCode, file } = await replayJson(folder, 'lossy.yaml:3');
   expect([exitCode, file]).toEqual([1, expect.stringMatching(/^failures.lossy-[a-z-]+-network-3\.json$/)]);
-  const shrunk = JSON.parse((await tutti(folder, ['shrink', 'lossy.yaml:3', '--json'])).out);
+  const shrunk = JSON.parse((await tutti(folder, ['replay', 'lossy.yaml:3', '--shrink', '--json'])).out);
   expect(shrunk).toMatchObject({ exitCode: 0, out: file.replace('.json', '-shrunk.json') });
 });
 

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../support/command.ts';
-import { project } from '../support/user-project.ts';
+import { project, runProgram } from '../support/user-project.ts';
 
 /** Its bug needs 40 peers and 60 messages, which take 137,000 events. */
 const flood = `import { defineProtocol } from 'tutti/contract';
@@ -24,14 +24,19 @@ export default defineProtocol({
   },
 });`;
 
+/** A few runs are enough to need the memory. */
+const shrinker = `import { writeFileSync } from 'node:fs';
+import { loadFailure, shrink } from 'tutti';
+import { failureText } from './node_modules/tutti/dist/search/failures/file-text.js';
+
+writeFileSync('shrunk.json', failureText(shrink(loadFailure(process.argv[2]), { runs: 8 }), 'shrunk.json'));`;
+
 it('shrinks a long run in little memory, and does not enlarge its file', async () => {
   const scenario = '{ protocol: ./flood.mjs, topology: { clients: 40, rooms: 1 }, workload: { broadcasts: 60 } }';
-  const folder = project({ 'flood.mjs': flood, 'tutti.yaml': scenario });
+  const folder = project({ 'flood.mjs': flood, 'shrink.mjs': shrinker, 'tutti.yaml': scenario });
   await tutti(folder, ['run']);
   const found = join('failures', readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))!);
-  const environment = { NODE_OPTIONS: '--max-old-space-size=300' };
-  const shrunk = await tutti(folder, ['shrink', found, '--runs', '8', '--out', 'shrunk.json'], { environment });
-  expect(shrunk.code, shrunk.err).toBe(0);
+  await runProgram(folder, '--max-old-space-size=300', 'shrink.mjs', found);
   const sizeOf = (file: string) => readFileSync(join(folder, file)).length;
   expect(sizeOf('shrunk.json')).toBeLessThanOrEqual(sizeOf(found));
 });

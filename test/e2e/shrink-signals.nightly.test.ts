@@ -1,4 +1,4 @@
-/** Signals to `tutti shrink` before its first reduction. */
+/** Signals to `tutti replay --shrink` before its first reduction. */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -24,17 +24,20 @@ export default relay('busy', (host) => {
   tick(80_000_000);
 });`;
 
-describe.each(['SIGINT', 'SIGTERM'] as const)('at %s, tutti shrink ends', (signal) => {
+describe.each(['SIGINT', 'SIGTERM'] as const)('at %s, tutti replay --shrink ends', (signal) => {
   it.each([
     ['the run of a seed', 'busy.yaml:1', 'true'],
-    ['its first run', 'failure.json', 'true'],
+    ['its first run', undefined, 'true'],
   ])('%s', async (_, given, isBusy) => {
     const folder = temporaryFolder({ 'busy.ts': throwsUnless('false'), 'busy.yaml': busy });
-    await tutti(folder, ['shrink', 'busy.yaml:1', '--runs', '1', '--out', 'failure.json']);
+    const { file } = JSON.parse((await tutti(folder, ['replay', 'busy.yaml:1', '--json'])).out);
     writeFileSync(join(folder, 'busy.ts'), throwsUnless(isBusy));
     const before = readdirSync(folder, { recursive: true });
     const output = () => command.out() + command.err();
-    const command = startTutti(folder, ['shrink', given], { interruptAt: () => output().includes('running'), signal });
+    const command = startTutti(folder, ['replay', given ?? file, '--shrink'], {
+      interruptAt: () => output().includes('running'),
+      signal,
+    });
     const { code, out } = await command.ended;
     expect(output()).not.toContain('finished');
     expect([code, out]).toEqual([130, expect.stringContaining('before shrinking began')]);

@@ -23,7 +23,7 @@ beforeAll(async () => {
 
 it('the picture of the Node service is what --svg writes', async () => {
   await tutti(folder, ['init', '--program', 'my-chat']);
-  await tutti(folder, ['run', 'my-chat/tutti.yaml', '--svg', 'lost.svg']);
+  await tutti(folder, ['replay', 'my-chat/tutti.yaml', '--svg', 'lost.svg']);
   const svg = readFileSync(join(folder, 'lost.svg'), 'utf8');
   if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync('scenarios/manual/lost.svg', svg);
   // The times of a program depend on the version of Node.
@@ -164,7 +164,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     const server = join(folder, 'noisy/server.mjs');
     const noise = "for (let nth = 0; nth < 5000; nth++) console.log('<img src=x>', nth);";
     writeFileSync(server, `${readFileSync(server, 'utf8')}\n${noise}`);
-    await tutti(folder, ['run', 'noisy/tutti.yaml', '--html', 'noisy.html']);
+    await tutti(folder, ['replay', 'noisy/tutti.yaml', '--html', 'noisy.html']);
     const { page, pane, selectedIn, event } = await open('noisy.html');
     expect(await page.title()).toBe('noisy');
     await pane('Diagram').getByText('GET /general').first().click();
@@ -179,7 +179,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     const scenario =
       'protocol: chat-server\ntopology: { clients: 10, rooms: 1 }\nworkload: { broadcasts: 5700, every: 20ms }';
     writeFileSync(join(folder, 'long.yaml'), scenario);
-    await tutti(folder, ['run', 'long.yaml', '--html', 'long.html']);
+    await tutti(folder, ['replay', 'long.yaml', '--html', 'long.html']);
     const { page, pane, event } = await open('long.html');
     await page.getByLabel('Events').selectOption('all');
     await pane('Diagram').press('Home');
@@ -211,7 +211,7 @@ topology: { clients: 2, rooms: 1 }
 operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 200ms, client: c1, broadcast: general }]`;
     writeFileSync(join(folder, 'swapping.ts'), protocol);
     writeFileSync(join(folder, 'swapping.yaml'), scenario);
-    await tutti(folder, ['run', 'swapping.yaml', '--html', 'swapping.html']);
+    await tutti(folder, ['replay', 'swapping.yaml', '--html', 'swapping.html']);
     const { page, pane } = await open('swapping.html');
     expect(await page.textContent('.block .steps')).toContain('swapping.ts:7');
     expect(await pane('Timeline').textContent()).toContain('swapping.ts:7');
@@ -227,18 +227,8 @@ operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 200ms, client:
     edit('twice/server.mjs', 'of listeners', `of [...listeners, ...listeners] /* ${secret} */`);
     const scenario = 'twice/tutti.yaml';
     edit(scenario, 'server.mjs', `server.mjs, env: { API_TOKEN: ${secret} }`);
-    await tutti(folder, [
-      'run',
-      scenario,
-      '--set',
-      'faults=[]',
-      '--html',
-      'twice/run.html',
-      '-r',
-      'html',
-      '-o',
-      'twice',
-    ]);
+    await tutti(folder, ['replay', scenario, '--set', 'faults=[]', '--html', 'twice/run.html']);
+    await tutti(folder, ['run', scenario, '--set', 'faults=[]', '-r', 'html', '-o', 'twice']);
     for (const file of ['twice/run.html', 'twice/report.html']) {
       const { page } = await open(file);
       expect(await page.textContent('.block .steps')).toMatch(/twice\/server\.mjs:\d/);
@@ -255,7 +245,7 @@ operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 200ms, client:
       .replace('unacknowledged: mine', `[${literal}]: ${literal}`)
       .replace('heads.set(room, position);', `throw new Error(${literal});`);
     writeFileSync(join(folder, 'hostile.ts'), protocol);
-    await tutti(folder, ['run', './hostile.ts', '--seed', hostile, '--html', 'hostile.html', '--svg', 'hostile.svg']);
+    await tutti(folder, ['replay', `./hostile.ts:${hostile}`, '--html', 'hostile.html', '--svg', 'hostile.svg']);
     const { page, pane, event } = await open('hostile.html');
     expect(await page.textContent('.block')).toContain(hostile);
     await pane('Diagram').locator('.sent').first().click();

@@ -106,8 +106,9 @@ const hasPlugin = spawnSync('docker', ['compose', 'version']).status === 0;
 describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-compose'])], () => {
   it('runs, and its failure shrinks and replays without a secret in its file', async () => {
     const { folder, run } = project();
-    const first = await run('run', 'tutti.yaml', '--trace', 'trace.jsonl');
+    const first = await run('run', 'tutti.yaml');
     expect(first.out + first.err).toMatch(/code 42.*networks back, default/s);
+    await run('replay', 'tutti.yaml', '--trace', 'trace.jsonl');
     const trace = readFileSync(join(folder, 'trace.jsonl'), 'utf8').split('\n');
     expect(trace.join()).toContain('prints: ******* ***************');
     const lines = trace.flatMap((entry) => /"printed".* prints: \[(.*?)\]/.exec(entry)?.[1] ?? []);
@@ -115,17 +116,17 @@ describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-co
     const web = ['web starts', 'web starts', 'early starts', 'web is healthy', 'web is healthy', 'late starts'];
     expect(lines).toEqual([...web, 'job is done', ...start, ...start]);
 
-    await run('shrink', 'tutti.yaml', '--out', 'failure.json');
-    const text = readFileSync(join(folder, 'failure.json'), 'utf8');
+    const { out: shrunk } = JSON.parse((await run('replay', 'tutti.yaml', '--shrink', '--json')).out);
+    const text = readFileSync(join(folder, shrunk), 'utf8');
     expect(text).not.toContain('hunter');
     expect(JSON.parse(text)).toMatchObject({
       secretFiles: ['../.env', '../db.env', '../key.txt'],
       case: { faults: [expect.anything()] },
     });
-    expect(await run('replay', 'failure.json')).toMatchObject({ code: 1, out: expect.stringContaining('code 42') });
+    expect(await run('replay', shrunk)).toMatchObject({ code: 1, out: expect.stringContaining('code 42') });
 
-    await run('shrink', 'unhealthy.yaml', '--runs', '1', '--out', 'stuck.json');
-    const stuck = readFileSync(join(folder, 'stuck.json'), 'utf8');
+    const { file } = JSON.parse((await run('replay', 'unhealthy.yaml', '--json')).out);
+    const stuck = readFileSync(join(folder, file), 'utf8');
     expect(JSON.parse(stuck).finding.check).toBe('not-ready');
     expect(stuck).not.toContain('hunter');
 
@@ -139,7 +140,7 @@ describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-co
     expect(fingerprintAfterChanging('compose.yaml')).not.toBe(JSON.parse(text).fingerprint);
 
     rmSync(join(folder, '../key.txt'));
-    expect((await run('replay', 'failure.json')).err).toContain('key.txt');
+    expect((await run('replay', shrunk)).err).toContain('key.txt');
   }, 300_000);
 
   it('gets each error once, with the file that causes it', async () => {

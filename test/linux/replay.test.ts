@@ -1,6 +1,7 @@
 /**
- * Replays a failure that another machine has recorded. To record it again, delete the file and run
- * `tutti shrink scenarios/examples/linux/redis/redis-everysec.yaml --out test/fixtures/failures/redis-everysec.json`.
+ * Replays a failure that another machine has recorded. To record it again, run
+ * `tutti replay scenarios/examples/linux/redis/redis-everysec.yaml --shrink`, and move the result to
+ * `test/fixtures/failures/redis-everysec.json`. Its `scenario` is a relative path, so adjust it.
  */
 import { expect, it } from 'vitest';
 import { replay } from '../../src/api/index.ts';

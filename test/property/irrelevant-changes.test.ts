@@ -52,7 +52,7 @@ async function outcomeOf(env: object, faults: readonly object[], known: readonly
     known,
   };
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
-  const options = ['--workers', '0', '--no-shrink', '--self-check', '0', '--json'];
+  const options = ['--workers', '0', '--no-shrink', '--json'];
   const { code, out } = await tutti(folder, ['explore', '--seeds', '1', ...options]);
   const report = reportSchema.parse(JSON.parse(out));
   expect(report.errors).toEqual([]);

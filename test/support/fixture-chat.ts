@@ -1,10 +1,10 @@
 /** Scenarios for `test/fixtures/programs/chat`. Its traits select guarantees and planted bugs. */
 
 import { join, resolve } from 'node:path';
-import { simulate } from '../../src/api/index.ts';
+import { type Run, simulate } from '../../src/api/index.ts';
 import { type OpenQuestion, questionsOfBatch } from '../../src/judge/index.ts';
 import { labelOfRun } from '../../src/run/index.ts';
-import type { RunReport, RunResult } from '../../src/run/result.ts';
+import type { RunResult } from '../../src/run/result.ts';
 import { sumOfCounters } from '../../src/search/totals/counters.ts';
 import { countersOf } from '../../src/search/totals/of-run.ts';
 import { causesOf } from './results.ts';
@@ -35,7 +35,7 @@ export function smallChaosChat(traits: string, chaos: readonly string[]) {
 }
 
 /** Runs the chat of the fixtures with these traits. `keys` replace those of the scenario. */
-export function runChat(traits: string, keys: object = {}): RunResult & RunReport {
+export function runChat(traits: string, keys: object = {}): Run {
   const scenario = {
     programs: {
       server: chatProgram('server', traits),

@@ -78,7 +78,7 @@ export async function exploreSabotaged(
     known,
   };
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
-  const options = ['--test', test, '--workers', '0', '--no-shrink', '--self-check', '0'];
+  const options = ['--test', test, '--workers', '0', '--no-shrink'];
   const report = await reportOf(folder, 'explore', 'tutti.yaml', ...options);
   return { code: report.exitCode, errors: report.errors, ...scenarioOf(report) };
 }

@@ -26,6 +26,7 @@ import {
   maxWorkers,
   type OptionValues,
   parseCount,
+  parseSeed,
   setOption,
   workersOption,
 } from '../options.ts';
@@ -40,7 +41,7 @@ const compareOptions = {
     value: 'count',
     help: `number of random runs for each protocol and fault model (default: ${defaultSeeds})`,
   },
-  seed: { short: 's', value: 'seed', help: 'the first seed (default: 1)' },
+  seed: { short: 's', value: 'number', help: 'the first seed (default: 1)' },
   set: { ...setOption, help: 'change the scenarios, for example --set topology.clients=9 (repeatable)' },
   out: folderOption,
   json: jsonOption,
@@ -66,7 +67,7 @@ async function compareProtocols(
 ): Promise<ExitCode> {
   const { set = [], out = defaultFolder } = request;
   const candidates = candidatesOf(given.length > 0 ? given : [...registry.keys()]);
-  const firstSeed = parseCount('--seed', request.seed ?? '1', 1, 1e12);
+  const firstSeed = parseSeed(request.seed ?? '1');
   const seeds = parseCount('--seeds', request.seeds ?? String(defaultSeeds), 1, maxSeeds);
   const workers =
     request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers);

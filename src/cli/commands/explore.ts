@@ -9,7 +9,6 @@ import { entriesOf } from '../../report/entries.ts';
 import { ExplorationProgress, pluralize } from '../../report/index.ts';
 import type { Markup } from '../../report/pictures/markup.ts';
 import { nameOfRun } from '../../run/index.ts';
-import { fraction } from '../../scenario/values/units.ts';
 import { defaultOptions, type ExplorationOptions } from '../../search/explore.ts';
 import { openBase } from '../../search/gate/base.ts';
 import type { RunRequest } from '../../search/job.ts';
@@ -29,7 +28,7 @@ import {
   optionGroup,
   parseCount,
   parseMs,
-  parseQuantity,
+  parseSeed,
   runAndExploreOptions,
   scenariosArgument,
   workersOption,
@@ -59,7 +58,6 @@ const exploreOptions = {
       value: 'i/n',
       help: 'run only the i-th of n parts of the tests and seeds, and write its report for tutti merge (default: TUTTI_SHARD)',
     },
-    selfCheck: { value: 'fraction', help: 'fraction of the runs to repeat as a determinism check (default: 2%)' },
     shrink: { isNegated: true, help: 'do not shrink failures' },
   }),
   ...optionGroup('Pull requests:', {
@@ -92,7 +90,7 @@ Exit codes:
   1    failed: there is a finding that the scenario neither expects nor lists as known
   2    wrong options, scenario or protocol, or a report could not be written
   3    inconclusive: the report gives the reason and the remedy
-  4    a repeated run differs from the first one
+  4    not deterministic: a repeated run differs from the first one
   70   a bug in tutti
   130  interrupted by a signal or a closed pipe; what was found is reported`,
   action: exploreScenarios,
@@ -231,19 +229,13 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
     shardOption,
     shard: shardOption?.shard,
     forMs,
-    firstSeed: request.seed === undefined ? undefined : parseCount('--seed', request.seed, 1, 1e12),
+    firstSeed: request.seed === undefined ? undefined : parseSeed(request.seed),
     seeds: request.seeds === undefined ? unstatedSeeds : parseCount('--seeds', request.seeds, 1, maxSeeds),
     tests: request.test,
     workers:
       request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers),
-    selfCheckPpm:
-      request.selfCheck === undefined ? defaultOptions.selfCheckPpm : parsePpm('--self-check', request.selfCheck),
     timeoutMs: request.timeout === undefined ? undefined : parseMs('--timeout', request.timeout),
     shrinkRuns: shrink ? defaultOptions.shrinkRuns : 0,
     stopOnFirst,
   };
-}
-
-function parsePpm(option: string, text: string): number {
-  return text === '0' ? 0 : parseQuantity(option, text, fraction);
 }

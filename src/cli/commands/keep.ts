@@ -49,7 +49,7 @@ Exit codes:
   1    failed: a run has the recorded finding, or another one that is not listed as known
   2    wrong options, or a file that cannot be replayed
   3    inconclusive: the runs do not show that the bug is gone
-  4    the replay differs, although nothing has changed
+  4    not deterministic: the replay differs, although nothing has changed
   70   a bug in tutti
   130  interrupted`,
   action: keepFailures,

@@ -1,5 +1,6 @@
 /**
- * `tutti list` prints scenario files, built-in protocols, properties, kinds of faults, or the keys of a scenario file.
+ * `tutti list` prints scenario files, the tests of a scenario, built-in protocols, properties, kinds of faults, or
+ * the keys of a scenario file.
  */
 
 import { dirname, resolve } from 'node:path';
@@ -21,10 +22,18 @@ import { registry } from '../../search/load/built-in-protocols.ts';
 import { readCompose } from '../../search/load/compose.ts';
 import { pickOne } from '../errors.ts';
 import { findScenarioFiles, ownScenarioPaths } from '../inputs.ts';
-import { defaultScenariosHelp, defineCommand, jsonOption, type OptionValues } from '../options.ts';
+import { listTests } from '../list-tests.ts';
+import {
+  defaultScenariosHelp,
+  defineCommand,
+  jsonOption,
+  type OptionValues,
+  optionGroup,
+  setOption,
+} from '../options.ts';
 import { toolVersion as nameAndVersion, type Terminal } from '../terminal.ts';
 
-const listKinds = ['scenarios', 'protocols', 'properties', 'faults', 'keys'] as const;
+const listKinds = ['scenarios', 'tests', 'protocols', 'properties', 'faults', 'keys'] as const;
 
 type LabeledText = readonly [label: string, text: string];
 
@@ -36,9 +45,19 @@ interface Item {
   readonly details: readonly LabeledText[];
 }
 
+const testOptions = optionGroup('Tests:', {
+  test: {
+    value: 'name',
+    isList: true,
+    help: 'list the tests that NAME selects, such as smoke or crashes; --verbose adds their steps (repeatable)',
+  },
+  set: setOption,
+});
+
 const listOptions = {
   verbose: { short: 'v', help: 'print all details' },
   json: jsonOption,
+  ...testOptions,
 } as const;
 
 export const listCommand = defineCommand({
@@ -46,11 +65,13 @@ export const listCommand = defineCommand({
     { syntax: '<kind>', help: listKinds.join(' | ') },
     {
       syntax: '[scope...]',
-      help: `after "keys": either programs or protocols; after "scenarios": the folders to search (default: ${defaultScenariosHelp}, or else the scenarios that come with tutti)`,
+      help: `after "keys": either programs or protocols; after "tests": a scenario with programs and the key chaos (default: tutti.yaml); after "scenarios": the folders to search (default: ${defaultScenariosHelp}, or else the scenarios that come with tutti)`,
     },
   ],
   options: listOptions,
   example: 'tutti list keys programs',
+  details: `tutti list tests summarizes the test plan of tutti explore. The plan is built from a first run that
+profiles the system. This command makes that run, but does not check it.`,
   action: listItems,
 });
 
@@ -61,6 +82,12 @@ function listItems(
   terminal: Terminal,
 ): ExitCode {
   const chosen = pickOne('tutti list', kind, listKinds);
+  if (chosen === 'tests') {
+    listTests(scopes, options, terminal);
+    return ExitCode.ok;
+  }
+  const misplaced = Object.keys(options).find((name) => name in testOptions);
+  if (misplaced !== undefined) throw InputError.of(`--${misplaced}`, 'works only with tutti list tests');
   const items = itemsOf[chosen](scopes);
   if (options.json === true) {
     const list = items.map(({ name, columns, summary, details }) => ({
@@ -76,7 +103,9 @@ function listItems(
   return ExitCode.ok;
 }
 
-const itemsOf: Readonly<Record<(typeof listKinds)[number], (scopes: readonly string[]) => readonly Item[]>> = {
+type ItemKind = Exclude<(typeof listKinds)[number], 'tests'>;
+
+const itemsOf: Readonly<Record<ItemKind, (scopes: readonly string[]) => readonly Item[]>> = {
   scenarios: scenarioItems,
   protocols: () => [...registry.values()].map(protocolItem),
   properties: () => {

@@ -23,7 +23,7 @@ import type { Terminal } from '../terminal.ts';
 const defaultPage = 'play.html';
 
 const playOptions = {
-  out: { short: 'o', value: 'file', help: `the page to write (default: ${defaultPage})` },
+  html: { value: 'file', help: `the web page to write (default: ${defaultPage})` },
   protocol: protocolOption,
   set: setOption,
 } as const;
@@ -45,12 +45,12 @@ Its Save button downloads a file for tutti replay. Programs cannot run in a brow
 });
 
 function writePage(file: string | undefined, request: PlayRequest, terminal: Terminal): ExitCode {
-  const { out = defaultPage } = request;
+  const { html: out = defaultPage } = request;
   if (!/\.html?$/.test(out))
-    throw InputError.of('--out', `${out} is not an HTML file`, 'give a name that ends in .html');
+    throw InputError.of('--html', `${out} is not an HTML file`, 'give a name that ends in .html');
   const given = file ?? request.protocol;
   const opened = given === undefined ? undefined : openSetup(given, request);
-  requireDistinctFiles([['out', out]], opened ? inputFilesOf(opened.prepared) : []);
+  requireDistinctFiles([['html', out]], opened ? inputFilesOf(opened.prepared) : []);
   const { protocolSpecifier = '' } = opened?.prepared ?? {};
   const modules = isProtocolFile(protocolSpecifier) ? compileProtocol(protocolSpecifier) : [];
   writeAtomically(out, [playPageOf(opened ? [opened.setup] : shippedSetups(request.set), modules)]);

@@ -49,12 +49,15 @@ import {
 import { replayFolder } from '../replay-folder.ts';
 import { replayLogs } from '../replay-logs.ts';
 import { replaySeed } from '../replay-seed.ts';
+import { shrinkFailure } from '../replay-shrink.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 import { traceFiles, traceOptions, withTrace } from '../trace-file.ts';
 
 const replayOptions = {
   ...optionGroup('Run:', {
     found: { help: 'repeat the failure as it was found, before it was shrunk' },
+    shrink: { help: 'reduce the failure to the faults and operations that it needs, and write it to NAME-shrunk.json' },
+    test: { value: 'name', help: 'for a scenario: run this test of its test plan' },
     protocol: protocolOption,
     set: { ...setOption, help: 'change the system, for example --set programs.db.env.SYNC=on (repeatable)' },
     workers: { ...workersOption, help: `for a folder: ${workersOption.help}` },
@@ -96,6 +99,7 @@ If it passes after a change, prove the fix with tutti keep.
 For a folder, replay prints one line for each open failure: each one that is neither kept nor accepted.
 A kept failure is open again if it no longer passes.
 If you give a scenario and its run passes, replay shows each fault and the messages sent around that time.
+--shrink overwrites no file, and saves its progress. After Ctrl-C, shrink the result to continue.
 
 Exit codes (if several apply, the first of 130, 70, 2, 4, 1, 3, 0 is used):
   0   passed: the recorded finding does not occur after a change, which is no proof of a fix
@@ -106,7 +110,8 @@ Exit codes (if several apply, the first of 130, 70, 2, 4, 1, 3, 0 is used):
   70  a bug in tutti
   130 interrupted
 
---logs, --exec and --copy give no verdict. They exit with 0, or with 2 if they or the command fail.`,
+--logs, --exec and --copy give no verdict. They exit with 0, or with 2 if they or the command fail.
+--shrink exits with 0 if it has shrunk the failure, and otherwise like a replay.`,
   action: replayFailures,
 });
 
@@ -145,6 +150,7 @@ export async function replayFailures(
 export async function replayFailure(given: string, options: ReplayRequest, terminal: Terminal): Promise<ExitCode> {
   const { until, follow, found, protocol, set, json = false } = options;
   const listingOptions: EventFilter = { until: until === undefined ? undefined : parseUntil(until), follow };
+  if (options.shrink) return shrinkFailure(given, options, terminal);
   if (options.logs !== undefined) return replayLogs(given, options, listingOptions.until, terminal);
   if (options.exec) return execOnMachine(given, options, listingOptions.until, terminal);
   if (options.copy) return copyFromMachine(given, options, listingOptions.until, terminal);

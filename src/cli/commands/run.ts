@@ -2,34 +2,36 @@
  * `tutti run`: the search of `tutti explore` with a given list of runs, in this thread and without shrinking.
  */
 
-import { markOutputFile } from '../../base/files/output-marker.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
 import type { RunResult } from '../../run/index.ts';
 import { defaultOptions } from '../../search/explore.ts';
 import { largeRunFlags } from '../../search/workers/engine-options.ts';
 import { caseOfRun } from '../../search/workers/seed-tasks.ts';
-import { fileProblem } from '../errors.ts';
 import { rerunWithMoreHeap } from '../heap.ts';
 import { orOwnScenarios, type Plan, planScenarios } from '../inputs.ts';
 import { type InterruptibleRuns, watchInterruptsDuringRuns } from '../interruptible-runs.ts';
-import { defineCommand, scenariosArgument } from '../options.ts';
-import { pictureFiles, writePictures } from '../pictures.ts';
-import { type Environment, writeReports } from '../reporters.ts';
-import { checkOutputs, type RunRequest, runOptions } from '../run-options.ts';
+import { defineCommand, type OptionValues, optionGroup, runAndExploreOptions, scenariosArgument } from '../options.ts';
+import { inputFilesOf, requireDistinctFiles } from '../pictures.ts';
+import { type Environment, reporterOption, reportFiles, writeReports } from '../reporters.ts';
 import { onlyRunToDraw } from '../run-pictures.ts';
 import { planRuns, type ScenarioRuns } from '../run-plan.ts';
 import { writeScreensOfFailures } from '../screens.ts';
 import { SearchOutput } from '../search.ts';
 import type { Terminal } from '../terminal.ts';
-import { openTrace, traceFiles } from '../trace-file.ts';
 import { watchRuns } from '../watch-runs.ts';
+
+const runOptions = { ...runAndExploreOptions, ...optionGroup('Output:', { reporter: reporterOption }) } as const;
+
+export type RunRequest = OptionValues<typeof runOptions>;
 
 export const runCommand = defineCommand({
   arguments: [scenariosArgument],
   options: runOptions,
   example: 'tutti run tutti.yaml --protocol ./my-room.ts --seeds 100',
-  details: `Exit codes (if several apply, the first of 130, 70, 2, 4, 1, 3, 0 is used):
+  details: `To trace or draw one run, use tutti replay SCENARIO:SEED.
+
+Exit codes (if several apply, the first of 130, 70, 2, 4, 1, 3, 0 is used):
   0    passed
   1    failed: there is a finding that the scenario neither expects nor lists as known
   2    wrong options, scenario or protocol
@@ -74,11 +76,12 @@ async function runAndReport(
   const { deadline, withInterrupts } = interrupts;
   // `--test` needs a profiling run. If that run is interrupted, the reports still have to name the scenarios.
   const plan = withInterrupts(() => planRuns(given, options)) ?? planRuns(given, {});
-  checkOutputs(plan, options, reporters, output);
-  for (const [, file] of [...traceFiles(options), ...pictureFiles(options)])
-    markOutputFile(file, searchOutput.projects);
+  const reports = [...reporters].flatMap((reporter) => reportFiles()[reporter] ?? []);
+  requireDistinctFiles(
+    reports.map((name) => ['reporter', output.pathOf(name)]),
+    [...plan.regressions, ...plan.scenarios].flatMap(({ prepared }) => inputFilesOf(prepared)),
+  );
   const only = plan.runCount === 1 ? plan.scenarios[0] : undefined;
-  const trace = only && openTrace(options, only.prepared.code);
   if (given.skippedNote !== undefined && !json) terminal.log(given.skippedNote);
   let result: RunResult | undefined;
   const report = await searchOutput.search(plan, {
@@ -90,23 +93,16 @@ async function runAndReport(
     timeoutMs: Number.POSITIVE_INFINITY,
     deadline,
     withInterrupts,
-    wrapTask: watchRuns(plan, { terminal, trace }),
+    wrapTask: watchRuns(plan, terminal),
     listener: { onRun: (ran) => (result = only && ran) },
   });
-  const errors = [...report.errors, trace?.close() ?? []].flat();
   const screens = writeScreensOfFailures(report, searchOutput, interrupts, terminal);
-  const isDrawing = reporters.has('html') || pictureFiles(options).length > 0;
-  const onlyRun = isDrawing
+  const onlyRun = reporters.has('html')
     ? only && result && onlyRunToDraw(only, result, itemAt(report.scenarios, 0), output.path)
     : undefined;
-  try {
-    if (onlyRun !== undefined) withInterrupts(() => writePictures(onlyRun, options, terminal));
-  } catch (error) {
-    errors.push(fileProblem(error));
-  }
   const ended = deadline.isInterrupted ? 'interrupted' : report.ended;
   return writeReports(
-    { ...report, ended, errors },
+    { ...report, ended },
     {
       ...searchOutput,
       screens,

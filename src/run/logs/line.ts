@@ -217,16 +217,12 @@ export function positionOf({ position }: LineOf<'delivered'>): number | bigint |
 /** All kinds of log event. To save memory, a parsed log stores each event's kind as its index in this list. */
 export const eventKinds = lineSchema.options.map(({ shape }) => shape.event.value);
 
-export function historyJsonSchema(): object {
-  return { title: 'One line of a history that tutti check reads', ...z.toJSONSchema(lineSchema, { io: 'input' }) };
-}
-
 export interface LineMistake {
   readonly message: string;
   readonly remedy: string;
 }
 
-const example = 'a line looks like {"event":"delivered","node":"alice","message":"m1"}; see tutti schema history';
+const example = 'a line looks like {"event":"delivered","node":"alice","message":"m1"}';
 
 /** The event on this line, or what is wrong with it. */
 export function parseLine(text: string): HistoryLine | LineMistake {

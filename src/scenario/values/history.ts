@@ -6,7 +6,7 @@ import { quoteValue } from './wording.ts';
 
 type History = Guarantees['history'];
 
-export function readHistory(value: unknown): ReadResult<History> {
+function readHistory(value: unknown): ReadResult<History> {
   if (value === 'all' || value === 'none') return { value };
   if (/^[1-9]\d{0,14}$/.test(String(value))) return { value: Number(value) };
   const age = readQuantity(duration, value);

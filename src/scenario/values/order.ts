@@ -4,7 +4,7 @@ import { keywordIssue, scalar } from './fields.ts';
 import type { ReadResult } from './units.ts';
 
 /** Reads `none`, one claim or a list of claims. */
-export function readOrder(value: unknown): ReadResult<readonly OrderClaim[]> {
+function readOrder(value: unknown): ReadResult<readonly OrderClaim[]> {
   if (value === 'none') return { value: [] };
   const words = Array.isArray(value) ? guaranteeValues.order : ['none', ...guaranteeValues.order];
   const claims: OrderClaim[] = [];

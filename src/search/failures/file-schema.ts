@@ -98,7 +98,3 @@ const fileKeys = z.strictObject({
 // parsed JSON never contains `undefined`.
 export const runFileSchema = fileKeys.transform((data) => data as Failure | SavedRun);
 export const failureSchema = fileKeys.required({ finding: true }).transform((data) => data as Failure);
-
-export function failureJsonSchema(): object {
-  return { title: 'A failure found by tutti', ...z.toJSONSchema(fileKeys, { io: 'input', unrepresentable: 'any' }) };
-}

@@ -115,7 +115,7 @@ export function unknownTestError(given: readonly string[], { entries }: Plan): S
   const kindOf = (name: string) => name.replace(/\/[^+]*/g, '');
   const known = [...new Set(entries.flatMap(({ name }) => [name, kindOf(name)])), ...stages, randomStage];
   const message = `the plan has no test "${unknown}"${didYouMean(unknown, known)}`;
-  return errorAt({ file: '--test', line: 0, column: 0 }, message, 'tutti plan lists the names');
+  return errorAt({ file: '--test', line: 0, column: 0 }, message, 'tutti list tests --test smoke lists names');
 }
 
 /**

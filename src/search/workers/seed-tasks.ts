@@ -73,7 +73,7 @@ export type SeedReply =
 /** A loaded scenario or regression. */
 export type LoadedSuite = Regression | { readonly prepared: PreparedScenario };
 
-interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'onNotice'> {
+interface TaskHooks extends Pick<ExtraRunOptions, 'onNotice'> {
   onProgress(progress: Progress): void;
   onMilestoneText?(text: string): void;
   /** Reports a run with new entries, before further runs measure the profile. An interrupt may abandon those. */

@@ -74,8 +74,7 @@ export async function newCluster(
     admin,
     start,
     startAll: (some = names) => Promise.all(some.map((name) => start(name))),
-    spawn: (name: string, options?: CommandOptions) =>
-      spawnTutti(folder, ['cluster', 'serve', file, '--node', name], options),
+    spawn: (name: string, options?: CommandOptions) => spawnTutti(folder, ['cluster', 'serve', file, name], options),
     logs: (text: string) => until(() => expect(lines.join('\n')).toContain(text)),
     join: (user: string, options?: Partial<ConnectOptions>) => joinAs({ url, token: tokenOf(user), ...options }),
     async metric(name: string, series: string) {

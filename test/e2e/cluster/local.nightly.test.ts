@@ -9,7 +9,7 @@ import { spawnTutti, until } from './cluster.ts';
 const nodes = ['s1r1', 's1r2', 's1r3', 'gw1', 'gw2'];
 
 async function startCluster(folder: string) {
-  const supervisor = spawnTutti(folder, ['cluster', 'serve', '--local', '--port', `${(await freePorts())[0]}`]);
+  const supervisor = spawnTutti(folder, ['cluster', 'serve', '--port', `${(await freePorts())[0]}`]);
   await until(() => expect(supervisor.out(), supervisor.err()).toContain('npx tutti cluster chat'));
   const pidOf = (name: string) => Number.parseInt(supervisor.err().split(`${name} runs as process `).at(-1)!, 10);
   return { ...supervisor, pidOf };
@@ -17,7 +17,7 @@ async function startCluster(folder: string) {
 
 async function startChat(folder: string, user: string) {
   const chat = spawnTutti(folder, ['cluster', 'chat']);
-  await until(() => expect(chat.err()).toContain(`You are ${user} `));
+  await until(() => expect(chat.err()).toContain(`You are ${user}.`));
   return { ...chat, user };
 }
 

@@ -51,7 +51,7 @@ it('shrinking keeps only the extreme value that a finding needs, and the report 
       { at: '1s', 'clock-step': 'server', by: '7d' },
     ],
   });
-  const { out } = await tutti(folder, ['shrink', 'chat.yaml:1', '--json']);
+  const { out } = await tutti(folder, ['replay', 'chat.yaml:1', '--shrink', '--json']);
   expect(JSON.parse(out).counterexample.values).toEqual(['a fault or an idle period longer than 30s']);
 });
 

@@ -13,7 +13,7 @@ const scenario = resolve('test/seeded-bugs/editable-chat/tutti.yaml');
 function explore(tests: readonly string[], env: string, ...options: string[]) {
   const sets = ['server', 'client'].flatMap((name) => ['--set', `programs.${name}.env={ ${env} }`]);
   const chosen = tests.flatMap((name) => ['--test', name]);
-  const quick = ['--workers', '0', '--no-shrink', '--self-check', '0', '--verbose'];
+  const quick = ['--workers', '0', '--no-shrink', '--verbose'];
   return tutti(temporaryFolder({}), ['explore', scenario, ...chosen, ...quick, ...sets, ...options]);
 }
 
@@ -49,7 +49,9 @@ it('follows a missed edit in the timeline, and shrinks to one message and its ch
     /is asked to edit c\d-s[\d-]+ \((c\d-edit-s[\d-]+)\).*→ server .*\1.*still shows that version/s,
   );
   const file = entry?.file ?? '';
-  const { counterexample, out: shrunkFile } = JSON.parse((await tutti(folder, ['shrink', file, '--json'])).out);
+  const { counterexample, out: shrunkFile } = JSON.parse(
+    (await tutti(folder, ['replay', file, '--shrink', '--json'])).out,
+  );
   expect(JSON.stringify(counterexample.elements)).toMatch(/is asked to (edit|delete)/);
   expect(JSON.parse(readFileSync(resolve(folder, shrunkFile), 'utf8')).scenario).not.toHaveProperty('phases');
   expect((await tutti(folder, ['replay', file])).code).toBe(1);

@@ -49,7 +49,7 @@ async function digestOf(words: readonly string[], environment = {}): Promise<str
 }
 
 it('a seed has one digest: alone, after other runs, with two workers, in any folder, time zone and locale', async () => {
-  const explore = ['explore', '--self-check', '0%', '--no-shrink', '--seeds'];
+  const explore = ['explore', '--no-shrink', '--seeds'];
   const inSequence = await digestOf([...explore, '51', '--workers', '1']);
   const allButLast = await digestOf([...explore, '50', '--workers', '2'], {
     TZ: 'Asia/Kathmandu',

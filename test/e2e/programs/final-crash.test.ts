@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import type { RunResult } from '../../../src/api/index.ts';
+import type { RunResult } from '../../../src/run/index.ts';
 import { type WrittenPhase, withTests } from '../../support/cases.ts';
 import { tutti } from '../../support/command.ts';
 import { simulateChanged } from '../../support/simulate-case.ts';
@@ -46,7 +46,7 @@ it('the loss of a stored message belongs to the final crash', () => {
 
 it('the final crash has its own row in the table', async () => {
   const folder = folderOf('skips-first-line', { chaos: [], workload: { size: '40B' }, 'final-reads': { crash: true } });
-  const quick = ['--workers', '0', '--no-shrink', '--self-check', '0'];
+  const quick = ['--workers', '0', '--no-shrink'];
   const { out } = await tutti(folder, ['explore', '--seeds', '1', '--verbose', ...quick]);
   expect(out).toMatch(/single messages +✓/);
   expect(out).toMatch(/final crash +#1/);

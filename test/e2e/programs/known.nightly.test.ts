@@ -24,7 +24,7 @@ chaos: [disconnects, deploys, crashes]
 }
 
 const tests = ['crashes-when-idle', 'crashes-twice', 'is-deployed-when-idle', 'is-away-with-a-backlog'];
-const search = [...tests.flatMap((name) => ['--test', name]), '--no-shrink', '--self-check', '0'];
+const search = [...tests.flatMap((name) => ['--test', name]), '--no-shrink'];
 
 const explore = (folder: string, ...words: readonly string[]) => reportOf(folder, 'explore', ...search, ...words);
 const digestOf = (report: ReportJson) => scenarioOf(report).counters.digest;

@@ -39,9 +39,24 @@ it.each(['0', '1'])('Ctrl-C keeps the finding that the first run has announced, 
   expect(readFileSync(join(folder, 'failures/junit.xml'), 'utf8')).toContain('<failure');
 });
 
-it('tutti plan reports its run on stderr, and estimates the smoke tests', async () => {
-  const { out, err } = await tutti(chaosChat('', { chaos: ['disconnects'] }), ['plan', 'chat.yaml']);
+it('tutti list tests reports its run on stderr, and estimates the smoke tests', async () => {
+  const { out, err } = await tutti(chaosChat('', { chaos: ['disconnects'] }), ['list', 'tests', 'chat.yaml']);
   expect(err.match(/first run: /g)).toHaveLength(3);
   expect(out).toMatch(/Reduced.* no second room/s);
   expect(out).toMatch(/The smoke tests take roughly [1-9]/);
+});
+
+it('a test that tutti list tests names can be printed, and replayed as tutti run executes it', async () => {
+  const folder = chaosChat('', { chaos: ['disconnects'] });
+  const command = (...words: string[]) => tutti(folder, words);
+  const { out } = await command('list', 'tests', 'chat.yaml', '--test', 'line-breaks', '--verbose');
+  const [, name = ''] = /^# (line-breaks.*)$/m.exec(out) ?? [];
+  expect(out).toMatch(/^tests:\n {2}- /m);
+  const replayed = JSON.parse((await command('replay', 'chat.yaml', '--test', name, '--json')).out);
+  const ran = JSON.parse((await command('run', 'chat.yaml', '--test', name, '--json')).out);
+  expect(replayed).toMatchObject({ verdict: 'passed', events: ran.scenarios[0].counters.events });
+  expect(await command('replay', 'chat.yaml', '--test', 'smoke')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('a replay makes one run'),
+  });
 });

@@ -73,8 +73,7 @@ it('masks them in all reports, and the failure files replay', async () => {
   await printed('run tutti.yaml -o run --json -r json');
   const [name, text] = [...textsIn(join(folder, 'out'))].find(([file]) => file.includes('-threw-'))!;
   const replay = `replay out/${name}`;
-  const filesIn = (out: string) =>
-    ['html', 'svg', 'trace', 'pcap'].map((kind) => `--${kind} ${out}/run.${kind}`).join(' ');
+  const filesIn = (out: string) => ['html', 'svg', 'trace'].map((kind) => `--${kind} ${out}/run.${kind}`).join(' ');
   await printed(`${replay} --follow server ${filesIn('out')}`);
   expect(await printed(`${replay} --logs`, 0)).toMatch(/postgres:\/\/app:\*+@db\/chat .* postgres on port 3000/);
   for (const [file, content] of ['out', 'merged', 'run'].flatMap((out) => [...textsIn(join(folder, out))]))
@@ -84,7 +83,6 @@ it('masks them in all reports, and the failure files replay', async () => {
   expect(await printed(`${replay} --show-secrets ${filesIn(shownFolder)}`)).toContain('reproduced');
   const shown = textsIn(shownFolder);
   expect(leaksIn(shown.get('run.html')!)).toEqual(expect.arrayContaining(planted.map((each) => `CANARY${each}`)));
-  expect(leaksIn(shown.get('run.pcap')!)).toContain('CANARYzipped');
   for (const files of [shown, textsIn(join(folder, 'out'))])
     expect(files.get('run.trace')).toContain(`"digest":"${JSON.parse(text).digest}"`);
 });

@@ -23,7 +23,7 @@ const seeds = process.env.TUTTI_SEEDS ?? '2';
 async function explore(file: string, workers: string) {
   const words = ['explore', file, '--seeds', seeds, '--workers', workers, '--no-shrink'];
   // The comparison of two searches repeats each seed already.
-  const options = ['--self-check', '0%', '--out', temporaryFolder()];
+  const options = ['--out', temporaryFolder()];
   const { verdicts, digest } = scenarioOf(await reportOf('.', ...words, ...options)).counters;
   return { verdicts, digest };
 }

@@ -2,9 +2,9 @@
 
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { RunResult } from '../../../src/api/index.ts';
 import { simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
+import type { RunResult } from '../../../src/run/index.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
 import { runCase } from '../../../src/search/load/execute.ts';
 import { type WrittenPhase, withTests } from '../../support/cases.ts';

@@ -68,7 +68,7 @@ describe('a failure file', () => {
     }
     expect(() => replay(join(home, 'mine/edited.json'))).toThrow('outside the project');
     expect(() => shrink(loadFailure(join(home, 'mine/edited.json')))).toThrow('outside the project');
-    for (const words of [['keep'], ['shrink'], ['accept', '--reason', 'later']])
+    for (const words of [['keep'], ['replay', '--shrink'], ['accept', '--reason', 'later']])
       expect((await command([...words, 'edited.json'])).code).toBe(2);
     expect(existsSync(join(home, 'other/loaded')) || existsSync(join(home, 'mine/node_modules/loaded'))).toBe(false);
   });

@@ -87,12 +87,12 @@ describe('the plan', () => {
     expect(code).toBe(0);
     expect(out).toContain('passed: 9 tests');
     expect(out).toContain('up to 24 clients');
-    expect((await tutti(folderOf('', { count: 3 }), ['plan'])).out).not.toContain('crowd');
+    expect((await tutti(folderOf('', { count: 3 }), ['list', 'tests'])).out).not.toContain('crowd');
   });
 
   it('has virtual users if no instance is a sender', async () => {
     const scenario = virtualUsers('', { users: 12 }, { chaos: [], workload: { senders: ['c10'] } });
-    const { out } = await tutti(temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) }), ['plan']);
+    const { out } = await tutti(temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) }), ['list', 'tests']);
     expect(out).toContain('a-crowd-is-present');
   });
 

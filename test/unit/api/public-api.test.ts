@@ -1,4 +1,4 @@
-/** Reads the entry points of package.json as syntax: each function has an example, and each type can be imported. */
+/** Reads the entry points of package.json as syntax: each function has an example, and internal types stay hidden. */
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { type Node, type Program, parseSync, Visitor } from 'oxc-parser';
@@ -105,18 +105,35 @@ it('shows each public function in an example', () => {
   expect(lacking.map(({ path, name }) => `${path}: ${name}`)).toEqual([]);
 });
 
-it('exports each type that a public function or type names', () => {
-  const reached = new Set(exported);
+function reachedFrom(start: Iterable<Declaration>): ReadonlySet<Declaration> {
+  const reached = new Set(start);
   for (const declaration of reached) for (const type of typesIn(declaration)) reached.add(type);
-  const hidden = [...reached].filter((type) => !exported.has(type));
+  return reached;
+}
+
+it('exports each type that the author of a protocol or a client meets', () => {
+  const entries = entryPoints.filter((path) => !path.startsWith('src/api/'));
+  const own = entries.flatMap(exportsOf).map(([, declaration]) => declaration);
+  const hidden = [...reachedFrom(own.filter((each) => exported.has(each)))].filter((type) => !exported.has(type));
   expect(hidden.map(({ path, name }) => `${path}: ${name}`)).toEqual([]);
 });
 
-it('exports nine values from tutti, and only the types that these name', () => {
+it('exports from tutti the types in the signatures of its functions, and few others', () => {
   const all = exportsOf('src/api/index.ts');
-  const values = all.filter(([name, { node }]) => node.type === 'FunctionDeclaration' || name === 'InputError');
-  const reached = new Set(values.map(([, declaration]) => declaration));
-  for (const declaration of reached) for (const type of typesIn(declaration)) reached.add(type);
-  expect(values).toHaveLength(9);
-  expect(all.filter(([, declaration]) => !reached.has(declaration)).map(([name]) => name)).toEqual([]);
+  const functions = all.map(([, declaration]) => declaration).filter(({ node }) => node.type === 'FunctionDeclaration');
+  const inSignatures = new Set([...functions, ...functions.flatMap(typesIn)]);
+  expect([...inSignatures].filter((type) => !exported.has(type)).map(({ name }) => name)).toEqual([]);
+  const others = all.filter(([, declaration]) => !inSignatures.has(declaration)).map(([name]) => name);
+  expect(others.sort()).toEqual([
+    'Finding',
+    'InputError',
+    'OpenQuestion',
+    'ProtocolSource',
+    'ScenarioData',
+    'ScenarioError',
+    'ScenarioFault',
+    'ScenarioOperation',
+    'ScenarioResult',
+    'Verdict',
+  ]);
 });

@@ -36,7 +36,7 @@ const commands: Readonly<Record<string, (file: string, good: string) => readonly
   'run --protocol': (file, good) => ['run', good, '--protocol', file],
   explore: (file) => ['explore', file, '--seeds', '1', '--workers', '0'],
   replay: (file) => ['replay', file],
-  shrink: (file) => ['shrink', file],
+  'replay --shrink': (file) => ['replay', file, '--shrink'],
   merge: (file) => ['merge', file],
   list: (file) => ['list', 'scenarios', file],
 };
@@ -85,9 +85,9 @@ describe('a folder of scenarios', () => {
 });
 
 it('an empty argument is reported, because it often comes from a variable that is not set', async () => {
-  expect(await told('run', 'a.yaml', '--trace', '')).toMatchObject({
+  expect(await told('replay', 'a.yaml', '--trace', '')).toMatchObject({
     code: 2,
-    logged: 'tutti run a.yaml --trace "": the last argument shown is empty\n  is a shell variable not set?',
+    logged: 'tutti replay a.yaml --trace "": the last argument shown is empty\n  is a shell variable not set?',
   });
   expect((await told('explore', '--out=')).logged).toContain('tutti explore --out=: the last argument shown is empty');
 });

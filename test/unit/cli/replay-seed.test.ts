@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type ReplayRequest, replayFailure } from '../../../src/cli/commands/replay.ts';
@@ -43,6 +43,34 @@ describe('the replay of a scenario that passes', () => {
     const { folder } = await replayed((at) => ({ trace: join(at, 'run.jsonl'), html: join(at, 'run.html') }));
     expect(readFileSync(join(folder, 'run.jsonl'), 'utf8')).toContain('c1-s3');
     expect(readFileSync(join(folder, 'run.html'), 'utf8')).toContain('<html');
+  });
+
+  it('begins and ends the trace with a line about the run', async () => {
+    const { folder } = await replayed((at) => ({ trace: join(at, 'run.jsonl') }));
+    const text = readFileSync(join(folder, 'run.jsonl'), 'utf8');
+    const lines = text
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    const nodes = ['chat1', 'c1', 'c2'];
+    expect(lines[0]).toMatchObject({ format: 'tutti-trace', version: 1, scenario: 'aimed', nodes });
+    expect(lines.at(-1)).toMatchObject({ format: 'tutti-trace-end', verdict: 'passed' });
+    expect(lines.some(({ text }) => text === 'chat1 boots')).toBe(true);
+  });
+
+  it('has the same digest with and without a trace', async () => {
+    const traced = await replayed((at) => ({ trace: join(at, 'run.jsonl'), json: true }));
+    const plain = await replayed(() => ({ json: true }));
+    expect(JSON.parse(traced.text).digest).toBe(JSON.parse(plain.text).digest);
+  });
+
+  it('refuses a trace that would overwrite its scenario, or cannot be opened', async () => {
+    await expect(replayed((at) => ({ trace: join(at, 'aimed.yaml') }))).rejects.toThrow('is an input of this run');
+    await expect(replayed(() => ({ trace: '/nowhere/x' }))).rejects.toThrow('/nowhere/x: cannot be written');
+  });
+
+  it.runIf(existsSync('/dev/full'))('reports a trace that a full disk has cut short', async () => {
+    await expect(replayed(() => ({ trace: '/dev/full' }))).rejects.toThrow('cannot be written: the disk is full');
   });
 
   it('runs with the values of --set', async () => {

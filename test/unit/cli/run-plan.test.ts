@@ -5,11 +5,9 @@ import { batchSeeds } from '../../../src/cli/run-plan.ts';
 describe('the seeds of a batch', () => {
   it.each([
     ["the scenario's own", undefined, undefined, ['own']],
-    ['the one that is given, as text', '007', undefined, ['007']],
+    ['the one that is given', '7', undefined, ['7']],
     ['from 1 on', undefined, '3', ['1', '2', '3']],
     ['from the given one on', '41', '2', ['41', '42']],
-    ['from 0 on', '0', '2', ['0', '1']],
-    ['one, whatever it is', 'abc', '1', ['abc']],
   ])('are %s', (_, start, count, seeds) => {
     expect(batchSeeds('own', start, count)).toEqual(seeds);
   });
@@ -18,11 +16,7 @@ describe('the seeds of a batch', () => {
     expect(() => batchSeeds('own', undefined, count)).toThrow(InputError);
   });
 
-  it.each(['abc', '007', '-1', '1e3'])('cannot be counted up from %j', (start) => {
-    expect(() => batchSeeds('own', start, '2')).toThrow('cannot count up from');
-  });
-
-  it.each(['', 'two\nlines'])('begin with no %j', (start) => {
-    expect(() => batchSeeds('own', start, undefined)).toThrow('expected a seed: any text of one line');
+  it.each(['abc', '0', '-1', '1e3', ''])('do not begin with %j, as in tutti explore', (start) => {
+    expect(() => batchSeeds('own', start, undefined)).toThrow('expected a number from 1 to');
   });
 });

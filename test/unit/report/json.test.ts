@@ -1,14 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { incomplete } from '../../../src/judge/index.ts';
 import { entriesOf } from '../../../src/report/entries.ts';
-import {
-  jobSummary,
-  junitText,
-  reportJson,
-  reportJsonSchema,
-  reportSchema,
-  searchSummary,
-} from '../../../src/report/index.ts';
+import { jobSummary, junitText, reportJson, reportSchema, searchSummary } from '../../../src/report/index.ts';
 import { failureData } from '../../../src/search/failures/file-data.ts';
 import type { Report } from '../../../src/search/report.ts';
 import { savedReportSchema } from '../../../src/search/report-schema.ts';
@@ -42,10 +35,6 @@ describe('the JSON report', () => {
     expect(jsonOf(report)).toMatchObject({ scenarios: [{ verdict: 'failed', entries: [entry], counters }] });
     expect(jsonOf(report)).not.toHaveProperty('scenarios.0.entries.0.failure');
     expect(jsonOf(report, true)).toHaveProperty('scenarios.0.entries.0.failure');
-  });
-
-  it('has a JSON Schema', () => {
-    expect(reportJsonSchema()).toMatchObject({ type: 'object', required: expect.arrayContaining(['scenarios']) });
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { RunResult } from '../../../src/api/index.ts';
+import { shellQuoted } from '../../../src/base/shell.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
 import { merge } from '../../../src/judge/index.ts';
 import { entriesOf } from '../../../src/report/entries.ts';
@@ -12,6 +12,7 @@ import {
   reportSchema,
   searchSummary,
 } from '../../../src/report/index.ts';
+import type { RunResult } from '../../../src/run/index.ts';
 import type { FaultClass } from '../../../src/scenario/index.ts';
 import type { PlanEntry } from '../../../src/search/plan/index.ts';
 import type { PlanResults, ScenarioReport, Shard } from '../../../src/search/report.ts';
@@ -375,9 +376,9 @@ describe('other reports of a plan', () => {
 });
 
 it.each([
-  ['1', ['a'], 'run chat.yaml --test a --seed 1 --seeds 2'],
-  ['1', ['a', 'b'], 'explore chat.yaml --test a --test b --seed 1 --self-check 100%'],
-  ['own', ['a', 'b'], 'explore chat.yaml --test a --test b --self-check 100%'],
+  ['1', [], 'run chat.yaml --seed 1 --seeds 2'],
+  ['1', ['a', 'b'], 'explore chat.yaml --test a --test b --seed 1'],
+  ['own', ['a', 'b'], `explore chat.yaml --test a --test b --set ${shellQuoted('seed="own"')}`],
 ])('a run with seed %s of %j that does not repeat has a command that runs it twice', (seed, planned, command) => {
   const selfCheck = { seed, divergence: { cause: 'unrepeatable', firstDifference: undefined } } as const;
   const counters = countersOfRepetition({ job: 0, seed, planned }, selfCheck);

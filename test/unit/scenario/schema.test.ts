@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
@@ -21,9 +21,11 @@ it('a scenario can name every latency that the simulator knows, and no other', (
 });
 
 describe('the JSON Schema of scenarios', () => {
-  it('ships as it is: renew it with `tutti schema > scenarios/scenario.schema.json`', () => {
-    const shipped = readFileSync('scenarios/scenario.schema.json', 'utf8');
-    expect(shipped).toBe(`${JSON.stringify(scenarioSchema(), undefined, 2)}\n`);
+  it('is up to date as it ships (UPDATE_TRANSCRIPTS=1 records it)', () => {
+    const path = 'scenarios/scenario.schema.json';
+    const generated = `${JSON.stringify(scenarioSchema(), undefined, 2)}\n`;
+    if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync(path, generated);
+    expect(readFileSync(path, 'utf8')).toBe(generated);
   });
 
   it('is one to others, too, as it ships: takes every scenario, and refuses misspelt ones', () => {

@@ -79,6 +79,28 @@ async function loopWithFailuresAt(events: readonly number[], pool: HeldPool): Pr
 }
 
 describe('a seed loop', () => {
+  it('repeats the first run of the tests that the user has selected, instead of the profiling run', async () => {
+    const repeated: number[] = [];
+    const pool: Pool = {
+      size: 1,
+      close: async () => {},
+      async run(task) {
+        if (task.kind !== 'self-check') return replyTo(task);
+        repeated.push(task.jobIndex);
+        return { kind: 'checked', selfCheck: { seed: task.seed, divergence: undefined } };
+      },
+    };
+    const loop = new SeedLoop([{ ...openSearch(), hasPlan: true }], pool, {
+      ...options,
+      selfCheckPpm: 1,
+      tests: ['a'],
+    });
+    const jobs = Array.from(seedJobs(2), (job) => ({ ...job, measuresProfile: job.jobIndex === 0 }));
+    await loop.run(jobs.values());
+    await loop.checkDeterminism();
+    expect(repeated).toEqual([1]);
+  });
+
   it.each([
     { tests: 0, expectedMs: 1_000 },
     { tests: 7, expectedMs: 1_000 },

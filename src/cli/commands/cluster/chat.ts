@@ -18,8 +18,6 @@ import { defineCommand, type OptionValues } from '../../options.ts';
 import { stopSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
 
 const chatOptions = {
-  user: { value: 'name', help: 'a user of the local cluster (default: the first who is not chatting)' },
-  room: { value: 'name', help: 'the room to write in (default: the first)' },
   url: {
     value: 'url',
     isList: true,
@@ -31,19 +29,19 @@ const chatOptions = {
   },
 } as const;
 
-type ChatRequest = OptionValues<typeof chatOptions>;
+type ChatRequest = OptionValues<typeof chatOptions> & { readonly user: string | undefined };
 
 export const chatCommand = defineCommand({
-  arguments: [],
+  arguments: [{ syntax: '[user]', help: 'a user of the local cluster (default: the first who is not chatting)' }],
   options: chatOptions,
-  example: 'tutti cluster chat --user ann',
+  example: 'tutti cluster chat ann',
   details: `Each line is a message. "/room NAME" changes the room. Ctrl-D ends the chat once all lines are sent, Ctrl-C at once.
 
 Exit codes:
   0  every line was acknowledged
   2  wrong options, or no connection
   3  a line was rejected, or its outcome is unknown`,
-  action: chat,
+  action: (user: string | undefined, options, terminal) => chat({ ...options, user }, terminal),
 });
 
 async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode> {
@@ -78,15 +76,16 @@ async function chat(request: ChatRequest, terminal: Terminal): Promise<ExitCode>
     throw InputError.of(
       'tutti cluster chat',
       message,
-      request.url ? undefined : 'if the cluster is not running, start it with tutti cluster serve --local',
+      request.url ? undefined : 'if the cluster is not running, start it with tutti cluster serve',
     );
   });
   stop.signal.addEventListener('abort', () => client.close());
   const interrupts = watchInterrupts(stopSignals, () => stop.abort('interrupt'));
   try {
-    const room = pickOne('--room', request.room ?? client.rooms[0] ?? '', client.rooms);
+    const room = client.rooms[0];
+    if (room === undefined) throw InputError.of('tutti cluster chat', `${client.user} is in no room`);
     if (process.stdout.isTTY && recent.length > 0) screen.note(['Earlier:', ...recent.map(lineOf)].join('\n  '));
-    screen.note(`You are ${client.user}${request.url ? '' : ` (--user ${client.user})`}. ${helpOf(client)}`);
+    screen.note(`You are ${client.user}. ${helpOf(client)}`);
     const unacknowledgedLines = new UnacknowledgedLines(`${file}.unsent`);
     for (const line of unacknowledgedLines.takeEarlier())
       screen.note(
@@ -284,15 +283,16 @@ function candidatesOf({ url, user, data = localFolder }: ChatRequest): {
       throw InputError.of(
         '--url',
         'this option needs a token, and the token determines the user',
-        'set the variable TUTTI_TOKEN, and give no --user',
+        'set the variable TUTTI_TOKEN, and name no user',
       );
     return { url, users: [[createHash('sha256').update(token).digest('hex').slice(0, 12), token]] };
   }
   const file = join(data, configName);
   if (!exists(file))
-    throw InputError.of(file, 'there is no local cluster', 'start one with tutti cluster serve --local, or give --url');
+    throw InputError.of(file, 'there is no local cluster', 'start one with tutti cluster serve, or give --url');
   const config = readConfig(file);
-  const names = user === undefined ? Object.keys(config.users) : [pickOne('--user', user, Object.keys(config.users))];
+  const names =
+    user === undefined ? Object.keys(config.users) : [pickOne('tutti cluster chat', user, Object.keys(config.users))];
   return {
     url: Object.values(config.nodes).flatMap((node) => urlOf(node, config) ?? []),
     users: names.map((name) => [name, config.users[name]?.token ?? '']),

@@ -23,17 +23,15 @@ import { defineCommand, type OptionValues, parseCount } from '../../options.ts';
 import { stopSignals, type Terminal, watchInterrupts } from '../../terminal.ts';
 
 const localOptions = {
-  local: { help: 'run a whole small cluster on this machine, one process for each node' },
-  data: { value: 'folder', help: `with --local: its folder (default: ${localFolder})` },
+  data: { value: 'folder', help: `the folder of the local cluster (default: ${localFolder})` },
   port: {
     value: 'number',
-    help: `with --local: the first of ${localPortCount} ports of a new cluster (default: 7400)`,
+    help: `the first of ${localPortCount} ports of a new local cluster (default: 7400)`,
   },
 } as const;
 
 const serveOptions = {
   ...localOptions,
-  node: { value: 'name', help: 'the node of the configuration to run' },
   init: { help: 'create the data folder of a new node, and exit' },
   bind: { value: 'host', help: 'listen on this host instead of the configured hosts' },
   insecure: { help: 'allow addresses beyond loopback without TLS' },
@@ -50,31 +48,32 @@ export const serveCommand = defineCommand({
   arguments: [
     {
       syntax: '[config]',
-      help: `the cluster's YAML configuration file; --local writes one that you can use as a template`,
+      help: `the cluster's YAML configuration file`,
     },
+    { syntax: '[node]', help: 'the node of the configuration to run' },
   ],
   options: serveOptions,
-  example: 'tutti cluster serve --local',
-  details: `Exit codes:
+  example: 'tutti cluster serve cluster.yaml s1r1',
+  details: `Without arguments, this runs a small local cluster, with one process for each node. You can use its
+configuration as a template.
+
+Exit codes:
   0  stopped by Ctrl-C or SIGTERM
   2  wrong options or configuration, or folder, disk or port cannot be used`,
-  async action(file: string | undefined, request, terminal) {
-    const isLocal = request.local === true;
-    if (isLocal === (file !== undefined))
-      throw InputError.of(
-        'tutti cluster serve',
-        'expected either a configuration or --local',
-        'to try it out: tutti cluster serve --local',
-      );
+  async action(file: string | undefined, node: string | undefined, request, terminal) {
+    const isLocal = file === undefined;
     const misplaced = Object.keys(request).find((name) => name in localOptions !== isLocal);
     if (misplaced !== undefined)
-      throw InputError.of(`--${misplaced}`, isLocal ? 'cannot be used with --local' : 'needs --local');
+      throw InputError.of(
+        `--${misplaced}`,
+        isLocal ? 'needs a configuration and a node' : 'is only for the local cluster',
+      );
     const stop = new AbortController();
     const interrupts = watchInterrupts(stopSignals, () => stop.abort());
     try {
       return await (file === undefined
         ? serveLocal(request, terminal, stop)
-        : serveNode(file, request, terminal, stop));
+        : serveNode(file, node, request, terminal, stop));
     } finally {
       interrupts.stop();
     }
@@ -83,6 +82,7 @@ export const serveCommand = defineCommand({
 
 async function serveNode(
   file: string,
+  node: string | undefined,
   request: ServeRequest,
   terminal: Terminal,
   stop: AbortController,
@@ -90,15 +90,16 @@ async function serveNode(
   const config = readConfig(file);
   const cluster = clusterOf(config, await protocolOf(config, request.mutant));
   const names = cluster.servers.map(({ spec }) => spec.name);
-  if (request.node === undefined) throw InputError.of('--node', 'is missing', `one of ${names.join(', ')}`);
-  const name = pickOne('--node', request.node, names);
+  if (node === undefined)
+    throw InputError.of('tutti cluster serve', 'the node is missing', `one of ${names.join(', ')}`);
+  const name = pickOne('tutti cluster serve', node, names);
   const self = defined(cluster.servers[names.indexOf(name)], 'the chosen server');
   if (request.init) {
     await initFolder(cluster, self);
     terminal.print(`${self.folder} is ready. Start ${name} without --init.`);
     return ExitCode.ok;
   }
-  // A node started by --local exits when its parent process does, even if the parent is killed.
+  // A node of the local cluster exits when its parent process does, even if the parent is killed.
   process.on('disconnect', () => stop.abort()).channel?.unref();
   if (process.send !== undefined && !process.connected) stop.abort();
   const log = (line: string) => terminal.log(`${new Date().toISOString()} ${name} ${line}`);
@@ -151,7 +152,7 @@ async function serveLocal(
     ports: Array.from({ length: localPortCount }, (_, nth) => first + nth),
   });
   const names = Object.keys(readConfig(file).nodes);
-  const start = (name: string) => spawnServer([file, '--node', name], terminal.log);
+  const start = (name: string) => spawnServer([file, name], terminal.log);
   const servers = new Map(names.map((name) => [name, start(name)]));
   const { signal } = stop;
   // SIGKILL is safe, because nodes recover from their disks. A paused node would not handle SIGTERM.

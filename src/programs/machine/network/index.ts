@@ -5,7 +5,6 @@
  *     system call → udp → simulated network → udp → udp-socket → event
  */
 export { addressOf } from './addresses.ts';
-export { Capture } from './capture/capture.ts';
 export type { LinkState } from './connection-table.ts';
 export { Hosts } from './hosts.ts';
 export { codec, type Packet } from './packets.ts';

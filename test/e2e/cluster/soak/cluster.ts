@@ -53,7 +53,7 @@ export class SoakCluster {
   start(name: string): void {
     const history = this.#pathOf(`${name}.${this.histories.length + 1}.jsonl`);
     this.histories.push(history);
-    const args = [this.#pathOf(`${name}.yaml`), '--node', name, '--history', history, ...this.#args];
+    const args = [this.#pathOf(`${name}.yaml`), name, '--history', history, ...this.#args];
     const server = spawnServer(args, (line) => {
       if (line.includes(' leads shard ')) this.leaders.push(name);
       this.#log(line);

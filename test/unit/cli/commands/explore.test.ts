@@ -163,7 +163,7 @@ describe('tutti explore', () => {
     ['no seeds', { seeds: '0' }, 'expected a number from 1 to 1000000, found "0"'],
     ['too many workers', { workers: '257' }, 'expected a number from 0 to 256, found "257"'],
     ['a part that is none', { shard: '5/4' }, 'there is no shard 5/4'],
-    ['a share that is none', { selfCheck: '2' }, '2 has no unit'],
+    ['a seed that is no number', { seed: 'abc' }, 'expected a number from 1 to'],
     ['a reporter that is none', { reporter: ['text,juni'] }, 'there is no "juni"; did you mean "junit"?'],
   ])('refuses %s', async (_, request, message) => {
     await expect(explored(small, request)).rejects.toThrow(message);

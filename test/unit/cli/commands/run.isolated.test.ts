@@ -1,11 +1,10 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { replay } from '../../../../src/api/index.ts';
 import { InputError } from '../../../../src/api/inputs.ts';
-import { runScenarios } from '../../../../src/cli/commands/run.ts';
-import type { RunRequest } from '../../../../src/cli/run-options.ts';
+import { type RunRequest, runScenarios } from '../../../../src/cli/commands/run.ts';
 import { type ReportJson, reportSchema } from '../../../../src/report/index.ts';
 import { checksum } from '../../../../src/search/totals/aggregates.ts';
 import { failing, forgets, powerLoss } from '../../../support/failures.ts';
@@ -168,15 +167,13 @@ describe('tutti run', () => {
       const { terminal, printed } = fakeTerminal((progress) => {
         if (progress.includes('seed 1 again')) interruptNow();
       });
-      const trace = join(temporaryFolder(), 'trace.jsonl');
       const out = temporaryFolder();
       executions.count = 0;
-      expect(await runScenarios([powerLoss], { mutant: 'ack-before-sync', trace, out }, terminal)).toBe(130);
+      expect(await runScenarios([powerLoss], { mutant: 'ack-before-sync', out }, terminal)).toBe(130);
       expect(executions.count).toBe(1);
       expect(printed[0]).toMatch(/✗ lost after power-loss/);
       expect(replay(join(out, readdirSync(out)[0]!)).answer).toBe('occurs');
       expect(printed.at(-1)).toMatch(/lost after a power loss.*failed: interrupted/s);
-      expect(readFileSync(trace, 'utf8')).toMatch(/"tutti-trace-end","verdict":"failed".*\n$/);
     },
   );
 
@@ -213,53 +210,7 @@ describe('tutti run', () => {
     expect(report.errors[0]?.message).toContain('the invariant is broken: 3');
   });
 
-  it('writes a trace of the one run', async () => {
-    const file = fileWith(small);
-    const trace = join(temporaryFolder(), 'trace.jsonl');
-    const { terminal } = fakeTerminal();
-    expect(await runScenarios([file], { trace }, terminal)).toBe(0);
-    const lines = readFileSync(trace, 'utf8')
-      .trimEnd()
-      .split('\n')
-      .map((line) => JSON.parse(line));
-    expect(lines[0]).toMatchObject({
-      format: 'tutti-trace',
-      version: 1,
-      scenario: 'small',
-      nodes: ['chat1', 'c1', 'c2'],
-    });
-    expect(lines.at(-1)).toMatchObject({ format: 'tutti-trace-end', verdict: 'passed' });
-    expect(lines.some(({ text }) => text === 'chat1 boots')).toBe(true);
-  });
-
-  it.runIf(existsSync('/dev/full'))('reports the run even if the disk is full and the trace is cut short', async () => {
-    const { terminal, printed, logged } = fakeTerminal();
-    expect(await runScenarios([fileWith(small)], { trace: '/dev/full' }, terminal)).toBe(2);
-    expect(printed.join('\n')).toContain('8 deliveries');
-    expect(logged.join('\n')).toContain('/dev/full: cannot be written: the disk is full');
-  });
-
-  it('never overwrites an input file with the trace', async () => {
-    const file = fileWith(small);
-    const { terminal } = fakeTerminal();
-    await expect(runScenarios([file], { trace: file }, terminal)).rejects.toThrow('is an input of this run');
-    expect(readFileSync(file, 'utf8')).toBe(small);
-  });
-
-  it('gives the same result with and without a trace', async () => {
-    const file = fileWith(small);
-    const digestWith = async (given: RunRequest) => {
-      const { terminal, printed } = fakeTerminal();
-      await runScenarios([file], { ...given, json: true }, terminal);
-      return (JSON.parse(printed[0] ?? '') as ReportJson).scenarios[0]!.counters.digest;
-    };
-    expect(await digestWith({ trace: join(temporaryFolder(), 't') })).toBe(await digestWith({}));
-  });
-
   it.each([
-    ['a trace of many', { trace: 'x', seeds: '2' }, 'a trace can hold only one run, but this command makes 2 runs'],
-    ['a trace in the file of a report', { trace: 'failures/junit.xml', reporter: ['junit'] }, '--reporter'],
-    ['a trace nowhere', { trace: '/nowhere/x' }, '/nowhere/x: cannot be written: there is no such file or folder'],
     ['no such protocol', { protocol: 'chat-sever' }, 'there is no protocol "chat-sever"; did you mean "chat-server"?'],
     ['no such mutant', { mutant: 'ack-before-sink' }, 'no mutant "ack-before-sink"; did you mean "ack-before-sync"?'],
     ['no such file', { protocol: './nowhere.ts' }, 'there is no such file'],

@@ -1,66 +1,34 @@
-import { resolve } from 'node:path';
-import { InputError } from '../../api/inputs.ts';
-import { markOutputFile } from '../../base/files/output-marker.ts';
-import { removeIfPossible, requireWritable } from '../../base/files/write.ts';
-import { ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';
-import { commandLine } from '../../report/command.ts';
-import { pluralize, shortDuration } from '../../report/format.ts';
-import { failingReports, replaySummary, shrinkSummary, unshrunkSummary } from '../../report/replay-summary.ts';
-import { summaryText } from '../../report/text.ts';
-import { formatError } from '../../scenario/index.ts';
-import { changesSinceRecording } from '../../search/failures/changes.ts';
-import { describeFailures } from '../../search/failures/describe.ts';
-import type { Failure } from '../../search/failures/failure.ts';
-import { withErrorsInFile } from '../../search/failures/file.ts';
-import { failureText } from '../../search/failures/file-text.ts';
-import { replay } from '../../search/failures/replay.ts';
-import type { ShrinkResult } from '../../search/failures/shrink/index.ts';
-import { shrinkAndSave } from '../../search/failures/shrink-and-save.ts';
-import { openFailure, type PreparedFailure, scenarioRunSyntax } from '../inputs.ts';
-import { type InterruptibleRuns, watchInterruptsDuringRuns } from '../interruptible-runs.ts';
-import {
-  defineCommand,
-  jsonOption,
-  maxRuns,
-  type OptionValues,
-  parseCount,
-  protocolOption,
-  setOption,
-  showSecretsOption,
-} from '../options.ts';
-import { fileWithSameFailure, tryWrite, unusedFileName } from '../output-folder.ts';
-import { type Terminal, toolVersion } from '../terminal.ts';
+/** `tutti replay --shrink`: reduces a failure, and writes the result beside its file. */
 
-const shrinkOptions = {
-  runs: { short: 'r', value: 'count', help: 'maximum number of runs to try' },
-  out: { short: 'o', value: 'file', help: 'file for the result (default: NAME-shrunk.json beside the given file)' },
-  protocol: protocolOption,
-  set: { ...setOption, help: 'change the system, for example --set programs.db.env.SYNC=on (repeatable)' },
-  json: jsonOption,
-  showSecrets: showSecretsOption,
-} as const;
+import { markOutputFile } from '../base/files/output-marker.ts';
+import { removeIfPossible, requireWritable } from '../base/files/write.ts';
+import { ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
+import { commandLine } from '../report/command.ts';
+import { pluralize, shortDuration } from '../report/format.ts';
+import { failingReports, replaySummary, shrinkSummary, unshrunkSummary } from '../report/replay-summary.ts';
+import { summaryText } from '../report/text.ts';
+import { formatError } from '../scenario/index.ts';
+import { changesSinceRecording } from '../search/failures/changes.ts';
+import { describeFailures } from '../search/failures/describe.ts';
+import type { Failure } from '../search/failures/failure.ts';
+import { withErrorsInFile } from '../search/failures/file.ts';
+import { failureText } from '../search/failures/file-text.ts';
+import { replay } from '../search/failures/replay.ts';
+import type { ShrinkResult } from '../search/failures/shrink/index.ts';
+import { shrinkAndSave } from '../search/failures/shrink-and-save.ts';
+import { type FileChoice, openFailure, type PreparedFailure } from './inputs.ts';
+import { type InterruptibleRuns, watchInterruptsDuringRuns } from './interruptible-runs.ts';
+import { allowOnly } from './options.ts';
+import { fileWithSameFailure, tryWrite, unusedFileName } from './output-folder.ts';
+import { type Terminal, toolVersion } from './terminal.ts';
 
-export type ShrinkRequest = OptionValues<typeof shrinkOptions>;
-
-export const shrinkCommand = defineCommand({
-  arguments: [{ syntax: '<file>', help: `a failure file, or ${scenarioRunSyntax}` }],
-  options: shrinkOptions,
-  example: 'tutti shrink failures/FILE.json',
-  details: `The given file stays as it is. Without --out, no other file is overwritten. Smaller failures are saved
-while shrinking goes on, unless the run exceeds a limit. After Ctrl-C or SIGTERM, shrink the result to continue.
-
-Exit codes (if the recorded finding does not occur, those of tutti replay):
-  0    done, or the finding no longer occurs after a change
-  1    another finding occurs
-  2    wrong options, or a file that is invalid
-  3    cannot decide: the case cannot run as recorded, or only the machine or a binary has changed
-  4    not deterministic: the finding does not occur, although nothing has changed
-  70   a bug in tutti
-  130  interrupted`,
-  action: shrinkFailure,
-});
+export interface ShrinkRequest extends FileChoice {
+  readonly shrink?: boolean;
+  readonly json?: boolean;
+}
 
 export async function shrinkFailure(given: string, options: ShrinkRequest, terminal: Terminal): Promise<ExitCode> {
+  allowOnly(options, 'shrink', ['protocol', 'set', 'test', 'json']);
   const interrupts = await watchInterruptsDuringRuns();
   try {
     return shrinkAndReport(given, options, terminal, interrupts);
@@ -76,23 +44,19 @@ function shrinkAndReport(
   interrupts: InterruptibleRuns,
 ): ExitCode {
   const { deadline, withInterrupts } = interrupts;
-  const runs = options.runs === undefined ? undefined : parseCount('--runs', options.runs, 1, maxRuns);
   const opened = withInterrupts(() => openFailure(given, options));
   if (opened === undefined) return reportUnchanged(given, options, terminal);
   const { file, failure, prepared } = opened;
-  if (options.out !== undefined && resolve(options.out) === resolve(file)) {
-    throw InputError.of('--out', `${file} is the file to shrink`, 'give another file');
-  }
-  const target = options.out ?? unusedFileName(file);
+  const target = unusedFileName(file);
   // Check the output file now, so that the command does not fail after minutes of shrinking.
   requireWritable(target);
   markOutputFile(target, prepared.code.projects ?? []);
   const changes = changesSinceRecording(failure, prepared);
-  const shrunk = shrinkUntilInterrupted(opened, { runs, target, interrupts, terminal });
+  const shrunk = shrinkUntilInterrupted(opened, { target, interrupts, terminal });
   if (shrunk === undefined) return reportReplay(opened, options, terminal, interrupts);
   // Avoid duplicate files: if the input file or an earlier `-shrunk` file already holds the shrunk failure, use that
   // file.
-  const out = (options.out === undefined ? fileWithSameFailure(shrunk.failure, file) : undefined) ?? target;
+  const out = fileWithSameFailure(shrunk.failure, file) ?? target;
   if (out !== target) removeIfPossible(target);
   const problem = out === target ? tryWrite(out, failureText(shrunk.failure, out)) : undefined;
   const { isInterrupted } = deadline;
@@ -139,7 +103,6 @@ function reportUnchanged(file: string, { json }: ShrinkRequest, terminal: Termin
 }
 
 interface ShrinkContext {
-  readonly runs: number | undefined;
   /** The file for the result. During shrinking, it is overwritten with each intermediate result that is saved. */
   readonly target: string;
   readonly interrupts: InterruptibleRuns;
@@ -152,7 +115,7 @@ interface ShrinkContext {
  */
 function shrinkUntilInterrupted(
   { file, failure, prepared }: PreparedFailure,
-  { runs, target, interrupts: { deadline, withInterrupts }, terminal }: ShrinkContext,
+  { target, interrupts: { deadline, withInterrupts }, terminal }: ShrinkContext,
 ): ShrinkResult | undefined {
   const startedMs = performance.now();
   let smallest: Failure | undefined;
@@ -167,7 +130,7 @@ function shrinkUntilInterrupted(
     // Ignore a write error here. The caller writes the final result, and reports the error then.
     tryWrite(target, failureText(smaller, target));
   };
-  const shrunk = withInterrupts(() => shrinkAndSave(prepared, failure, { runs, deadline, onRunProgress }, save));
+  const shrunk = withInterrupts(() => shrinkAndSave(prepared, failure, { deadline, onRunProgress }, save));
   if (shrunk === undefined) return smallest && { failure: smallest };
   const { report } = shrunk;
   if (report === undefined) return shrunk;

@@ -1,19 +1,19 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { type ShrinkRequest, shrinkFailure } from '../../../../src/cli/commands/shrink.ts';
-import { toolVersion } from '../../../../src/cli/terminal.ts';
-import type { Failure } from '../../../../src/search/failures/failure.ts';
-import { failureText } from '../../../../src/search/failures/file-text.ts';
-import { shrinkAndExplain } from '../../../../src/search/failures/shrink/index.ts';
-import { shrinkAndSave } from '../../../../src/search/failures/shrink-and-save.ts';
-import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
-import { fakeTerminal } from '../../../support/fake-terminal.ts';
-import { isWindows } from '../../../support/platform.ts';
-import { temporaryFolder } from '../../../support/temporary-folder.ts';
+import { type ShrinkRequest, shrinkFailure } from '../../../src/cli/replay-shrink.ts';
+import { toolVersion } from '../../../src/cli/terminal.ts';
+import type { Failure } from '../../../src/search/failures/failure.ts';
+import { failureText } from '../../../src/search/failures/file-text.ts';
+import { shrinkAndExplain } from '../../../src/search/failures/shrink/index.ts';
+import { shrinkAndSave } from '../../../src/search/failures/shrink-and-save.ts';
+import { ackBeforeSync, failing, powerLoss } from '../../support/failures.ts';
+import { fakeTerminal } from '../../support/fake-terminal.ts';
+import { isWindows } from '../../support/platform.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 // These tests cover what the command does with the result.
-vi.mock('../../../../src/search/failures/shrink-and-save.ts', () => ({ shrinkAndSave: vi.fn() }));
+vi.mock('../../../src/search/failures/shrink-and-save.ts', () => ({ shrinkAndSave: vi.fn() }));
 
 const found = failing(powerLoss, '1', ackBeforeSync);
 const failure: Failure = { ...found.failure, toolVersion };
@@ -30,8 +30,8 @@ beforeEach(() => {
 });
 
 /** A folder with the failure as `f.json`. */
-function folderWith(given: Failure, others: Record<string, string> = {}): string {
-  const folder = temporaryFolder(others);
+function folderWith(given: Failure): string {
+  const folder = temporaryFolder();
   writeFileSync(join(folder, 'f.json'), textIn(folder, given));
   return folder;
 }
@@ -47,13 +47,13 @@ async function shrunk(given: Failure, options: ShrinkRequest = {}) {
   return { code, folder, printed: printed.join('\n').replaceAll(`${folder}/`, '') };
 }
 
-describe('tutti shrink', () => {
+describe('tutti replay --shrink', () => {
   it('checks before the first run that the file can be written', async () => {
-    const folder = folderWith(failure);
-    const out = join(folder, 'nowhere', 'minimal.json');
-    await expect(shrinkFailure(join(folder, 'f.json'), { out }, fakeTerminal().terminal)).rejects.toThrow(
-      `${out}: cannot be written: there is no such file or folder`,
-    );
+    const folder = temporaryFolder();
+    // A name has at most 255 bytes, so there is no room for `-shrunk`.
+    const file = join(folder, `${'f'.repeat(250)}.json`);
+    writeFileSync(file, textIn(folder, failure));
+    await expect(shrinkFailure(file, {}, fakeTerminal().terminal)).rejects.toThrow('-shrunk.json: cannot be');
     expect(shrinkAndSave).not.toHaveBeenCalled();
   });
 
@@ -101,9 +101,9 @@ describe('tutti shrink', () => {
     expect(kept('f.json')).toBe(textIn(folder, failure));
     const first = kept('f-shrunk.json');
     expect(JSON.parse(first)).toEqual(JSON.parse(textIn(folder, minimal)));
-    const again = async (name: string, options: ShrinkRequest = {}) => {
+    const again = async (name: string) => {
       const { terminal, printed } = fakeTerminal();
-      await shrinkFailure(join(folder, name), { json: true, ...options }, terminal);
+      await shrinkFailure(join(folder, name), { json: true }, terminal);
       return JSON.parse(printed.join('')).out.replace(`${folder}/`, '');
     };
     // Both failures shrink to the same one, which is written once.
@@ -115,23 +115,21 @@ describe('tutti shrink', () => {
     expect(await again('f-shrunk-2.json')).toBe('f-shrunk-2.json');
     expect(kept('f-shrunk.json')).toBe(first);
     expect(readdirSync(folder)).toHaveLength(3);
-    await expect(again('f.json', { out: join(folder, 'f.json') })).rejects.toThrow('is the file to shrink');
   });
 
   it('prints the counterexample if the file cannot be written, and leaves no partial file', async () => {
-    const folder = folderWith(failure, { 'x.json': 'of before' });
+    const folder = folderWith(failure);
     const { terminal, printed, logged } = fakeTerminal();
-    const out = join(folder, 'x.json');
+    const out = join(folder, 'f-shrunk.json');
     vi.mocked(shrinkAndSave).mockImplementation(() => {
-      rmSync(out);
       mkdirSync(out);
       return result;
     });
-    expect(await shrinkFailure(join(folder, 'f.json'), { out }, terminal)).toBe(2);
+    expect(await shrinkFailure(join(folder, 'f.json'), {}, terminal)).toBe(2);
     expect(printed.join('\n')).toContain(minimal.counterexample!.elements[0]!.description);
-    expect(printed.join('\n')).not.toContain('x.json');
+    expect(printed.join('\n')).not.toContain('f-shrunk.json');
     expect(logged.join('\n')).toContain(`${out}: cannot be written: expected a file, found a folder`);
-    expect(readdirSync(folder)).toEqual(['f.json', 'x.json']);
+    expect(readdirSync(folder)).toEqual(['f-shrunk.json', 'f.json']);
   });
 
   it('runs it with the protocol of --protocol', async () => {
