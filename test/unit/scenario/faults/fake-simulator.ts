@@ -151,6 +151,7 @@ export class FakeSimulator implements SimulatorControl {
       return () => this.#disk('cancel', id);
     },
     isStalled: (id) => this.stalled.has(id),
+    isWriting: () => false,
     isFull: (id) => this.full.has(id),
     files: (id) => [...(this.files.get(id)?.keys() ?? [])],
     rottableBytes: (id, { file, excludesLastBatch }) =>
