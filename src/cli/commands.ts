@@ -94,7 +94,7 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'init',
     group: 'Get started:',
-    summary: 'create a starter project for a compose file, a Node service or a protocol',
+    summary: 'write a scenario and a client for your application, or an example',
     load: async () => (await import('./commands/init.ts')).initCommand,
   },
   {

@@ -112,15 +112,23 @@ export function orOwnScenarios(given: readonly string[]): readonly string[] {
 /** Looks for a scenario with another name in this folder, and then for a `tutti.yaml` just below it, or above it. */
 function nearbyScenario(): string | undefined {
   const entries = readFolder('.').filter(({ name }) => !name.startsWith('.'));
-  const here = entries.filter((entry) => entry.isFile() && isScenario(entry.name));
   const below = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
   const above = ancestorsOf(resolve('..')).map((folder) => relative('.', folder));
-  const folders = ['tutti', ...below, ...above.flatMap((folder) => [folder, join(folder, 'tutti')])];
+  const folders = [...below, ...above.flatMap((folder) => [folder, join(folder, 'tutti')])];
+  return scenarioIn('.') ?? folders.map((each) => join(each, 'tutti.yaml')).find(existsSync);
+}
+
+/** Returns the scenario that a project has already: a file of any name, or the folder `scenarios`. */
+export function scenarioIn(folder: string): string | undefined {
+  if (kindOf(folder) !== 'folder') return undefined;
   const namesSystem = (file: string) =>
-    /^(protocol|programs|compose):/m.test(unlessFileError(() => readText(file)) ?? '');
-  return (
-    here.map(({ name }) => name).find(namesSystem) ?? folders.map((each) => join(each, 'tutti.yaml')).find(existsSync)
-  );
+    isScenario(file) && /^(protocol|programs|compose):/m.test(unlessFileError(() => readText(file)) ?? '');
+  const own = join(folder, 'tutti.yaml');
+  if (existsSync(own)) return own;
+  const scenarios = join(folder, 'scenarios');
+  if (kindOf(scenarios) === 'folder' && filesIn(scenarios).some(namesSystem)) return scenarios;
+  const visible = readFolder(folder).filter(({ name }) => !name.startsWith('.'));
+  return [...visible.map(({ name }) => join(folder, name)), join(folder, 'tutti/tutti.yaml')].find(namesSystem);
 }
 
 export function ownScenarioPaths(): readonly string[] {

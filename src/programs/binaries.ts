@@ -6,6 +6,7 @@ import { simpleCommandsOf } from '../scenario/command.ts';
 import { debianPackages } from '../scenario/packages.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import { orUndefined } from './machine/files/source-tree.ts';
+import { isShim, targetOfShim } from './shims.ts';
 
 /** Debian keeps the servers of Postgres off the PATH, in one folder for each version. */
 const postgresFolder = '/usr/lib/postgresql';
@@ -13,10 +14,33 @@ const anyExecuteBit = 0o111;
 /** Enough for a `#!` line, and for the first line of `pyvenv.cfg`. */
 const headBytes = 1_024;
 
-/** Symbolic links are not resolved, because some programs choose their mode by `argv[0]`. */
+/**
+ * Finds the binary that a shell in `cwd` would run. Symbolic links are not resolved, because some programs choose their
+ * mode by `argv[0]`.
+ */
 export function findBinary(name: string, cwd: string): string | undefined {
-  const candidates = name.includes('/') ? [resolve(cwd, name)] : searchPath().map((folder) => join(folder, name));
-  return candidates.find(isExecutable);
+  if (name.includes('/')) return [resolve(cwd, name)].find(isExecutable);
+  for (const path of commandsOnPath(name)) {
+    const binary = isShim(path) ? targetOfShim(path, resolve(cwd)) : path;
+    if (binary !== undefined && isExecutable(binary)) return binary;
+  }
+  return undefined;
+}
+
+/** Warns of each command for which a shell would run a shim, if tutti cannot tell the binary behind that shim. */
+export function shimWarningsOf(program: ProgramPlan, scenarioFolder: string): readonly string[] {
+  const cwd = cwdOnRealMachine(program, scenarioFolder);
+  return [...binariesOf(program, scenarioFolder)].flatMap(([name, binary]) => {
+    const [first] = name.includes('/') ? [] : commandsOnPath(name);
+    if (first === undefined || !isShim(first) || targetOfShim(first, cwd) === binary) return [];
+    return `${program.name} runs ${binary}, but your shell runs the shim ${first}; to choose a binary, give its path`;
+  });
+}
+
+function commandsOnPath(name: string): readonly string[] {
+  return searchPath()
+    .map((folder) => join(folder, name))
+    .filter(isExecutable);
 }
 
 /**
@@ -46,9 +70,8 @@ const equalPairs = new Map<string, boolean>();
 
 /** Another file on the PATH with the same name and the same bytes. */
 export function sameBinaryOnPath(binary: string): string | undefined {
-  return searchPath()
-    .map((folder) => join(folder, basename(binary)))
-    .filter((other) => isExecutable(other) && realpathSync(other) !== realpathSync(binary))
+  return commandsOnPath(basename(binary))
+    .filter((other) => realpathSync(other) !== realpathSync(binary))
     .filter((other) => statSync(other).size === statSync(binary).size)
     .find((other) =>
       getOrCreate(equalPairs, `${binary}\0${other}`, () => readFileSync(other).equals(readFileSync(binary))),
@@ -105,9 +128,8 @@ export function installationRemedy(name: string): string {
     : `install it; on Debian and Ubuntu: sudo apt-get install ${debianPackage}`;
 }
 
-/** The shims of pyenv, rbenv and asdf are left out: they need the real home folder. */
 function searchPath(): readonly string[] {
-  const path = (process.env.PATH ?? '').split(delimiter).filter((each) => isAbsolute(each) && !each.endsWith('/shims'));
+  const path = (process.env.PATH ?? '').split(delimiter).filter(isAbsolute);
   const versions = existsSync(postgresFolder) ? readdirSync(postgresFolder) : [];
   const newestFirst = versions.sort((a, b) => Number(b) - Number(a));
   return [...path, '/usr/sbin', ...newestFirst.map((version) => join(postgresFolder, version, 'bin'))];

@@ -5,6 +5,7 @@ export {
   cwdOnRealMachine,
   findBinary,
   installationRemedy,
+  shimWarningsOf,
 } from './binaries.ts';
 export { imageOfProgram } from './container.ts';
 export { imageOfBase, pathsOfImage } from './images/store.ts';

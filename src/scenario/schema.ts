@@ -107,7 +107,7 @@ export const sections = {
     .describe('Seed of all random decisions. Read as text.')
     .meta({ type: ['string', 'number'] }),
   summary: text().optional().describe('A one-sentence summary of the scenario: what happens, and what must hold.'),
-  todo: scalar((task) => ({ problem: `to do: ${task}`, remedy: 'then delete this line' }), { type: 'string' })
+  todo: scalar((task) => ({ problem: `to do: ${task}`, remedy: 'then delete the key todo' }), { type: 'string' })
     .optional()
     .describe('A note about unfinished work. The scenario does not run until this key is removed.'),
   large: flag()

@@ -1,5 +1,6 @@
 /** `tutti init` beside a compose file, which the real Compose parses. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
@@ -17,15 +18,16 @@ async function initialized(services: object, files: Record<string, string> = {},
     'key.txt': 'hunter/2\n',
     ...files,
   });
-  expect(await tutti(root, ['init', ...options])).toMatchObject({ code: 0 });
+  const { code, out } = await tutti(root, ['init', ...options]);
+  expect(code).toBe(0);
   const read = (path: string) => readFileSync(join(root, path), 'utf8');
-  return { root, folder: join(root, 'tutti'), read };
+  return { root, read, out };
 }
 
-/** Only parses the scenario, because its images do not exist. */
+/** Only parses the scenario, without its `todo`, because its images do not exist. */
 function scenarioIn(folder: string) {
   const file = join(folder, 'tutti.yaml');
-  const parsed = parseScenario(readFileSync(file, 'utf8'), file, knownNamesOf([]), {
+  const parsed = parseScenario(readFileSync(file, 'utf8').replace(/^todo:.*\n( .*\n)*/m, ''), file, knownNamesOf([]), {
     absolutePath: file,
     readCompose: (request) => readCompose(request, folder),
   });
@@ -67,11 +69,11 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
       'nats.conf': 'cluster {\n port: 6222\n}\nauthorization: {\n user: shop\n password: "hunter/2"\n}',
       Dockerfile: 'FROM redis:8',
     };
-    const { folder, read } = await initialized({ db }, files);
-    const scenario = scenarioIn(folder);
+    const { root, read, out } = await initialized({ db }, files);
+    const scenario = scenarioIn(root);
     expect(scenario.programs?.find(({ role }) => role === 'client')?.env.SERVER).toBe(url);
-    expect(JSON.stringify(readdirSync(folder).map((name) => read(`tutti/${name}`)))).not.toContain('hunter');
-    expect(JSON.parse(read('tutti/package.json')).devDependencies).toHaveProperty([library]);
+    expect(read('tutti.yaml') + out).not.toContain('hunter');
+    expect(out).toContain(` ${library}@`);
   });
 
   it.each<[string, string[], Record<string, string>, Record<string, string>]>([
@@ -85,27 +87,21 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
       'ports.yaml': 'services: { chat: { ports: [8065] }, client: { image: pages } }',
       ...files,
     });
-    const { out } = await tutti(root, ['init', '--client', 'polling', ...options], { environment });
-    expect(out).toMatch(/The application is chat.*chat:8065.*Question: Does message delivery depend on client\?/s);
-    const file = join(root, 'tutti/tutti.yaml');
-    writeFileSync(
-      file,
-      readFileSync(file, 'utf8')
-        .replace(/^todo.*/m, '')
-        .replace('# client:', 'client:'),
-    );
-    const scenario = scenarioIn(join(root, 'tutti'));
+    const { out } = await tutti(root, ['init', '--app', 'chat', ...options], { environment });
+    expect(out).toContain('The application is the service chat');
+    const scenario = scenarioIn(root);
+    expect(scenario.programs?.at(-1)?.env.SERVER).toBe('http://chat:8065');
     expect(scenario.name).toBe('my-chat');
-    expect(scenario.programs?.map(({ name }) => name)).toEqual(['chat', 'db', 'tutti-client']);
+    expect(scenario.programs?.map(({ name }) => name)).toEqual(['chat', 'client', 'db', 'tutti-client']);
   });
 
   it('takes a volume that is bound to a folder as a bind mount', async () => {
     const volumes = { store: { driver_opts: { type: 'none', o: 'bind', device: './store' } } };
     const services = { db: { image: 'redis', volumes: ['store:/data'] } };
     const root = temporaryFolder({ 'compose.yaml': JSON.stringify({ services, volumes }), 'store/dump.rdb': '' });
-    expect((await tutti(root, ['init'])).out).not.toContain('To do');
-    const scenario = scenarioIn(join(root, 'tutti'));
-    expect(JSON.stringify(scenario.programs)).toContain('../store');
+    expect((await tutti(root, ['init'])).out).not.toContain('service db');
+    const scenario = scenarioIn(root);
+    expect(JSON.stringify(scenario.programs)).toContain('"store"');
   });
 
   it('names the example of a missing file', async () => {
@@ -118,43 +114,35 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
 
   it("does not run a skeleton, and leaves the project's files alone", async () => {
     const files = { 'package.json': '{}', '.dockerignore': '.git' };
-    const { root, folder, read } = await initialized(application, files, ['--client', 'go']);
+    const { root, read, out } = await initialized(application, files, ['--client', 'go']);
     for (const [path, text] of Object.entries(files)) expect(read(path)).toBe(text);
-    expect(parse(read('tutti/tutti.yaml')).programs.client.env.SERVER).toBe('http://api:8000');
-    expect(await tutti(folder, ['explore'])).toMatchObject({
-      code: 2,
-      err: expect.stringContaining('adapt client.go'),
-    });
-
-    writeFileSync(join(folder, 'client.go'), 'mine');
-    expect(await tutti(root, ['init', '--client', 'go'])).toMatchObject({ code: 2 });
-    expect(await tutti(root, ['init', '--ci', 'github'])).toMatchObject({ code: 0 });
-    expect(read('tutti/client.go')).toBe('mine');
-    const { defaults, env, jobs } = parse(read('.github/workflows/tutti.yml'));
-    expect(defaults.run['working-directory']).toBe('tutti');
-    expect(env).toEqual({ PACKAGES: 'bubblewrap', BUILD: 'npm ci\ngo build\n' });
-    expect(JSON.stringify(jobs['pull-request'])).toMatch(/apparmor_restrict_unprivileged_userns=0.*--test smoke/);
+    expect(out).toContain('failures to .dockerignore');
+    expect(parse(read('tutti.yaml')).programs.client.env.SERVER).toBe('http://api:8000');
+    expect(await tutti(root, ['explore'])).toMatchObject({ code: 2, err: expect.stringContaining('tutti/client.go') });
   });
 
-  it('writes a page that reaches the published ports, and a workflow that installs its browser', async () => {
-    const { read } = await initialized(application, {}, ['--client', 'page', '--ci', 'github']);
-    expect(parse(read('tutti/tutti.yaml')).programs.client).toMatchObject({
-      exec: 'node user.mjs',
-      count: 2,
-      env: { SERVER: 'http://localhost:80', HOST_RULES: 'MAP localhost:80 api:8000' },
-    });
-    expect(read('tutti/user.mjs')).toContain('HOST_RULES');
-    expect(JSON.parse(read('tutti/package.json')).devDependencies).toHaveProperty(['playwright-core']);
-    expect(read('.github/workflows/tutti.yml')).toContain('playwright-core install');
+  it('gives the entry file the settings of its container, and copies no secret', async () => {
+    const api = { ...application.api, environment: { REDIS_URL: 'redis://cache', KEY: `\${KEY}` } };
+    const files = { 'package.json': '{}', 'server.js': '', '.env': 'KEY=hunter/2' };
+    const { root, read } = await initialized({ ...application, api }, files);
+    expect(read('tutti.yaml')).not.toContain('hunter');
+    const { programs } = scenarioIn(root);
+    expect(programs?.map(({ name }) => name)).toEqual(['app', 'cache', 'client']);
+    expect(programs?.[0]?.env).toEqual({ KEY: 'hunter/2', PORT: '8000', REDIS_URL: 'redis://cache' });
+  });
+});
+
+describeLinux('the Go skeleton', ['go'], () => {
+  it('compiles', async () => {
+    const folder = temporaryFolder({ 'server.mjs': '' });
+    await tutti(folder, ['init', '--app', 'server.mjs', '--client', 'go']);
+    execFileSync('go', ['build'], { cwd: join(folder, 'tutti') });
   });
 });
 
 it('init writes a page without a compose file, which runs only once it is adapted', async () => {
-  const folder = temporaryFolder({ 'server.mjs': '' });
-  expect((await tutti(folder, ['init', '--client', 'page'])).out).toContain('npm install --save-dev playwright-core');
-  expect(await tutti(folder, ['explore'])).toMatchObject({ code: 2, err: expect.stringContaining('adapt user.mjs') });
-  const file = join(folder, 'tutti.yaml');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/^todo.*/m, ''));
-  expect(scenarioIn(folder).programs?.map(({ name }) => name)).toEqual(['client', 'server']);
-  expect(await tutti(temporaryFolder({}), ['init', '--client', 'sse'])).toMatchObject({ code: 2 });
+  const folder = temporaryFolder({ 'package.json': '{}', 'server.js': '' });
+  expect((await tutti(folder, ['init', '--client', 'page'])).out).toContain('playwright-core install');
+  expect(await tutti(folder, ['explore'])).toMatchObject({ code: 2, err: expect.stringContaining('tutti/user.mjs') });
+  expect(scenarioIn(folder).programs?.map(({ name }) => name)).toEqual(['app', 'client']);
 });

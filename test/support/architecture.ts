@@ -96,14 +96,14 @@ function localImportsOf({ path, text }: SourceFile): { from: string; to: string 
 const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['seedrandom', ['simulator/random/hash.ts']],
   ['jsonc-parser', ['search/failures/json-position.ts']],
-  ['yaml', ['scenario', 'cli/add-known.ts', 'cli/init/project.ts']],
+  ['yaml', ['scenario', 'cli/add-known.ts', 'cli/init/project-start.ts']],
   [
     'zod',
     [
       'scenario',
       'scenario/values',
       'search/load',
-      'cli/init/project.ts',
+      'cli/init/entry.ts',
       'scenario/faults',
       'programs/linux/user-device.ts',
       'programs/images/formats.ts',
@@ -121,7 +121,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['jiti', ['search/load']],
   ['@swc', ['programs']],
   ['iced-x86', ['programs']],
-  ['get-tsconfig', ['programs']],
+  ['get-tsconfig', ['programs', 'cli/init/entry.ts']],
   ['tar', ['programs/images/unpacker.ts']],
   ['minizlib', ['base/platform', 'programs/images/unpacker.ts']],
   ['fzstd', ['programs/images/unpacker.ts']],

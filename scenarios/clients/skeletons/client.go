@@ -46,7 +46,7 @@ func receive(ctx context.Context, _ any, subscription tutti.Subscription) error 
 }
 
 func call(method, path string, body []byte, result any) error {
-	request, err := http.NewRequest(method, os.Getenv("SERVER")+path, bytes.FreshClient(body))
+	request, err := http.NewRequest(method, os.Getenv("SERVER")+path, bytes.NewReader(body))
 	if err != nil {
 		return err
 	}

@@ -1,23 +1,22 @@
 import { dirname, join, relative } from 'node:path';
-import { exists, readText } from '../../base/files/read.ts';
+import { exists, kindOf, readText } from '../../base/files/read.ts';
 import { createFolder, removeIfPossible, writeAtomically } from '../../base/files/write.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { optionFlag } from '../../report/command.ts';
 import { InputError } from '../../scenario/errors.ts';
-import { packagesOf } from '../../scenario/packages.ts';
-import { readSource, SourceDocument } from '../../scenario/source.ts';
 import { pickOne, usageError } from '../errors.ts';
-import { installBrowser, skeletons } from '../init/clients.ts';
+import { servers, skeletons } from '../init/clients.ts';
 import { composeFilesFor } from '../init/compose-files.ts';
-import { composeStart } from '../init/compose-start.ts';
-import { pageStart } from '../init/page-start.ts';
-import { type Start, shippedText, startDateLine, type Template } from '../init/template.ts';
+import { entryIn } from '../init/entry.ts';
+import { projectStart } from '../init/project-start.ts';
+import { manualPage, type Start, shippedText, startDateLine, type Template } from '../init/template.ts';
 import { githubWorkflow } from '../init/workflow.ts';
-import { conflictError, defineCommand } from '../options.ts';
+import { filesIn, scenarioIn } from '../inputs.ts';
+import { conflictError, defineCommand, type OptionValues } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 
-const chaosHint = `# Lets \`npx tutti explore\` choose the faults; \`npx tutti plan\` lists what it tries.
+const chaosHint = `# Lets \`npx tutti explore\` choose the faults; \`npx tutti list tests\` lists what it tries.
 # chaos: everything
 `;
 
@@ -98,7 +97,7 @@ workload: { broadcasts: 30, every: 100ms }
 ${startDateLine()}
 
 # The default is atomic broadcast: ordered, exactly once, to all members, persisted.
-# node_modules/tutti/scenarios/manual/correct-chat.md shows how to get there. If your service claims less:
+# ${manualPage('first-chat')} shows how to get there. If your service claims less:
 # guarantees: { to: connected, delivery: at-least-once }
 # If a fresh client gets only the newest messages: guarantees: { history: 100 }
 
@@ -143,82 +142,89 @@ function programStart(folder: string): Start {
 }
 
 const initOptions = {
+  app: {
+    value: 'file|service',
+    help: 'the application: its entry file, or its service in the compose file (default: from package.json)',
+  },
+  client: {
+    value: 'kind',
+    help: `the client to adapt: ${Object.keys(skeletons).join(', ')} (default: sse); or that of a server, such as redis`,
+  },
   file: {
     short: 'f',
     value: 'file',
     isList: true,
     help: 'a compose file (repeatable; default: COMPOSE_FILE, or else compose.yaml with its override)',
   },
-  service: { value: 'name', help: 'with a compose file, the service that the client talks to' },
-  client: {
-    value: 'name',
-    help: `the client: ${Object.keys(skeletons).join(', ')}, or a server such as redis; all except page need a compose file`,
-  },
-  program: { help: 'write a small Node service and its client, as an example' },
-  ci: { value: 'system', help: 'add a CI workflow for this system (github); an existing scenario is kept' },
+  program: { help: 'write a small Node chat and its client, as an example' },
+  ci: { value: 'system', help: 'write a CI workflow for this system (github); an existing scenario is kept' },
 } as const;
+
+type InitOptions = OptionValues<typeof initOptions>;
 
 export const initCommand = defineCommand({
   arguments: [
-    { syntax: '[folder]', help: 'folder for the files; beside a compose file they go into tutti/', default: '.' },
+    { syntax: '[folder]', help: 'the folder for the files; a new folder gets a small protocol, as an example' },
   ],
   options: initOptions,
-  example: 'tutti init --program my-chat',
+  example: 'tutti init --app src/server.ts --client websocket',
   async action(given, options, terminal) {
-    const { file, service, client, program, ci } = options;
-    if (ci !== undefined) pickOne('--ci', ci, ['github']);
-    const compose = program ? undefined : composeFilesFor(given, file);
-    const isPage = client === 'page' && !program;
-    const composeOptions = isPage ? (['file', 'service'] as const) : (['file', 'service', 'client'] as const);
-    const needsCompose = composeOptions.find((name) => options[name] !== undefined);
-    if (needsCompose !== undefined && compose === undefined) {
-      const flag = optionFlag(needsCompose);
-      if (program) throw conflictError(flag, '--program');
-      throw InputError.of(flag, 'this option needs a compose file', 'run init beside compose.yaml, or name it with -f');
+    if (options.ci !== undefined) pickOne('--ci', options.ci, ['github']);
+    if (options.client !== undefined) pickOne('--client', options.client, Object.keys({ ...skeletons, ...servers }));
+    const folder = relative('.', given ?? '.') === '' ? '.' : (given ?? '.');
+    const isProject = isProjectIn(folder, given !== undefined, options);
+    // An example may lie beside scenarios with other names.
+    const isExample = options.program || (!isProject && options.ci === undefined);
+    const existing = isExample ? [join(folder, 'tutti.yaml')].find(exists) : scenarioIn(folder);
+    if (existing !== undefined && options.ci === undefined) {
+      const remedy = `run it with npx tutti explore ${shellQuoted(existing)}, or move it away to start again`;
+      throw InputError.of(existing, 'there is a scenario already, so init writes nothing', remedy);
     }
-    const projectFolders = compose === undefined ? [] : ['.', ...[compose].flat().map((path) => dirname(path))];
-    const folder = projectFolders.some((each) => relative(given, each) === '') ? join(given, 'tutti') : given;
-    let start: Start = {
-      templates: [],
-      next: 'Commit the workflow, together with your lock file and the package archive of tutti.',
-    };
-    if (ci === undefined || !exists(join(folder, 'tutti.yaml'))) {
-      if (compose) start = await composeStart(compose, folder, { service, client }, terminal);
-      else if (isPage) start = pageStart(folder);
-      else start = (program ? programStart : protocolStart)(folder);
-    }
-    const templates = [...start.templates];
-    if (ci !== undefined) {
-      const prepare = preparationOf(client, folder);
-      templates.push(githubWorkflow(folder, { templates, prepare, ...factsOfScenario(start, folder) }));
+    const start = existing === undefined ? await startIn(folder, isProject, options, terminal) : undefined;
+    const templates = [...(start?.templates ?? [])];
+    const next = start === undefined ? [] : [start.next];
+    if (options.ci !== undefined) {
+      const scenario = existing ?? join(folder, 'tutti.yaml');
+      templates.push(githubWorkflow(folder, relative(folder, scenario)));
+      next.push(workflowSteps(scenario, templates));
     }
     writeTemplates(templates, terminal);
-    terminal.print(`\n${start.next}`);
+    terminal.print(`\n${next.join('\n\n')}`);
     return ExitCode.ok;
   },
 });
 
-function factsOfScenario({ templates }: Start, folder: string) {
-  const file = join(folder, 'tutti.yaml');
-  const source = readSource(templates.find(({ path }) => path === file)?.text ?? readText(file), file);
-  if (!(source instanceof SourceDocument)) return { hasChaos: false, packages: [] };
-  return { hasChaos: source.has(['chaos']), packages: packagesOf(source) };
+/** A folder that the user names gets the example of a protocol, unless it holds an application. */
+function isProjectIn(folder: string, isNamed: boolean, options: InitOptions): boolean {
+  const projectOption = (['app', 'client', 'file'] as const).find((name) => options[name] !== undefined);
+  if (options.program && projectOption !== undefined) throw conflictError(optionFlag(projectOption), '--program');
+  if (options.program) return false;
+  const hasPackage = isNamed ? entryIn(folder) !== undefined : exists('package.json');
+  return projectOption !== undefined || hasPackage || composeFilesFor(folder, undefined) !== undefined;
 }
 
-/**
- * Returns the command that prepares the client in CI, such as `go build`. Also looks at the existing files, because an
- * earlier `init` may have written the client.
- */
-function preparationOf(client: string | undefined, folder: string): string | undefined {
-  if (client === 'go' || exists(join(folder, 'client.go'))) return skeletons.go?.build;
-  return client === 'page' || exists(join(folder, 'user.mjs')) ? installBrowser : undefined;
+async function startIn(folder: string, isProject: boolean, options: InitOptions, terminal: Terminal): Promise<Start> {
+  if (isProject) return projectStart(folder, composeFilesFor(folder, options.file), options, terminal);
+  return options.program ? programStart(folder) : protocolStart(folder);
+}
+
+function workflowSteps(scenario: string, templates: readonly Template[]): string {
+  const files = kindOf(scenario) === 'folder' ? filesIn(scenario) : [scenario];
+  const textOf = (file: string) => templates.find(({ path }) => path === file)?.text ?? readText(file);
+  const hasChaos = files.some((file) => /^chaos:/m.test(textOf(file)));
+  return [
+    `The workflow runs ${scenario}, with Node 24 and npm ci. Edit it if your project needs more.`,
+    ...(hasChaos ? [] : [`Add \`chaos: everything\` to ${scenario}: without chaos, the job for pull requests fails.`]),
+    'Commit the workflow, your lock file and the archive of tutti.',
+    `Manual: ${manualPage('ci')}`,
+  ].join('\n');
 }
 
 /** Writes all files or none. @throws InputError if one of them exists already. */
 function writeTemplates(files: readonly Template[], { colors, print }: Terminal): void {
   const existing = files.filter(({ path }) => exists(path));
   if (existing.length > 0) {
-    const remedy = 'delete the file, or repeat the command with the name of a new folder as its last argument';
+    const remedy = 'move or delete the file, and repeat the command';
     throw new InputError(
       existing.map(({ path }) =>
         usageError(path, 'this file exists already, and init does not overwrite files', remedy),

@@ -150,7 +150,7 @@ const nextSteps = `Next:
   npx tutti compare                 which guarantees each shipped protocol keeps
   npx tutti play                    a web page where you inject the faults by hand
   npx tutti run channel-100k        the same room with 100,000 members
-  npx tutti init                    beside a compose file: a scenario and a client for your own services
+  npx tutti init                    in your project: a scenario and a client for your own application
   npx tutti init --program my-chat  a Node service and its scenario, to try all of this
   scenarios/manual/first-chat.md    find and fix the bugs of a small chat, with only Node
   scenarios/manual/bugs.md          the bugs that tutti has found in real products`;

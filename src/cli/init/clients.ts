@@ -2,9 +2,8 @@
  * Describes the client templates in `scenarios/clients`: the packages that each needs, and the guarantees that its
  * server claims when configured for maximum safety.
  */
+import type { TranslatedService } from '../../scenario/compose/translate.ts';
 import { type FaultClass, faultClasses } from '../../scenario/index.ts';
-import { instructionsOf } from './mentions.ts';
-import { type ComposeService, repositoryOf } from './services.ts';
 
 /** A service of a compose file. */
 interface Endpoint {
@@ -15,7 +14,7 @@ interface Endpoint {
   reference(...names: readonly string[]): string | undefined;
 }
 
-export function endpointOf({ name: host, settings }: ComposeService): Endpoint {
+export function endpointOf({ name: host, settings }: TranslatedService): Endpoint {
   const values = settings();
   const find = (names: readonly string[]) => names.find((name) => values.get(name));
   return {
@@ -27,18 +26,20 @@ export function endpointOf({ name: host, settings }: ComposeService): Endpoint {
 
 export interface Client {
   /**
-   * Maps each file's name in the user's project to its path in tutti's package. The first file is the client itself.
+   * Maps each file's name in the project's folder `tutti` to its path in tutti's package. The first file is the client itself.
    */
   readonly files: Readonly<Record<string, string>>;
   readonly start: { readonly run: string } | { readonly exec: string };
   readonly packages: Readonly<Record<string, string>>;
-  /** The command that builds the client. The user must run it after each change to the client. */
-  readonly build?: string;
+  /** The command that the client needs after its packages are installed. */
+  readonly prepare?: string;
 }
 
 export interface Server extends Pick<Client, 'packages'> {
   /** The names of the server's Docker images, without registry and account, such as `redis`. */
   readonly images: readonly string[];
+  /** The port on which the server listens by default. */
+  readonly port: number;
   url(service: Endpoint): string;
   /** Whether the client takes the URLs of all members of a cluster. */
   readonly takesList?: true;
@@ -70,6 +71,7 @@ function kafkaAddress({ value }: Endpoint): string | undefined {
 export const servers: Readonly<Record<string, Server>> = {
   kafka: {
     images: ['kafka', 'kafka-native', 'cp-kafka', 'cp-server'],
+    port: 9092,
     packages: { '@platformatic/kafka': '1.35.0' },
     url: (service) => `kafka://${kafkaAddress(service)?.replace(/^:/, `${service.host}:`) ?? `${service.host}:9092`}`,
     takesList: true,
@@ -82,6 +84,7 @@ export const servers: Readonly<Record<string, Server>> = {
   },
   rabbitmq: {
     images: ['rabbitmq'],
+    port: 5672,
     packages: { amqplib: '2.4.4' },
     url({ host, value, reference }) {
       const user = reference('RABBITMQ_DEFAULT_USER', 'RABBITMQ_USERNAME', 'default_user') ?? 'guest';
@@ -94,6 +97,7 @@ export const servers: Readonly<Record<string, Server>> = {
   },
   nats: {
     images: ['nats', 'nats-server'],
+    port: 4222,
     packages: { '@nats-io/jetstream': '3.3.1', '@nats-io/transport-node': '3.3.1' },
     url({ host, value, reference }) {
       const user = reference('user', 'auth', 'authorization.user', 'authorization.token');
@@ -105,6 +109,7 @@ export const servers: Readonly<Record<string, Server>> = {
   },
   mqtt: {
     images: ['mosquitto', 'eclipse-mosquitto', 'emqx', 'vernemq', 'nanomq', 'hivemq-ce'],
+    port: 1883,
     packages: { mqtt: '5.17.0' },
     url: ({ host, value }) => `mqtt://${host}:${value('listener') ?? '1883'}`,
     todo: ({ value }) =>
@@ -116,6 +121,7 @@ export const servers: Readonly<Record<string, Server>> = {
   },
   redis: {
     images: ['redis', 'redis-server', 'redis-stack', 'redis-stack-server', 'valkey'],
+    port: 6379,
     packages: { ioredis: '6.2.0' },
     url: ({ host, value, reference }) =>
       `redis://${authority(host, value('port') ?? '6379', undefined, reference('requirepass', 'REDIS_PASSWORD'))}`,
@@ -123,6 +129,7 @@ export const servers: Readonly<Record<string, Server>> = {
   },
   postgres: {
     images: ['postgres', 'postgresql', 'postgis', 'pgvector', 'timescaledb'],
+    port: 5432,
     packages: { pg: '8.23.1' },
     url({ host, value, reference }) {
       const user = reference('POSTGRES_USER', 'POSTGRESQL_USERNAME') ?? 'postgres';
@@ -134,6 +141,7 @@ export const servers: Readonly<Record<string, Server>> = {
   },
   mongodb: {
     images: ['mongo', 'mongodb', 'mongodb-community-server'],
+    port: 27017,
     packages: { mongodb: '6.22.0' },
     url({ host, value, reference }) {
       const user = reference('MONGO_INITDB_ROOT_USERNAME', 'MONGODB_INITDB_ROOT_USERNAME');
@@ -144,29 +152,13 @@ export const servers: Readonly<Record<string, Server>> = {
   },
 };
 
-/** Returns the service's key in `servers`, based on its image name, or undefined for an unknown image. */
-export function serverOf({ definition: { image = '', build } }: ComposeService): string | undefined {
-  const base = build === undefined ? image : (instructionsOf(build, 'FROM').at(-1) ?? '');
-  const name = repositoryOf(base).replace(/.*\//, '');
-  return Object.keys(servers).find((key) => servers[key]?.images.includes(name));
-}
-
 export function nodeClient(name: string, packages: Client['packages']): Client {
   return {
     files: { 'client.mjs': `scenarios/clients/${name}.mjs` },
-    start: { run: './client.mjs' },
+    start: { run: './tutti/client.mjs' },
     packages,
   };
 }
-
-export const pageSkeleton = {
-  files: { 'user.mjs': 'scenarios/clients/skeletons/user.mjs' },
-  start: { exec: 'node user.mjs' },
-  packages: { 'playwright-core': '1.66.1' },
-} as const satisfies Client;
-
-export const installBrowser = 'npx playwright-core install --with-deps --only-shell chromium';
-export const browserHint = `If this machine has no Chromium, install one after the packages:\n  ${installBrowser}`;
 
 /** Client templates that the user adapts to an application. The first is the default. */
 export const skeletons: Readonly<Record<string, Client>> = {
@@ -174,10 +166,15 @@ export const skeletons: Readonly<Record<string, Client>> = {
   polling: nodeClient('polling', {}),
   websocket: nodeClient('websocket', { ws: '8.23.4' }),
   socketio: nodeClient('socketio', { 'socket.io-client': '4.8.4' }),
-  page: pageSkeleton,
+  page: {
+    files: { 'user.mjs': 'scenarios/clients/skeletons/user.mjs' },
+    start: { exec: 'node tutti/user.mjs' },
+    packages: { 'playwright-core': '1.66.1' },
+    prepare: 'npx playwright-core install --with-deps --only-shell chromium',
+  },
   python: {
     files: { 'client.py': 'scenarios/clients/skeletons/client.py' },
-    start: { exec: 'python3 client.py' },
+    start: { exec: 'python3 tutti/client.py' },
     packages: {},
   },
   go: {
@@ -186,8 +183,8 @@ export const skeletons: Readonly<Record<string, Client>> = {
       'tutti/tutti.go': 'src/clients/user/tutti.go',
       'go.mod': 'scenarios/clients/skeletons/go.mod',
     },
-    start: { exec: './client' },
+    start: { exec: './tutti/client' },
     packages: {},
-    build: 'go build',
+    prepare: '(cd tutti && go build)',
   },
 };

@@ -10,13 +10,10 @@ export type ComposeFiles = string | readonly string[];
 /** In the order in which Compose tries them. */
 const defaultNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 
-/**
- * Finds the project's compose files. `stated` holds the paths given with `-f`. If there are none, tries the variable
- * `COMPOSE_FILE`, then `folder`, and then the working directory.
- */
+/** `stated` holds the paths given with `-f`. If there are none, tries the variable `COMPOSE_FILE`, and then `folder`. */
 export function composeFilesFor(folder: string, stated: readonly string[] | undefined): ComposeFiles | undefined {
   if (stated !== undefined) return existing('--file', stated);
-  return namedBy(process.env, '.') ?? filesIn(folder) ?? filesIn('.');
+  return (folder === '.' ? namedBy(process.env, '.') : undefined) ?? filesIn(folder);
 }
 
 function filesIn(folder: string): ComposeFiles | undefined {

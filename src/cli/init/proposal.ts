@@ -1,203 +1,167 @@
-/** Decides which service the client talks to, which client template to use, and which guarantees to check. */
+/** Decides the content of a project's first scenario: its programs, its client, and what the user must still do. */
+import { dirname, relative, resolve } from 'node:path';
 import { defined } from '../../base/assert.ts';
-import { itemAt } from '../../base/lists.ts';
+import { ancestorsOf, nearestWith } from '../../base/files/folders.ts';
+import type { TranslatedService } from '../../scenario/compose/translate.ts';
 import { InputError } from '../../scenario/errors.ts';
-import { pickOne } from '../errors.ts';
-import type { Terminal } from '../terminal.ts';
-import { candidatesOf, entryOf, isOpen, type Selection, selectionFor } from './application.ts';
-import {
-  type Client,
-  endpointOf,
-  except,
-  nodeClient,
-  pageSkeleton,
-  type Server,
-  serverOf,
-  servers,
-  skeletons,
-} from './clients.ts';
-import { hostAddressesOf, httpPortsOf, isTlsPort } from './ports.ts';
-import { type ComposeService, isUsed, type Services, usedBy } from './services.ts';
+import type { Application } from './application.ts';
+import { type Client, endpointOf, except, nodeClient, type Server, servers, skeletons } from './clients.ts';
+import { connectionsOf, envFileIn, isLocal, missingAddresses } from './connections.ts';
+import type { Entry } from './entry.ts';
+import { containerOf, isDatabase, membersOf, portsOf, type Services, serverOf, withDependents } from './services.ts';
 
-/** The values of `--service` and `--client`. */
-export interface Wishes {
-  readonly service?: string | undefined;
-  readonly client?: string | undefined;
+/** The program that runs the application's entry file. */
+interface NodeProgram extends Omit<Entry, 'todos'> {
+  readonly name: string;
+  readonly after: readonly string[];
 }
 
-interface Connection extends Pick<Server, 'guarantees' | 'chaos'> {
+/** The programs that the client talks to. */
+interface Target {
+  readonly names: readonly string[];
+  readonly program?: NodeProgram;
+  /** The services that do not run, each with the reason. */
+  readonly leftOut: ReadonlyMap<string, string>;
+  readonly todos: readonly string[];
+  /** Tells the user what was chosen. */
+  readonly summary: string;
+}
+
+export interface Proposal extends Target, Pick<Server, 'guarantees' | 'chaos'> {
   readonly client: Client;
-  /** The description that `init` prints after the name of the client's file. */
-  readonly about: string;
-  /** The services that the client talks to. */
-  readonly targets: Services;
-  readonly url: string;
-  /** Chromium's `--host-resolver-rules`, which map each published port on localhost to its service. */
-  readonly hostRules?: string;
-  readonly todo: string | undefined;
-  /** Lines that tell the user what was chosen, and how to change the choice. */
-  readonly explanation: readonly string[];
+  readonly clientEnv: Readonly<Record<string, string>>;
+  /** Whether the user must adapt the client. */
+  readonly isSkeleton: boolean;
 }
 
-export interface Proposal extends Connection, Selection {
-  /** If the target service is a guess, a question that asks the user to confirm it. */
-  readonly question: string | undefined;
+type HttpTarget = Target & { readonly port: number };
+
+/** `kind` is the value of `--client`. */
+export function proposalFor(application: Application, all: Services, kind: string | undefined): Proposal {
+  if ('entry' in application) return withSkeleton(nodeTarget(application.entry, all), all, kind);
+  const { service } = application;
+  const server = kind ?? serverOf(service);
+  if (server !== undefined && server in servers) return withServerClient(server, service, all);
+  if (!isDatabase(service)) return withSkeleton(serviceTarget(service), all, kind);
+  const problem = `${service.service} is a database, and tutti has no ${kind === undefined ? '' : `${kind} `}client for it`;
+  throw InputError.of('--app', problem, 'name the application that uses it');
 }
 
-export async function proposalFor(
-  all: Services,
-  wishes: Wishes,
-  terminal: Pick<Terminal, 'ask' | 'log'>,
-): Promise<Proposal> {
-  if (all.length === 0) throw InputError.of('tutti init', 'the compose file has no services', 'add one');
-  const clients = [...Object.keys(skeletons), ...Object.keys(servers)];
-  const wanted = wishes.client === undefined ? undefined : pickOne('--client', wishes.client, clients);
-  const named = wishes.service === undefined ? membersOf(wanted ?? '', all)[0] : serviceNamed(wishes.service, all);
-  const choices = named === undefined ? choicesOf(all) : [named];
-  const answer = choices.length > 1 ? await askFor(choices, all, terminal) : undefined;
-  const target = answer ?? itemAt(choices, 0);
-  const client = wanted ?? serverOf(target) ?? itemAt(clients, 0);
-  const entry = wishes.service === undefined ? entryOf(target, all) : target;
-  const connection =
-    client in servers ? serverConnection(client, target, all) : skeletonConnection(client, target, entry, all);
-  const rivals = answer === undefined ? choices.slice(1).map(({ service }) => service) : [];
-  const question = `Do your users talk to ${target.service}, or to ${rivals.join(' or ')}? ${target.service} is a guess.`;
+/** Returns a name for a program that no service has. */
+export function freeName(name: string, all: Services): string {
+  return all.some((service) => service.name === name) ? freeName(`tutti-${name}`, all) : name;
+}
+
+const defaultPort = 3000;
+
+function nodeTarget(entry: Entry, all: Services): HttpTarget {
+  const name = freeName('app', all) === 'app' ? 'app' : freeName('server', all);
+  const container = containerOf(entry.file, all);
+  const leftOut = container === undefined ? [] : withDependents(container, all);
+  const running = all.filter((service) => !leftOut.includes(service));
+  const packageFolder = nearestWith('package.json', ancestorsOf(dirname(resolve(entry.file)))) ?? dirname(entry.file);
+  const envFile = envFileIn(relative('.', packageFolder));
+  // The variables of the container name the services already.
+  const inherited = Object.entries(container?.definition.environment ?? {}).filter(
+    (variable): variable is [string, string] => Boolean(variable[1]),
+  );
+  const references = inherited.flatMap(([key]) => (key in entry.env ? [] : [[key, `\${${container?.name}.${key}}`]]));
+  const variables = { ...envFile.variables, ...Object.fromEntries(inherited), ...entry.env };
+  const connections = connectionsOf(variables, running);
+  const statedPort = Number(variables.PORT) || (container && portsOf(container)[0]);
+  const port = statedPort ?? defaultPort;
+  const needs = running.filter(
+    (each) =>
+      isDatabase(each) || connections.reached.includes(each) || container?.definition.depends_on?.[each.service],
+  );
+  const env = {
+    ...entry.env,
+    ...connections.env,
+    ...Object.fromEntries(references),
+    // Other machines cannot reach a server that listens on localhost.
+    ...(isLocal(variables.HOST ?? '') && { HOST: '0.0.0.0' }),
+    PORT: String(port),
+  };
+  const after = needs.map((service) => service.name);
+  const reasonOf = (service: TranslatedService) =>
+    service === container ? `${name} runs in its place` : `it depends on ${container?.name}`;
   return {
-    ...connection,
-    ...selectionFor(connection.targets, all),
-    question: rivals.length > 0 ? question : undefined,
-    explanation: [
-      ...connection.explanation,
-      ...(wanted === undefined && client in skeletons
-        ? [`--client accepts ${Object.keys(skeletons).join(', ')}.`]
-        : []),
+    names: [name],
+    port,
+    program: { name, file: entry.file, args: entry.args, env, after },
+    leftOut: new Map(leftOut.map((service) => [service.name, reasonOf(service)])),
+    todos: [
+      ...(statedPort === undefined ? [`check that the application listens on port ${port}, and on 0.0.0.0`] : []),
+      ...envFile.todos,
+      ...connections.todos,
+      ...missingAddresses(connections.reached, running),
+      ...entry.todos,
     ],
+    summary: `The application is ${entry.file}${after.length > 0 ? `, with ${after.join(', ')} from the compose file` : ''}.`,
   };
 }
 
-/**
- * Returns the services to offer to the user. Services behind the same proxy count as one choice, and so do the members
- * of one cluster, such as three Kafka brokers.
- */
-function choicesOf(all: Services): Services {
-  const candidates = candidatesOf(all).map((service) => membersOf(serverOf(service) ?? '', all)[0] ?? service);
-  const entries = candidates.map((service) => entryOf(service, all));
-  return candidates.filter((_, nth) => entries.indexOf(itemAt(entries, nth)) === nth);
-}
-
-/**
- * Returns the services that run a known server, such as `redis`, with the primary first. A service that uses another of
- * these services is taken for a replica.
- */
-function membersOf(server: string, all: Services): Services {
-  const services = all.filter((service) => serverOf(service) === server);
-  const isReplica = (service: ComposeService) => usedBy(service, services).length > 0;
-  // A setup job that creates topics or users has the same image as its server, but is not a member of the cluster.
-  const isJob = (service: ComposeService) =>
-    services.some((other) => service.definition.depends_on?.[other.service]) &&
-    service.published.length === 0 &&
-    !isUsed(service, services);
-  return services
-    .filter((service) => !isJob(service))
-    .sort((one, other) => Number(isReplica(one)) - Number(isReplica(other)));
-}
-
-function serviceNamed(word: string, all: Services): ComposeService {
-  const found = all.find(({ service }) => service === word) ?? all.find(({ name }) => name === word);
-  if (found === undefined)
-    pickOne(
-      '--service',
-      word,
-      all.map(({ service }) => service),
-    );
-  return defined(found, 'the named service');
-}
-
-/** Asks the user to choose a service. Returns undefined if the terminal is not interactive. */
-async function askFor(
-  choices: Services,
-  all: Services,
-  { ask, log }: Pick<Terminal, 'ask' | 'log'>,
-): Promise<ComposeService | undefined> {
-  if (ask === undefined) return undefined;
-  log('Which service do your users talk to?');
-  for (const [nth, { service, origin }] of choices.entries()) log(`  ${nth + 1}  ${service}  (${origin})`);
-  for (;;) {
-    const answer = (await ask('A number, or the name of any service [1]: ')).trim() || '1';
-    const chosen = all.find(({ service }) => service === answer) ?? choices[Number(answer) - 1];
-    if (chosen !== undefined) return chosen;
-  }
-}
-
-function serverConnection(name: string, target: ComposeService, all: Services): Connection {
-  const { takesList, packages, url, todo, guarantees, chaos } = defined(servers[name], 'the chosen server');
-  const isKnown = serverOf(target) === name;
-  const targets = takesList && isKnown ? membersOf(name, all) : [target];
-  const names = targets.map((each) => each.name).join(', ');
-  const application = candidatesOf(all).find((service) => serverOf(service) === undefined);
-  const bypasses = application !== undefined && application !== target;
-  const task = isKnown
-    ? todo?.(endpointOf(target))
-    : `check the URL in SERVER, because tutti does not recognize ${names} as a ${name} server`;
-  const state = bypasses ? `which bypasses ${application.name}` : isKnown ? 'complete' : 'to check';
+function serviceTarget(service: TranslatedService): HttpTarget {
+  const ports = portsOf(service);
+  const port = ports[0] ?? 80;
   return {
-    targets,
-    client: nodeClient(name, packages),
-    about: `a user of ${names}, ${state}`,
-    url: targets.map((each) => url(endpointOf(each))).join(','),
-    todo: task,
-    guarantees,
-    chaos,
-    explanation: [
-      bypasses
-        ? `The client talks to ${names} directly, so no message passes through ${application.name}.`
-        : `The client talks to ${names} as a ${name} server. No application was found in front of it.`,
-    ],
+    names: [service.name],
+    port,
+    leftOut: new Map(),
+    todos: ports.length === 1 ? [] : [`check that ${service.name} serves plain HTTP on port ${port}, or change SERVER`],
+    summary: `The application is the service ${service.service}.`,
   };
 }
 
-function skeletonConnection(name: string, target: ComposeService, entry: ComposeService, all: Services): Connection {
-  const client = defined(skeletons[name], 'the chosen skeleton');
-  const [port, ...otherPorts] = httpPortsOf(entry);
-  const hasTls = port !== undefined && isTlsPort(port);
-  const isPage = client === pageSkeleton;
-  // For a browser client, use the address published on the host. The page's scripts, its cookies and the server's CORS
-  // rules expect that address.
-  const published = isPage ? hostAddressesOf(entry).find((each) => each.port === port)?.address : undefined;
-  const url = `${hasTls ? 'https' : 'http'}://${published ?? `${entry.name}:${port ?? 80}`}`;
+function withSkeleton(target: HttpTarget, all: Services, kind = 'sse'): Proposal {
+  const client = skeletons[kind];
+  if (client === undefined)
+    throw InputError.of('--client', `the ${kind} client talks to a service`, 'name a service with --app');
+  const address = `${target.names[0]}:${target.port}`;
   const behind = all.flatMap((service) => servers[serverOf(service) ?? ''] ?? []);
-  const tasks = [
-    `adapt ${Object.keys(client.files)[0]} to the ${isPage ? 'page' : 'API'} of ${target.name}`,
-    ...(hasTls && !isPage ? ['let it use TLS'] : []),
-    ...(port === undefined ? ['correct the port in SERVER'] : []),
-    ...(otherPorts.length > 0 ? [`check the port in SERVER, which may also be ${otherPorts.join(' or ')}`] : []),
-  ];
-  const place = port === undefined ? `${entry.name}, whose HTTP port the compose file does not show` : url;
-  // Also mention the other exposed services. The client may need them, for example to receive messages.
-  const others = candidatesOf(all)
-    .filter((service) => isOpen(service) && service !== target && entryOf(service, all) !== entry)
-    .flatMap((service) => httpPortsOf(service).map((each) => `${service.name}:${each}`));
+  const adapt = `adapt tutti/${Object.keys(client.files)[0]} to your ${kind === 'page' ? 'page' : 'API'}`;
   return {
-    targets: [...new Set([target, entry])],
+    ...target,
     client,
-    about: `a user of ${target.name}, to adapt`,
-    url,
-    ...(isPage && { hostRules: hostRulesOf(all) }),
-    todo: tasks.join(', and '),
+    clientEnv: kind === 'page' ? browserEnv(target, all) : { SERVER: `http://${address}` },
+    isSkeleton: true,
+    todos: [adapt, ...target.todos],
     // Few applications claim to survive these two fault classes, and their findings would hide all other findings.
     chaos: except('posix-power-loss', 'disk-errors').filter((each) =>
       behind.every(({ chaos }) => chaos.includes(each)),
     ),
-    explanation: [
-      `The application is ${target.name}. The client talks to ${entry === target ? '' : 'its proxy, '}${place}.`,
-      ...(others.length > 0 ? [`Users also reach ${others.join(', ')}.`] : []),
-    ],
   };
 }
 
-function hostRulesOf(all: Services): string {
-  const rules = all.flatMap((service) =>
-    hostAddressesOf(service).map(({ address, port }) => `MAP ${address} ${service.name}:${port}`),
-  );
-  return rules.join(', ');
+/**
+ * A browser uses the addresses of the developer's machine, because the page's scripts, its cookies and the server's
+ * CORS rules expect them. Chromium's `--host-resolver-rules` lead these addresses to the programs.
+ */
+function browserEnv({ names: [name], port, program, leftOut }: HttpTarget, all: Services): Record<string, string> {
+  const hosts = new Map(program === undefined ? [] : [[`localhost:${port}`, `${name}:${port}`]]);
+  for (const service of all.filter((each) => !isDatabase(each) && !leftOut.has(each.name)))
+    for (const { protocol, published = '', target } of service.definition.ports ?? [])
+      if (protocol !== 'udp' && /^\d+$/.test(published))
+        hosts.set(`localhost:${published}`, `${service.name}:${target}`);
+  const [host = `${name}:${port}`] = [...hosts].find(([, address]) => address === `${name}:${port}`) ?? [];
+  return { SERVER: `http://${host}`, HOST_RULES: [...hosts].map((rule) => `MAP ${rule.join(' ')}`).join(', ') };
+}
+
+function withServerClient(kind: string, service: TranslatedService, all: Services): Proposal {
+  const { takesList, packages, url, todo, guarantees, chaos } = defined(servers[kind], 'the chosen server');
+  const isKnown = serverOf(service) === kind;
+  const targets = takesList && isKnown ? membersOf(kind, all) : [service];
+  const names = targets.map(({ name }) => name);
+  const check = `check the URL in SERVER, because tutti does not recognize ${service.name} as a ${kind} server`;
+  return {
+    names,
+    leftOut: new Map(),
+    client: nodeClient(kind, packages),
+    clientEnv: { SERVER: targets.map((each) => url(endpointOf(each))).join(',') },
+    isSkeleton: false,
+    todos: [isKnown ? (todo?.(endpointOf(service)) ?? []) : check].flat(),
+    summary: `The client talks to ${names.join(', ')} directly, so this scenario tests no application.`,
+    guarantees,
+    chaos,
+  };
 }

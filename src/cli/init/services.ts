@@ -1,74 +1,86 @@
-/** The services of a compose file as a graph: which one uses which, and where proxies send requests. */
+/** Facts about the services of a compose file: which are databases, and on which ports they listen. */
+import { resolve } from 'node:path';
+import { contains } from '../../base/files/folders.ts';
+import { kindOf, readText } from '../../base/files/read.ts';
 import type { TranslatedService } from '../../scenario/compose/translate.ts';
-import { linesOf, mentionsOf } from './mentions.ts';
-import { forwardsIn, labelledRouteOf, type Route } from './routes.ts';
+import { servers } from './clients.ts';
 
-export interface ComposeService extends TranslatedService {
-  readonly lines: readonly string[];
-  /** The service's build context, or its image without the tag. Services with the same origin run the same code. */
-  readonly origin: string;
-  /** The container ports that this service publishes for TCP. */
-  readonly published: readonly number[];
-  /** The ports at which the configurations of other services address this service. */
-  readonly mentioned: readonly number[];
-  /**
-   * The names of the services that this service depends on, or mentions in its configuration. Compose treats `links` as
-   * dependencies too.
-   */
-  readonly uses: readonly string[];
-  /** The proxy routes to this service. A route from a label has no `proxy`, because any proxy may read the label. */
-  readonly routes: readonly (Route & { readonly proxy?: string })[];
+export type Services = readonly TranslatedService[];
+
+/** The default ports of the databases and brokers for which tutti has no client, by image name. */
+const otherDatabases = new Map([
+  ['mysql', 3306],
+  ['mysql-server', 3306],
+  ['mariadb', 3306],
+  ['cockroach', 26257],
+  ['cassandra', 9042],
+  ['scylla', 9042],
+  ['couchdb', 5984],
+  ['elasticsearch', 9200],
+  ['memcached', 11211],
+  ['etcd', 2379],
+  ['zookeeper', 2181],
+  ['cp-zookeeper', 2181],
+]);
+
+/** The image's name without registry, account and tag. A built image counts as the image that it extends. */
+function imageOf({ definition: { image = '', build } }: TranslatedService): string {
+  const dockerfile = build && resolve(build.context, build.dockerfile ?? 'Dockerfile');
+  const text = dockerfile && kindOf(dockerfile) === 'file' ? readText(dockerfile) : '';
+  const base = [...text.matchAll(/^FROM +(?:--\S+ +)*(\S+)/gim)].at(-1)?.[1] ?? image;
+  return base.replace(/.*\//, '').replace(/[:@].*/, '');
 }
 
-export type Services = readonly ComposeService[];
-
-export function servicesOf(programs: readonly TranslatedService[]): Services {
-  const read = programs.map((program) => {
-    const lines = linesOf(program);
-    return { program, lines, forwards: forwardsIn(lines) };
-  });
-  return read.map(({ program, lines }) => {
-    const { image = '', build, ports = [], depends_on = {} } = program.definition;
-    const others = read.filter((other) => other.program !== program);
-    const configured = others.flatMap(({ program: { name: proxy }, forwards }) =>
-      forwards.flatMap(({ lines, ...route }) => mentionsOf(program, lines).map((port) => ({ ...route, proxy, port }))),
-    );
-    return {
-      ...program,
-      lines,
-      origin: build?.context ?? repositoryOf(image),
-      published: ports.filter(({ protocol }) => protocol !== 'udp').map(({ target }) => target),
-      mentioned: others.flatMap((other) => mentionsOf(program, other.lines)).filter((port) => port !== undefined),
-      uses: others
-        .map((other) => other.program)
-        .filter((other) => Object.hasOwn(depends_on, other.service) || mentionsOf(other, lines).length > 0)
-        .map(({ name }) => name),
-      routes: [configured, labelledRouteOf(program.definition) ?? []].flat(),
-    };
-  });
+/** Returns the service's key in `servers`, or undefined if tutti has no client for its image. */
+export function serverOf(service: TranslatedService): string | undefined {
+  const image = imageOf(service);
+  return Object.keys(servers).find((key) => servers[key]?.images.includes(image));
 }
 
-export function repositoryOf(image: string): string {
-  return image.replace(/[@ ].*/, '').replace(/:[^/:]*$/, '');
+/** Undefined unless the image is a known database or broker. */
+export function databasePortOf(service: TranslatedService): number | undefined {
+  return servers[serverOf(service) ?? '']?.port ?? otherDatabases.get(imageOf(service));
 }
 
-export function usedBy({ uses }: ComposeService, all: Services): Services {
-  return all.filter(({ name }) => uses.includes(name));
+export function isDatabase(service: TranslatedService): boolean {
+  return databasePortOf(service) !== undefined;
 }
 
-export function isUsed({ name }: ComposeService, all: Services): boolean {
-  return all.some(({ uses }) => uses.includes(name));
+/** Returns the services that run a server of `servers`, with the primary first. */
+export function membersOf(server: string | undefined, all: Services): Services {
+  const services = all.filter((service) => server !== undefined && serverOf(service) === server);
+  const waitsForOther = ({ definition }: TranslatedService) =>
+    services.some(({ service }) => definition.depends_on?.[service]);
+  // A setup job that creates topics or users has the image of its server, but no ports.
+  const isJob = (service: TranslatedService) => waitsForOther(service) && service.definition.ports === undefined;
+  const isReplica = (service: TranslatedService) =>
+    waitsForOther(service) || service.settings().has('replicaof') || service.settings().has('slaveof');
+  return services
+    .filter((service) => !isJob(service))
+    .sort((one, other) => Number(isReplica(one)) - Number(isReplica(other)));
 }
 
-export function needsEngine({ definition: { volumes = [] } }: ComposeService): boolean {
-  return volumes.some(({ source }) => source?.endsWith('/docker.sock'));
+/** The TCP ports that the compose file shows inside the container. Ports for TLS, such as 443 and 8443, come last. */
+export function portsOf({ definition: { ports = [], expose = [], environment } }: TranslatedService): number[] {
+  const published = ports.filter(({ protocol }) => protocol !== 'udp').map(({ target }) => target);
+  const all = [environment?.PORT, ...published, ...expose].map(Number).filter((port) => port > 0);
+  return [...new Set(all)].sort((one, other) => Number(one % 1000 === 443) - Number(other % 1000 === 443));
 }
 
-/** Whether `writer` may write to a volume or folder that `reader` mounts. */
-export function writesFor(writer: ComposeService, reader: ComposeService): boolean {
-  const sharedBy = ({ definition: { volumes = [] }, keys }: ComposeService) =>
-    volumes.filter(({ target }) => Object.hasOwn(keys.shared ?? {}, target));
-  return sharedBy(writer).some(
-    ({ source, read_only }) => !read_only && sharedBy(reader).some((mount) => mount.source === source),
-  );
+/** Returns the service that runs this file in a container: its image is built from the file, or it mounts the file. */
+export function containerOf(file: string, all: Services): TranslatedService | undefined {
+  const hasFile = ({ definition: { build, volumes = [] } }: TranslatedService) =>
+    [build?.context, ...volumes.map(({ source }) => source)].some((path) => path && contains(path, resolve(file)));
+  const services = all.filter((service) => !isDatabase(service) && hasFile(service));
+  // A worker or a migration has the same files, but no port.
+  return services.find((service) => portsOf(service).length > 0) ?? services[0];
+}
+
+/** Returns the service, and all services that cannot start without it. */
+export function withDependents(service: TranslatedService, all: Services): Services {
+  const found = new Set([service]);
+  // The loop also visits the services that it adds.
+  for (const { service: name } of found)
+    for (const other of all) if (other.definition.depends_on?.[name]) found.add(other);
+  return [...found];
 }

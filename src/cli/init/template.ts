@@ -21,6 +21,11 @@ export function shippedText(path: string): string {
   return readText(shippedPath(path));
 }
 
+/** The path of a page of the manual, in a project that has installed tutti. */
+export function manualPage(name: string): string {
+  return `node_modules/tutti/scenarios/manual/${name}.md`;
+}
+
 const dayMs = 86_400_000;
 
 /**

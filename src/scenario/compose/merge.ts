@@ -20,14 +20,14 @@ export type ComposeReader = (request: ComposeRequest) => Translation | Issue;
 /**
  * Adds the translated Compose services to the scenario's `programs`. YAML aliases in `source` must already be inlined.
  */
-export function addServices(source: SourceDocument, { programs }: Translation): readonly ScenarioError[] {
+export function addServices(source: SourceDocument, { programs, leftOut }: Translation): readonly ScenarioError[] {
   const errors = programs
     .filter(({ name, service }) => name !== service && source.has(['programs', service]))
     .map(({ name, service }) => {
       const message = `the service ${service} runs as the program ${name}`;
       return errorAt(source.locationOfKey(['programs', service]), message, `write ${name}`);
     });
-  errors.push(...resolveReferences(source, programs));
+  errors.push(...resolveReferences(source, [...programs, ...leftOut]));
   const services = new YAMLMap<string, Node>();
   for (const { name, service, file, keys } of programs) {
     const node = source.document.createNode(keys, { aliasDuplicateObjects: false });

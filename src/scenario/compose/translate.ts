@@ -30,6 +30,8 @@ export interface Translation {
   readonly composeFiles: readonly string[];
   /** The translated services. They may contain secrets, so they are never written to a file. */
   readonly programs: readonly TranslatedService[];
+  /** The services that the scenario leaves out. A program that replaces one may still refer to its settings. */
+  readonly leftOut: readonly Pick<TranslatedService, 'name' | 'settings'>[];
   /** The paths of the existing secret files and environment files, relative to the scenario's folder. */
   readonly secretFiles: readonly string[];
   /** The content of each entry of `secrets`. */
@@ -94,6 +96,12 @@ export function translate(file: string, input: Input): Translation {
       keys: keysOf(draft),
       settings: () => settingsOf(draft),
     })),
+    leftOut: sortedEntries(whole.services)
+      .filter(([name]) => counts.get(programNameOf(name)) === 0)
+      .map(([name, service]) => ({
+        name: programNameOf(name),
+        settings: () => settingsOf(draftOf(name, service, { project, placeOf, textOf })),
+      })),
     secretFiles: [...new Set(secretFiles)].sort(),
     secretTexts: () => secretTextsOf(input),
     warnings: [...new Set(warnings)],

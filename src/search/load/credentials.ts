@@ -47,7 +47,7 @@ export function credentialsOf({ scenario, services }: Sources, folder: string, f
     // Parse each file in two ways: a shell and Compose keep a `#` within a value, whereas Node begins a comment
     // there.
     ...texts.flatMap((text) => [...Object.entries(parseEnv(text)), ...settingsIn(text)]),
-    ...(services?.programs ?? []).flatMap((service) => [...service.settings()]),
+    ...[...(services?.programs ?? []), ...(services?.leftOut ?? [])].flatMap((service) => [...service.settings()]),
     ...programs.flatMap(settingsOf),
     ...secretTexts.flatMap((text) => jsonFieldsOf(['secret', text])),
   ];

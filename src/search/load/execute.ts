@@ -61,7 +61,7 @@ export function executeCase(system: PreparedScenario, given: Case, extra: ExtraR
     result: {
       ...result,
       notes: notesOf(system, finished),
-      warnings: [...result.warnings, ...(system.services?.warnings ?? [])],
+      warnings: [...result.warnings, ...system.warnings],
       wallMs,
     },
     profile: () => (cutOffEvent === undefined ? unlessAborted(() => completeProfile(details, options)) : undefined),

@@ -5,7 +5,7 @@ import { basename, dirname, extname, resolve } from 'node:path';
 import { defined } from '../../base/assert.ts';
 import { kindOf } from '../../base/files/read.ts';
 import type { ContractViolation, Protocol } from '../../contract/index.ts';
-import { ProgramError, programSystem } from '../../programs/index.ts';
+import { ProgramError, programSystem, shimWarningsOf } from '../../programs/index.ts';
 import { knownNamesOf, protocolSystem, type SetupError, type System } from '../../run/index.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import {
@@ -16,7 +16,7 @@ import {
   type ScenarioContent,
   type ScenarioError,
 } from '../../scenario/index.ts';
-import { nextVersionOf } from '../../scenario/programs.ts';
+import { nextVersionOf, versionsOf } from '../../scenario/programs.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import { type Build, buildsOf } from './builds.ts';
@@ -81,6 +81,8 @@ export interface PreparedScenario extends ParsedScenario, System {
   readonly replacements: { readonly protocol: string | undefined; readonly mutant: string | undefined };
   /** A hash of the protocol's code or the programs' entry files: 16 hex digits, or empty if the code is unknown. */
   readonly fingerprint: string;
+  /** The ways in which the loaded system differs from the real one. Each run reports them. */
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -145,7 +147,7 @@ export function prepare(
   };
 }
 
-type LoadedSystem = Pick<PreparedScenario, 'code' | 'fingerprint' | 'folder' | 'binaries'>;
+type LoadedSystem = Pick<PreparedScenario, 'code' | 'fingerprint' | 'folder' | 'binaries' | 'warnings'>;
 type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file' | 'scenario' | 'services'> & { readonly folder: string };
 
 function loadedProtocol(protocol: Protocol, chosen: ChosenProtocol | undefined): LoadedSystem {
@@ -158,6 +160,7 @@ function loadedProtocol(protocol: Protocol, chosen: ChosenProtocol | undefined):
     fingerprint: chosen?.fingerprint ?? builtInProtocolFingerprint(protocol.name),
     folder: undefined,
     binaries: () => new Map(),
+    warnings: [],
   };
 }
 
@@ -177,6 +180,10 @@ function loadedPrograms(
       fingerprint: programsFingerprint(programs, source.folder, source.services),
       folder: source.folder,
       binaries: () => buildsOf(programs, source.folder),
+      warnings: [
+        ...(source.services?.warnings ?? []),
+        ...new Set(programs.flatMap(versionsOf).flatMap((program) => shimWarningsOf(program, source.folder))),
+      ],
     };
   } catch (error) {
     if (!(error instanceof ProgramError)) throw error;

@@ -27,8 +27,8 @@ it.each([
   expect(result.warnings).toContainEqual(expect.stringMatching(/2040-02-29.*`start-date`/));
 });
 
-it.each([[[]], [['--program']], [['--client', 'page']]])('is tomorrow after init %j', async (options) => {
-  const folder = temporaryFolder();
+it.each([[[]], [['--program']], [['--app', 'main.cjs']]])('is tomorrow after init %j', async (options) => {
+  const folder = temporaryFolder({ 'main.cjs': '' });
   await tutti(folder, ['init', ...options]);
   expect(readFileSync(join(folder, 'tutti.yaml'), 'utf8')).toMatch(/^start-date: 2026-01-01 /m);
 });

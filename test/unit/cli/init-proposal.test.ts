@@ -1,29 +1,34 @@
 /** The choices of `tutti init`. The services are in a short form of the output of Compose. */
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { proposalFor, type Wishes } from '../../../src/cli/init/proposal.ts';
-import { servicesOf } from '../../../src/cli/init/services.ts';
+import { applicationIn, type Wishes } from '../../../src/cli/init/application.ts';
+import { proposalFor } from '../../../src/cli/init/proposal.ts';
 import { translate } from '../../../src/scenario/compose/translate.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 interface Keys {
-  readonly ports?: readonly (number | object)[];
+  /** `PUBLISHED:TARGET`. */
+  readonly ports?: readonly string[];
   readonly needs?: readonly string[];
-  /** The text of a mounted configuration file. */
-  readonly config?: string;
+  /** The build context. */
+  readonly build?: string;
   readonly [key: string]: unknown;
 }
 type Services = Readonly<Record<string, Keys>>;
+type Files = Record<string, string>;
 
-function proposal(services: Services, wishes: Wishes = {}, answers?: string[]) {
-  const complete = Object.entries(services).map(([name, { ports, needs, config, ...keys }]) => [
+const node = { 'package.json': '{ "scripts": { "start": "node server.mjs" } }', 'server.mjs': '' };
+const withoutEntry = { 'package.json': '{}' };
+
+async function proposal(services: Services, files: Files = {}, wishes: Wishes = {}, answers?: string[]) {
+  const folder = temporaryFolder(files);
+  const portOf = (pair: string) => ({ published: pair.split(':')[0], target: Number(pair.split(':')[1]) });
+  const complete = Object.entries(services).map(([name, { ports, needs, build, ...keys }]) => [
     name,
     {
-      image: `${name}-maker/${name}`,
-      ...(ports && { ports: ports.map((port) => (typeof port === 'number' ? { target: port } : port)) }),
+      ...(build ? { build: { context: join(folder, build) } } : { image: name }),
+      ...(ports && { ports: ports.map(portOf) }),
       ...(needs && { depends_on: Object.fromEntries(needs.map((other) => [other, { condition: 'service_started' }])) }),
-      ...(config && {
-        volumes: [{ type: 'bind', source: temporaryFolder({ 'sites/one.conf': config }), target: '/etc' }],
-      }),
       ...keys,
     },
   ]);
@@ -39,221 +44,120 @@ function proposal(services: Services, wishes: Wishes = {}, answers?: string[]) {
     log() {},
     ...(answers && { ask: async () => answers.shift() ?? expect.fail('a needless question') }),
   };
-  return proposalFor(servicesOf(programs), wishes, terminal);
+  return proposalFor(await applicationIn(folder, programs, wishes, terminal), programs, wishes.client);
 }
 
-/** The URL, then each service that is left out (-) or asked about (?). */
-async function choice(...input: Parameters<typeof proposal>) {
-  const { url, leftOut, doubtful } = await proposal(...input);
-  return [url, ...leftOut.map(({ name }) => `-${name}`), ...doubtful.map(({ name }) => `?${name}`)].join(' ');
-}
-
-const db = { image: 'postgres:17' };
+const db = { image: 'postgres:17', ports: ['5433:5432'], environment: { POSTGRES_PASSWORD: 'hunter/2' } };
 const redis = { image: 'redis:7' };
-const chat = { ports: [3000], needs: ['db'] };
-const closed = { needs: ['db'] };
-const check = (command: string) => ({ healthcheck: { test: ['CMD-SHELL', command] } });
-const engine = { volumes: [{ type: 'bind', source: '/var/run/docker.sock', target: '/sock' }] };
-const settings = { volumes: [{ type: 'volume', source: 'settings', target: '/etc' }] };
-const shared = { image: 'maker/talk' };
-const routed = (rule: string, port: string) => ({
-  labels: { 'traefik.http.routers.a.rule': rule, 'traefik.http.services.a.loadbalancer.server.port': port },
-});
-const tlsProxy = { ports: [443, 80], config: 'proxy_pass http://chat:8065;' };
+const chat = { build: '.', ports: ['80:8000'], needs: ['db'] };
+const adminer = { ports: ['8080:8080'], needs: ['db'] };
 
-describe('without a question, init chooses', () => {
-  it.each<[string, string, Services]>([
-    [
-      'the published service, with its workers',
-      'http://web:3000',
-      { queue: { ...shared, needs: ['redis'] }, web: { ...shared, ...chat }, db, redis },
-    ],
-    ['the service that no other uses', 'http://chat:80', { chat: closed, db }],
-    ['an application that is named like a tool', 'http://db-admin:3000', { 'db-admin': chat, db }],
-    ['an application that is named like a server', 'http://redis:3000', { redis: { ...chat, ...shared }, db }],
-    [
-      'the services that only a variable or a file names',
-      'http://chat:3000',
-      {
-        chat: { ...chat, environment: { FILES: 'http://a:b@files/x' }, config: 'host: mail' },
-        db,
-        files: {},
-        mail: {},
-      },
-    ],
-    [
-      'a plain proxy',
-      'http://edge:80',
-      {
-        edge: { ports: [80], config: 'proxy_pass http://chat:1234;\nproxy_pass http://push;' },
-        chat: closed,
-        db,
-        push: {},
-      },
-    ],
-    ['the port behind a proxy with TLS', 'http://chat:8065 -edge', { edge: tlsProxy, chat: closed, db }],
-    [
-      'a proxy with TLS before FastCGI',
-      'http://edge:80',
-      { edge: { ports: [443, 80], config: 'fastcgi_pass php:9000;' }, php: closed, db },
-    ],
-    [
-      'the service and port in a label',
-      'http://gateway:81 -edge',
-      {
-        addons: { ...shared, needs: ['db', 'files'] },
-        edge: { ...engine, ports: [80] },
-        gateway: { ...shared, ...closed, ...routed('PathPrefix(`/`)', '81') },
-        db,
-        files: {},
-      },
-    ],
-    [
-      'a broker, and not the job in its image',
-      'kafka://kafka:9092',
-      { kafka: { needs: ['zookeeper'] }, zookeeper: {}, a: { image: 'kafka-maker/kafka', needs: ['kafka'] } },
-    ],
-    ['the primary', 'redis://main:6379', { copy: { ...redis, command: ['--replicaof', 'main:6379'] }, main: redis }],
-  ])('%s', async (_, expected, services) => {
-    expect(await choice(services, {}, [])).toBe(expected);
+describe('the application', () => {
+  it.each<[string, string, Services, Files?, Wishes?]>([
+    ['the entry file', 'http://app:3000', { db, adminer }, node],
+    ['the only service that is built', 'http://chat:8000', { db, adminer, chat }, withoutEntry],
+    ['the service of --app', 'http://adminer:8080', { db, adminer, chat }, node, { app: 'adminer' }],
+    ['a server alone', 'redis://main:6379', { copy: { ...redis, command: ['--replicaof', 'main'] }, main: redis }],
+    ['a broker, and not its job', 'kafka://kafka:9092', { kafka: {}, a: { image: 'kafka', needs: ['kafka'] } }],
+    ['the server of --client', 'redis://redis:6379', { db, redis }, node, { client: 'redis' }],
+  ])('is %s', async (_, url, services, files, wishes) => {
+    expect((await proposal(services, files, wishes, [])).clientEnv.SERVER).toBe(url);
   });
 
-  it.each<[number, Keys]>([
-    [80, { ports: [25, 443, 80] }],
-    [8065, { ports: [8444, { target: 8444, protocol: 'udp' }, 8065] }],
-    [7001, { ports: [7000, 7001], ...check('wget -q --spider localhost:7001/health || exit 1') }],
-    [8080, { ports: [8080], ...check('curl http://127.0.0.1:9000/health') }],
-    [7001, { ports: [3000, { target: 7001, app_protocol: 'http' }] }],
-    [7001, { command: ['serve', '--bind', '0.0.0.0:7001'] }],
-    [7001, { environment: { DB_PORT: '7000', PORT: '7001' } }],
-  ])('the port %i of %j', async (port, keys) => {
-    expect(await choice({ chat: keys })).toBe(`http://chat:${port}`);
+  it.each<[string, Services, Files?, Wishes?]>([
+    ['a database beside package.json', { db }, withoutEntry],
+    ['a database that is built', { db: { build: '.' } }, { ...withoutEntry, Dockerfile: 'FROM mysql:8' }],
+    ['a database for an HTTP client', { db }, {}, { client: 'sse' }],
+    ['a tool with a published image', { db, adminer }],
+    ['one of two built services', { db, chat, worker: { build: '.' } }],
+  ])('is not %s', async (_, services, files, wishes) => {
+    await expect(proposal(services, files, wishes)).rejects.toThrow('--app');
+  });
+
+  it('is not a database, even with --app', async () => {
+    expect((await proposal({ db }, node, { app: 'db' })).summary).toContain('tests no application');
+    await expect(proposal({ db }, node, { app: 'db', client: 'sse' })).rejects.toThrow('is a database');
+    await expect(proposal({ mysql: {} }, node, { app: 'mysql' })).rejects.toThrow('is a database');
+  });
+
+  it('is asked for until the answer is valid or empty', async () => {
+    expect((await proposal({ db, adminer }, {}, {}, ['admin', 'adminer'])).names).toEqual(['adminer']);
+    await expect(proposal({ db, adminer }, {}, {}, [''])).rejects.toThrow('--app');
+  });
+
+  it('replaces its own container, and refers to the variables of that service', async () => {
+    const app = { ...chat, environment: { KEY: 'hunter/2', EMPTY: '' } };
+    const { program, leftOut } = await proposal({ db, app, proxy: { needs: ['app'] } }, node);
+    expect([...leftOut.keys()]).toEqual(['app', 'proxy']);
+    expect(program).toMatchObject({ name: 'server', after: ['db'] });
+    expect(program?.env).toEqual({ KEY: `\${app.KEY}`, PORT: '8000' });
   });
 });
 
-describe('init follows the route of / in', () => {
+describe('the settings of .env', () => {
+  const password = `\${db.POSTGRES_PASSWORD}`;
+  const kafka = { ports: ['9092:9092'], environment: { KAFKA_ADVERTISED_LISTENERS: 'A://localhost:9092,B://kafka:1' } };
+  const withEnv = (text: string, services: Services) => proposal(services, { ...node, '.env': `PORT=80\n${text}` });
+
+  it.each<[string, Record<string, string>, Services]>([
+    [
+      'URL="postgresql://me:hunter%2F2@localhost:5433/a?b=c"',
+      { URL: `postgresql://me:${password}@db:5432/a?b=c` },
+      { db },
+    ],
+    [`AT=5433\nURL=postgres://localhost:\${AT}`, { URL: 'postgres://db:5432' }, { db }],
+    ['URL=redis://127.0.0.1', { URL: 'redis://redis:6379' }, { redis }],
+    ['URL=mysql://root@localhost/chat', { URL: 'mysql://root@mariadb:3306/chat' }, { mariadb: {} }],
+    ['DB_HOST=localhost\nDB_PORT=5433\nDB_PASSWORD=x', { DB_HOST: 'db', DB_PORT: '5432' }, { db }],
+    ['REDIS_HOST=localhost', { REDIS_HOST: 'cache', REDIS_PORT: '6379' }, { cache: redis }],
+    ['BROKERS=localhost:9092', { BROKERS: 'kafka:1' }, { kafka }],
+    ['S3=http://localhost:9\nWEB=http://localhost:5173', { S3: 'http://minio:90' }, { minio: { ports: ['9:90'] } }],
+    [
+      'BUS=nats://hunter@localhost',
+      { BUS: `nats://\${nats.auth}@nats:4222` },
+      { nats: { command: ['--auth', 'hunter'] } },
+    ],
+    ['HOST=localhost', { HOST: '0.0.0.0' }, {}],
+  ])('%j lead to the simulation', async (text, env, services) => {
+    const { program, todos } = await withEnv(text, services);
+    expect(program?.env).toEqual({ ...env, PORT: '80' });
+    expect(program?.after).toEqual(Object.keys(services));
+    expect(todos).toEqual([expect.stringContaining('adapt')]);
+  });
+
   it.each([
-    ['nginx', 'location /a { proxy_pass http://a:1000; }\nlocation / {\n if ($x) {\n }\n proxy_pass http://b:2000;\n}'],
-    [
-      'the upstreams and variables of nginx',
-      'upstream x {\n server b:2000;\n}\nlocation ~ ^/a {\n set $y a:1000;\n proxy_pass http://$y;\n}\nproxy_pass http://x;',
-    ],
-    [
-      'Caddy',
-      'example.org {\n handle /a* {\n  reverse_proxy a:1000\n }\n reverse_proxy @b a:1000\n reverse_proxy {$TO}\n}',
-    ],
-    [
-      'HAProxy',
-      'frontend f\n use_backend x if y\n default_backend z\nbackend x\n server s a:1000\nbackend z\n server s b:2000',
-    ],
-    ['the file of Traefik', 'x:\n loadBalancer:\n  servers:\n  - url: http://b:2000\ny:\n address: a:1000'],
-  ])('%s', async (_, config) => {
-    const edge = { ports: [443], config, environment: { TO: 'b:2000' } };
-    expect(await choice({ a: closed, b: closed, db, edge })).toMatch(/^http:\/\/b:2000 /);
+    ['', `postgres://postgres:${password}@db:5432/postgres`],
+    ['URL=postgres://me:other@localhost:5433', 'set URL'],
+    ['URL=postgres://localhost:5433?password=other', 'set URL'],
+    ['URL=postgres://me:other@db.example.com', 'set URL'],
+    ['SMTP_HOST=localhost', 'set SMTP_HOST'],
+  ])('%j leave a todo, and no secret', async (text, todo) => {
+    const { program, todos } = await withEnv(text, { db });
+    expect(program?.env).toEqual({ PORT: '80' });
+    expect(todos).toContainEqual(expect.stringContaining(todo));
+    expect(todos).toContainEqual(expect.stringContaining('@db:5432'));
   });
 
-  it('labels', async () => {
-    const a = { ...closed, ...routed('Host(`h`) && PathPrefix(`/a`)', '1000') };
-    expect(await choice({ a, b: { ...closed, ...routed('Host(`h`)', '2000') }, db })).toBe('http://b:2000 ?a');
-  });
-});
-
-describe('in doubt', () => {
-  const twins = { one: chat, two: chat, db };
-
-  it('init asks until it gets an answer', async () => {
-    expect(await choice(twins, {}, ['7', '2'])).toBe('http://two:3000 ?one');
-    expect(await choice(twins, {}, [''])).toBe('http://one:3000 ?two');
-    const viewer = { browse: { ports: [9000], needs: ['redis'] }, redis: { ...redis, ports: [6379] } };
-    expect(await choice(viewer, {}, ['2'])).toBe('redis://redis:6379 ?browse');
-  });
-
-  it('without a terminal, init names the other choice', async () => {
-    const { question, explanation } = await proposal(twins);
-    expect(question).toContain('to one, or to two?');
-    expect(explanation).toContain('Users also reach two:3000.');
-  });
-
-  it('init prefers the service that has the back ends', async () => {
-    const services = { a: { ports: [80], needs: ['b'] }, b: chat, db: { ...db, ports: [5432] } };
-    expect(await choice(services)).toBe('http://b:3000 ?a');
-  });
-
-  it('init prefers a public port to one on loopback', async () => {
-    const local = { ...closed, ports: [{ target: 8080, host_ip: '127.0.0.1' }] };
-    expect(await choice({ a: local, b: local, c: { ports: [80], needs: ['b'] }, db })).toBe('http://c:80 ?a');
-  });
-
-  it('init prefers a service to its add-on', async () => {
-    expect(await choice({ a: { ...chat, needs: ['b', 'db'] }, b: chat, db })).toBe('http://b:3000 ?a');
-  });
-
-  it('init names the other ports', async () => {
-    const { todo } = await proposal({ chat: { ports: [7000, 7001], ...check('curl localhost:7001') } });
-    expect(todo).toContain('may also be 7000');
-  });
-
-  it('a service stays, whatever its name', async () => {
-    const environment = { USER: 'backup' };
-    const services = { api: { ...chat, environment }, backup: closed, db, 'badminton-scores': chat, updater: engine };
-    expect(await choice(services)).toBe('http://api:3000 ?backup ?badminton-scores ?updater');
-  });
-
-  it.each<[string, Keys, Keys]>([
-    ['the application uses it', {}, { environment: { SELF: 'https://edge' } }],
-    ['it writes files for the application', settings, settings],
-    ['it has a back end of its own', closed, {}],
-  ])('a bypassed proxy stays if %s', async (_, ofProxy, ofChat) => {
-    const edge = { ports: [443], command: ['reverse-proxy', '--to', 'chat:8065'], ...ofProxy };
-    expect(await choice({ chat: { ...closed, ...ofChat }, db, edge })).toBe('http://chat:8065 ?edge');
-  });
-});
-
-describe('the options', () => {
-  const services = { chat, db, edge: { ports: [80], config: 'proxy_pass http://chat:3000;' } };
-
-  it.each<[Wishes, string]>([
-    [{ service: 'chat' }, 'http://chat:3000 -edge'],
-    [{ service: 'edge' }, 'http://edge:80'],
-    [{ client: 'postgres' }, 'postgres://postgres@db:5432/postgres ?chat ?edge'],
-    [{ service: 'chat', client: 'mqtt' }, 'mqtt://chat:1883 -edge'],
-  ])('%j give %s', async (wishes, expected) => {
-    expect(await choice(services, wishes, [])).toBe(expected);
-  });
-
-  it('call no client complete that bypasses the application', async () => {
-    expect((await proposal(services, { service: 'db' })).about).toBe('a user of db, which bypasses chat');
-    expect((await proposal({ db })).about).toBe('a user of db, complete');
-  });
-
-  it('allow a skeleton for a server alone, and reject an unknown service', async () => {
-    expect((await proposal({ db }, { client: 'websocket' })).todo).toContain('adapt');
-    await expect(proposal(services, { service: 'chta' })).rejects.toThrow('chat');
+  it('come from the example in a fresh clone', async () => {
+    const { program, todos } = await proposal({ redis }, { ...node, '.env.example': 'URL=redis://localhost:6379' });
+    expect(program?.env.URL).toBe('redis://redis:6379');
+    expect(todos).toContainEqual(expect.stringMatching(/^copy .*\.env\.example/));
   });
 });
 
 it('the first scenario of an application has no disk errors and no POSIX power loss', async () => {
-  expect((await proposal({ chat, db })).chaos).toEqual([
-    'network',
-    'disconnects',
-    'tabs',
-    'deploys',
-    'crashes',
-    'power-loss',
-    'clocks',
-  ]);
+  const { chaos } = await proposal({ chat, db });
+  expect(chaos).toEqual(['network', 'disconnects', 'tabs', 'deploys', 'crashes', 'power-loss', 'clocks']);
 });
 
 it('gives a page the addresses that a real browser uses', async () => {
-  const published = (port: string, target: number) => ({ published: port, target });
-  const services = {
-    chat: { ports: [published('8080', 3000)], needs: ['db'] },
-    push: { ports: [published('6001', 80), published('7000-7010', 81), { ...published('53', 53), protocol: 'udp' }] },
-    db: { ...db, ports: [published('5432', 5432)] },
-  };
-  expect(await proposal(services, { client: 'page' })).toMatchObject({
-    url: 'http://localhost:8080',
-    hostRules: 'MAP localhost:8080 chat:3000, MAP localhost:6001 push:80',
+  const push = { ports: ['6001:80', '7000-7010:81'] };
+  expect((await proposal({ chat, push, db }, {}, { client: 'page' })).clientEnv).toEqual({
+    SERVER: 'http://localhost:80',
+    HOST_RULES: 'MAP localhost:80 chat:8000, MAP localhost:6001 push:80',
   });
-  expect(await choice({ chat, db }, { client: 'page' })).toBe('http://chat:3000');
+  expect((await proposal({}, node, { client: 'page' })).clientEnv).toEqual({
+    SERVER: 'http://localhost:3000',
+    HOST_RULES: 'MAP localhost:3000 app:3000',
+  });
 });

@@ -1,0 +1,165 @@
+/**
+ * Finds the entry file of a Node application in its `package.json`. It follows a script that starts one file with Node
+ * or with a well-known wrapper. For any other script it finds nothing, and `init` asks.
+ */
+import { basename, join, relative } from 'node:path';
+import { getTsconfig } from 'get-tsconfig';
+import { z } from 'zod';
+import { withForwardSlashes } from '../../base/files/folders.ts';
+import { kindOf, readText } from '../../base/files/read.ts';
+
+/** A Node application, and how its script starts it. */
+export interface Entry {
+  /** Relative to the working directory. */
+  readonly file: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  /** A task for each part of the script that the scenario does not repeat. */
+  readonly todos: readonly string[];
+}
+
+/** Treats a malformed value as missing. npm will report it better than `init` could. */
+const lenient = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined);
+const texts = lenient(z.record(z.string(), z.string()));
+const manifest = z.object({ main: lenient(z.string()), scripts: texts, dependencies: texts, devDependencies: texts });
+const nestSettings = z.object({ sourceRoot: z.string().catch('src'), entryFile: z.string().catch('main') });
+
+export function manifestIn(folder: string): z.infer<typeof manifest> {
+  return manifest.parse(objectIn(join(folder, 'package.json')));
+}
+
+export function entryIn(folder: string): Entry | undefined {
+  const { main, scripts = {} } = manifestIn(folder);
+  if (scripts.start !== undefined) return entryOfCommands(commandsOf('start', scripts), folder);
+  // Without a script, `npm start` runs server.js.
+  const file = sourceOf('server.js', folder) ?? (main && sourceOf(main, folder));
+  return file ? plainEntry(file) : undefined;
+}
+
+export function plainEntry(file: string): Entry {
+  return { file, args: [], env: {}, todos: [] };
+}
+
+export function isNodeFile(path: string): boolean {
+  return /\.[cm]?[jt]sx?$|(^|[/\\])[^./\\]+$/.test(path) && kindOf(path) === 'file';
+}
+
+type Words = readonly string[];
+
+const assignment = /^(\w+)=(.*)$/;
+const scriptCall = /^(?:npm|pnpm|yarn) (?:run )?(\S+)$/;
+
+/** Returns the commands of a script, in order. A call of another script is replaced with that script's commands. */
+function commandsOf(name: string, scripts: Readonly<Record<string, string>>): readonly Words[] {
+  // Each script is followed once, because scripts may call each other in a circle.
+  const { [name]: script = '', [`pre${name}`]: before = '', ...others } = scripts;
+  return `${before};${script}`.split(/&&|;/).flatMap((command) => {
+    const [beforeOutput = ''] = command.split(/\||\d?>/);
+    const quoted = beforeOutput.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? [];
+    const words = quoted.map((word) => word.replace(/(['"])(.*?)\1/g, '$2'));
+    const start = words.findIndex((word) => !assignment.test(word) && !['cross-env', 'env', 'npx'].includes(word));
+    if (start < 0) return [];
+    const own = words.slice(start);
+    const variables = words.slice(0, start).filter((word) => assignment.test(word));
+    const called = scriptCall.exec(own.join(' '))?.[1];
+    const commands = called !== undefined && Object.hasOwn(others, called) ? commandsOf(called, others) : [own];
+    return commands.map((each) => [...variables, ...each]);
+  });
+}
+
+function entryOfCommands(commands: readonly Words[], folder: string): Entry | undefined {
+  const earlier = commands.slice(0, -1).map((words) => words.join(' '));
+  const words = commands.at(-1) ?? [];
+  const changesFolder = earlier.some((command) => command.startsWith('cd '));
+  const startsSeveral = words.includes('&');
+  if (changesFolder || startsSeveral) return undefined;
+  const start = words.findIndex((word) => !assignment.test(word));
+  const [runner = '', ...rest] = words.slice(start);
+  const entry = runner === 'nest' ? nestEntry(rest, folder) : nodeEntry(runner, rest, folder);
+  if (entry === undefined) return undefined;
+  const variables = words.slice(0, start).map((word) => word.split(/=(.*)/).slice(0, 2));
+  // TypeScript runs without a build.
+  const skipped = earlier.filter((command) => !(/\.[cm]?tsx?$/.test(entry.file) && /\b(tsc|build)\b/.test(command)));
+  return {
+    ...entry,
+    env: { ...Object.fromEntries(variables.filter(([, value]) => !value?.includes('$'))), ...entry.env },
+    todos: [
+      ...skipped.map((command) => `check whether the application needs \`${command}\`, which tutti does not run`),
+      ...entry.todos,
+    ],
+  };
+}
+
+function nestEntry([action, ...options]: Words, folder: string): Entry | undefined {
+  // A word after `start` names one application of a monorepo, or is the value of an option that may change the entry.
+  if (action !== 'start' || options.some((word) => !word.startsWith('-'))) return undefined;
+  const { sourceRoot, entryFile } = nestSettings.parse(objectIn(join(folder, 'nest-cli.json')));
+  const file = sourceOf(join(sourceRoot, entryFile), folder);
+  return file === undefined ? undefined : plainEntry(file);
+}
+
+const runners = ['node', 'nodemon', 'tsx', 'ts-node', 'ts-node-esm', 'ts-node-dev', 'tsnd'];
+const preloadOption = /^(-r|--require|--import)$/;
+const optionWithValue = /^(-r|--require|--import|--loader|--env-file.*|--watch-path|--tsconfig|-P|--project)$/;
+const nodemonOptionWithValue = /^(-w|--watch|-e|--ext|-i|--ignore|-x|--exec|-d|--delay|--config)$/;
+
+function nodeEntry(runner: string, given: Words, folder: string): Entry | undefined {
+  if (!runners.includes(basename(runner))) return undefined;
+  const words = runner === 'tsx' && given[0] === 'watch' ? given.slice(1) : [...given];
+  const options: (readonly [name: string, value: string])[] = [];
+  while (words[0]?.startsWith('-')) {
+    const [name = '', value] = words.shift()?.split(/=(.*)/) ?? [];
+    const takesValue = optionWithValue.test(name) || (runner === 'nodemon' && nodemonOptionWithValue.test(name));
+    options.push([name, value ?? (takesValue ? words.shift() : undefined) ?? '']);
+  }
+  const isBareNodemon = runner === 'nodemon' && options.length === 0;
+  const [path = isBareNodemon ? '.' : undefined, ...args] = words;
+  const file = path && sourceOf(/^\.\/?$/.test(path) ? (manifestIn(folder).main ?? 'index.js') : path, folder);
+  if (!file) return undefined;
+  const preloads = options.filter(([name]) => preloadOption.test(name)).flat();
+  const envFiles = options.filter(([name]) => name.startsWith('--env-file'));
+  return {
+    file,
+    // nodemon also takes its own options after the file.
+    args: runner === 'nodemon' && !args.includes('--') ? [] : args.slice(args.indexOf('--') + 1),
+    env: preloads.length === 0 ? {} : { NODE_OPTIONS: preloads.join(' ') },
+    todos: envFiles.map(([, path]) => `add the variables of ${path} to env, because run has no --env-file`),
+  };
+}
+
+/**
+ * Resolves a path as Node does. For the output of a build, prefers the TypeScript source: tutti runs it without a
+ * build, so it never tests stale code.
+ */
+function sourceOf(path: string, folder: string): string | undefined {
+  const stem = withForwardSlashes(relative(folder, join(folder, path))).replace(/\.[cm]?js$/, '');
+  const { outDir, rootDir } = compilerOptionsIn(folder);
+  const outputs = outDir === undefined ? ['dist', 'build'] : [withForwardSlashes(join(outDir))];
+  const output = outputs.map((each) => each.replace(/\/?$/, '/')).find((each) => stem.startsWith(each));
+  const roots = rootDir === undefined ? ['src', '.'] : [rootDir];
+  const sources = output === undefined ? [] : roots.map((root) => join(root, stem.slice(output.length)));
+  const typeScript = (base: string) => ['.ts', '.mts', '.cts', '/index.ts'].map((ending) => base + ending);
+  return [...sources.flatMap(typeScript), path, `${path}.js`, `${path}/index.js`, ...typeScript(stem)]
+    .map((each) => join(folder, each))
+    .find(isNodeFile);
+}
+
+function compilerOptionsIn(folder: string): { readonly outDir?: string; readonly rootDir?: string } {
+  if (kindOf(join(folder, 'tsconfig.json')) !== 'file') return {};
+  try {
+    return getTsconfig(folder)?.config.compilerOptions ?? {};
+  } catch {
+    // The file may extend a package that is not installed yet.
+    return {};
+  }
+}
+
+/** A missing or malformed JSON file counts as empty. */
+function objectIn(path: string): object {
+  const text = kindOf(path) === 'file' ? readText(path) : '';
+  try {
+    return { ...JSON.parse(text.trim()) };
+  } catch {
+    return {};
+  }
+}
