@@ -9,6 +9,7 @@ import { versionBeginningWith, versionWith } from './changes.ts';
 import type { MessageCopy, Receipt } from './events.ts';
 import type { MessageStore } from './message-store.ts';
 import type { Change, MessageCheckerOptions, MessageRecord, Room } from './records.ts';
+import type { VisibleList } from './visible-list.ts';
 
 export class IntegrityCheck {
   /** Direct references to the maps of the store, because each delivery reads both. */
@@ -17,6 +18,7 @@ export class IntegrityCheck {
   readonly #options: MessageCheckerOptions;
   readonly #store: MessageStore;
   readonly #reporter: AnomalyReporter;
+  #hasSeenIncompleteId = false;
 
   constructor(options: MessageCheckerOptions, store: MessageStore, reporter: AnomalyReporter) {
     this.#options = options;
@@ -54,7 +56,10 @@ export class IntegrityCheck {
     const { message: id, content } = copy;
     const message = this.#messages.get(id);
     const mayEndInId = content !== undefined && (content === id || message === undefined);
-    if (mayEndInId && this.mayGrowIntoId(content, receipt.room)) return undefined;
+    if (mayEndInId && this.mayGrowIntoId(content, receipt.room)) {
+      this.#hasSeenIncompleteId = true;
+      return undefined;
+    }
     const isPrefix = message?.room.name === receipt.room && versionBeginningWith(content, message) !== undefined;
     return isPrefix ? message : this.check(copy, receipt);
   }
@@ -63,6 +68,18 @@ export class IntegrityCheck {
   mayGrowIntoId(text: string, room: RoomId): boolean {
     const { messages } = this.#store.room(room);
     return messages.findLast(({ id, content }) => id.startsWith(text) && content !== text) !== undefined;
+  }
+
+  /** Such an entry is wrong after all if the list also has each message that it could grow into. */
+  checkIncompleteIds(list: VisibleList, receipt: Receipt): void {
+    if (!this.#hasSeenIncompleteId || this.#options.guarantees.delivery === 'at-least-once') return;
+    const { messages } = this.#store.room(receipt.room);
+    const isAbsent = (message: MessageRecord) => !list.has(message) && !list.hasPending(message);
+    for (const { id, message, isPending } of list.entries) {
+      if (!isPending || message !== undefined) continue;
+      const mayGrow = messages.some((each) => each.id.startsWith(id) && isAbsent(each));
+      if (!mayGrow) this.check({ message: id, content: id }, receipt);
+    }
   }
 
   checkPlaceholders(ids: readonly MessageId[], receipt: Receipt): void {

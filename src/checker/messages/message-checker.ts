@@ -473,7 +473,9 @@ export class MessageChecker {
       if (receiver !== undefined && this.#losses.isAwaited(message, receiver))
         this.#latency.check({ message, receiver, seq, atUs: atUs ?? 0 }, this.#anomalies);
     }
-    if (room.changed.length > 0) this.#checkChanges(room, defined(this.#lists.find(room, node), 'the list'), event);
+    const list = defined(this.#lists.find(room, node), 'the list');
+    this.#integrity.checkIncompleteIds(list, event);
+    if (room.changed.length > 0) this.#checkChanges(room, list, event);
   }
 
   #checkChanges(room: Room, list: VisibleList, event: EventOf<'listed'>): void {

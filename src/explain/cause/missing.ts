@@ -10,7 +10,7 @@ import { answersTo, carriesMessage, endOfProcess, queriesOf } from '../graph/con
 import { copiesOf } from '../graph/copies.ts';
 import { isRead, type ReadHop } from '../graph/hop-graph.ts';
 import { chainTo, healthyRoute, inputsOf, isObservable, textCountIn } from '../graph/routes.ts';
-import { isStall, lastArrivalOf, type MessageSubject } from '../subject.ts';
+import { isAcknowledged, isStall, lastArrivalOf, type MessageSubject } from '../subject.ts';
 import { formatTime } from '../trace/describe.ts';
 import { quoteTransfer } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
@@ -78,7 +78,10 @@ function causeAtTarget(subject: MessageSubject): Cause | undefined {
   const counts = (index: number) => graph.isFreshClient(target) || graph.at(index).name !== 'readReturned';
   const delivery = path.deliveries.find(({ node, index }) => node === target && index < endIndex && counts(index));
   if (delivery !== undefined) {
-    const isUnresolved = target === path.sender && (graph.outcomes.get(path.id) ?? endIndex) >= endIndex;
+    const hasOutcome = (graph.outcomes.get(path.id) ?? endIndex) < endIndex;
+    // A stall may wait for the acknowledgement of a message whose outcome is unknown.
+    const isAnswered = isStall(subject.finding) ? hasOutcome && isAcknowledged(graph, path) : hasOutcome;
+    const isUnresolved = target === path.sender && !isAnswered;
     const text = isUnresolved ? `${read}, but never reported it as acknowledged` : `${read}, and no longer shows it`;
     return isUnresolved || graph.showsList(target) ? { ...place, text, shows: [delivery.index] } : undefined;
   }

@@ -84,6 +84,7 @@ describe('a list', () => {
     ['b shows m1 twice', `${hello}; b: m1=hel? m1=h?; b: m1=hello`],
     ['b shows m1 twice', `${hello}; b: m1=hel? m1=hello`],
     ['b shows m2 in general, but nobody sent it', `${similarIds}; b: m2=m2?`],
+    ['b shows m1 as', `${hello}; b: m1=hello m1=m1?`],
     ['no client ever got it; b shows [m1 (pending)]', `${hello}; b: m1=hel?`],
     ['no client ever got it; b shows []', `${hello}; b: m1=hel?; b:`],
     ['b got m1, which was rejected', 'a broadcast m1; m1 rejected; b: m1'],
