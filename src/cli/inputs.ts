@@ -121,8 +121,6 @@ function nearbyScenario(): string | undefined {
 /** Returns the scenario that a project has already: a file of any name, or the folder `scenarios`. */
 export function scenarioIn(folder: string): string | undefined {
   if (kindOf(folder) !== 'folder') return undefined;
-  const namesSystem = (file: string) =>
-    isScenario(file) && /^(protocol|programs|compose):/m.test(unlessFileError(() => readText(file)) ?? '');
   const own = join(folder, 'tutti.yaml');
   if (existsSync(own)) return own;
   const scenarios = join(folder, 'scenarios');
@@ -131,12 +129,17 @@ export function scenarioIn(folder: string): string | undefined {
   return [...visible.map(({ name }) => join(folder, name)), join(folder, 'tutti/tutti.yaml')].find(namesSystem);
 }
 
+/** Tells a scenario from the YAML files of other tools. */
+function namesSystem(file: string): boolean {
+  return isScenario(file) && /^(protocol|programs|compose):/m.test(unlessFileError(() => readText(file)) ?? '');
+}
+
 export function ownScenarioPaths(): readonly string[] {
   const hasFile = kindOf('tutti.yaml') === 'file';
   // If tutti.yaml exists, `scenarios/` may be unrelated to tutti. Then use it only if it has scenarios or regressions.
   const hasFolder =
     kindOf('scenarios') === 'folder' &&
-    (!hasFile || filesIn('scenarios').some((path) => isScenario(path) || isRegression(path)));
+    (!hasFile || filesIn('scenarios').some((path) => namesSystem(path) || isRegression(path)));
   return [...(hasFile ? ['tutti.yaml'] : []), ...(hasFolder ? ['scenarios'] : [])];
 }
 

@@ -10,7 +10,7 @@ import { firstRunReporter } from '../run/milestones.ts';
 import { testsMeant } from '../search/load/generated.ts';
 import type { Plan } from '../search/plan/index.ts';
 import { stages } from '../search/report.ts';
-import { planScenarios } from './inputs.ts';
+import { orOwnScenarios, planScenarios } from './inputs.ts';
 import { measurePlan } from './run-plan.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
 
@@ -23,7 +23,7 @@ interface TestsRequest {
 
 /** @throws InputError unless `files` name one scenario that has a test plan. */
 export function listTests(files: readonly string[], request: TestsRequest, terminal: Terminal): void {
-  const given = files.length > 0 ? files : ['tutti.yaml'];
+  const given = orOwnScenarios(files);
   const { scenarios } = planScenarios(given, request);
   if (scenarios.length !== 1)
     throw InputError.of(given.join(' '), `has ${pluralize(scenarios.length, 'scenario')}`, 'give one file');

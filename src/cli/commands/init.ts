@@ -8,7 +8,6 @@ import { InputError } from '../../scenario/errors.ts';
 import { pickOne, usageError } from '../errors.ts';
 import { servers, skeletons } from '../init/clients.ts';
 import { composeFilesFor } from '../init/compose-files.ts';
-import { entryIn } from '../init/entry.ts';
 import { projectStart } from '../init/project-start.ts';
 import { manualPage, type Start, shippedText, startDateLine, type Template } from '../init/template.ts';
 import { githubWorkflow } from '../init/workflow.ts';
@@ -148,7 +147,7 @@ const initOptions = {
   },
   client: {
     value: 'kind',
-    help: `the client to adapt: ${Object.keys(skeletons).join(', ')} (default: sse); or that of a server, such as redis`,
+    help: `the client to adapt: ${Object.keys(skeletons).join(', ')} (default: from package.json, or sse); or that of a server, such as redis`,
   },
   file: {
     short: 'f',
@@ -172,7 +171,7 @@ export const initCommand = defineCommand({
     if (options.ci !== undefined) pickOne('--ci', options.ci, ['github']);
     if (options.client !== undefined) pickOne('--client', options.client, Object.keys({ ...skeletons, ...servers }));
     const folder = relative('.', given ?? '.') === '' ? '.' : (given ?? '.');
-    const isProject = isProjectIn(folder, given !== undefined, options);
+    const isProject = isProjectIn(folder, options);
     // An example may lie beside scenarios with other names.
     const isExample = options.program || (!isProject && options.ci === undefined);
     const existing = isExample ? [join(folder, 'tutti.yaml')].find(exists) : scenarioIn(folder);
@@ -194,12 +193,12 @@ export const initCommand = defineCommand({
   },
 });
 
-/** A folder that the user names gets the example of a protocol, unless it holds an application. */
-function isProjectIn(folder: string, isNamed: boolean, options: InitOptions): boolean {
+/** A folder gets the example of a protocol, unless it holds an application. */
+function isProjectIn(folder: string, options: InitOptions): boolean {
   const projectOption = (['app', 'client', 'file'] as const).find((name) => options[name] !== undefined);
   if (options.program && projectOption !== undefined) throw conflictError(optionFlag(projectOption), '--program');
   if (options.program) return false;
-  const hasPackage = isNamed ? entryIn(folder) !== undefined : exists('package.json');
+  const hasPackage = exists(join(folder, 'package.json'));
   return projectOption !== undefined || hasPackage || composeFilesFor(folder, undefined) !== undefined;
 }
 

@@ -1,6 +1,8 @@
 /** Decides what the client talks to: the entry file of `package.json`, a service of the compose file, or `--app`. */
-import { join, relative } from 'node:path';
-import { exists } from '../../base/files/read.ts';
+import { dirname, join, relative, resolve } from 'node:path';
+import { unlessFileError } from '../../base/files/file-error.ts';
+import { ancestorsOf, nearestWith } from '../../base/files/folders.ts';
+import { exists, kindOf, readFolder } from '../../base/files/read.ts';
 import type { TranslatedService } from '../../scenario/compose/translate.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
@@ -24,7 +26,7 @@ export async function applicationIn(
   wishes: Wishes,
   { ask, log }: Pick<Terminal, 'ask' | 'log'>,
 ): Promise<Application> {
-  const found = wishes.app === undefined ? evidentApplication(folder, all, wishes) : named(wishes.app, folder, all);
+  const found = wishes.app === undefined ? evidentApplication(folder, all, wishes) : named(wishes.app, all);
   if (found !== undefined) return found;
   const services = all.filter((service) => !isDatabase(service)).map(({ service }) => service);
   const choices = `its JavaScript or TypeScript file${services.length > 0 ? `, or its service: ${services.join(', ')}` : ''}`;
@@ -35,7 +37,7 @@ export async function applicationIn(
   while (ask !== undefined) {
     const answer = (await ask(`Which application should tutti test? Name ${choices}.\n> `)).trim();
     if (answer === '') break;
-    const chosen = named(answer, folder, all);
+    const chosen = named(answer, all);
     if (chosen !== undefined) return chosen;
     log(`${answer} is neither a file for Node nor a service.`);
   }
@@ -53,17 +55,31 @@ function evidentApplication(folder: string, all: Services, { client }: Wishes): 
   if (entry !== undefined) return { entry };
   // A service with a published image may be a tool, such as a viewer for the database.
   const [built, ...others] = all.filter((service) => service.definition.build && !isDatabase(service));
-  if (built !== undefined) return others.length === 0 ? { service: built } : undefined;
+  // Beside a package.json, an image from another folder is a proxy or a database with its own settings.
+  const isOfPackage = !exists(join(folder, 'package.json')) || built?.definition.build?.context === resolve(folder);
+  if (built !== undefined) return others.length === 0 && isOfPackage ? { service: built } : undefined;
   const [kind, ...otherKinds] = new Set(all.flatMap((service) => serverOf(service) ?? []));
-  const isServerAlone = all.every(isDatabase) && otherKinds.length === 0 && !exists(join(folder, 'package.json'));
+  const isServerAlone = all.every(isDatabase) && otherKinds.length === 0 && !hasPackage(folder, 2);
   const [service] = membersOf(kind, all);
   return service && isServerAlone && client === undefined ? { service } : undefined;
 }
 
-function named(word: string, folder: string, all: Services): Application | undefined {
+/** A monorepo keeps its packages in folders such as `backend` or `apps/api`. */
+function hasPackage(folder: string, depth: number): boolean {
+  if (exists(join(folder, 'package.json'))) return true;
+  if (depth === 0 || kindOf(folder) !== 'folder') return false;
+  // A volume of a database may belong to another user.
+  const entries = unlessFileError(() => readFolder(folder)) ?? [];
+  return entries.some(
+    ({ name }) => !name.startsWith('.') && name !== 'node_modules' && hasPackage(join(folder, name), depth - 1),
+  );
+}
+
+function named(word: string, all: Services): Application | undefined {
   const service = all.find(({ service, name }) => service === word || name === word);
   if (service !== undefined) return { service };
   if (!isNodeFile(word)) return undefined;
-  const entry = entryIn(folder);
+  const packageFolder = nearestWith('package.json', ancestorsOf(dirname(resolve(word))));
+  const entry = packageFolder === undefined ? undefined : entryIn(relative('.', packageFolder) || '.');
   return { entry: entry !== undefined && relative(entry.file, word) === '' ? entry : plainEntry(word) };
 }

@@ -110,18 +110,29 @@ function fromAddress(name: string, value: string, all: Services): Connections | 
   if (address === undefined) return defaultPort === undefined ? undefined : unknown(name);
   const { service, port } = address;
   const secret = password && referenceTo(password, service);
-  if ((password && !secret) || /pass|secret|token|key/i.test(rest)) return unknown(name);
+  // A user without a password may be a token, except for the databases that need a user name.
+  const mayBeToken = user && !password && !/^(postgres|mysql|mariadb|mongodb)/.test(scheme ?? '');
+  const account = secret ? `${user}:${secret}` : user && (referenceTo(user, service) ?? user);
+  const hasSecretLogin = (password && !secret) || (mayBeToken && account === user);
+  if (hasSecretLogin || mayHideSecret(rest, service)) return unknown(name);
   // Kafka sends its clients on to an address of its own choice, so the published port is of no use.
   const kafka = serverOf(service) === 'kafka' ? servers.kafka : undefined;
   const place = kafka?.url(endpointOf(service)).replace('kafka://', '') ?? [service.name, port ?? []].flat().join(':');
-  // A user without a password may be a token.
-  const account = secret ? `${user}:${secret}` : user && (referenceTo(user, service) ?? user);
   const login = account ? `${account}@` : '';
   return {
     env: { [name]: `${scheme ? `${scheme}://` : ''}${login}${place}${rest}` },
     reached: [service],
     todos: [kafka?.todo?.(endpointOf(service)) ?? []].flat(),
   };
+}
+
+const harmlessParameters = ['schema', 'sslmode', 'connection_limit', 'authSource', 'replicaSet', 'directConnection'];
+
+/** For the path and query of a URL. The path of a database's URL is only its name. Any other path may be a webhook. */
+function mayHideSecret(rest: string, service: TranslatedService): boolean {
+  const [path = '', query = ''] = rest.split(/\?(.*)/);
+  const hasOtherParameter = [...new URLSearchParams(query).keys()].some((key) => !harmlessParameters.includes(key));
+  return hasOtherParameter || (path.length > 1 && !isDatabase(service));
 }
 
 /** Returns a reference to the setting of the service that holds this password, if there is one. */

@@ -85,6 +85,7 @@ function entryOfCommands(commands: readonly Words[], folder: string): Entry | un
     env: { ...Object.fromEntries(variables.filter(([, value]) => !value?.includes('$'))), ...entry.env },
     todos: [
       ...skipped.map((command) => `check whether the application needs \`${command}\`, which tutti does not run`),
+      ...entry.args.filter((word) => word.includes('$')).map((word) => `replace ${word} in args with its value`),
       ...entry.todos,
     ],
   };

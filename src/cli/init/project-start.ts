@@ -31,7 +31,9 @@ export async function projectStart(
   terminal: Terminal,
 ): Promise<Start> {
   const all = translated(compose, [])?.programs ?? [];
-  const proposal = proposalFor(await applicationIn(folder, all, wishes, terminal), all, wishes.client);
+  const application = await applicationIn(folder, all, wishes, terminal);
+  const kind = wishes.client ?? ('entry' in application ? clientKindIn(folder) : undefined);
+  const proposal = proposalFor(application, all, kind);
   const project = { folder, compose, translation: translated(compose, [...proposal.leftOut.keys()]) };
   const about = proposal.isSkeleton ? 'a simulated user: it sends and receives messages' : 'a complete client';
   const templates = [
@@ -46,9 +48,9 @@ export async function projectStart(
       about: nth === 0 ? about : 'for the client',
     })),
   ];
-  const [defaultKind, ...kinds] = Object.keys(skeletons);
+  const kinds = Object.keys(skeletons).filter((each) => each !== (kind ?? 'sse'));
   const otherClients = [
-    `The client uses HTTP and server-sent events (${defaultKind}). For another kind, delete both files, and`,
+    `The client uses ${kind ?? 'HTTP and server-sent events (sse)'}. For another kind, delete both files, and`,
     `repeat init with --client ${kinds.slice(0, -1).join(', ')} or ${kinds.at(-1)}.`,
   ];
   const next = [
@@ -62,6 +64,12 @@ export async function projectStart(
     ...(proposal.isSkeleton ? [`        ${manualPage(wishes.client === 'page' ? 'pages' : 'clients')}`] : []),
   ];
   return { templates, next: next.join('\n') };
+}
+
+function clientKindIn(folder: string): string | undefined {
+  const { dependencies = {} } = manifestIn(folder);
+  if ('socket.io' in dependencies) return 'socketio';
+  return 'ws' in dependencies ? 'websocket' : undefined;
 }
 
 function translated(compose: ComposeFiles | undefined, leftOut: readonly string[]): Translation | undefined {

@@ -67,6 +67,8 @@ describe('the application', () => {
   it.each<[string, Services, Files?, Wishes?]>([
     ['a database beside package.json', { db }, withoutEntry],
     ['a database that is built', { db: { build: '.' } }, { ...withoutEntry, Dockerfile: 'FROM mysql:8' }],
+    ['an image from another folder', { db: { build: 'db' } }, { ...withoutEntry, 'db/Dockerfile': 'FROM base' }],
+    ['a database above a package', { db }, { 'apps/api/package.json': '{}' }],
     ['a database for an HTTP client', { db }, {}, { client: 'sse' }],
     ['a tool with a published image', { db, adminer }],
     ['one of two built services', { db, chat, worker: { build: '.' } }],
@@ -101,8 +103,8 @@ describe('the settings of .env', () => {
 
   it.each<[string, Record<string, string>, Services]>([
     [
-      'URL="postgresql://me:hunter%2F2@localhost:5433/a?b=c"',
-      { URL: `postgresql://me:${password}@db:5432/a?b=c` },
+      'URL="postgresql://me:hunter%2F2@localhost:5433/a?schema=c"',
+      { URL: `postgresql://me:${password}@db:5432/a?schema=c` },
       { db },
     ],
     [`AT=5433\nURL=postgres://localhost:\${AT}`, { URL: 'postgres://db:5432' }, { db }],
@@ -129,6 +131,8 @@ describe('the settings of .env', () => {
     ['', `postgres://postgres:${password}@db:5432/postgres`],
     ['URL=postgres://me:other@localhost:5433', 'set URL'],
     ['URL=postgres://localhost:5433?password=other', 'set URL'],
+    ['URL=postgres://localhost:5433?pwd=other', 'set URL'],
+    ['URL=redis://token@localhost:5433', 'set URL'],
     ['URL=postgres://me:other@db.example.com', 'set URL'],
     ['SMTP_HOST=localhost', 'set SMTP_HOST'],
   ])('%j leave a todo, and no secret', async (text, todo) => {
