@@ -46,7 +46,7 @@ describe('the name of a scenario', () => {
     ['newsfed', 'did you mean newsfeed?'],
     ['twice', `give one file: tutti.yaml, ${join('scenarios', 'twice.yaml')}`],
   ])('%s is an error: %s', (name, remedy) => {
-    enterFolder({ 'tutti.yaml': 'name: twice', 'scenarios/twice.yaml': '' });
+    enterFolder({ 'tutti.yaml': 'name: twice', 'scenarios/twice.yaml': 'protocol: rooms' });
     expect(findScenarioFiles([name]).errors).toMatchObject([{ remedy }]);
   });
 });
