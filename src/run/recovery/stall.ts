@@ -21,6 +21,8 @@ export class Stall {
   readonly #loops: LoopWatch;
   readonly #progress: ProgressWatch;
   #isObserving = false;
+  #latestPollUs = 0;
+  #previousPollUs = 0;
   #start = { atUs: 0, event: 0 };
   /** The time of the last poll that saw a fault, and the total number of faults at that time. */
   #lastFault = { atUs: 0, count: 0 };
@@ -52,6 +54,11 @@ export class Stall {
     return Math.max(intervalUs, Math.floor((this.faultFreeUs * pollSharePercent) / 100));
   }
 
+  /** Whether the latest poll was the first at which the stall had lasted this long. */
+  hasJustReached(us: number): boolean {
+    return this.us >= us && this.#previousPollUs - this.#start.atUs < us;
+  }
+
   get awaitsProbes(): boolean {
     return (this.probes?.waitingCount ?? 0) > 0;
   }
@@ -75,6 +82,8 @@ export class Stall {
   }
 
   poll(): void {
+    this.#previousPollUs = this.#latestPollUs;
+    this.#latestPollUs = this.#context.simulator.nowUs;
     this.#progress.probes = this.awaitsProbes ? this.probes : undefined;
     this.restart(this.#progress.poll());
     if (!this.#context.nemesis.isFrozen) this.#pollFaults();
