@@ -72,7 +72,7 @@ describe('users', () => {
 
 describe('the plan', () => {
   const folderOf = (bug: string, client: object) =>
-    temporaryFolder({ 'tutti.yaml': JSON.stringify(virtualUsers(bug, client, { chaos: 'everything' })) });
+    temporaryFolder({ '.git': '', 'tutti.yaml': JSON.stringify(virtualUsers(bug, client, { chaos: 'everything' })) });
   const tests = [
     'a-crowd-is-present',
     'reconnects-in-a-crowd/all-clients',
