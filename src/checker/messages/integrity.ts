@@ -70,7 +70,7 @@ export class IntegrityCheck {
     return messages.findLast(({ id, content }) => id.startsWith(text) && content !== text) !== undefined;
   }
 
-  /** Such an entry is wrong after all if the list also has each message that it could grow into. */
+  /** Reports a pending entry that has only a part of an id, if the list already shows each message with that prefix. */
   checkIncompleteIds(list: VisibleList, receipt: Receipt): void {
     if (!this.#hasSeenIncompleteId || this.#options.guarantees.delivery === 'at-least-once') return;
     const { messages } = this.#store.room(receipt.room);

@@ -50,7 +50,7 @@ export class Client<Connection, Cursor> {
   #delayMs = minDelayMs;
   #isOnline = true;
   #isListening = false;
-  #hasReportedOutcome = false;
+  #hasAcknowledgement = false;
   #wake = () => {};
 
   constructor(
@@ -101,8 +101,8 @@ export class Client<Connection, Cursor> {
     if (session.state === 'open') for (const room of this.#rooms) void this.#receive(session, connection, room);
     while (session.state === 'open') {
       const isIdle = session.sends.length === 0;
-      // Sends without a timeout could all hang and go unnoticed, so their pipeline opens only after the first outcome.
-      const isPipelineOpen = this.#definition.pipeline && (this.#reconnects || this.#hasReportedOutcome);
+      // Sends without a timeout could all hang and go unnoticed, so their pipeline waits for an acknowledgement.
+      const isPipelineOpen = this.#definition.pipeline && (this.#reconnects || this.#hasAcknowledgement);
       const mayOverlap = isPipelineOpen && !isChange(this.#outbox[0]);
       const maySend = this.#commands.length === 0 && (isIdle || mayOverlap);
       const command = isIdle ? this.#commands.shift() : undefined;
@@ -270,12 +270,12 @@ export class Client<Connection, Cursor> {
       try {
         await (givenUp === undefined ? this.#inTime(answer, session) : Promise.race([answer, Promise.reject(givenUp)]));
         this.#delayMs = minDelayMs;
+        this.#hasAcknowledgement = true;
         this.#channel.report({ type: 'acknowledged', text: message.text });
       } catch (error) {
         if (error instanceof GivenUp) givenUp = error;
         this.#unacknowledged(session, message, error);
       }
-      this.#hasReportedOutcome = true;
       session.sends.shift();
       this.#wake();
     }

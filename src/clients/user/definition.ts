@@ -165,7 +165,7 @@ export interface ClientDefinition<Connection, Cursor, Setup = unknown> {
   retry?: boolean | undefined;
   /**
    * Whether to call `send` for each message in order, without waiting for earlier acknowledgements. With
-   * `reconnect: false`, the second send still waits for the outcome of the first. Default: false.
+   * `reconnect: false`, sends overlap only after the first acknowledgement. Default: false.
    */
   pipeline?: boolean | undefined;
   /**

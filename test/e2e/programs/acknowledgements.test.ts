@@ -40,12 +40,17 @@ it.each([
 it.each([
   { answer: 'await call(text)', verdict: 'passed' },
   { answer: 'await call(text); await new Promise(() => {})', verdict: 'failed' },
+  {
+    answer: "if (count++ === 0) throw new Rejected('no'); await call(text); await new Promise(() => {})",
+    verdict: 'failed',
+  },
 ])('a pipeline without timeouts whose send is `$answer` has $verdict', ({ answer, verdict }) => {
-  const client = `import { defineClient } from 'tutti/user';
+  const client = `import { defineClient, Rejected } from 'tutti/user';
     import { connect } from 'node:net';
     import { json } from 'node:stream/consumers';
     import { setTimeout as sleep } from 'node:timers/promises';
     const call = (text) => json(connect(3000, 'server').end(text));
+    let count = 0;
     defineClient({
       reconnect: false,
       pipeline: true,

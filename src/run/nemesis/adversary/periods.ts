@@ -48,7 +48,7 @@ function drawHabits(random: RandomStream, { rules }: Attack) {
 }
 
 /** The nodes that a period begins with. */
-interface Victims {
+interface Targets {
   /** These nodes crash or stall. Undefined if the period has no such fault. */
   readonly failing: readonly FaultTarget[] | undefined;
   /** The period's minority includes this node. */
@@ -82,7 +82,7 @@ export class Periods implements Tactic {
     const countdown = this.#countdown;
     if (countdown?.event.node !== node) return;
     const runsHandler = what === 'receive' || what === 'detection' || what === 'disk' || what === 'timer';
-    if (runsHandler && --countdown.eventsLeft === 0) this.#beginPeriod(this.#drawVictims(countdown.event));
+    if (runsHandler && --countdown.eventsLeft === 0) this.#beginPeriod(this.#drawTargets(countdown.event));
   }
 
   /** Each period waits for only some kinds. Otherwise it would always end at the first step of an election. */
@@ -97,19 +97,19 @@ export class Periods implements Tactic {
     const isAwaited = getOrCreate(this.#awaitedKinds, event.kind, () => random.chance(this.#habits.awaitedPercent));
     if (!isAwaited || random.chance(30)) return;
     const eventsLeft = random.oneOf([0, 0, 0, 1, 1, 2, 3, 4]);
-    if (eventsLeft === 0) this.#beginPeriod(this.#drawVictims(event));
+    if (eventsLeft === 0) this.#beginPeriod(this.#drawTargets(event));
     else this.#countdown = { event, eventsLeft };
   }
 
   #endPeriodAfter(lengthUs: number): void {
     const period = this.#period;
     this.#attack.after(lengthUs, () => {
-      if (this.#period === period) this.#beginPeriod(this.#drawVictims(undefined));
+      if (this.#period === period) this.#beginPeriod(this.#drawTargets(undefined));
     });
   }
 
   /** Without `event`, the time of the previous period is over. */
-  #drawVictims(event: RareEvent | undefined): Victims {
+  #drawTargets(event: RareEvent | undefined): Targets {
     const random = this.#random;
     const { nodeFaultPercent } = this.#habits;
     // The previous minority may have acted on its own, and its crash takes its delayed packets with it.
@@ -121,7 +121,7 @@ export class Periods implements Tactic {
     return { failing: failsNodes ? exposed : undefined, isolated, commanded: event?.node ?? isolated };
   }
 
-  #beginPeriod({ failing, isolated, commanded }: Victims): void {
+  #beginPeriod({ failing, isolated, commanded }: Targets): void {
     const attack = this.#attack;
     const random = this.#random;
     const habits = this.#habits;
