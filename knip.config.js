@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 
 /** The files that import these packages lie outside the workspace that lists them. */
-const fixturePackages = Object.keys(JSON.parse(readFileSync('test/packages/package.json', 'utf8')).devDependencies);
+const fixturePackages = Object.keys(
+  JSON.parse(readFileSync('test/support/packages/package.json', 'utf8')).devDependencies,
+);
 
 export default {
   workspaces: {
@@ -20,14 +22,14 @@ export default {
         'test/**/*.test.ts',
         'test/support/save-coverage.ts',
         'test/bench/main.ts',
-        'test/bugs/main.ts',
-        'test/differential/conformance/main.ts',
-        'test/fixtures/**',
+        'test/bench/bugs/main.ts',
+        'test/fidelity/node/conformance/main.ts',
+        'test/support/fixtures/**',
         'scenarios/{examples/linux,clients}/**/*.mjs',
         '.ci/*.mjs',
       ],
       project: [
-        'test/fixtures/chats/**/*.js',
+        'test/support/fixtures/chats/**/*.js',
         'scenarios/{examples/linux,clients}/**/*.mjs',
         'src/**/*.{ts,tsx}',
         'test/**/*.ts',

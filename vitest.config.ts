@@ -25,19 +25,21 @@ const built: Plugin = {
 /** `npm test`: the unit tests, and one end-to-end test of each main use. They need no package of the fixtures. */
 const quick = [
   'test/unit/**/*.test.ts',
-  'test/e2e/{gate,mutant-sample,textbook}.test.ts',
+  'test/e2e/cli/gate.test.ts',
+  'test/detection/{mutant-sample,textbook}.test.ts',
   'test/e2e/programs/replay.test.ts',
 ];
 /** Whole searches and large tables of runs. All files that are neither quick nor nightly form the commit set. */
 const nightly = 'test/**/*.nightly.test.ts';
 /** The nightly set repeats these files of the commit set with more cases: see `test/support/thorough.ts`. */
-const thorough = ['test/property/**/*.test.ts', 'test/linux/systems.test.ts'];
+const thorough = ['test/property/**/*.test.ts', 'test/fidelity/servers/systems.test.ts'];
 /** These tests of the commit set mock modules, install the guard or send signals. Mocks work only on the source. */
 const isolated = 'test/**/*.isolated.test.ts';
 
 /** These tests compare the simulated Linux with the real machine, or test images, servers and workflows for Linux. */
 const linuxOnly = [
-  'test/{differential,linux}/**',
+  'test/fidelity/**',
+  'test/e2e/pages/**',
   'test/unit/programs/{images,processor}.test.ts',
   'test/e2e/cluster/**',
   'test/unit/cli/init-workflow.test.ts',
@@ -69,7 +71,7 @@ export default defineConfig(({ mode }) => {
     return { extends: true as const, plugins, test: { name, include, exclude, setupFiles, isolate: false } };
   };
   return {
-    // Protocols in test/fixtures import the package by its name.
+    // Protocols in test/support/fixtures import the package by its name.
     resolve: {
       alias: [
         { find: /^tutti$/, replacement: source('api/index.ts') },

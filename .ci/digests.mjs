@@ -9,7 +9,7 @@ const protocols = ['chat-server', 'disk/power-loss-after-sync', 'everything'].ma
   (name) => `scenarios/protocols/${name}.yaml`,
 );
 /** Their packages use most of what differs between versions of Node. */
-const services = ['express', 'socket.io'].map((name) => `test/fixtures/services/${name}/chat.yaml`);
+const services = ['express', 'socket.io'].map((name) => `test/support/fixtures/services/${name}/chat.yaml`);
 
 const here = identities([process.execPath], [...protocols, ...services]);
 const results = majors.flatMap((major) => {

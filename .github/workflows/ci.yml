@@ -75,6 +75,6 @@ jobs:
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update && sudo apt-get install -y bubblewrap busybox-static gosu redis-server postgresql nats-server
       - run: npm ci
-      - run: xargs npm run test:commit -- < test/arm64/tests.txt
+      - run: xargs npm run test:commit -- < test/fidelity/platforms/arm64/tests.txt
         env:
           TUTTI_REQUIRE_LINUX: 1

@@ -1,6 +1,6 @@
 /**
  * The CPU time of a server's boot in tutti, as a multiple of its boot outside. Both sides run the command of
- * `test/linux/servers` with the same files and user, until the server's port accepts a connection.
+ * `test/fidelity/servers` with the same files and user, until the server's port accepts a connection.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -19,7 +19,7 @@ import { InputError } from '../../src/scenario/errors.ts';
 import type { ProgramPlan } from '../../src/scenario/index.ts';
 import { caseOf } from '../../src/scenario/index.ts';
 import { type PreparedScenario, prepare } from '../../src/search/load/prepare.ts';
-import { folderOf, isInstalled, servers } from '../linux/servers/catalogue.ts';
+import { folderOf, isInstalled, servers } from '../fidelity/servers/catalogue.ts';
 import { reasonOf } from '../support/results.ts';
 import { measureGuests } from './guest-usage.ts';
 import { median, type Row } from './table.ts';

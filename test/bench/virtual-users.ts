@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import WebSocket from 'ws';
 import { median, type Row } from './table.ts';
 
-const folder = 'test/fixtures/virtual-users';
+const folder = 'test/support/fixtures/virtual-users';
 const listeners = { few: 1_000, many: 10_000 };
 const pairCount = 3;
 /** As in the scenario. */

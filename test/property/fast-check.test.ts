@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { scenarios } from '../../src/api/fast-check.ts';
 import { InputError, simulate } from '../../src/api/index.ts';
-import soundRelay from '../fixtures/protocols/sound-relay.ts';
+import soundRelay from '../support/fixtures/protocols/sound-relay.ts';
 
 const seed = 20_26;
 

@@ -11,7 +11,7 @@ import { knownLineOf } from '../support/results.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { runs } from './runs.ts';
 
-const source = (name: string) => resolve(`test/fixtures/programs/encoded-chat/${name}.mjs`);
+const source = (name: string) => resolve(`test/support/fixtures/programs/encoded-chat/${name}.mjs`);
 
 const bugs: Readonly<Record<string, FindingKey>> = {
   'skips-in-catch-up': { name: 'not-delivered' },

@@ -21,14 +21,14 @@ export interface PrepareOptions {
 }
 
 /** Two people use the chat server, and nothing fails. */
-export const twoPeople = 'test/fixtures/scenarios/two-people.yaml';
+export const twoPeople = 'test/support/fixtures/scenarios/two-people.yaml';
 /** The chat server loses power right after an acknowledgement. It passes, but not with `ackBeforeSync`. */
-export const powerLoss = 'test/fixtures/scenarios/power-loss.yaml';
+export const powerLoss = 'test/support/fixtures/scenarios/power-loss.yaml';
 export const ackBeforeSync = { mutant: 'ack-before-sync' };
 /** The same with `ackBeforeSync`, and expected to fail. */
-export const forgets = 'test/fixtures/scenarios/forgets.yaml';
+export const forgets = 'test/support/fixtures/scenarios/forgets.yaml';
 /** Rooms with the mutant `new-id-on-resend`: a message that is sent again is there twice. */
-export const resends = 'test/fixtures/scenarios/resends.yaml';
+export const resends = 'test/support/fixtures/scenarios/resends.yaml';
 
 /** A scenario with the protocol that tries it. Shipped ones are given by name, others by file. */
 export function preparedOf(scenario: string, tried: PrepareOptions = {}): PreparedScenario {

@@ -1,4 +1,4 @@
-/** Scenarios for `test/fixtures/programs/chat`. Its traits select guarantees and planted bugs. */
+/** Scenarios for `test/support/fixtures/programs/chat`. Its traits select guarantees and planted bugs. */
 
 import { join, resolve } from 'node:path';
 import { type Run, simulate } from '../../src/api/index.ts';
@@ -12,7 +12,7 @@ import { temporaryFolder } from './temporary-folder.ts';
 
 export function chatProgram(name: string, traits: string) {
   return {
-    run: resolve(`test/fixtures/programs/chat/${name}.cjs`),
+    run: resolve(`test/support/fixtures/programs/chat/${name}.cjs`),
     env: { TRAITS: traits },
     restart: '200ms',
   } as const;

@@ -65,7 +65,7 @@ const staleCandidate = {
   within: rare,
 } as const;
 
-const chainCrashes = { in: 'test/fixtures/scenarios/chain-crashes.yaml', ...withoutActs('crash') } as const;
+const chainCrashes = { in: 'test/support/fixtures/scenarios/chain-crashes.yaml', ...withoutActs('crash') } as const;
 
 /** One long file, so that what is bad or torn in it has something behind it. */
 const longFile = ['settings.segmentBytes=65536', 'settings.snapshotBytes=65536'] as const;
@@ -110,7 +110,7 @@ export const aims: Readonly<Record<string, Aim>> = {
   'rooms ack-before-sync': { in: 'power-loss', by: 'persisted' },
   'rooms rename-without-directory-sync': { in: 'small-log', by: 'persisted' },
   'rooms term-and-vote-apart': {
-    in: 'test/fixtures/scenarios/votes.yaml',
+    in: 'test/support/fixtures/scenarios/votes.yaml',
     set: [
       'topology={ shards: 1, replicas: 3, gateways: 1, clients: 2, rooms: 1 }',
       'settings={ electionUs: 400000, heartbeatUs: 100000 }',
@@ -128,7 +128,7 @@ export const aims: Readonly<Record<string, Aim>> = {
     within: rare,
   },
   'rooms vote-before-sync': {
-    in: 'test/fixtures/scenarios/votes.yaml',
+    in: 'test/support/fixtures/scenarios/votes.yaml',
     by: 'one-leader',
     ...withoutActs('power-loss'),
   },
@@ -174,7 +174,7 @@ export const aims: Readonly<Record<string, Aim>> = {
     within: rare,
   },
   'rooms fresh-by-empty-log': {
-    in: 'test/fixtures/scenarios/compacted.yaml',
+    in: 'test/support/fixtures/scenarios/compacted.yaml',
     set: [
       'topology={ shards: 1, replicas: 3, gateways: 2, clients: 6, rooms: 1, retention: 1 }',
       'network.loss=0%',
@@ -186,7 +186,7 @@ export const aims: Readonly<Record<string, Aim>> = {
     by: 'ordered',
   },
   'rooms log-under-snapshot': {
-    in: 'test/fixtures/scenarios/compacted.yaml',
+    in: 'test/support/fixtures/scenarios/compacted.yaml',
     set: [
       'network.loss=0%',
       // Clients still reach it, and it writes what the others will have under a snapshot.
@@ -222,8 +222,8 @@ export const aims: Readonly<Record<string, Aim>> = {
     set: ['network={ latency: zone, straggle: 20%, straggle-delay: 20ms..200ms }'],
     by: 'all-or-nothing',
   },
-  'rooms resume-from-newest': { in: 'test/fixtures/scenarios/pages.yaml', by: 'all-or-nothing', within: rare },
-  'rooms short-page-is-end': { in: 'test/fixtures/scenarios/pages.yaml', by: 'all-or-nothing' },
+  'rooms resume-from-newest': { in: 'test/support/fixtures/scenarios/pages.yaml', by: 'all-or-nothing', within: rare },
+  'rooms short-page-is-end': { in: 'test/support/fixtures/scenarios/pages.yaml', by: 'all-or-nothing' },
   'rooms old-link-delivers': { in: 'slow-readers', by: 'exactly-once' },
   'rooms two-links-share': {
     in: 'half-open',
@@ -290,7 +290,7 @@ export const aims: Readonly<Record<string, Aim>> = {
     within: rare,
     ...withoutActs('crash'),
   },
-  'rooms late-page-follows': { in: 'test/fixtures/scenarios/pages.yaml', by: 'ordered' },
+  'rooms late-page-follows': { in: 'test/support/fixtures/scenarios/pages.yaml', by: 'ordered' },
   'rooms waits-for-everyone': { in: 'server-replaced', by: 'liveness', ...withoutActs('wipe') },
   'rooms waits-for-lost-entries': {
     in: 'rot',
@@ -326,22 +326,22 @@ export const aims: Readonly<Record<string, Aim>> = {
   },
   'rooms old-voters-after-change': { in: 'grow-shrink', by: 'persisted' },
   'zab epoch-before-history': {
-    in: 'test/fixtures/scenarios/zab-half-stored.yaml',
+    in: 'test/support/fixtures/scenarios/zab-half-stored.yaml',
     by: 'persisted',
     ...withoutActs('power-loss'),
   },
   'zab acks-leader-before-storing': {
-    in: 'test/fixtures/scenarios/zab-synchronization.yaml',
+    in: 'test/support/fixtures/scenarios/zab-synchronization.yaml',
     by: 'persisted',
     ...withoutActs('power-loss'),
   },
   'zab keeps-uncommitted-tail': {
-    in: 'test/fixtures/scenarios/zab-old-leader.yaml',
+    in: 'test/support/fixtures/scenarios/zab-old-leader.yaml',
     by: 'all-or-nothing',
     ...withoutActs('partition'),
   },
   'zab epoch-from-last-zxid': {
-    in: 'test/fixtures/scenarios/zab-empty-epoch.yaml',
+    in: 'test/support/fixtures/scenarios/zab-empty-epoch.yaml',
     by: 'one-leader',
     ...withoutActs('crash'),
   },
@@ -361,11 +361,11 @@ export const aims: Readonly<Record<string, Aim>> = {
     within: rare,
   },
   'viewstamped-replication truncates-before-state-transfer': {
-    in: 'test/fixtures/scenarios/vr-state-transfer.yaml',
+    in: 'test/support/fixtures/scenarios/vr-state-transfer.yaml',
     by: 'persisted',
   },
   'viewstamped-replication diskless-recovery': {
-    in: 'test/fixtures/scenarios/vr-recovery.yaml',
+    in: 'test/support/fixtures/scenarios/vr-recovery.yaml',
     by: 'persisted',
     ...withoutActs('crash'),
   },

@@ -85,7 +85,7 @@ const alsoCommon = ['protocol', 'compose', 'programs.NAME.image', 'known'];
 
 /** The keys that at least three scenarios of the examples and the benchmark use. */
 function commonPaths(): Set<string> {
-  const bugs = readdirSync('test/bugs').map((name) => `test/bugs/${name}/tutti.yaml`);
+  const bugs = readdirSync('test/bench/bugs').map((name) => `test/bench/bugs/${name}/tutti.yaml`);
   const files = [...filesIn('scenarios/examples', '.yaml'), ...bugs.filter(existsSync)];
   const uses = files.map((file) => new Set(pathsIn(parse(readFileSync(file, 'utf8'), { merge: true }), '')));
   const isCommon = (path: string) => uses.filter((paths) => paths.has(path)).length >= 3;

@@ -1,6 +1,6 @@
 /**
  * Sabotage of the exit code: `explore` must not pass a broken service, alone or beside a second bug that is known.
- * The services are those of `test/fixtures/programs/sabotage`.
+ * The services are those of `test/support/fixtures/programs/sabotage`.
  */
 
 import { resolve } from 'node:path';
@@ -61,7 +61,7 @@ export async function exploreSabotaged(
 ) {
   const { needs, hasShortList, hasOneSender } = sabotage;
   const [test = 'single-messages', faultClass = 'crashes'] = needs ?? [];
-  const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
+  const scriptOf = (name: string) => resolve(`test/support/fixtures/programs/sabotage/${name}.mjs`);
   const chaos = [...new Set(['crashes', faultClass])];
   const client = { run: scriptOf('client'), role: 'client', after: ['server'] };
   const clients = hasOneSender

@@ -5,8 +5,8 @@
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ExitCode } from '../../../src/judge/exit-codes.ts';
-import { install } from '../../bugs/install.ts';
 import { requirePerf } from '../against.ts';
+import { install } from '../bugs/install.ts';
 import { measure } from './measure.ts';
 import { heading, type Row, rowText, summaryLines } from './summary.ts';
 import { selectTargets, type Target } from './targets.ts';

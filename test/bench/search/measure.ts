@@ -7,7 +7,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { assert } from '../../../src/base/assert.ts';
-import { canCause } from '../../bugs/catalogue.ts';
+import { canCause } from '../bugs/catalogue.ts';
 import { startTutti } from './command.ts';
 import { type FailureFile, failureFileIn, hasKey } from './outputs.ts';
 import type { Find, Outcome } from './summary.ts';

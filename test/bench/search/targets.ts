@@ -1,6 +1,7 @@
 /** The bugs and mutants that the benchmark can search for, and its default selection. */
-import { type Bug, catalogue, folderOf } from '../../bugs/catalogue.ts';
+
 import { mutants } from '../../support/mutants.ts';
+import { type Bug, catalogue, folderOf } from '../bugs/catalogue.ts';
 
 export interface Target extends Pick<Bug, 'name' | 'checks' | 'only' | 'needs'> {
   readonly scenarioFile: string;

@@ -5,7 +5,7 @@ import { tutti } from '../../support/command.ts';
 import { entriesIn, gate } from '../../support/gate.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const fixture = (name: string) => readFileSync(`test/fixtures/programs/sabotage/${name}.mjs`, 'utf8');
+const fixture = (name: string) => readFileSync(`test/support/fixtures/programs/sabotage/${name}.mjs`, 'utf8');
 const server = fixture('server');
 
 function checkout({ code = server, bugs = 'skips-second-for-c3', keys = {}, programs = {} } = {}): string {

@@ -7,7 +7,7 @@ import { tutti } from '../../support/command.ts';
 import { parseReport, reportOf, scenarioOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const scenario = resolve('test/seeded-bugs/editable-chat/tutti.yaml');
+const scenario = resolve('test/detection/seeded-bugs/editable-chat/tutti.yaml');
 
 /** `env` goes to the server and to the clients. */
 function explore(tests: readonly string[], env: string, ...options: string[]) {
@@ -57,7 +57,7 @@ it('follows a missed edit in the timeline, and shrinks to one message and its ch
   expect((await tutti(folder, ['replay', file])).code).toBe(1);
 });
 
-const source = (name: string) => resolve(`test/seeded-bugs/editable-chat/${name}.mjs`);
+const source = (name: string) => resolve(`test/detection/seeded-bugs/editable-chat/${name}.mjs`);
 const client = { run: source('client'), role: 'client', count: 3, after: ['server'] };
 
 function run(clients: object, operations: readonly object[], files: Record<string, string> = {}) {

@@ -101,7 +101,7 @@ it.each([
 });
 
 it.each(['late-subscription', 'lost-syn', 'waiting-jobs'])('the script %s hits its race', (name) => {
-  expect(simulate(`test/bugs/scripts/${name}.yaml`).verdict).toBe('passed');
+  expect(simulate(`test/bench/bugs/scripts/${name}.yaml`).verdict).toBe('passed');
 });
 
 it('only a stated sender probes a room in which nobody has sent', () => {

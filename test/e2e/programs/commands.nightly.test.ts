@@ -11,7 +11,7 @@ import { reportOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const program = (name: string, traits: string) => ({
-  run: resolve(`test/fixtures/clients/${name}.mjs`),
+  run: resolve(`test/support/fixtures/clients/${name}.mjs`),
   env: { TRAITS: traits },
 });
 

@@ -1,7 +1,7 @@
 /** A crash inside a step of a program, in both guests. One system call is one effect. */
 import { describe, expect, it } from 'vitest';
 import { runWithDetails, traceOf } from '../../../src/run/index.ts';
-import { describeLinux } from '../../linux/compare.ts';
+import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { recordedCase } from '../../support/run-options.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

@@ -6,7 +6,7 @@ import type { ExplorationOptions } from '../../../src/search/explore.ts';
 import { runExploration } from '../../support/exploration.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
+const scriptOf = (name: string) => resolve(`test/support/fixtures/programs/sabotage/${name}.mjs`);
 
 function explore(bugs: string, options: Partial<ExplorationOptions>) {
   const scenario = {

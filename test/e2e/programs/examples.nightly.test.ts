@@ -9,7 +9,7 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { filesIn } from '../../support/transcripts.ts';
 
 const examples = [...portableFiles.values()].filter((file) => shipped(file).programs !== undefined);
-const scenarios = [...examples, ...filesIn('test/fixtures/chats', '.yaml')];
+const scenarios = [...examples, ...filesIn('test/support/fixtures/chats', '.yaml')];
 
 describe('the programs of', () => {
   it.each(scenarios)('%s end as the scenario expects', (file) => {

@@ -4,7 +4,10 @@ import { expect, it } from 'vitest';
 import { outcomeOf, runChat } from '../../support/fixture-chat.ts';
 
 function runFeed(env: object, keys: object = {}) {
-  const program = (name: string) => ({ run: resolve(`test/fixtures/programs/feed/${name}.mjs`), restart: '200ms' });
+  const program = (name: string) => ({
+    run: resolve(`test/support/fixtures/programs/feed/${name}.mjs`),
+    restart: '200ms',
+  });
   return runChat('', {
     programs: {
       server: { ...program('server'), env, after: ['unused'] },
@@ -49,7 +52,7 @@ it.each([
   ['3d', 'lost'],
 ])('a server that keeps a day, and whose clock steps by two, under `history: %s` gives %s', (history, outcome) => {
   const program = (name: string) => ({
-    run: resolve(`test/fixtures/clients/${name}.mjs`),
+    run: resolve(`test/support/fixtures/clients/${name}.mjs`),
     env: { TRAITS: 'keeps-a-day' },
   });
   const client = { ...program('client'), role: 'client', count: 2, after: ['server'] };

@@ -1,4 +1,4 @@
-/** `tutti explore` on programs: shrinking, and a failed start. `../explore-findings.test.ts` tests the reports. */
+/** `tutti explore` on programs: shrinking, and a failed start. `../cli/explore-findings.test.ts` tests the reports. */
 
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const fixture = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
+const fixture = (name: string) => resolve(`test/support/fixtures/programs/sabotage/${name}.mjs`);
 const send = (at: string) => ({ at, client: 'c1', broadcast: 'general' });
 
 function projectWith(bugs: string, keys: object): string {

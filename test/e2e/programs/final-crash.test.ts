@@ -8,7 +8,7 @@ import { tutti } from '../../support/command.ts';
 import { simulateChanged } from '../../support/simulate-case.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const source = (name: string) => resolve(`test/seeded-bugs/editable-chat/${name}.mjs`);
+const source = (name: string) => resolve(`test/detection/seeded-bugs/editable-chat/${name}.mjs`);
 
 function folderOf(MISTAKE: string, keys: object): string {
   const programs = {

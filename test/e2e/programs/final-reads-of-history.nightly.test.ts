@@ -14,7 +14,11 @@ import { simulateChanged } from '../../support/simulate-case.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function program(name: string, traits: string) {
-  return { run: resolve(`test/fixtures/programs/instances/${name}.mjs`), env: { TRAITS: traits }, restart: '200ms' };
+  return {
+    run: resolve(`test/support/fixtures/programs/instances/${name}.mjs`),
+    env: { TRAITS: traits },
+    restart: '200ms',
+  };
 }
 
 function programsOf(traits: string, serverKeys: object = {}) {

@@ -10,7 +10,7 @@ import { tutti } from '../../support/command.ts';
 import { knownLineOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const client = readFileSync('test/fixtures/programs/polling-client.mjs', 'utf8');
+const client = readFileSync('test/support/fixtures/programs/polling-client.mjs', 'utf8');
 
 const server = `
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';

@@ -11,7 +11,7 @@ import { tutti } from '../../support/command.ts';
 import { preparedOf } from '../../support/failures.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
+const scriptOf = (name: string) => resolve(`test/support/fixtures/programs/sabotage/${name}.mjs`);
 
 /** `extent` is the number that the bug has. */
 async function failureWith(bug: string, extent: number, keys: string, tests: Parameters<typeof withTests>[1] = {}) {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
-import { describeLinux } from '../../linux/compare.ts';
+import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -62,5 +62,5 @@ describeLinux('a Linux program that does not start', [], () => {
 });
 
 it('a Node program sees Linux on every platform', () => {
-  expect(simulate('test/fixtures/programs/portable/portable.yaml').findings).toEqual([]);
+  expect(simulate('test/support/fixtures/programs/portable/portable.yaml').findings).toEqual([]);
 });

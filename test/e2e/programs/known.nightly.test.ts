@@ -7,7 +7,7 @@ import { tutti } from '../../support/command.ts';
 import { reportOf, scenarioOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const scriptOf = (name: string) => resolve(`test/fixtures/programs/sabotage/${name}.mjs`);
+const scriptOf = (name: string) => resolve(`test/support/fixtures/programs/sabotage/${name}.mjs`);
 
 function projectWith(bugs: string): string {
   return temporaryFolder({

@@ -9,7 +9,7 @@ import { caseOf } from '../../../src/scenario/index.ts';
 import { causesOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const feed = (name: string) => resolve(`test/fixtures/programs/feed/${name}.mjs`);
+const feed = (name: string) => resolve(`test/support/fixtures/programs/feed/${name}.mjs`);
 
 /** c1 sends c1-1 to c1-4, unless `keys` say otherwise. */
 function factsOf(server: object, keys: object = {}) {

@@ -5,7 +5,7 @@ import { executeCase } from '../../../src/search/load/execute.ts';
 import { planOf } from '../../../src/search/load/generated.ts';
 import { chatProgram } from '../../support/fixture-chat.ts';
 
-const peer = { run: resolve('test/fixtures/programs/udp-peer.mjs'), role: 'client', count: 3 } as const;
+const peer = { run: resolve('test/support/fixtures/programs/udp-peer.mjs'), role: 'client', count: 3 } as const;
 
 it.each([
   ['alone', { peer }],

@@ -19,8 +19,8 @@ POSTGRES_PASSWORD=postgres
 PORT=3000
 `,
     'config/client.env': `API_TOKEN=CANARYtoken0123456789abcdef\nPASSWORD='CANARYescaped "ä/&'\n`,
-    'server.mjs': readFileSync('test/fixtures/secrets/server.mjs', 'utf8'),
-    'client.mjs': readFileSync('test/fixtures/secrets/client.mjs', 'utf8'),
+    'server.mjs': readFileSync('test/support/fixtures/secrets/server.mjs', 'utf8'),
+    'client.mjs': readFileSync('test/support/fixtures/secrets/client.mjs', 'utf8'),
     'tutti.yaml': `programs:
   server: { run: ./server.mjs, restart: 1s }
   client: { run: ./client.mjs, role: client, count: 1, after: [server] }

@@ -15,7 +15,7 @@ const services = [
   ['ws', 'late-to-others', 'out-of-order'],
 ] as const;
 
-const fileOf = (service: string) => `test/fixtures/services/${service}/chat.yaml`;
+const fileOf = (service: string) => `test/support/fixtures/services/${service}/chat.yaml`;
 
 /** `TUTTI_SEEDS=20` tries more. */
 const seeds = process.env.TUTTI_SEEDS ?? '2';
@@ -41,5 +41,5 @@ it.each(services)('a service with %s and the bug %s fails as %s', (name, bug, ki
 });
 
 it('every service is listed', () => {
-  expect(services.map(([name]) => name)).toEqual(readdirSync('test/fixtures/services').sort());
+  expect(services.map(([name]) => name)).toEqual(readdirSync('test/support/fixtures/services').sort());
 });

@@ -12,7 +12,7 @@ import { expectSameFindings } from '../../support/exported-history.ts';
 import { knownLineOf } from '../../support/results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const fixture = (name: string) => resolve(`test/fixtures/programs/${name}.mjs`);
+const fixture = (name: string) => resolve(`test/support/fixtures/programs/${name}.mjs`);
 const tests = ['a', 'b', 'c'];
 
 /** The faults of each test. */
@@ -64,7 +64,10 @@ function runChat(bugs: string, faults: Faults): RunResult {
 }
 
 function runPlanted(variant: string, faults: Faults): RunResult {
-  const planted = (name: string) => ({ run: resolve(`test/bugs/planted/${name}.mjs`), env: { VARIANT: variant } });
+  const planted = (name: string) => ({
+    run: resolve(`test/bench/bugs/planted/${name}.mjs`),
+    env: { VARIANT: variant },
+  });
   const server = { ...planted('server'), restart: '300ms', files: { '/data/': '' } };
   return run({ server, client: { ...planted('client'), role: 'client', count: 2 } }, { faults });
 }

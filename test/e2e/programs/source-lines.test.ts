@@ -45,7 +45,7 @@ it('each kind of write has its line or none, and the run stays the same', () => 
   const run = './writes.mjs';
   const programs = { server: { run, args: ['server'] }, main: { run, args: ['main'], after: ['server'] } };
   const right = 'writes.mjs';
-  expect(linesOfWrites('test/fixtures/programs/source-lines', programs)).toEqual({
+  expect(linesOfWrites('test/support/fixtures/programs/source-lines', programs)).toEqual({
     express: right,
     'http-write': right,
     'http-request': right,

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { describeLinux } from '../../linux/compare.ts';
+import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { tutti } from '../../support/command.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { executeCase } from '../../../src/search/load/execute.ts';
 import { planOf, testsMeant } from '../../../src/search/load/generated.ts';
-import { describeLinux } from '../../linux/compare.ts';
+import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const serverWith = (save: string) => `const fs = require('fs');
@@ -29,7 +29,7 @@ function smokeWith(save: string, guest = 'run: ./server.cjs') {
   const folder = temporaryFolder({
     'package.json': '{}',
     'server.cjs': serverWith(save),
-    'client.mjs': readFileSync('test/fixtures/programs/polling-client.mjs', 'utf8'),
+    'client.mjs': readFileSync('test/support/fixtures/programs/polling-client.mjs', 'utf8'),
     'tutti.yaml': `programs:
   server: { ${guest}, restart: 100ms, files: { /data/: '' } }
   client: { run: ./client.mjs, role: client, count: 2, after: [server] }

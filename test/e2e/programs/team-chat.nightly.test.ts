@@ -22,6 +22,6 @@ it.each([
   ['download-restores', 'large-messages+changes', 'edit-reverted'],
 ])('finds %s in %s', async (variant, test, check) => {
   const sets = ['server', 'client'].flatMap((name) => ['--set', `programs.${name}.env.VARIANT=${variant}`]);
-  const { out } = await run('test/bugs/changes/tutti.yaml', '--test', test, ...sets, '--json');
+  const { out } = await run('test/bench/bugs/changes/tutti.yaml', '--test', test, ...sets, '--json');
   expect(scenarioOf(parseReport(out)).entries.flatMap(({ checks }) => checks)).toContain(check);
 });

@@ -8,7 +8,7 @@ import { tutti } from '../../support/command.ts';
 import { tuttiHere } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const client = readFileSync('test/fixtures/programs/polling-client.mjs', 'utf8');
+const client = readFileSync('test/support/fixtures/programs/polling-client.mjs', 'utf8');
 
 /** Each bug hits one message. */
 const server = `

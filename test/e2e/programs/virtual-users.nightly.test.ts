@@ -1,4 +1,4 @@
-/** Many users in one process. `test/linux/client-libraries.nightly.test.ts` runs them in each language. */
+/** Many users in one process. `test/e2e/programs/client-libraries.nightly.test.ts` runs them in each language. */
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { replay, shrink, simulate } from '../../../src/api/index.ts';
@@ -7,7 +7,7 @@ import { chatProgram, outcomeOf } from '../../support/fixture-chat.ts';
 import { reportOf, scenarioOf } from '../../support/json-report.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const program = (name: string) => ({ run: resolve(`test/fixtures/virtual-users/${name}.mjs`) });
+const program = (name: string) => ({ run: resolve(`test/support/fixtures/virtual-users/${name}.mjs`) });
 
 function virtualUsers(BUG: string, client: object, keys: object = {}) {
   return {

@@ -17,7 +17,7 @@ describe.each(['sse', 'polling', 'websocket', 'socketio'])('the client %s', (PRO
     ({
       summary: 'Two people chat in two rooms.',
       programs: {
-        server: { run: 'test/fixtures/clients/web-server.mjs', restart: '1s', env: { PROTOCOL, STORE } },
+        server: { run: 'test/support/fixtures/clients/web-server.mjs', restart: '1s', env: { PROTOCOL, STORE } },
         client: { run: `scenarios/clients/${PROTOCOL}.mjs`, role: 'client', count: 2, after: ['server'] },
       },
       topology: { rooms: 2 },

@@ -25,7 +25,7 @@ const operations = [0, 32].flatMap((startSeconds) =>
 let recorded: Recording | undefined;
 
 function soundRecording(weaker: object): Recording {
-  const run = (name: string) => resolve(`test/seeded-bugs/editable-chat/${name}.mjs`);
+  const run = (name: string) => resolve(`test/detection/seeded-bugs/editable-chat/${name}.mjs`);
   const client = { run: run('client'), role: 'client', count: 3, after: ['server'] };
   const keys = { programs: { server: { run: run('server') }, client }, topology: { rooms: ['general'] }, operations };
   recorded ??= withWholeLists(record({ name: 'changes', keys, faults }));

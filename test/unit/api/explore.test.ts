@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { explore, InputError, replay } from '../../../src/api/index.ts';
-import countsRuns from '../../fixtures/protocols/counts-runs.ts';
-import relay from '../../fixtures/protocols/sound-relay.ts';
 import { forgets, powerLoss, twoPeople } from '../../support/failures.ts';
+import countsRuns from '../../support/fixtures/protocols/counts-runs.ts';
+import relay from '../../support/fixtures/protocols/sound-relay.ts';
 
 describe('explore()', () => {
   it('runs each scenario with each seed', async () => {
@@ -24,7 +24,7 @@ describe('explore()', () => {
   });
 
   it('loads a protocol from its file', async () => {
-    const protocol = new URL('../../fixtures/protocols/sound-relay.ts', import.meta.url);
+    const protocol = new URL('../../support/fixtures/protocols/sound-relay.ts', import.meta.url);
     const talk = {
       summary: 'Two people talk.',
       protocol: 'sound-relay',
@@ -32,7 +32,9 @@ describe('explore()', () => {
       workload: { broadcasts: 5 },
     };
     expect(await explore(talk, { protocol, seeds: [1] })).toMatchObject({ verdict: 'passed' });
-    expect(await explore(talk, { protocol: 'test/fixtures/protocols/sound-relay.ts', seeds: [1] })).toMatchObject({
+    expect(
+      await explore(talk, { protocol: 'test/support/fixtures/protocols/sound-relay.ts', seeds: [1] }),
+    ).toMatchObject({
       verdict: 'passed',
     });
   });

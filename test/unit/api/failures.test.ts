@@ -12,8 +12,8 @@ import {
 } from '../../../src/api/index.ts';
 import { withForwardSlashes } from '../../../src/base/files/folders.ts';
 import { failureFileName } from '../../../src/search/failures/file-names.ts';
-import relay from '../../fixtures/protocols/sound-relay.ts';
 import { ackBeforeSync, forgets, powerLoss, twoPeople } from '../../support/failures.ts';
+import relay from '../../support/fixtures/protocols/sound-relay.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const lossy = {
@@ -49,7 +49,7 @@ describe('replay()', () => {
     if (failure === undefined) throw new Error('a relay is no match for a lossy network');
     expect(() => replay(failure)).toThrow('replay(FILE, { scenario })');
     expect(() => replay(failure, { scenario: lossy })).toThrow('the protocol sound-relay was an object');
-    const protocol = loadProtocol('test/fixtures/protocols/sound-relay.ts');
+    const protocol = loadProtocol('test/support/fixtures/protocols/sound-relay.ts');
     const choices = [
       { scenario: lossy, protocol: relay },
       { scenario: lossy, protocol },
@@ -58,7 +58,7 @@ describe('replay()', () => {
     ];
     for (const options of choices) expect(replay(failure, options).answer).toBe('occurs');
     const ofFile = simulate(lossy, { protocol }).failure();
-    expect(ofFile).toMatchObject({ protocol: 'test/fixtures/protocols/sound-relay.ts' });
+    expect(ofFile).toMatchObject({ protocol: 'test/support/fixtures/protocols/sound-relay.ts' });
     expect(replay(ofFile!, { scenario: lossy }).answer).toBe('occurs');
   });
 

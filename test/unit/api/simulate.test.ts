@@ -6,8 +6,8 @@ import { withForwardSlashes } from '../../../src/base/files/folders.ts';
 import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
 import { protocolSystem, run } from '../../../src/run/index.ts';
 import { registry } from '../../../src/search/load/built-in-protocols.ts';
-import relay from '../../fixtures/protocols/sound-relay.ts';
 import { ackBeforeSync, powerLoss, preparedOf, twoPeople } from '../../support/failures.ts';
+import relay from '../../support/fixtures/protocols/sound-relay.ts';
 import { optionsOf, recordedCase, statedOptions } from '../../support/run-options.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -60,7 +60,7 @@ describe('simulate()', () => {
   });
 
   it('takes a protocol as a name, value or loaded protocol', () => {
-    const loaded = loadProtocol(new URL('../../fixtures/protocols/sound-relay.ts', import.meta.url));
+    const loaded = loadProtocol(new URL('../../support/fixtures/protocols/sound-relay.ts', import.meta.url));
     const { digest, verdict, protocol } = simulate(talk, { protocol: relay });
     expect([verdict, protocol]).toEqual(['passed', 'sound-relay']);
     expect(simulate(talk, { protocol: loaded }).digest).toBe(digest);

@@ -7,9 +7,9 @@ import { withForwardSlashes } from '../../../src/base/files/folders.ts';
 import { reportOf } from '../../support/exploration-results.ts';
 import '../../../src/api/vitest.ts';
 import { judgementOf } from '../../../src/judge/index.ts';
-import countsRuns from '../../fixtures/protocols/counts-runs.ts';
-import relay from '../../fixtures/protocols/sound-relay.ts';
 import { forgets, twoPeople } from '../../support/failures.ts';
+import countsRuns from '../../support/fixtures/protocols/counts-runs.ts';
+import relay from '../../support/fixtures/protocols/sound-relay.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** What the expectation fails with. */

@@ -1,9 +1,9 @@
 /** The parsers and the summary of `npm run bench search`. */
 import { describe, expect, it } from 'vitest';
+import { canCause } from '../../bench/bugs/catalogue.ts';
 import { cpuSecondsIn } from '../../bench/search/command.ts';
 import { type Finding, failureFileIn } from '../../bench/search/outputs.ts';
 import { type Row, rowText, summaryLines } from '../../bench/search/summary.ts';
-import { canCause } from '../../bugs/catalogue.ts';
 
 describe('the benchmark of the search', () => {
   const finding: Finding = { key: { name: 'stuck' }, check: 'loop', faults: ['crashes'] };

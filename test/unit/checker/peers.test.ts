@@ -1,7 +1,7 @@
 /** The verdicts on whole runs of peers that crash. */
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/simulate.ts';
-import protocol from '../../fixtures/logged-broadcast.ts';
+import protocol from '../../support/fixtures/logged-broadcast.ts';
 
 /** c1 delivers its message while the others are down, and then fails too. */
 function runAlone(restart: '100ms' | 'never', keys: object = {}) {

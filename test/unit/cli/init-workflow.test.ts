@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { githubWorkflow } from '../../../src/cli/init/workflow.ts';
-import { describeLinux } from '../../linux/compare.ts';
+import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const workflow = () => githubWorkflow(temporaryFolder({ '.git': '' }), 'tutti.yaml').text;

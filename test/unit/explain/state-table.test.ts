@@ -21,7 +21,7 @@ const noColors = colorsAt(0);
 const textOf = (report: RunReport) => blockText(blockOf({ ...report, finding: report.finding! }), noColors);
 
 function prepareViewstamped(name: string, mutant: string) {
-  const file = new URL(`../../fixtures/scenarios/${name}.yaml`, import.meta.url);
+  const file = new URL(`../../support/fixtures/scenarios/${name}.yaml`, import.meta.url);
   return prepareScenario(file, { mutant });
 }
 

@@ -4,7 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { locate } from '../../../src/programs/project.ts';
 import { programsSchema } from '../../../src/scenario/programs.ts';
 import { missingPartOf } from '../../../src/search/load/program-files.ts';
-import { describeLinux } from '../../linux/compare.ts';
+import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { isWindows } from '../../support/platform.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

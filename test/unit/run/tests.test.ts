@@ -46,7 +46,7 @@ it('no test begins after one that does not recover', () => {
 });
 
 it('the history that a new member gets is no slow delivery', () => {
-  const file = (name: string) => `./test/seeded-bugs/chat/${name}.mjs`;
+  const file = (name: string) => `./test/detection/seeded-bugs/chat/${name}.mjs`;
   const { deliveries, latencyUs } = simulate({
     programs: {
       store: { run: file('store'), files: { '/data/': '' } },

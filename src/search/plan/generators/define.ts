@@ -13,7 +13,7 @@ import type { System } from './system.ts';
 
 export interface PlanGenerator<Name extends string = string> {
   readonly name: Name;
-  /** An example of a bug that the generator exposes. `test/seeded-bugs` implements it under the generator's name. */
+  /** An example of a bug that the generator exposes. `test/detection/seeded-bugs` implements it under the generator's name. */
   readonly seededBug: string;
   /** The fault classes that the generator needs. The scenario's `chaos` key must allow all of them. */
   readonly classes: readonly FaultClass[];

@@ -74,21 +74,21 @@ describe('tutti explore', () => {
 
   it('exits with 3 if too little happened, but not for a coverage point that no scenario expects', async () => {
     expect((await explored(`${small}at-least: { drop: 1 }`)).code).toBe(3);
-    const relay = resolve('test/fixtures/protocols/relay.ts');
+    const relay = resolve('test/support/fixtures/protocols/relay.ts');
     const rare = `import { relay } from ${JSON.stringify(relay)};\nexport default { ...relay('rare'), sometimes: ['never'] };`;
     const protocol = join(temporaryFolder({ 'rare.ts': rare }), 'rare.ts');
     expect((await explored(small, { protocol, seeds: '1' })).code).toBe(0);
   });
 
   it('exits with 4 when a run depends on the runs before it', async () => {
-    const given = { protocol: 'test/fixtures/protocols/counts-runs.ts', seeds: '2', json: true };
+    const given = { protocol: 'test/support/fixtures/protocols/counts-runs.ts', seeds: '2', json: true };
     const { code, printed } = await explored(small, given);
     expect(code).toBe(4);
     expect(reasonsIn(printed)[0]).toMatch(/^seed 1 gives two different runs: .* at event \d+, /);
   });
 
   it('exits with 4 if a seed fails only once', async () => {
-    const given = { protocol: 'test/fixtures/protocols/fails-once.ts', seeds: '25', json: true };
+    const given = { protocol: 'test/support/fixtures/protocols/fails-once.ts', seeds: '25', json: true };
     const { code, printed } = await explored(small, given);
     expect(code).toBe(4);
     expect(reasonsIn(printed)).toEqual([expect.stringMatching(/^seed \d+ gives two different runs: /)]);

@@ -99,7 +99,7 @@ describe('tutti run', () => {
   });
 
   it('exits with 4 if the first of several seeds gives another result when repeated', async () => {
-    const given: RunRequest = { protocol: 'test/fixtures/protocols/counts-boots.ts', seeds: '3' };
+    const given: RunRequest = { protocol: 'test/support/fixtures/protocols/counts-boots.ts', seeds: '3' };
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([fileWith(small)], given, terminal)).toBe(4);
     expect(printed.join('\n')).toMatch(/seed 1 runs differently.*\n\? small is inconclusive/s);
@@ -127,7 +127,7 @@ describe('tutti run', () => {
   it('gives the same result for a seed, alone or in a batch', async () => {
     const digestOf = async (given: RunRequest) => {
       const { terminal, printed } = fakeTerminal();
-      const protocol = 'test/fixtures/protocols/counts-boots.ts';
+      const protocol = 'test/support/fixtures/protocols/counts-boots.ts';
       await runScenarios([fileWith(small)], { ...given, protocol, json: true }, terminal);
       return reportSchema.parse(JSON.parse(printed.join(''))).scenarios[0]!.counters.digest;
     };
@@ -235,7 +235,10 @@ describe('tutti run', () => {
     ['its property', "properties: [{ name: 'p', summary: 's', checks: {}, create() { throw new RangeError('no'); } }]"],
     ['its layout', "layout() { throw new RangeError('no'); }"],
   ])('blames the protocol when %s throws, and says where', async (_, member) => {
-    const lines = [`import { relay } from '${resolve('test/fixtures/protocols/relay.ts')}';`, 'export default {'];
+    const lines = [
+      `import { relay } from '${resolve('test/support/fixtures/protocols/relay.ts')}';`,
+      'export default {',
+    ];
     lines.push("  ...relay('mine'),", `  ${member},`, '};');
     const file = join(temporaryFolder({ 'my.ts': lines.join('\n') }), 'my.ts');
     const { terminal, printed } = fakeTerminal();

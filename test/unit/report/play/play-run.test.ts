@@ -174,7 +174,9 @@ describe('rejects', () => {
   });
 
   it('a protocol that needs Node', () => {
-    expect(() => compileProtocol('test/fixtures/protocols/reads-file.ts')).toThrow('node:fs, which a browser lacks');
+    expect(() => compileProtocol('test/support/fixtures/protocols/reads-file.ts')).toThrow(
+      'node:fs, which a browser lacks',
+    );
   });
 
   it('a saved run with another digest', () => {

@@ -4,7 +4,7 @@ import { chatServer } from '../../../../src/protocols/chat-server/index.ts';
 import { rooms, roomsWith } from '../../../../src/protocols/rooms/index.ts';
 import { correctRules } from '../../../../src/protocols/rooms/state/rules.ts';
 import { protocolSystem, run } from '../../../../src/run/index.ts';
-import { type Packet, relay } from '../../../fixtures/protocols/relay.ts';
+import { type Packet, relay } from '../../../support/fixtures/protocols/relay.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
 import { reasonOf } from '../../../support/results.ts';
 import { optionsOf } from '../../../support/run-options.ts';

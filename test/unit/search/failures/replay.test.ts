@@ -95,7 +95,7 @@ describe('a replay', () => {
   });
 
   it('needs no digest', () => {
-    const chosen = chooseProtocol('test/fixtures/protocols/loops-in-handler.ts');
+    const chosen = chooseProtocol('test/support/fixtures/protocols/loops-in-handler.ts');
     const text = 'topology: { clients: 2 }\nworkload: { broadcasts: 3 }\nlimits: { handler: 50ms }\n';
     const looping = prepare({ file: 'endless.yaml', text }, chosen);
     if ('errors' in looping) throw new Error(looping.errors[0]?.message);

@@ -20,7 +20,7 @@ function write(name: string, ...lines: readonly string[]): string {
   return file;
 }
 
-const fixture = (name: string) => `test/fixtures/protocols/${name}.ts`;
+const fixture = (name: string) => `test/support/fixtures/protocols/${name}.ts`;
 const topology: Topology = {
   shards: 1,
   replicas: 1,

@@ -14,7 +14,7 @@ const harsh = `${few}, network: { loss: 3% }, faults: [
   { every: 50ms, power-loss: replica, restart: 20ms },
   { every: 50ms, crash: client, restart: 20ms }]`;
 const { scenario } = inlineScenario(`protocol: chat-server, ${few}`);
-const fixture = (name: string) => `test/fixtures/protocols/${name}.ts`;
+const fixture = (name: string) => `test/support/fixtures/protocols/${name}.ts`;
 
 afterEach(() => {
   Reflect.deleteProperty(globalThis, 'told');

@@ -19,7 +19,7 @@ vi.mock('../../../../../src/simulator/sandbox/time-limit.ts', async (original) =
 });
 
 it('shrinks an endless handler with a short time limit, and checks the result with the full one', () => {
-  const { protocol, reloadProtocol } = loadProtocol('test/fixtures/protocols/loops-in-handler.ts');
+  const { protocol, reloadProtocol } = loadProtocol('test/support/fixtures/protocols/loops-in-handler.ts');
   if (protocol === undefined) throw new Error('it can be loaded');
   const text = `
 summary: It does not end.

@@ -5,7 +5,7 @@ import { failureOf } from '../../../../../src/search/failures/failure.ts';
 import { chosenLengthUs, recordedFaultsOf } from '../../../../../src/search/failures/shrink/edit.ts';
 import { shrink } from '../../../../../src/search/failures/shrink/index.ts';
 import { prepare } from '../../../../../src/search/load/prepare.ts';
-import { relay } from '../../../../fixtures/protocols/relay.ts';
+import { relay } from '../../../../support/fixtures/protocols/relay.ts';
 
 const protocol = relay('impatient', (host, { message }) => {
   if (message.id === 'c2-1' && host.monotonicUs() > 6_000_000) throw new Error('the first message is late');

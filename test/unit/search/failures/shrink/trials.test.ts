@@ -4,9 +4,9 @@ import { failureOf } from '../../../../../src/search/failures/failure.ts';
 import { Trials } from '../../../../../src/search/failures/shrink/trials.ts';
 import { Deadline } from '../../../../../src/search/load/deadline.ts';
 import { prepare } from '../../../../../src/search/load/prepare.ts';
-import { relay } from '../../../../fixtures/protocols/relay.ts';
 import { overrideOf } from '../../../../support/decisions.ts';
 import { failing, forgets } from '../../../../support/failures.ts';
+import { relay } from '../../../../support/fixtures/protocols/relay.ts';
 
 it('aborts a trial in progress, and keeps no verdict of it', () => {
   const { prepared, failure } = failing(forgets, '1');

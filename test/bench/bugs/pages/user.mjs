@@ -1,0 +1,1 @@
+import '../../../../scenarios/examples/linux/web-chat/user.mjs';

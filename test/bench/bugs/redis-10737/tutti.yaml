@@ -1,0 +1,13 @@
+programs:
+  redis:
+    exec: exec installed/$VERSION/bin/redis-server --protected-mode no --dir /data --appendonly yes --appendfsync always
+    files: { /data/appendonlydir/: "" }
+    restart: 1s
+    env: { VERSION: buggy }
+  client:
+    run: ../../../../scenarios/clients/redis.mjs
+    role: client
+    count: 2
+    after: [redis]
+    env: { SERVER: "redis://redis" }
+chaos: [network, disconnects, deploys, crashes, power-loss, posix-power-loss, clocks]

@@ -1,1 +1,0 @@
-import '../../../scenarios/examples/linux/web-chat/user.mjs';

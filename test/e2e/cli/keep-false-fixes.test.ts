@@ -1,0 +1,160 @@
+/** Edits that hide a finding from the search, and are no fix. */
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { tutti } from '../../support/command.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+/** Finds the first failure of a protocol. */
+async function failureOf(protocol: string, scenario: string, ...options: string[]) {
+  const folder = temporaryFolder({
+    'protocol.mjs': `import { defineProtocol } from 'tutti/contract';\nexport default defineProtocol({${protocol}});`,
+    'tutti.yaml': `protocol: ./protocol.mjs\n${scenario}\n`,
+  });
+  const explore = () => tutti(folder, ['explore', '-n', '10', '-w', '0', '--stop-on-first', ...options]);
+  expect((await explore()).code).toBe(1);
+  const file = join('failures', readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))!);
+  return {
+    explore,
+    folder,
+    file,
+    edit(name: string, before: string, after: string) {
+      const text = readFileSync(join(folder, name), 'utf8');
+      expect(text).toContain(before);
+      writeFileSync(join(folder, name), text.replace(before, after));
+    },
+    async keep() {
+      const [result] = JSON.parse((await tutti(folder, ['keep', file, '--json'])).out).files;
+      expect(existsSync(join(folder, 'regressions'))).toBe(result.exitCode === 0);
+      return result;
+    },
+  };
+}
+
+const burst = 'topology: { clients: 3, rooms: 1 }\nworkload: { broadcasts: 10, every: 100us }';
+const notFixed = { exitCode: 1, hasRecordedFinding: true };
+
+describe('the recorded case still fails', () => {
+  const flood = (claims: string, receive = 'host.deliver(message)') => `
+    name: 'flood', ${claims},
+    peer: (host) => ({
+      broadcast: (message) => host.peers.forEach((peer) => host.send(peer, { kind: 'data', message })),
+      receive: (_from, { message }) => ${receive},
+    })`;
+  const ordered = "model: { links: 'reliable', failures: 'none' }, guarantees: { order: 'total', persisted: false }";
+  const lossy = "model: { links: 'fair-loss', failures: 'none' }, guarantees: { order: 'none', persisted: false }";
+
+  it.each([
+    ['protocol.mjs', "order: 'total'", "order: 'none'"],
+    ['tutti.yaml', 'workload:', 'guarantees: { order: none }\nworkload:'],
+  ])('after a weaker guarantee in %s', async (name, before, after) => {
+    const { edit, explore, keep } = await failureOf(flood(ordered), burst);
+    edit(name, before, after);
+    expect((await explore()).code).toBe(0);
+    expect(await keep()).toMatchObject(notFixed);
+  });
+
+  it('so another protocol that passes is not kept', async () => {
+    const { folder, file } = await failureOf(flood(ordered), burst);
+    const result = await tutti(folder, ['keep', file, '--protocol', 'rooms']);
+    expect(result).toMatchObject({ code: 2, err: expect.stringContaining('nothing is kept') });
+  });
+
+  it("after a milder model in the protocol's file", async () => {
+    const { edit, keep } = await failureOf(flood(lossy), 'chaos: [network]');
+    edit('protocol.mjs', 'fair-loss', 'reliable');
+    expect(await keep()).toMatchObject(notFixed);
+  });
+
+  it('after a kinder network in the scenario', async () => {
+    const { edit, explore, keep } = await failureOf(flood(lossy), `${burst}\nnetwork: { loss: 20% }`);
+    edit('tutti.yaml', '20%', '0%');
+    expect((await explore()).code).toBe(0);
+    expect(await keep()).toMatchObject(notFixed);
+  });
+});
+
+it('a regression is kept only if the scenario has the value of --set', async () => {
+  const twice = `
+    name: 'twice',
+    model: { links: 'reliable', failures: 'none' }, guarantees: { order: 'none', persisted: false },
+    peer: (host) => ({
+      broadcast: (message) => host.peers.forEach((peer) => host.send(peer, { kind: 'data', message })),
+      receive(_from, { message }) {
+        host.deliver(message);
+        if (host.peers.length > 3) host.deliver(message);
+      },
+    })`;
+  const set = ['--set', 'topology.clients=4'];
+  const { edit, folder, file } = await failureOf(twice, burst, ...set, '--set', 'network.latency=wan');
+  expect((await tutti(folder, ['replay', file, ...set])).out).not.toContain('Not used');
+
+  edit('protocol.mjs', 'host.peers.length > 3', 'false');
+  const keep = () => tutti(folder, ['keep', file, ...set]);
+  expect(await keep()).toMatchObject({ code: 2, err: expect.stringContaining('nothing is kept') });
+  expect(existsSync(join(folder, 'regressions'))).toBe(false);
+  edit('tutti.yaml', 'clients: 3', 'clients: 4');
+  expect((await keep()).code).toBe(0);
+});
+
+it('a protocol that no longer reports its leaders is not fixed', async () => {
+  const allLead = `
+    name: 'all-lead', observes: ['becameLeader'],
+    model: { links: 'reliable', failures: 'none' }, guarantees: { order: 'none', persisted: false },
+    peer: (host) => ({
+      broadcast(message) {
+        host.observe.becameLeader(1, 1);
+        host.peers.forEach((peer) => host.send(peer, { kind: 'data', message }));
+      },
+      receive: (_from, { message }) => host.deliver(message),
+    })`;
+  const { edit, explore, keep } = await failureOf(allLead, burst);
+  edit('protocol.mjs', "observes: ['becameLeader'],", '');
+  edit('protocol.mjs', 'host.observe.becameLeader(1, 1);', '');
+  expect((await explore()).code).toBe(0);
+  const questions = [{ reason: expect.stringContaining('no longer observes becameLeader') }];
+  expect(await keep()).toMatchObject({ exitCode: 3, questions });
+});
+
+describe('a bug that the adversary has found', () => {
+  /** A master numbers the messages. A peer drops those that are too far ahead. */
+  const master = `
+    name: 'master',
+    model: { links: 'reliable', failures: 'none' },
+    guarantees: { order: 'total', persisted: false },
+    tiers: { master: { count: 1, boot(host) {
+      let number = 0;
+      return { receive(_from, { message }) {
+        for (const peer of host.peers) host.send(peer, { kind: 'ordered', number, message });
+        number++;
+      } };
+    } } },
+    peer(host) {
+      const early = new Map();
+      let next = 0;
+      return {
+        broadcast: (message) => host.send(host.tiers.master[0], { kind: 'submit', message }),
+        receive(_from, { number, message }) {
+          if (number - next <= 2) early.set(number, message);
+          while (early.has(next)) host.deliver(early.get(next++));
+        },
+      };
+    }`;
+  const attack = `topology: { clients: 2, rooms: 1 }
+workload: { broadcasts: 8, every: 100ms }
+faults: [{ when: adversary, grey: chosen, loss: 0%, delay: 0s..3s, for: 3s }]`;
+
+  it('is not fixed by a raised limit, but by its removal', async () => {
+    const { edit, keep } = await failureOf(master, attack);
+    edit('protocol.mjs', '<= 2', '<= 8');
+    const raised = await keep();
+    expect(raised).toMatchObject(notFixed);
+    expect(raised.variations.at(-1).change).toBe('10 times the message counts and durations');
+
+    edit('protocol.mjs', 'if (number - next <= 8)', '');
+    const { exitCode, variations } = await keep();
+    expect(exitCode).toBe(0);
+    for (const change of [/during the delivery/, /^a new attack of/, /^a new attack with 10 times/])
+      expect(variations).toContainEqual({ change: expect.stringMatching(change), verdict: 'passed' });
+  });
+});

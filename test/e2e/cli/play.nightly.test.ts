@@ -1,0 +1,146 @@
+/** `tutti play` from the command, through Chromium, and back to the command. */
+import { mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Browser, chromium } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { baseRunOf } from '../../../src/report/play/base-run.ts';
+import { decodeInfinity, encodeInfinity } from '../../../src/report/play/scene.ts';
+import { caseOfSeed } from '../../../src/search/load/generated.ts';
+import { tutti } from '../../support/command.ts';
+import { chromiumPath } from '../../support/executables.ts';
+import { openPlayPage } from '../../support/play-page.ts';
+import { shippedFile, shippedFiles } from '../../support/shipped.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const ownProtocol = `import { relay } from './relay.ts';
+export default relay('own', (_host, { message }) => {
+  const text: string = Buffer.from(message.bytes).toString();
+  if (text.endsWith('throw')) throw new RangeError('<b>no</b>');
+  if (text.endsWith('random')) Math.random();
+  while (text.endsWith('loop'));
+});`;
+const relay = readFileSync('test/support/fixtures/protocols/relay.ts', 'utf8');
+const folder = temporaryFolder({ 'own.ts': ownProtocol, 'relay.ts': relay }, afterAll as never);
+const replay = async (file: string) => JSON.parse((await tutti(folder, ['replay', file, '--json'])).out);
+
+const workerCode = readFileSync('dist/report/play/worker.bundle.js', 'utf8');
+const smallScenarios = [...shippedFiles].flatMap(([name, file]) =>
+  /protocols\/(?!large|cluster)/.test(file) ? name : [],
+);
+
+describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    expect((await tutti(folder, ['play'])).out).toContain('contains the code');
+    browser = await chromium.launch({ executablePath: chromiumPath ?? '' });
+    return () => browser.close();
+  });
+  const open = (file: string, options = {}) => openPlayPage(browser, join(folder, file), options);
+
+  it('a crash within a fan-out breaks best-effort broadcast, and the command repeats that', async () => {
+    const { page, click, texts, digests, save } = await open('play.html');
+    await page.getByLabel('Protocol').selectOption('best-effort');
+    await click('data from c1 to c2', 'Crash c1 after this send');
+    expect(await texts('.violated b')).toEqual([]);
+    await click(/will fail/);
+    expect(await texts('.violated b')).toEqual(['all-or-nothing']);
+    const { replayed, exitCode, file } = await replay(await save());
+    expect([exitCode, replayed.digest]).toEqual([1, ...(await digests())]);
+    expect(await texts('.findings b')).toEqual([replayed.finding.description]);
+
+    await tutti(folder, ['play', file, '--html', 'failure.html']);
+    const failure = await open('failure.html');
+    expect(await failure.digests()).toEqual([replayed.digest]);
+    await failure.page.getByRole('checkbox').click();
+    await failure.settled();
+    expect(await failure.texts('.holds b')).toEqual(['exactly-once', 'all-or-nothing']);
+  });
+
+  it('rooms survives the crash of its leader, and faults that break the newsfeed', async () => {
+    const { click, texts, digests, save } = await open('play.html');
+    expect(await texts('.findings b')).toEqual([]);
+    const [leader] = await texts('.leader b');
+    await click(/, leader/, 'Crash', /^gw1,/, 'Cut power', 'Step', 'Restart');
+    expect(await texts('.node.down b')).toEqual([leader]);
+    await click(/^c2,/, 'Split off', 'End');
+    expect(await texts('.leader b')).toEqual([expect.not.stringMatching(`${leader}`)]);
+    expect(await texts('[aria-label=newsfeed] .violated b')).toContain('all-or-nothing');
+    expect(await texts('[aria-label=rooms] .holds')).toHaveLength(4);
+    expect(await texts('[aria-label=rooms] .is-delivered')).toHaveLength(12);
+    expect(await replay(await save())).toMatchObject({ exitCode: 0, digest: (await digests())[1] });
+  });
+
+  it('works by keyboard, keeps actions in its link, and takes no text for markup', async () => {
+    const { page, url, button, settled, texts, digests } = await open('play.html', { reducedMotion: 'reduce' });
+    const original = await digests();
+    for (const name of ['post from c1 to gw1', 'Drop']) await button(name).press('Enter');
+    await settled();
+    expect(await texts('.is-dropped')).toEqual(['post\nc1-s1']);
+    await page.keyboard.press('z');
+    await settled();
+    expect(await digests()).toEqual(original);
+
+    const text = '</script><img src=x>';
+    await page.getByLabel('Text').fill(text);
+    await page.keyboard.press('Enter');
+    await settled();
+    await button('Play').press('k');
+    await page.locator('.is-delivered', { hasText: text }).first().waitFor();
+    const edited = await digests();
+    await page.reload();
+    await settled();
+    expect(await digests()).toEqual(edited);
+
+    await page.goto(url + new URL(page.url()).hash.slice(0, -9));
+    expect(await page.getByRole('alert').textContent()).toContain('The link is damaged');
+  });
+
+  it('says where the saved run of an own protocol belongs, and which settings it needs', async () => {
+    await tutti(folder, ['play', './own.ts', '--set', 'topology.clients=4', '--html', 'four.html']);
+    const { texts, digests, save } = await open('four.html');
+    const file = await save();
+    expect(readFileSync(join(folder, file), 'utf8')).not.toContain(folder);
+    mkdirSync(join(folder, 'failures'), { recursive: true });
+    renameSync(join(folder, file), join(folder, 'failures', file));
+    const words = ['replay', `failures/${file}`, '--set', 'topology.clients=4'];
+    expect(await texts('.command')).toEqual([`npx tutti ${words.join(' ')}`]);
+    const { out } = await tutti(folder, [...words, '--json']);
+    expect(out).toContain(`"digest": "${await digests()}"`);
+  });
+
+  it('reports a faulty handler, and keeps the actions', async () => {
+    await tutti(folder, ['play', './own.ts', '--set', 'limits.handler=2s', '--html', 'own.html']);
+    const { page, click, texts } = await open('own.html');
+    await click('Send');
+    const errors = { throw: /<b>no<\/b>.*own\.ts:4/, random: /Math\.random.*own\.ts:5/, loop: /does not return/ };
+    for (const [text, error] of Object.entries(errors)) {
+      await page.getByLabel('Text').fill(text);
+      await click('Send');
+      expect(await texts('[role=alert]')).toEqual([expect.stringMatching(error)]);
+      expect(await texts('.holds')).toEqual([]);
+      expect(await texts('.history li')).toHaveLength(2);
+      await click('Undo');
+    }
+    expect(await texts('.is-sent span')).toContain('Hello');
+  });
+
+  it.each(smallScenarios)('%s has the digest of Node', async (name) => {
+    const prepared = prepareScenario(shippedFile(name), {});
+    const base = baseRunOf(prepared, caseOfSeed(prepared, prepared.scenario.seed), {
+      nodes: Number.POSITIVE_INFINITY,
+      events: Number.POSITIVE_INFINITY,
+    });
+    const request = JSON.stringify({ id: 1, base, edits: [], modules: [] }, encodeInfinity);
+    const page = await browser.newPage();
+    onTestFinished(() => page.close());
+    // Without the page, because drawing takes longer than the run.
+    const reply = await page.evaluate(`new Promise((resolve) => {
+        const worker = new Worker(URL.createObjectURL(new Blob([${JSON.stringify(workerCode)}])));
+        worker.onerror = ({ message }) => resolve(message);
+        worker.onmessage = ({ data }) => ['finished', 'error'].includes(data.kind) && resolve(data);
+        worker.postMessage(JSON.parse(${JSON.stringify(request)}, ${decodeInfinity}));
+      })`);
+    expect(reply).toEqual({ id: 1, kind: 'finished', digest: base.saved.digest });
+  });
+});

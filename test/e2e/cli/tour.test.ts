@@ -1,0 +1,25 @@
+import { execFileSync, execSync } from 'node:child_process';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+it('`npm start` shows the counts of a plan, a lost message, its replay, a fix that works, and a large room', () => {
+  // The folder has no source, so a second build would fail.
+  const folder = temporaryFolder({ 'package.json': readFileSync('package.json', 'utf8') });
+  symlinkSync(resolve('dist'), join(folder, 'dist'), 'junction');
+  const temp = temporaryFolder();
+  const env = { PATH: process.env.PATH, HOME: process.env.HOME, TMPDIR: temp, TEMP: temp, NO_COLOR: '1' };
+  const out = execSync('npm start', { cwd: folder, env, encoding: 'utf8' });
+
+  expect(out).toMatch(/atomic broadcast.*✗ newsfeed failed.*✓ channel-servers passed.*✓ rooms passed/s);
+  expect(out).toMatch(/✓ large-room passed: 100,000 deliveries/);
+  expect(out).toMatch(/^1\) A message is lost .*\(persisted\)$/m);
+  expect(out).toMatch(/✗ chat failed: \d findings?, in 2 of .*✗ chat failed: reproduced/s);
+  expect(readFileSync(/in a browser: (.*)/.exec(out)![1]!, 'utf8')).toContain('lost after a power loss');
+
+  const [, options, server = ''] = /pass (.*) to appendFileSync in (.*)\./.exec(out)!;
+  writeFileSync(server, readFileSync(server, 'utf8').replace('(log, record)', `(log, record, ${options})`));
+  const words = ['dist/cli/main.js', 'replay', /npx tutti replay "?([^"\n]*)/.exec(out)![1]!];
+  expect(execFileSync('node', words, { env, encoding: 'utf8' })).toMatch(/✓ chat passed/);
+});

@@ -1,0 +1,3 @@
+import { describeTranscripts, filesIn, withShippedScenarios } from '../../support/transcripts.ts';
+
+describeTranscripts(filesIn('test/e2e/cli/transcripts', '.txt'), withShippedScenarios);

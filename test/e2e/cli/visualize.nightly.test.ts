@@ -1,0 +1,259 @@
+/** Pictures as the command writes them, and as a real browser shows them. */
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { type Browser, chromium } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { protocolTemplate } from '../../../src/cli/commands/init.ts';
+import { tutti } from '../../support/command.ts';
+import { chromiumPath } from '../../support/executables.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'tutti-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const failing = [resolve('scenarios/protocols/chat-server.yaml'), '--mutant', 'ack-before-sync'];
+let failureFile = '';
+let replayed = '';
+
+beforeAll(async () => {
+  await tutti(folder, ['explore', ...failing, '--seeds', '1', '--workers', '0', '--reporter', 'html']);
+  failureFile = `failures/${readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))}`;
+  replayed = (await tutti(folder, ['replay', failureFile, '--html', 'run.html', '--svg', 'run.svg'])).out;
+}, 120_000);
+
+it('the picture of the Node service is what --svg writes', async () => {
+  await tutti(folder, ['init', '--program', 'my-chat']);
+  await tutti(folder, ['replay', 'my-chat/tutti.yaml', '--svg', 'lost.svg']);
+  const svg = readFileSync(join(folder, 'lost.svg'), 'utf8');
+  if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync('scenarios/manual/lost.svg', svg);
+  // The times of a program depend on the version of Node.
+  const withoutTimes = (text: string) => text.replace(/\d\.\d+s/g, '');
+  expect(withoutTimes(svg)).toBe(withoutTimes(readFileSync('scenarios/manual/lost.svg', 'utf8')));
+});
+
+it('the picture of the manual is what --svg writes', () => {
+  const svg = readFileSync(join(folder, 'run.svg'), 'utf8');
+  if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync('scenarios/manual/power-loss.svg', svg);
+  expect(svg).toBe(readFileSync('scenarios/manual/power-loss.svg', 'utf8'));
+  expect(svg).toMatch(/loses power/);
+});
+
+it('a picture never replaces the failure file', async () => {
+  symlinkSync(failureFile, join(folder, 'link.json'));
+  const { code, err } = await tutti(folder, ['replay', failureFile, '--svg', 'link.json']);
+  expect([code, err]).toEqual([2, expect.stringContaining('would be overwritten')]);
+});
+
+it.each([
+  ['run', 'SIGINT'],
+  ['explore', 'SIGTERM'],
+] as const)('the page of %s has its findings but no pictures after %s', async (command, signal) => {
+  const out = join(folder, signal);
+  const words = [command, ...failing, '--seeds', '100000', '--reporter', 'html', '--out', out];
+  const interruptAt = () => existsSync(out) && readdirSync(out).some((name) => name.endsWith('.json'));
+  expect((await tutti(folder, [...words, '--set', 'expect=passed'], { signal, interruptAt })).code).toBe(130);
+  const page = readFileSync(join(out, 'report.html'), 'utf8');
+  expect(page).toMatch(/interrupted.*A message is lost/s);
+  expect(page).not.toContain('data-diagram=');
+});
+
+describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium is not on the PATH)', () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await chromium.launch({ executablePath: chromiumPath ?? '' });
+    return () => browser.close();
+  }, 120_000);
+
+  /** The test fails if the page logs anything, throws, or loads another file. */
+  async function open(file: string, fragment = '', width = 1366) {
+    const page = await browser.newPage({ viewport: { width, height: 768 } });
+    const url = pathToFileURL(join(folder, file)).href;
+    const problems: string[] = [];
+    page.on('console', (message) => problems.push(message.text()));
+    page.on('pageerror', ({ message }) => problems.push(message));
+    page.on('request', (request) => request.url() === url || problems.push(request.url()));
+    onTestFinished(() => expect(problems).toEqual([]));
+    await page.goto(url + fragment);
+    const pane = (name: string) => page.getByRole('listbox', { name });
+    const selectedIn = (name: string) => pane(name).locator('[aria-selected=true]').textContent();
+    return { page, pane, selectedIn, event: () => page.textContent('.event') };
+  }
+
+  it('a report opens with the block and the arrows of each finding, and leads to its whole run', async () => {
+    const { page, pane } = await open('failures/report.html');
+    expect(await page.textContent('.overview')).toMatch(/failed.*A message is lost.*tutti replay .*power-loss \d/s);
+    expect(await page.isVisible('.overview svg')).toBe(true);
+    await page.click('.block a');
+    await pane('Timeline').waitFor();
+    const timeline = await pane('Timeline').locator('.label').allTextContents();
+    expect(timeline.length).toBeGreaterThan(3);
+    // The terminal aligns its columns, and cuts long lines.
+    for (const line of timeline) expect(replayed.replace(/ +/g, ' ')).toContain(line.trim().slice(0, 50));
+    await page.goBack();
+    await page.locator('.overview').waitFor();
+  });
+
+  it('a page opens with the block and its arrows in view, and the diagram stays in view', async () => {
+    const { page, pane } = await open('run.html');
+    const isInView = async (selector: string) => {
+      const box = await page.locator(selector).last().boundingBox();
+      return box !== null && box.y >= 0 && box.y + box.height <= 768;
+    };
+    await pane('Diagram').waitFor();
+    for (const part of ['.block', '.sequence .arrow', '.sequence .violation'])
+      expect(await isInView(part), part).toBe(true);
+    await page.click('.logs .violation');
+    expect(await isInView('.sequence .exact.violation')).toBe(true);
+  });
+
+  it.each(['.block .steps', '.time-bar', '.timeline', '.sequence', '.logs'])(
+    'a click in %s selects a moment in all panes',
+    async (part) => {
+      const { page, pane, selectedIn, event } = await open('run.html');
+      await pane('Diagram').waitFor();
+      await page.locator(part).getByText('loses power').first().click();
+      expect(await event()).toContain('loses power');
+      expect(await page.textContent('.block [aria-current=true]')).toContain('loses power');
+      const time = await page.getByRole('slider').getAttribute('aria-valuetext');
+      for (const name of ['Timeline', 'Diagram', 'Logs'])
+        expect(await selectedIn(name)).toContain(`${time}chat1 loses power`);
+    },
+  );
+
+  it('a dot of the time bar selects its step, and the logs have the end of a fault', async () => {
+    const { page, pane } = await open('run.html');
+    await page.click('.track .violation');
+    expect(await page.locator('.timeline .exact.violation').count()).toBe(1);
+    expect(await pane('Logs').textContent()).toContain('chat1 boots');
+  });
+
+  it('shows timers only on request, and follows a message', async () => {
+    const { page, pane } = await open('run.html');
+    expect(await pane('Diagram').textContent()).not.toContain('timer');
+    await page.getByLabel('Events').selectOption('all');
+    expect(await pane('Diagram').textContent()).toContain('timer');
+    await page.getByLabel('Message').selectOption('c1-13');
+    const labels = await pane('Diagram').locator('.sent .label').allTextContents();
+    expect(labels).not.toEqual([]);
+    for (const label of labels) expect(label).toContain('c1-13');
+  });
+
+  it('searches and steps by keyboard', async () => {
+    const { page, pane, event } = await open('run.html');
+    await pane('Timeline').press('End');
+    expect(await page.locator('.sequence .exact.violation').count()).toBe(1);
+    await page.keyboard.type('/LOSES POWER\n');
+    expect(await page.textContent('.event mark')).toBe('loses power');
+    expect(await page.textContent('output')).toBe('1 of 1');
+    for (const key of ['Tab', 'ArrowDown']) await page.keyboard.press(key);
+    expect(await event()).not.toContain('loses power');
+  });
+
+  it('fits a phone, has a dark theme, and prints a picture', async () => {
+    const { page, pane } = await open('failures/report.html', '#finding-1', 390);
+    await pane('Timeline').waitFor();
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    await page.emulateMedia({ colorScheme: 'dark' });
+    expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(20, 23, 28)');
+    await page.emulateMedia({ media: 'print' });
+    expect([await page.isVisible('.run svg'), await page.isVisible('.sequence')]).toEqual([true, false]);
+  });
+
+  it('has the whole payloads and logs of programs, and shows no handshake', async () => {
+    await tutti(folder, ['init', '--program', 'noisy']);
+    const server = join(folder, 'noisy/server.mjs');
+    const noise = "for (let nth = 0; nth < 5000; nth++) console.log('<img src=x>', nth);";
+    writeFileSync(server, `${readFileSync(server, 'utf8')}\n${noise}`);
+    await tutti(folder, ['replay', 'noisy/tutti.yaml', '--html', 'noisy.html']);
+    const { page, pane, selectedIn, event } = await open('noisy.html');
+    expect(await page.title()).toBe('noisy');
+    await pane('Diagram').getByText('GET /general').first().click();
+    expect(await event()).toMatch(/GET \/general\S* HTTP\/1.1\r\n.*\r\n\r\n$/s);
+    expect(await pane('Diagram').textContent()).not.toMatch(/SYN|timer|<img/);
+    await page.keyboard.type('/<img src=x> 2345\n');
+    expect(await selectedIn('Logs')).toContain('server | <img src=x> 2345');
+    expect(await page.locator('img').count()).toBe(0);
+  });
+
+  it('opens a run of 100,000 events, from the first to the last', async () => {
+    const scenario =
+      'protocol: chat-server\ntopology: { clients: 10, rooms: 1 }\nworkload: { broadcasts: 5700, every: 20ms }';
+    writeFileSync(join(folder, 'long.yaml'), scenario);
+    await tutti(folder, ['replay', 'long.yaml', '--html', 'long.html']);
+    const { page, pane, event } = await open('long.html');
+    await page.getByLabel('Events').selectOption('all');
+    await pane('Diagram').press('Home');
+    expect(await event()).toMatch(/^Event \d at/);
+    await pane('Diagram').press('End');
+    expect(await event()).toMatch(/^Event \d{6} at/);
+    expect(await page.locator('.row').count()).toBeLessThan(1_000);
+  });
+
+  it('shows the source lines and the code frame of a protocol, as text', async () => {
+    const protocol = `import { defineProtocol } from 'tutti/contract';
+export default defineProtocol({
+  name: 'swapping',
+  guarantees: { order: 'per-sender' },
+  peer(host) {
+    const held = [];
+    const send = (peer, message) => host.send(peer, { kind: 'data', message }); // </script><img src=x>
+    return {
+      broadcast(message) {
+        if (held.unshift(message) < 2) return;
+        for (const each of held.splice(0)) for (const peer of host.peers) send(peer, each);
+      },
+      receive: (_from, { message }) => host.deliver(message),
+    };
+  },
+});`;
+    const scenario = `protocol: ./swapping.ts
+topology: { clients: 2, rooms: 1 }
+operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 200ms, client: c1, broadcast: general }]`;
+    writeFileSync(join(folder, 'swapping.ts'), protocol);
+    writeFileSync(join(folder, 'swapping.yaml'), scenario);
+    await tutti(folder, ['replay', 'swapping.yaml', '--html', 'swapping.html']);
+    const { page, pane } = await open('swapping.html');
+    expect(await page.textContent('.block .steps')).toContain('swapping.ts:7');
+    expect(await pane('Timeline').textContent()).toContain('swapping.ts:7');
+    expect(await page.textContent('.code-frame mark')).toMatch(/host\.send.*<\/script><img src=x>/);
+    expect(await page.locator('img').count()).toBe(0);
+  });
+
+  it('shows the source lines and the code frame of a program, without its secrets', async () => {
+    const secret = 'hunter2-hunter2';
+    await tutti(folder, ['init', '--program', 'twice']);
+    const edit = (file: string, text: string, replacement: string) =>
+      writeFileSync(join(folder, file), readFileSync(join(folder, file), 'utf8').replace(text, replacement));
+    edit('twice/server.mjs', 'of listeners', `of [...listeners, ...listeners] /* ${secret} */`);
+    const scenario = 'twice/tutti.yaml';
+    edit(scenario, 'server.mjs', `server.mjs, env: { API_TOKEN: ${secret} }`);
+    await tutti(folder, ['replay', scenario, '--set', 'faults=[]', '--html', 'twice/run.html']);
+    await tutti(folder, ['run', scenario, '--set', 'faults=[]', '-r', 'html', '-o', 'twice']);
+    for (const file of ['twice/run.html', 'twice/report.html']) {
+      const { page } = await open(file);
+      expect(await page.textContent('.block .steps')).toMatch(/twice\/server\.mjs:\d/);
+      expect(await page.textContent('.code-frame mark')).toMatch(/\/\* \*+ \*\/.*listener\.write/);
+      expect(await page.content()).not.toContain(secret);
+    }
+  });
+
+  it('hostile packets, errors and seeds stay text', async () => {
+    const hostile = `</script></title></svg>"'><img src=x onerror=alert(1)><!--]]>&x;`;
+    const literal = JSON.stringify(`${hostile}\u0001`);
+    const protocol = protocolTemplate
+      .replace("kind: 'say', position", `kind: ${literal}, position`)
+      .replace('unacknowledged: mine', `[${literal}]: ${literal}`)
+      .replace('heads.set(room, position);', `throw new Error(${literal});`);
+    writeFileSync(join(folder, 'hostile.ts'), protocol);
+    await tutti(folder, ['replay', `./hostile.ts:${hostile}`, '--html', 'hostile.html', '--svg', 'hostile.svg']);
+    const { page, pane, event } = await open('hostile.html');
+    expect(await page.textContent('.block')).toContain(hostile);
+    await pane('Diagram').locator('.sent').first().click();
+    expect(await event()).toContain('<img src=x onerror=alert(1)>');
+    expect(await page.textContent('.states')).toContain(hostile);
+    expect(await page.locator('img').count()).toBe(0);
+    const svg = (await open('hostile.svg')).page;
+    expect(await svg.evaluate('document.querySelectorAll("img, parsererror").length')).toBe(0);
+    expect(await svg.title()).toContain(hostile);
+  });
+});

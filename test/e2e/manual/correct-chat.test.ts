@@ -1,0 +1,44 @@
+/** Applies each step of the guide to the starter. The nightly test of the manual also runs the guide's smoke tests. */
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { tutti } from '../../support/command.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { applyEdits } from '../../support/transcripts.ts';
+
+const path = 'scenarios/manual/first-chat.md';
+const page = readFileSync(path, 'utf8');
+
+/** A step is a section with a `run` that fails. The edits before that command bring the bug, and those after it fix it. */
+const stepPattern = /^## (.*)\n([\s\S]*?)npx tutti (run.*?)(?: +# exits with 1\n```)?\n([\s\S]*)/;
+
+/** The cause of the first finding of each step, and whether it has a fix. */
+const causes = {
+  'Find and fix a bug': ['not-read', false],
+  'Store before acknowledging': ['not-stored', true],
+  'Frame any text': ['altered', false],
+  'Number on the server': ['swapped', false],
+  'Subscribe before loading': ['not-answered', false],
+  'Retry with an id': ['retried', false],
+  'Send a heartbeat': ['dead-connection', true],
+};
+
+it('each step fixes a failure with the cause that it describes', { timeout: 600_000 }, async () => {
+  const sections = page.split(/^(?=## )/m);
+  const steps = sections.map((section) => stepPattern.exec(section)).filter((step) => step !== null);
+  expect(steps.map(([, heading]) => heading)).toEqual(Object.keys(causes));
+  const folder = temporaryFolder();
+  await tutti(folder, ['init', '--program']);
+  for (const [, heading = '', preparation = '', command = '', fix = ''] of steps) {
+    applyEdits(preparation, folder);
+    const before = await tutti(folder, command.split(' '));
+    expect(before.code, `${heading}\n${before.out}${before.err}`).toBe(1);
+    const file = /failures\S+\.json/.exec(before.out)![0];
+    const { difference, fix: advice } = JSON.parse(readFileSync(resolve(folder, file), 'utf8')).finding.explanation;
+    expect.soft([difference?.step, advice !== undefined], heading).toEqual(causes[heading as keyof typeof causes]);
+
+    applyEdits(fix, folder);
+    const after = await tutti(folder, ['replay', file]);
+    expect(after.code, `${heading}\n${after.out}${after.err}`).toBe(0);
+  }
+});

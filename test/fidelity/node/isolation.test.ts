@@ -1,0 +1,120 @@
+/** The ways in which a simulated program must differ from a real one. They rest on Node's internals too. */
+import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { tutti } from '../../support/command.ts';
+import { runAlone } from '../../support/single-program.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const fixture = (name: string) => readFileSync(`test/support/fixtures/programs/${name}.cjs`, 'utf8');
+
+const scenario = `{ summary: A test., programs: { main: { run: ./main.cjs } }, workload: { broadcasts: 0 },
+  operations: [{ at: 1s, node: main, command: end }] }`;
+
+function runSource(source: string, program = {}, files = {}) {
+  return runAlone(temporaryFolder({ 'main.cjs': source, ...files }), 'main.cjs', { program });
+}
+
+it('keeps a hostile program from the real machine, and names call, line and remedy', () => {
+  const real = temporaryFolder({ 'secret.json': '1' });
+  const source = fixture('hostile');
+  const { lines, result } = runSource(source, { args: [real, '9000'], env: { NODE_NO_WARNINGS: '1' } });
+  expect(lines).toEqual(['read: ENOENT', 'require: MODULE_NOT_FOUND', 'internals: MODULE_NOT_FOUND', 'done']);
+  expect(readdirSync(real)).toEqual(['secret.json']);
+  const violation = JSON.stringify(result.findings[0]);
+  expect(violation).toContain('child_process.execSync, which cannot be simulated; add the other process to');
+  expect(violation).toContain(`main.cjs:${source.split('\n').findIndex((line) => line.includes('execSync')) + 1}:`);
+});
+
+it('leaves the length of stack traces as it was after a refused call', () => {
+  const { lines } = runSource(`Error.stackTraceLimit = 7;
+    try { require('node:child_process').execSync('true') } catch { console.log(Error.stackTraceLimit) }`);
+  expect(lines).toEqual(['7']);
+});
+
+it('prints the same in another folder, time zone and locale', async () => {
+  const traceIn = async (environment: Record<string, string>) => {
+    const folder = temporaryFolder({ 'main.cjs': fixture('unrepeatable'), 'tutti.yaml': scenario });
+    await tutti(folder, ['replay', 'tutti.yaml', '--trace', 'trace.jsonl'], { environment });
+    return readFileSync(join(folder, 'trace.jsonl'), 'utf8')
+      .match(/.*"printed".*/g)
+      ?.join('\n');
+  };
+  const trace = await traceIn({ TZ: 'UTC' });
+  expect(trace).toContain('kept');
+  expect(trace).not.toContain(resolve('dist'));
+  expect(await traceIn({ TZ: 'Asia/Tokyo', LC_ALL: 'sv_SE.UTF-8' })).toBe(trace);
+});
+
+it('draws other random values with another seed', () => {
+  const folder = temporaryFolder({ 'main.cjs': 'console.log(Math.random()); console.log(crypto.randomUUID());' });
+  expect(new Set([1, 2].flatMap((seed) => runAlone(folder, 'main.cjs', { seed }).lines)).size).toBe(4);
+});
+
+it.each([
+  ['ed25519', ['generates a key pair']],
+  ['ec', ['generates a key pair', 'signs with real randomness']],
+])('warns about the real randomness of %s', (type, warnings) => {
+  const { result } = runSource(`const { generateKeyPairSync, sign } = require('node:crypto');
+    sign(null, Buffer.alloc(1), generateKeyPairSync('${type}', { namedCurve: 'P-256' }).privateKey);`);
+  expect(result.warnings).toEqual(warnings.map((text) => expect.stringContaining(text)));
+});
+
+it.each([
+  ['for (;;) Date.now();', /blocks its event loop.* at \/app\/main.cjs:1:/],
+  ['(function poll() { setImmediate(poll); })();', /a loop of setImmediate/],
+  [`require('vm').runInNewContext('1', {}, { timeout: 60_000 });`, /counts wall time/],
+  [`process.env.TZ = 'Asia/Tokyo';`, /TZ=Asia\/Tokyo/],
+])('warns about %s', (source, warning) => {
+  const { result } = runAlone(temporaryFolder({ 'main.cjs': source }), 'main.cjs', { within: '600ms' });
+  expect(result).toMatchObject({ findings: [], warnings: [expect.stringMatching(warning)] });
+});
+
+it('shows no real memory in a new buffer', () => {
+  const { lines } = runSource(`for (const allocate of [Buffer.allocUnsafe, Buffer.allocUnsafeSlow])
+    console.log(Array.from({ length: 99 }, () => allocate(3000)).some((bytes) => bytes.some(Boolean)));`);
+  expect(lines).toEqual(['false', 'false']);
+});
+
+it('shows warnings in the short report of many seeds too', async () => {
+  const folder = temporaryFolder({ 'main.cjs': 'require("crypto").generatePrimeSync(8)', 'tutti.yaml': scenario });
+  const { out } = await tutti(folder, ['explore', 'tutti.yaml', '--seeds', '2', '--workers', '1', '--no-shrink']);
+  expect(out).toMatch(/Warning +main generates a key pair or a prime/);
+});
+
+function loadAddon(name: string, addons: readonly string[]) {
+  const files = {
+    [`node_modules/${name}/package.json`]: `{ "name": "${name}" }`,
+    [`node_modules/${name}/index.node`]: '',
+  };
+  return runSource(`try { require('${name}') } catch (error) { console.log(error.code) }`, { addons }, files);
+}
+
+it('lets a package fall back from an addon that is not allowed', () => {
+  const { lines, result } = loadAddon('fast', []);
+  expect(lines).toEqual(['ERR_DLOPEN_FAILED']);
+  expect(result).toMatchObject({ findings: [], warnings: [expect.stringContaining('addons: [fast]')] });
+});
+
+it('refuses an addon that does I/O, even if it is listed', () => {
+  expect(loadAddon('sqlite3', ['sqlite3']).result.findings[0]?.description).toContain('uses the real disk');
+});
+
+it('runs an addon that computes, and a logger that would start a thread', () => {
+  const folder = temporaryFolder({
+    'main.cjs': `const log = require('pino')({ transport: { target: 'pino/file' } });
+      for (const rounds of [8, 4]) require('bcrypt').hash('secret', rounds).then((hash) => log.info(hash));`,
+  });
+  symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
+  const { lines } = runAlone(folder, 'main.cjs');
+  expect(lines).toEqual([expect.stringContaining('"$2b$'), expect.stringContaining('"$2b$')]);
+  expect(runAlone(folder, 'main.cjs').lines).toEqual(lines);
+});
+
+it('lets a program end whose addon has queued native work', () => {
+  // A full garbage collection queues the finalizers of the addon.
+  const garbage = 'const kept = []; for (let i = 0; i < 100; i++) kept[i % 20] = new Array(100_000).fill(i);';
+  const folder = temporaryFolder({ 'main.cjs': `require('@node-rs/crc32'); ${garbage}` });
+  symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
+  expect(runAlone(folder, 'main.cjs', { within: '1s' }).ending).toContain('code 0');
+});

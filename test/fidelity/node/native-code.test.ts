@@ -1,0 +1,51 @@
+/** Here because Node's versions offer different ways to load native code, and this folder runs on each version. */
+import { isBuiltin } from 'node:module';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { simulatedProgram } from '../../support/simulated-program.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+function violationsOf(source: string): readonly string[] {
+  const { simulator, notes } = simulatedProgram(source);
+  simulator.run();
+  return notes.contractViolations.map(({ description }) => description);
+}
+
+it.for([
+  ['crypto', `m.setEngine('/x.so')`],
+  ['tls', `m.createSecureContext({ clientCertEngine: '/x.so' })`],
+  ['tls', `m.createSecureContext({ privateKeyEngine: '/x.so', privateKeyIdentifier: 'key' })`],
+  ['tls', `m.createSecureContext().context.setClientCertEngine('/x.so')`],
+  ['sqlite', `new m.DatabaseSync.prototype.constructor(':memory:', { allowExtension: true }).loadExtension('/x.so')`],
+  ['ffi', `m.dlopen('/x.so')`],
+  ['worker_threads', `new m.Worker.prototype.constructor('', { eval: true })`],
+  ['process', `m._linkedBinding('x')`],
+  ['process', `m.binding('spawn_sync').spawn({})`],
+  ['process', `({ ...m.binding('spawn_sync'), ...m.binding('spawn_sync').__proto__ }).spawn({})`],
+])('refuses native code through %s: %s', ([module, call], { skip }) => {
+  skip(!isBuiltin(`node:${module}`));
+  expect(violationsOf(`const m = require('node:${module}');\n${call};`)).toEqual([
+    expect.stringContaining('cannot be simulated'),
+  ]);
+});
+
+it('does not let OpenSSL open a key by its URL', () => {
+  expect(violationsOf(`require('node:crypto').createPrivateKey(new URL('file:///key.pem'));\n`)).toEqual([
+    expect.stringMatching(/cannot be simulated|ERR_INVALID_ARG_TYPE|must be of type/),
+  ]);
+});
+
+it.each([
+  `fs.symlinkSync('/app/other.so', (file = '/app/node_modules/bcrypt/x.node'))`,
+  `fs.writeFileSync('/app/package.json', '{ "name": "bcrypt" }')`,
+])('does not load a library under the name of an allowed package: %s', (disguise) => {
+  const folder = temporaryFolder({
+    'main.cjs': `const fs = require('node:fs');
+      let file = '/app/other.so';
+      ${disguise};
+      process.dlopen({ exports: {} }, file);`,
+    'node_modules/bcrypt/package.json': '{ "name": "bcrypt" }',
+    'other.so': '',
+  });
+  expect(violationsOf(join(folder, 'main.cjs'))).toEqual([expect.stringContaining('is not allowed')]);
+});
