@@ -1,4 +1,4 @@
-/** The key that identifies a finding across runs. `checker/README.md` describes how each field is chosen. */
+/** The key that identifies a finding across runs. */
 
 /**
  * The origin of an error that ended a program or a handler. It has no line number and no directory, so that it stays
