@@ -1,58 +1,27 @@
-// Bundles the command, the library and its types, so that the package is small and starts fast. Runs after `tsc`, whose
-// single modules the tests use. `files` in package.json lists what ships.
-import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { defineConfig } from 'rolldown';
+// Describes all JavaScript and types in `dist`, for `.ci/build.mjs`. All of it ships, except `dist/modules`.
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
 import { dts } from 'rolldown-plugin-dts';
+import { builtFileOf, nameOf, posix, shipsAsModule } from './.ci/built-files.mjs';
 
-const bundleFolder = 'dist/bundle';
-/** Processes and threads start at these files. */
-const entries = [
-  'src/cli/main.ts',
-  'src/cli/inspect-thread.ts',
-  'src/search/workers/worker.ts',
-  'src/search/gate/base-process.ts',
-];
-/** The example `scenarios/protocols/cluster` imports `commands.ts`. */
-const libraries = ['src/api/index.ts', 'src/api/vitest.ts', 'src/api/fast-check.ts', 'src/cli/commands.ts'];
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 const peers = Object.keys(manifest.peerDependencies);
 
-/**
- * These folders stay single modules. The sandbox knows protocols by their path, and reports their lines. Packages that a
- * user's protocol imports must get the same contract.
- */
-const unbundled = /^(?:contract|protocols)\//;
+/** `api/index` for the export `./dist/api/index.js`. */
+const exported = Object.values(manifest.exports).flatMap((file) => /^\.\/dist\/(.+)\.js$/.exec(file)?.[1] ?? []);
+/** Processes and threads start at these files. The example `scenarios/protocols/cluster` imports `cli/commands`. */
+const started = ['cli/main', 'cli/commands', 'cli/inspect-thread', 'search/workers/worker', 'search/gate/base-process'];
 
-const posix = (path) => path.replaceAll(sep, '/');
-const builtFileOf = (source) => resolve('dist', relative('src', source).replace(/\.ts$/, '.js'));
-
-/** Keeps the layout of `dist`: `import.meta.url` is the file that `tsc` wrote, and entries lead from there to the bundle. */
-const layout = {
-  name: 'layout',
+/** Leaves the sources for which `isBuilt` holds out of a build, and imports their built files. */
+const importsBuilt = (isBuilt) => ({
+  name: 'imports-built',
   resolveId(name, importer) {
     if (!name.startsWith('.') || importer === undefined) return null;
     const source = resolve(dirname(importer), name);
-    if (!unbundled.test(posix(relative('src', source)))) return null;
-    return { id: posix(relative(bundleFolder, builtFileOf(source))), external: 'absolute' };
+    // Rolldown makes the import relative to each output file, as if the output went to `src`, where the inputs are.
+    return isBuilt(source) ? { id: resolve('src', relative('dist', builtFileOf(source))), external: true } : null;
   },
-  transform: {
-    filter: { id: /\.ts$/, code: 'import.meta' },
-    handler(code, source) {
-      const url = `new URL('${posix(relative(bundleFolder, builtFileOf(source)))}', import.meta.url)`;
-      return { code: code.replaceAll('import.meta.url', `${url}.href`), map: null };
-    },
-  },
-  writeBundle() {
-    for (const entry of entries) {
-      const file = builtFileOf(entry);
-      const bundled = posix(relative(dirname(file), join(bundleFolder, basename(file))));
-      writeFileSync(file, `#!/usr/bin/env node\nimport '${bundled}';\n`);
-      chmodSync(file, 0o755);
-      rmSync(`${file}.map`, { force: true });
-    }
-  },
-};
+});
 
 /** The licenses of the bundled packages require their text in each copy. */
 function licensesOf(moduleIds) {
@@ -68,19 +37,7 @@ function licensesOf(moduleIds) {
 const licenses = {
   name: 'licenses',
   generateBundle() {
-    this.emitFile({ type: 'asset', fileName: 'LICENSES.txt', source: licensesOf(this.getModuleIds()) });
-  },
-};
-
-/**
- * Removes the single modules that `tsc` wrote beside the bundle of `tutti/user`. Otherwise they would ship, and each
- * Linux guest would get them, because `system-layer.ts` copies all scripts of that folder.
- */
-const withoutSingleModules = {
-  name: 'without-single-modules',
-  writeBundle({ dir }, bundle) {
-    const modules = readdirSync(dir).filter((name) => /\.js(?:\.map)?$/.test(name) && !(name in bundle));
-    for (const name of modules) rmSync(join(dir, name));
+    this.emitFile({ type: 'asset', fileName: 'bundle/LICENSES.txt', source: licensesOf(this.getModuleIds()) });
   },
 };
 
@@ -110,23 +67,10 @@ const playBundle = (input, file) => ({
   },
 });
 
-/** `./dist/types/api/index.d.ts` bundles `dist/api/index.d.ts`. */
-const typeEntries = Object.values(manifest.exports).flatMap(({ types }) => {
-  if (types === undefined) return [];
-  const name = types.slice('./dist/types/'.length, -'.d.ts'.length);
-  return [[name, `dist/${name}.d.ts`]];
-});
-
-export default defineConfig([
+const browserBundles = [
   {
-    input: Object.fromEntries(typeEntries),
-    platform: 'node',
-    external: peers,
-    // Types that several entries use stay in the entry that exports them, and need no further file.
-    preserveEntrySignatures: 'allow-extension',
-    checks: { bundlerTimings: false },
-    plugins: [dts({ dtsInput: true, tsconfig: false })],
-    output: { dir: 'dist/types', cleanDir: true },
+    input: 'src/clients/browser/dom/watcher.ts',
+    output: { file: 'dist/clients/browser/dom/watcher.js', format: 'iife', name: 'watch' },
   },
   playBundle('src/report/play/browser/main.tsx', 'dist/report/play/page.bundle.js'),
   playBundle('src/report/play/worker/main.ts', 'dist/report/play/worker.bundle.js'),
@@ -140,33 +84,71 @@ export default defineConfig([
       postBanner: `/* Preact: ${readFileSync('node_modules/preact/LICENSE', 'utf8').replaceAll('\r', '')} */`,
     },
   },
-  {
-    input: 'src/clients/user/index.ts',
-    platform: 'neutral',
-    plugins: [withoutSingleModules],
-    output: { dir: 'dist/clients/user', sourcemap: 'hidden', sourcemapExcludeSources: true },
+];
+
+/** The main thread of a simulated Node process. */
+const threadBundle = {
+  input: ['src/programs/node/thread/start.ts', 'src/programs/node/thread/main.ts'],
+  platform: 'node',
+  output: { dir: 'dist/programs/node/thread', format: 'cjs', entryFileNames: '[name].cjs' },
+};
+
+/** `tutti/user` is one file without imports. */
+const userSource = resolve('src/clients/user/index.ts');
+const userBundle = (maps) => ({
+  input: userSource,
+  platform: 'neutral',
+  output: { file: builtFileOf(userSource), ...maps },
+});
+
+const browserOnly = /^(?:report\/\w+\/browser|clients\/browser\/dom)\//;
+
+/** One module for each source. Its imports are external, so only rolldown's own helpers are bundled. */
+const modules = (sources, maps) => ({
+  input: sources.filter((file) => nameOf(file) && resolve(file) !== userSource && !browserOnly.test(nameOf(file))),
+  platform: 'node',
+  external: Object.keys({ ...manifest.dependencies, ...manifest.devDependencies }).map((name) =>
+    RegExp(`^${name}(?:/|$)`),
+  ),
+  experimental: { attachDebugInfo: 'none' },
+  plugins: [importsBuilt(() => true)],
+  output: {
+    dir: 'dist',
+    entryFileNames: ({ facadeModuleId }) => posix(relative('dist', builtFileOf(facadeModuleId))),
+    chunkFileNames: 'modules/[name].js',
+    ...maps,
   },
-  {
-    input: ['src/programs/node/thread/start.ts', 'src/programs/node/thread/main.ts'],
-    platform: 'node',
-    output: { dir: 'dist/programs/node/thread', format: 'cjs', entryFileNames: '[name].cjs' },
-  },
-  {
-    input: [...entries, ...libraries],
-    platform: 'node',
-    // These are ordinary dependencies. `ws` and `prom-client` listen on the network, so users must get their updates.
-    external: ['seedrandom', 'commander', 'chalk', 'ws', 'prom-client', ...peers],
-    // The `main` of jsonc-parser hides its imports from a bundler.
-    resolve: { mainFields: ['module', 'main'] },
-    plugins: [layout, licenses],
-    output: {
-      dir: bundleFolder,
-      chunkFileNames: '[name].js',
-      cleanDir: true,
-      // Only coverage and tests read the maps.
-      sourcemap: 'hidden',
-      sourcemapExcludeSources: true,
-      comments: false,
-    },
-  },
-]);
+});
+
+/** The command and the library, bundled so that the package is small and starts fast. */
+const mainBundle = (maps) => ({
+  input: Object.fromEntries(
+    [...started, ...exported].map((name) => [name, `src/${name}.ts`]).filter(([, file]) => !shipsAsModule(file)),
+  ),
+  platform: 'node',
+  // These are ordinary dependencies. `ws` and `prom-client` listen on the network, so users must get their updates.
+  external: ['seedrandom', 'commander', 'chalk', 'ws', 'prom-client', ...peers],
+  // The `main` of jsonc-parser hides its imports from a bundler.
+  resolve: { mainFields: ['module', 'main'] },
+  plugins: [importsBuilt(shipsAsModule), licenses],
+  output: { dir: 'dist', chunkFileNames: 'bundle/[name].js', comments: false, ...maps },
+});
+
+export function scripts(sources, hasSourceMaps) {
+  const maps = { sourcemap: hasSourceMaps && 'hidden', sourcemapExcludeSources: true };
+  return [modules(sources, maps), mainBundle(maps), userBundle(maps), threadBundle, ...browserBundles];
+}
+
+/** `tsc` writes a declaration file for each source into this temporary folder. */
+export const declarationFolder = 'dist/declarations';
+
+export const types = {
+  input: Object.fromEntries(exported.map((name) => [name, `${declarationFolder}/${name}.d.ts`])),
+  platform: 'node',
+  external: peers,
+  // Types that several entries use stay in the entry that exports them, and need no further file.
+  preserveEntrySignatures: 'allow-extension',
+  checks: { bundlerTimings: false },
+  plugins: [dts({ dtsInput: true, tsconfig: false })],
+  output: { dir: 'dist', chunkFileNames: 'types/[name].js' },
+};

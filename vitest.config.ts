@@ -1,24 +1,23 @@
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { builtFileOf, posix } from './.ci/built-files.mjs';
 
 /** The ids of Vite have forward slashes on every platform. */
-const source = (file: string) => fileURLToPath(new URL(`./src/${file}`, import.meta.url)).replaceAll(sep, '/');
+const source = (file: string) => posix(fileURLToPath(new URL(`./src/${file}`, import.meta.url)));
 
 // Tests compare paths, but the temporary folder is a symbolic link on macOS, and may have a short name on Windows.
 process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = realpathSync.native(tmpdir());
 
-/** With `--mode build` tests run the build in `dist`: that is what users get, and it is faster. */
+/** With `--mode build` tests import the build in `dist`, which is faster. */
 const built: Plugin = {
   name: 'built',
   enforce: 'pre',
   async resolveId(name, importer) {
     const found = await this.resolve(name, importer, { skipSelf: true });
-    const isSource = found?.id.startsWith(source('')) && found.id.endsWith('.ts');
-    return isSource ? source(`../dist/${found.id.slice(source('').length, -'.ts'.length)}.js`) : found;
+    return (found && builtFileOf(found.id)) ?? found;
   },
 };
 
@@ -73,12 +72,7 @@ export default defineConfig(({ mode }) => {
   return {
     // Protocols in test/support/fixtures import the package by its name.
     resolve: {
-      alias: [
-        { find: /^tutti$/, replacement: source('api/index.ts') },
-        { find: /^tutti\/(contract|user)$/, replacement: source('$1/index.ts') },
-        { find: /^tutti\/bytes$/, replacement: source('contract/bytes/index.ts') },
-        { find: /^tutti\/(.+)$/, replacement: source('api/$1.ts') },
-      ],
+      alias: { 'tutti/contract': source('contract/index.ts'), 'tutti/bytes': source('contract/bytes/index.ts') },
     },
     test: {
       ...(report && { reporters: ['default', 'json'], outputFile: report }),

@@ -1,49 +1,57 @@
 // Builds `dist`, unless it was built from the same inputs. So each npm script can ask for a build, and
 // `npm ci && npm test` still builds only once. Delete `dist` to force a build. `npm run lint` checks the types.
-import { spawn } from 'node:child_process';
+// With `--sourcemaps`, the code that runs in Node gets source maps.
+import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const configuration = [
   '.ci/build.mjs',
+  '.ci/built-files.mjs',
+  '.ci/scenario-types.ts',
   'package.json',
   'package-lock.json',
   'rolldown.config.mjs',
   'tsconfig.build.json',
   'tsconfig.json',
 ];
+const generatedFile = join('src/api/scenario-types.ts');
 /** Written last, so that an interrupted build does not count. */
-const stampFile = 'dist/inputs.sha256';
+const stampFile = 'dist/modules/inputs.sha256';
+const hasSourceMaps = process.argv.includes('--sourcemaps');
 
 // In a clone, `npx tutti` runs `prepare` and hides its output. Ctrl-C during that silence would break the cache of npx.
 const isPreparedByNpx = process.env.npm_command === 'exec' && process.env.npm_lifecycle_event === 'prepare';
 if (!isPreparedByNpx) await buildIfStale();
 
 async function buildIfStale() {
-  const hash = hashOfInputs();
-  if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === hash) return;
+  const sources = readdirSync('src', { recursive: true })
+    .map((name) => join('src', name))
+    .filter((path) => path !== generatedFile && !path.endsWith('.md'))
+    .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile())
+    .sort();
+  const hash = hashOf([...configuration, ...sources]);
+  if (existsSync(generatedFile) && existsSync(stampFile) && readFileSync(stampFile, 'utf8') === hash) return;
   rmSync('dist', { recursive: true, force: true });
-  await compile('tsconfig.build.json');
-  await compile('src/clients/browser/dom');
   const { build } = await import('rolldown');
-  const { default: bundles } = await import('../rolldown.config.mjs');
-  await build(bundles);
+  const { declarationFolder, scripts, types } = await import('../rolldown.config.mjs');
+  await build(scripts(sources, hasSourceMaps));
+  runNode('.ci/run-on-build.mjs', '.ci/scenario-types.ts', generatedFile);
+  runNode('node_modules/typescript/bin/tsc', '-p', 'tsconfig.build.json', '--outDir', declarationFolder);
+  await build(types);
+  rmSync(declarationFolder, { recursive: true });
+  chmodSync('dist/cli/main.js', 0o755);
   writeFileSync(stampFile, hash);
 }
 
-function hashOfInputs() {
-  const sources = readdirSync('src', { recursive: true })
-    .map((name) => join('src', name))
-    .filter((path) => !path.endsWith('.md') && statSync(path, { throwIfNoEntry: false })?.isFile());
-  const hash = createHash('sha256');
-  for (const path of [...configuration, ...sources.sort()]) hash.update(`\0${path}\0`).update(readFileSync(path));
+function hashOf(paths) {
+  const hash = createHash('sha256').update(String(hasSourceMaps));
+  for (const path of paths) hash.update(`\0${path}\0`).update(readFileSync(path));
   return hash.digest('hex');
 }
 
-async function compile(project) {
-  const words = ['node_modules/typescript/bin/tsc', '--noCheck', '-p', project];
-  const [code] = await once(spawn(process.execPath, words, { stdio: 'inherit' }), 'close');
-  if (code !== 0) process.exit(code ?? 1);
+function runNode(...words) {
+  const { status } = spawnSync(process.execPath, words, { stdio: 'inherit' });
+  if (status !== 0) process.exit(status ?? 1);
 }

@@ -11,7 +11,7 @@ import { convert } from 'ast-v8-to-istanbul';
 import { parseSync } from 'oxc-parser';
 
 /** V8 cannot measure this code: it runs in a browser, or in a simulated process without the real environment. */
-const unmeasured = ['visualize/browser/', 'programs/node/thread/'];
+const unmeasured = ['report/play/worker/', 'programs/node/thread/'];
 const rawFolder = resolve('coverage/raw');
 
 rmSync('coverage', { recursive: true, force: true });
@@ -24,10 +24,10 @@ const status = runTests(
 const scripts = readScripts();
 rmSync(rawFolder, { recursive: true });
 
-/** A source file is built twice: as a single module, and into the bundle. */
+/** Most source files are built twice: as a single module, and into the bundle. */
 const linesByPath = new Map();
 for (const name of readdirSync('dist', { recursive: true }).sort()) {
-  if (!name.endsWith('.js.map') || unmeasured.some((folder) => name.startsWith(folder))) continue;
+  if (!name.endsWith('.js.map') || unmeasured.some((folder) => name.includes(folder))) continue;
   for (const { path, lines } of await linesOf(join('dist', name.slice(0, -'.map'.length)))) {
     const sums = linesByPath.get(path) ?? new Map();
     for (const [line, count] of lines) sums.set(line, (sums.get(line) ?? 0) + count);

@@ -5,6 +5,7 @@
 import { Worker } from 'node:worker_threads';
 import { defined } from '../base/assert.ts';
 import { FileError } from '../base/files/file-error.ts';
+import { shippedPath } from '../base/installation/shipped-files.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
 import { didYouMean } from '../scenario/values/wording.ts';
@@ -50,7 +51,7 @@ export async function inspectIfAsked(
     startRun(memory) {
       const workerData: InspectThreadData = { file, request, memory };
       // Discard the thread's stdout, because the replay that follows prints the protocol's output again.
-      const worker = new Worker(new URL('./inspect-thread.js', import.meta.url), { workerData, stdout: true });
+      const worker = new Worker(shippedPath('dist/cli/inspect-thread.js'), { workerData, stdout: true });
       worker.stdout.resume();
       return worker;
     },

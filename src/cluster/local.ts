@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { shippedPath } from '../base/installation/shipped-files.ts';
 import { rooms } from '../protocols/rooms/index.ts';
 import { clusterOf, readConfig } from './config.ts';
 import { identityFile, initFolder, withFolderErrors, writeSynced } from './data-folder.ts';
@@ -74,7 +75,7 @@ export interface ServerProcess {
 
 /** Runs `tutti cluster serve` with these arguments. The child exits when this process does. */
 export function spawnServer(args: readonly string[], onLine: (line: string) => void): ServerProcess {
-  const child = fork(new URL('../../dist/cli/main.js', import.meta.url), ['cluster', 'serve', ...args], {
+  const child = fork(shippedPath('dist/cli/main.js'), ['cluster', 'serve', ...args], {
     execArgv: [],
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
   });

@@ -6,6 +6,7 @@ import { promiseHooks } from 'node:v8';
 import { Script } from 'node:vm';
 import { constants, inflateRawSync } from 'node:zlib';
 import type * as minizlib from 'minizlib';
+import { shippedPath } from '../installation/shipped-files.ts';
 import { createCpuClock } from './cpu-time.ts';
 import { heap } from './heap.ts';
 import type { Abort, Platform } from './platform.ts';
@@ -16,7 +17,7 @@ export const platform: Platform = {
   cpuClock: createCpuClock(),
   paths: {
     separator: sep,
-    packageRoot: fileURLToPath(new URL('../../..', import.meta.url)),
+    packageRoot: shippedPath('/'),
     isAbsolute,
     ofFrame: pathOfFrame,
     relative: (path) => relative(process.cwd(), path),

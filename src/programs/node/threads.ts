@@ -3,9 +3,9 @@
  * another core. Each runs `main.cjs`, the bundle of tutti's own code for such threads.
  */
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { defined } from '../../base/assert.ts';
+import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { Channel, type ChannelEnd, createChannelEnds, defaultMemoryMb } from './channel.ts';
 import type { BundleCode } from './modules/calls.ts';
@@ -22,7 +22,7 @@ export interface ThreadData extends ChannelEnd {
   readonly code: BundleCode | undefined;
 }
 
-const filename = fileURLToPath(new URL('./thread/main.cjs', import.meta.url));
+const filename = shippedPath('dist/programs/node/thread/main.cjs');
 let source: string | undefined;
 let code: BundleCode | undefined;
 
@@ -49,7 +49,7 @@ export function takeThread(memoryMb: number): Thread {
 function startThread(memoryMb: number): Thread {
   source ??= `(function (require, __dirname) {'use strict';${readFileSync(filename, 'utf8')}\n})`;
   const ends = createChannelEnds();
-  const worker = new Worker(new URL('./thread/start.cjs', import.meta.url), {
+  const worker = new Worker(shippedPath('dist/programs/node/thread/start.cjs'), {
     workerData: { ...ends.thread, filename, source, code } satisfies ThreadData,
     transferList: [ends.thread.port],
     env: {},

@@ -6,10 +6,10 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { defined } from '../../base/assert.ts';
+import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { cacheFolder } from '../cache-folder.ts';
 import { realFiles } from '../machine/files/overlay.ts';
 import type { SavedNode } from '../machine/files/saved-tree.ts';
@@ -101,10 +101,8 @@ function store(key: string, entry: Entry): void {
 
 /** Covers all of tutti, because a list of the folders that a setup depends on would go out of date. */
 function hashOfCode(): string {
-  const folder = fileURLToPath(new URL('../..', import.meta.url));
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    /^[^.]+\.[jt]s$/.test(name),
-  );
+  const folder = shippedPath('dist');
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => /\.c?js$/.test(name));
   return hashOf(Buffer.concat(names.sort().map((name) => readFileSync(join(folder, name)))));
 }
 

@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
+import { shippedPath } from '../../base/installation/shipped-files.ts';
 import type { FindingBlock, Step, Summary } from '../summary.ts';
 import type { DiagramData } from './diagram-data.ts';
 import { Markup, markup } from './markup.ts';
@@ -95,7 +96,7 @@ function titleOf(project: string, { verdict: { subject } }: Summary): string {
 }
 
 function documentOf(title: string, body: Markup): string {
-  const script = readFileSync(new URL('../../../dist/report/pictures/viewer.js', import.meta.url), 'utf8');
+  const script = readFileSync(shippedPath('dist/report/pictures/viewer.js'), 'utf8');
   const hash = createHash('sha256').update(script).digest('base64');
   return markup`<!doctype html>
 <html lang="en">

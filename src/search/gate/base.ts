@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { realpathSync } from 'node:fs';
 import { assert } from '../../base/assert.ts';
 import { kindOf, readFolder } from '../../base/files/read.ts';
+import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { Trial } from '../../judge/gate.ts';
 import { InputError } from '../../scenario/errors.ts';
@@ -119,7 +120,7 @@ class BaseCheckout implements Base {
   async #runProcess(request: Request, deadline: Deadline, onRun?: () => void): Promise<Answer> {
     const mustStop = () => this.#isClosed || deadline.hasPassed;
     if (mustStop()) return { kind: 'stopped' };
-    const child = fork(new URL('./base-process.js', import.meta.url), [String(process.pid)], {
+    const child = fork(shippedPath('dist/search/gate/base-process.js'), [String(process.pid)], {
       cwd: this.#folder,
       // A compose file may use `${PWD}`.
       env: { ...process.env, PWD: this.#folder },

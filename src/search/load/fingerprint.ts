@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { basename, isAbsolute, join, relative, resolve } from 'node:path';
 import { withForwardSlashes } from '../../base/files/folders.ts';
 import { kindOf } from '../../base/files/read.ts';
+import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { basePythonOf, commandsOf, mountsOf, visibleNamesIn } from '../../programs/index.ts';
 import type { Translation } from '../../scenario/compose/translate.ts';
 import type { ProgramPlan } from '../../scenario/index.ts';
@@ -20,15 +21,15 @@ export function fingerprintOf(sources: readonly (readonly [name: string, text: s
   return hash.digest('hex').slice(0, 16);
 }
 
-/** Hashes the source code of a built-in protocol: its folder, or its single file in `protocols/textbook`. */
+/** Hashes the code of a built-in protocol: its folder, or its single file in `protocols/textbook`. */
 export function builtInProtocolFingerprint(name: string): string {
-  const ownFolder = new URL(`../../protocols/${name}/`, import.meta.url);
+  const ownFolder = shippedPath(`dist/protocols/${name}`);
   const hasFolder = existsSync(ownFolder);
-  const folder = hasFolder ? ownFolder : new URL('../textbook/', ownFolder);
+  const folder = hasFolder ? ownFolder : shippedPath('dist/protocols/textbook');
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
-    (file) => /(?<!\.d)\.[jt]s$/.test(file) && (hasFolder || file.startsWith(`${name}.`)),
+    (file) => file.endsWith('.js') && (hasFolder || file.startsWith(`${name}.`)),
   );
-  return fingerprintOf(files.map((file) => [file.slice(0, -3), readFileSync(new URL(file, folder), 'utf8')]));
+  return fingerprintOf(files.map((file) => [file.slice(0, -3), readFileSync(join(folder, file), 'utf8')]));
 }
 
 /** Hashes the programs' entry files and the compose files. The other files that a run reads are hashed separately. */

@@ -6,6 +6,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { assert } from '../../base/assert.ts';
+import { shippedPath } from '../../base/installation/shipped-files.ts';
 import type { Deadline } from '../load/deadline.ts';
 import { availableHeapMb } from './memory.ts';
 import type { TaskWrapper } from './seed-tasks.ts';
@@ -106,7 +107,7 @@ class WorkerThread {
   constructor(sources: readonly SuiteSource[], options: PoolOptions) {
     const { workers, heartbeatTimeoutMs, onOutput } = options;
     this.#heartbeatTimeoutMs = heartbeatTimeoutMs;
-    this.#worker = new Worker(new URL('./worker.js', import.meta.url), {
+    this.#worker = new Worker(shippedPath('dist/search/workers/worker.js'), {
       workerData: sources,
       resourceLimits: { maxOldGenerationSizeMb: heapPerWorkerMb(workers) },
       stdout: true,

@@ -1,22 +1,10 @@
-import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { shippedScenarios } from '../../../src/base/installation/shipped-scenarios.ts';
-import { scenarioTypes } from '../../support/scenario-types.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
-
-it('the types of scenarios are up to date (UPDATE_TRANSCRIPTS=1 records them)', () => {
-  const path = 'src/api/scenario-types.ts';
-  const words = ['format', '--colors=off', `--stdin-file-path=${path}`];
-  const generated = execFileSync(process.execPath, ['node_modules/@biomejs/biome/bin/biome', ...words], {
-    input: scenarioTypes(),
-    encoding: 'utf8',
-  });
-  if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync(path, generated);
-  expect(readFileSync(path, 'utf8')).toBe(generated);
-});
 
 const head = `import { explore, loadProtocol, loadScenario, simulate } from 'tutti';
 import type { Protocol } from 'tutti/contract';

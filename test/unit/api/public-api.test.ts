@@ -92,9 +92,9 @@ function typesIn({ path, node }: Declaration): Declaration[] {
   return names.flatMap((name) => lookUp(path, name) ?? []);
 }
 
-const entryPoints = Object.values<{ types?: string }>(JSON.parse(readFileSync('package.json', 'utf8')).exports)
-  .flatMap((entry) => entry.types ?? [])
-  .map((file) => file.replace('./dist/types/', 'src/').replace(/\.d\.ts$/, '.ts'));
+const entryPoints = Object.values<string>(JSON.parse(readFileSync('package.json', 'utf8')).exports)
+  .filter((file) => file.endsWith('.js'))
+  .map((file) => file.replace(/^\.\/dist(.*)js$/, 'src$1ts'));
 const declarations = entryPoints.flatMap(exportsOf).map(([, declaration]) => declaration);
 const exported = new Set(declarations.filter(({ comment }) => !comment.includes('@internal')));
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 
-const { main } = await import(new URL('dist/bundle/commands.js', import.meta.resolve('tutti/package.json')).href);
+const { main } = await import(new URL('dist/cli/commands.js', import.meta.resolve('tutti/package.json')).href);
 const serve = ['cluster', 'serve', 'cluster.conf', hostname(), '--insecure', ...process.argv.slice(2)];
 
 // On real machines a person does this, once: a replica that has lost its disk must not start empty.

@@ -1,13 +1,12 @@
 /**
  * Runs in each frame, before the page's own scripts, and reports the list that the user sees. It looks once for each
- * painted frame, because nobody sees the states between two. This file is a script, and no module: `tabs.ts` injects
- * its text, and calls `watch`.
+ * painted frame, because nobody sees the states between two. The build makes this file a script, which `tabs.ts`
+ * injects.
  */
 
-type Entry = import('../sightings.ts').Entry;
-type Box = import('../sightings.ts').Box;
+import type { Box, Entry, WatchedWindow } from '../sightings.ts';
+
 type PendingMark = string | false | ((element: Element) => unknown);
-type WatchedWindow = import('../sightings.ts').WatchedWindow;
 
 /** The id is near the start of a text, and each report has the whole list. */
 const maxTextLength = 300;
@@ -18,8 +17,7 @@ const scrollStepOfBox = 0.8;
 const maxSelectorParts = 3;
 
 /** With `followsNewest`, the list scrolls to its bottom after each change, as for a user who follows the room. */
-// biome-ignore lint/correctness/noUnusedVariables: `tabs.ts` calls it
-function watch(messages: string, pending: PendingMark, followsNewest: boolean): void {
+export default function watch(messages: string, pending: PendingMark, followsNewest: boolean): void {
   const page = window as unknown as WatchedWindow;
   let reported = JSON.stringify([[], false]);
   let isScheduled = false;

@@ -26,15 +26,12 @@ async function runsSetup(): Promise<boolean> {
   return runSetup.mock.calls.length > 0;
 }
 
-it.each([
-  'programs/machine/machine.ts',
-  'simulator/simulator.ts',
-  'simulator/random/index.ts',
-  'contract/bytes/index.ts',
-  'base/maps.ts',
-])('a setup runs again after a change of %s', async (file) => {
-  vi.stubEnv('XDG_CACHE_HOME', temporaryFolder());
-  expect([await runsSetup(), await runsSetup()]).toEqual([true, false]);
-  changedFiles.add(resolve('src', file));
-  expect(await runsSetup()).toBe(true);
-});
+it.each(['search/workers/worker.js', 'programs/node/thread/main.cjs', 'contract/bytes/index.js'])(
+  'a setup runs again after a change of %s',
+  async (file) => {
+    vi.stubEnv('XDG_CACHE_HOME', temporaryFolder());
+    expect([await runsSetup(), await runsSetup()]).toEqual([true, false]);
+    changedFiles.add(resolve('dist', file));
+    expect(await runsSetup()).toBe(true);
+  },
+);

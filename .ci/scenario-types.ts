@@ -1,12 +1,14 @@
 /**
- * Generates the TypeScript types of scenario objects from their JSON Schema. Unlike types that zod infers, these show
- * the description of each key in an editor, and have short names in the compiler's errors.
+ * `scenario-types.ts FILE` generates the TypeScript types of scenario objects from their JSON Schema. Unlike types that
+ * zod infers, these show the description of each key in an editor, and have short names in the compiler's errors.
  */
+import { writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { scenarioSchema } from '../../src/scenario/index.ts';
-import { jsonSchemaOf, quantity, quantityRange } from '../../src/scenario/values/fields.ts';
-import { duration, fraction, memory, rate, size } from '../../src/scenario/values/units.ts';
-import type { JsonSchema } from '../unit/scenario/json-schema.ts';
+import { itemAt } from '../src/base/lists.ts';
+import { scenarioSchema } from '../src/scenario/index.ts';
+import { jsonSchemaOf, quantity, quantityRange } from '../src/scenario/values/fields.ts';
+import { duration, fraction, memory, rate, size } from '../src/scenario/values/units.ts';
+import type { JsonSchema } from '../test/unit/scenario/json-schema.ts';
 
 type Schema = JsonSchema & { readonly $ref?: string; readonly $defs?: Readonly<Record<string, Schema>> };
 
@@ -26,8 +28,9 @@ const units = [
   })),
 ];
 
-/** The text of `src/api/scenario-types.ts`, before it is formatted. */
-export function scenarioTypes(): string {
+writeFileSync(itemAt(process.argv, 2), scenarioTypes());
+
+function scenarioTypes(): string {
   const { properties = {}, $defs = {} }: Schema = scenarioSchema();
   const { faults, operations } = properties;
   const named = { ...$defs, fault: faults?.items, operation: operations?.items };
@@ -37,7 +40,7 @@ export function scenarioTypes(): string {
     operations: { ...operations, items: { $ref: 'operation' } as Schema },
   };
   return [
-    '/** The types of scenario objects. Generated from the schema by test/support/scenario-types.ts. Do not edit. */',
+    '/** The types of scenario objects. The build generates this file with .ci/scenario-types.ts. Do not edit. */',
     `export interface ScenarioKeys ${objectType({ properties: keys })}`,
     ...Object.entries(named).map(([id, schema]) => `export type ${nameOf(id)} = ${typeOf(schema)};`),
     ...units.map(({ name, type }) => `export type ${name} = ${type};`),
