@@ -12,6 +12,8 @@ it.for([
   ['*/c (?).json', ['one/c (1).json']],
   ['*/two', ['one/two']],
   ['**/?.json', ['a.json', 'b.json', 'one/two/d.json']],
+  ['one/../?.json', ['a.json', 'b.json']],
+  ['one/* (1).json', ['one/c (1).json']],
   ['missing/*.json', ['missing/*.json']],
 ] as const)('expands %s', ([pattern, paths]) => {
   const folder = withForwardSlashes(temporaryFolder(Object.fromEntries(files.map((file) => [file, '']))));
