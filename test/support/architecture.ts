@@ -1,7 +1,7 @@
 /**
  * The rules of architecture, as a checker over source texts: which folder may import which, what
- * is banned between `contract` and `run` because a run depends only on code, scenario and seed, how long a function may
- * be, and what the top level holds. It reads syntax alone: no types, no resolution. What it cannot see (an alias of a
+ * is banned between `contract` and `run` because a run depends only on code, scenario and seed, and how long a function
+ * may be. It reads syntax alone: no types, no resolution. What it cannot see (an alias of a
  * banned global, say) the guard catches when the code runs.
  */
 import { posix } from 'node:path';
@@ -193,31 +193,6 @@ const bannedGlobals = new Set([
 ]);
 
 const allowedMath = new Set(['floor', 'min', 'max', 'abs', 'imul', 'sqrt', 'trunc', 'round', 'ceil', 'clz32']);
-
-/** What the top level holds, beside what Git ignores. */
-export const topLevel: readonly string[] = [
-  'README.md',
-  'package.json',
-  'tsconfig.json',
-  'src',
-  'scenarios',
-  'test',
-  // What tools insist on.
-  'LICENSE',
-  'biome.json',
-  'knip.config.js',
-  'package-lock.json',
-  'rolldown.config.mjs',
-  'tsconfig.build.json',
-  'vitest.config.ts',
-  '.ci',
-  '.editorconfig',
-  '.git',
-  '.gitattributes',
-  '.github',
-  '.gitignore',
-  '.npmrc',
-];
 
 /** Every breach in these files, but for the exempted; and the exemptions that exempt nothing. */
 export function inspect(

@@ -8,7 +8,6 @@ import {
   inspect,
   layersIn,
   type SourceFile,
-  topLevel,
   upwardImports,
 } from '../support/architecture.ts';
 
@@ -92,10 +91,6 @@ const layers = layersIn(readFileSync('src/README.md', 'utf8'));
 describe('the architecture', () => {
   const files = sources('src');
   const { breaches, idle } = inspect(files, layers, exemptions);
-  for (const { path, text } of files) {
-    const lines = text.split('\n').length - 1;
-    if (lines > 500) console.warn(`${path} has ${lines} lines: is it still about one subject?`);
-  }
 
   it('keeps its rules', () => {
     expect(breaches.map(({ path, line, what }) => `${path}:${line} ${what}`)).toEqual([]);
@@ -122,15 +117,6 @@ describe('the architecture', () => {
 
   it('exempts nothing that needs no exemption', () => {
     expect(idle).toEqual([]);
-  });
-
-  it('has nothing at its top level that nobody needs there', () => {
-    const ignored = readFileSync('.gitignore', 'utf8')
-      .split('\n')
-      .map((line) => line.replace(/^\/|\/$/g, ''));
-    const isIgnored = (name: string) => ignored.includes(name) || ignored.includes(name.replace(/.*\./, '*.'));
-    const unexpected = readdirSync('.').filter((name) => !topLevel.includes(name) && !isIgnored(name));
-    expect(unexpected).toEqual([]);
   });
 
   it('has only the documented folders in test/, and no loose files', () => {

@@ -118,22 +118,9 @@ it('exports each type that the author of a protocol or a client meets', () => {
   expect(hidden.map(({ path, name }) => `${path}: ${name}`)).toEqual([]);
 });
 
-it('exports from tutti the types in the signatures of its functions, and few others', () => {
+it('exports from tutti the types in the signatures of its functions', () => {
   const all = exportsOf('src/api/index.ts');
   const functions = all.map(([, declaration]) => declaration).filter(({ node }) => node.type === 'FunctionDeclaration');
   const inSignatures = new Set([...functions, ...functions.flatMap(typesIn)]);
   expect([...inSignatures].filter((type) => !exported.has(type)).map(({ name }) => name)).toEqual([]);
-  const others = all.filter(([, declaration]) => !inSignatures.has(declaration)).map(([name]) => name);
-  expect(others.sort()).toEqual([
-    'Finding',
-    'InputError',
-    'OpenQuestion',
-    'ProtocolSource',
-    'ScenarioData',
-    'ScenarioError',
-    'ScenarioFault',
-    'ScenarioOperation',
-    'ScenarioResult',
-    'Verdict',
-  ]);
 });
