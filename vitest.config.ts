@@ -65,9 +65,13 @@ const report = process.env.TUTTI_TEST_REPORT;
 export default defineConfig(({ mode }) => {
   const plugins = mode === 'build' ? [built] : [];
   const setupFiles = process.env.NODE_V8_COVERAGE ? ['test/support/save-coverage.ts'] : [];
-  const inSharedProcess = (name: string, include: string[], others: string[]) => {
+  const inSharedProcess = (name: string, include: string[], others: string[], setup: string[] = []) => {
     const exclude = [...others, nightly, isolated];
-    return { extends: true as const, plugins, test: { name, include, exclude, setupFiles, isolate: false } };
+    return {
+      extends: true as const,
+      plugins,
+      test: { name, include, exclude, setupFiles: [...setupFiles, ...setup], isolate: false },
+    };
   };
   return {
     // Protocols in test/support/fixtures import the package by its name.
@@ -75,10 +79,11 @@ export default defineConfig(({ mode }) => {
       alias: { 'tutti/contract': source('contract/index.ts'), 'tutti/bytes': source('contract/bytes/index.ts') },
     },
     test: {
-      ...(report && { reporters: ['default', 'json'], outputFile: report }),
+      // `minimal` prints the failed tests with their output, and the totals.
+      reporters: report ? ['minimal', ['json', { outputFile: report }]] : ['minimal'],
       sequence: { sequencer: LongTestsFirst },
       projects: [
-        inSharedProcess('quick', quick, []),
+        inSharedProcess('quick', quick, [], ['test/support/stop-deadlines.ts']),
         inSharedProcess('commit', ['test/**/*.test.ts'], quick),
         { extends: true, test: { name: 'isolated', include: [isolated], setupFiles } },
         {

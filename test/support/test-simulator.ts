@@ -31,6 +31,12 @@ export class ObserverLog implements Partial<RunObserver> {
   }
 }
 
+/**
+ * `handlerMs` only ends a test that hangs. With a short limit, `run` throws `Starved` on a busy machine, so a test that
+ * sets one must repeat its run with `retryOnSpuriousTimeout`.
+ */
+const defaultLimits = { events: 100_000, virtualUs: 1_000_000_000, handlerMs: 600_000 };
+
 const stragglerUs = { min: 10_000_000, max: 600_000_000 };
 
 export type Boot = (host: Host<AnyPacket>) => Process<AnyPacket>;
@@ -45,7 +51,8 @@ export interface TestSimulator {
  */
 export function testSimulator(
   boots: readonly Boot[],
-  options: Partial<SimulatorOptions> & {
+  options: Partial<Omit<SimulatorOptions, 'limits'>> & {
+    limits?: Partial<SimulatorOptions['limits']>;
     link?: Partial<LinkModel>;
     schedule?: Schedule;
     role?: NodeSpec['role'];
@@ -72,9 +79,9 @@ export function testSimulator(
     disk: { latency: steady, sectorBytes: 16 },
     clocks: { skewUs: 0, driftPpm: 0 },
     startDateUs: Date.UTC(2026, 0) * 1_000,
-    limits: { events: 100_000, virtualUs: 1_000_000_000, handlerMs: 2_000 },
     observer,
     ...rest,
+    limits: { ...defaultLimits, ...rest.limits },
   });
   simulator.schedule(0, () => {
     for (let id = 1; id <= boots.length; id++) simulator.nodeControl.restart(id);

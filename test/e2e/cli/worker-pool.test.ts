@@ -1,7 +1,6 @@
 import { once } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Deadline } from '../../../src/search/load/deadline.ts';
 import { openPool } from '../../../src/search/workers/pool.ts';
 import type { Task } from '../../../src/search/workers/tasks.ts';
@@ -30,8 +29,9 @@ it('gives up a task that does not end after an interrupt', async () => {
   const running = pool.run(task, 0);
   const [worker] = (await started) as [Worker];
   await once(worker, 'message');
-  // Lets the worker get into the handler. A slower one sees the interrupt by itself.
-  await sleep(500);
+  // Lets the worker get into the handler. CPU time measures its progress on a busy machine too.
+  const start = process.cpuUsage();
+  await vi.waitUntil(() => process.cpuUsage(start).user > 2_000_000, { timeout: 600_000 });
   task.deadline.interrupt();
   expect(await running).toEqual({ kind: 'given-up' });
   await pool.close();

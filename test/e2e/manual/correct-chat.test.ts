@@ -23,7 +23,7 @@ const causes = {
   'Send a heartbeat': ['dead-connection', true],
 };
 
-it('each step fixes a failure with the cause that it describes', { timeout: 600_000 }, async () => {
+it('each step fixes a failure with the cause that it describes', async () => {
   const sections = page.split(/^(?=## )/m);
   const steps = sections.map((section) => stepPattern.exec(section)).filter((step) => step !== null);
   expect(steps.map(([, heading]) => heading)).toEqual(Object.keys(causes));

@@ -141,7 +141,7 @@ describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-co
 
     rmSync(join(folder, '../key.txt'));
     expect((await run('replay', shrunk)).err).toContain('key.txt');
-  }, 300_000);
+  });
 
   it('gets each error once, with the file that causes it', async () => {
     const folder = temporaryFolder({

@@ -7,8 +7,8 @@ import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** What the program did wrong, each with its line: `12: sentence`. */
-function violationsOf(source: string, handlerMs = 1_000): readonly string[] {
-  const options = { keepsHandlerLimit: true, limits: { events: 10_000, virtualUs: 5_000_000, handlerMs } };
+function violationsOf(source: string, limits: { handlerMs?: number } = {}): readonly string[] {
+  const options = { limits: { events: 10_000, virtualUs: 5_000_000, ...limits } };
   const { simulator, notes } = simulatedProgram(`\n${source}`, {}, options);
   simulator.run();
   const [, description, where] = /^(.*?)(?: \((\S+:\d+)\))?$/.exec(simulator.exhaustedResource ?? '')!;
@@ -64,6 +64,11 @@ describe('a program that', () => {
       `const { createServer } = require('node:http');\ncreateServer().listen(80);\ncreateServer().listen(80);`,
       /^3: server throws Error: listen EADDRINUSE: address already in use :::80$/,
     ],
+  ])('%s is reported with its line', (_what, source, expected) => {
+    expect(violationsOf(source)).toEqual([expect.stringMatching(expected)]);
+  });
+
+  it.each([
     [
       'never returns',
       `setTimeout(() => {\n  while (true);\n}, 100);`,
@@ -75,12 +80,12 @@ describe('a program that', () => {
       /^[12]: server does not become idle within 1 s of CPU time \(limits.handler\)$/,
     ],
   ])('%s is reported with its line', (_what, source, expected) => {
-    expect(violationsOf(source)).toEqual([expect.stringMatching(expected)]);
+    expect(violationsOf(source, { handlerMs: 1_000 })).toEqual([expect.stringMatching(expected)]);
   });
 
   it('keeps more and more buffers is reported', () => {
     const source = `const all = [];\nsetInterval(() => all.push(Buffer.alloc(1e7)), 10);`;
-    expect(violationsOf(source, 20_000)).toEqual([expect.stringContaining('more than 512 MB of buffers')]);
+    expect(violationsOf(source)).toEqual([expect.stringContaining('more than 512 MB of buffers')]);
   });
 
   it('needs more than its key `memory` is reported', () => {
@@ -92,7 +97,7 @@ describe('a program that', () => {
 
   it('leaks memory is reported with its line', () => {
     const source = `const all = [];\nsetTimeout(() => {\n  for (;;) all.push(new Array(1e5).fill(all.length));\n}, 9);`;
-    expect(violationsOf(source, 20_000)).toEqual([
+    expect(violationsOf(source)).toEqual([
       "3: server needs more than 512 MB of memory; raise the limit with the program's `memory` key",
     ]);
   });

@@ -91,11 +91,12 @@ describe('an exploration', () => {
   });
 
   it('runs each scenario at least once, even if the time is short', async () => {
+    stopWallTime();
     expect(
       seedsRun(
         await exploredWith((task) => (task.kind === 'run' ? passed(task.seed) : undefined), {
           seeds: undefined,
-          forMs: 0.001,
+          forMs: 0,
         }),
       ),
     ).toEqual(['0:1', '1:1']);
@@ -161,8 +162,9 @@ describe('an exploration', () => {
   });
 
   it('records failures and does not shrink them if the time is over', async () => {
+    stopWallTime();
     const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
-    const failures = entriesOf(await runExploration(plan, { seeds: undefined, forMs: 1, shrinkRuns: 100 }));
+    const failures = entriesOf(await runExploration(plan, { seeds: undefined, forMs: 0, shrinkRuns: 100 }));
     expect(failures.length).toBeGreaterThan(0);
     for (const { failure, report } of failures) {
       expect(failure.counterexample).toBeUndefined();

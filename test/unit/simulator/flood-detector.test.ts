@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { ProgramStatus, SimNodeSpec } from '../../../src/simulator/index.ts';
 import { type Boot, testSimulator } from '../../support/test-simulator.ts';
 
-const limits = { events: 1_000_000, virtualUs: 60_000_000, handlerMs: 2_000 };
+const limits = { events: 1_000_000, virtualUs: 60_000_000 };
 
 /** Answers each packet with `copies` of the same kind. */
 const answering =

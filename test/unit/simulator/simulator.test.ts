@@ -383,7 +383,7 @@ describe('contractViolations', () => {
       host.send(2, { kind: 'ball', bytes: Uint8Array.of(1) } as AnyPacket);
       return { receive: (from, packet) => host.send(from, packet) };
     };
-    const limits = { events: 1000, virtualUs: 1_000_000_000, handlerMs: 1_000 };
+    const limits = { events: 1000, virtualUs: 1_000_000_000 };
     const { simulator, notes } = testSimulator([starter, spoiler], { limits });
     simulator.run();
     expect(notes.contractViolations[0]?.check).toBe('impure');
@@ -398,7 +398,7 @@ describe('bounds', () => {
 
   it('end a run by events', () => {
     const { simulator } = testSimulator([bouncer, bouncer], {
-      limits: { events: 50, virtualUs: 1e9, handlerMs: 1000 },
+      limits: { events: 50, virtualUs: 1e9 },
     });
     expect(simulator.run()).toBe('events');
     expect(simulator.events).toBe(50);
@@ -406,7 +406,7 @@ describe('bounds', () => {
 
   it('end a run by virtual time', () => {
     const { simulator } = testSimulator([bouncer, bouncer], {
-      limits: { events: 1e6, virtualUs: 500, handlerMs: 1000 },
+      limits: { events: 1e6, virtualUs: 500 },
     });
     expect(simulator.run()).toBe('virtual-time');
   });
@@ -419,7 +419,7 @@ describe('digests', () => {
       return { receive: (from, packet) => host.send(from, packet) };
     };
     const options = { schedule: scheduleOfSeed(seed), link: { latency: latencyDistribution('wan'), lossPpm: 1000 } };
-    const limits = { events: 5_000, virtualUs: 1e12, handlerMs: 1000 };
+    const limits = { events: 5_000, virtualUs: 1e12 };
     const { simulator } = testSimulator([bouncer, bouncer], { ...options, limits });
     simulator.run();
     return simulator.digest.hex();

@@ -36,7 +36,7 @@ const sound = "export default { name: 'a', summary: 'b', layout: () => [] };";
 /** What loading a file fails with. */
 function failure(file: string): InputError {
   try {
-    loadProtocol(file, 5_000);
+    loadProtocol(file);
   } catch (error) {
     if (error instanceof InputError) return error;
     throw error;

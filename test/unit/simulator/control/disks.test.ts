@@ -45,7 +45,7 @@ function worldOf(
     schedule,
     tracer,
     disk,
-    limits: { events: 500, virtualUs: 1e9, handlerMs: 2_000 },
+    limits: { events: 500, virtualUs: 1e9 },
   });
   const told = () => entries.filter(({ what }) => what === 'disk-fault').map(({ name, detail }) => [name, detail]);
   return { ...made, told };

@@ -108,7 +108,7 @@ describe('retryOnSpuriousTimeout', () => {
       runs++;
       if (runs < 3) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ampleMs);
     };
-    expect(runToEnd(sleepsAtFirst, 1)).toBe('done');
+    expect(retryOnSpuriousTimeout(() => runWithTimeLimit(sleepsAtFirst, runs < 2 ? 1 : ampleMs))).toBe('done');
     expect(runs).toBe(3);
   });
 
@@ -119,7 +119,7 @@ describe('retryOnSpuriousTimeout', () => {
     };
     retryOnSpuriousTimeout(() => {
       runs++;
-      runToEnd(sleepsAtFirst, 1);
+      runToEnd(sleepsAtFirst, runs === 1 ? 1 : ampleMs);
     });
     expect(runs).toBe(2);
   });
