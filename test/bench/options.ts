@@ -3,15 +3,6 @@ import { knownNamesOf, protocolSystem, type RunOptions } from '../../src/run/ind
 import { caseOf, parseScenario } from '../../src/scenario/index.ts';
 import { registry } from '../../src/search/load/built-in-protocols.ts';
 
-/**
- * The faults of a scenario with so many rules at a pace that a cluster could live with, one in three
- * seconds whatever the number of its rules, on disks that one would buy.
- */
-export function calmFaults(rules: number): readonly string[] {
-  const every = `${2 * rules}s..${4 * rules}s`;
-  return ['disk.latency=ssd', ...Array.from({ length: rules }, (_, rule) => `faults.${rule}.every=${every}`)];
-}
-
 /** A shipped scenario with its own protocol and seed 1, changed as `--set` would. */
 export function optionsOf(file: string, set: readonly string[]): RunOptions {
   const parsed = parseScenario(readFileSync(file, 'utf8'), file, knownNamesOf(registry.values()), { set });

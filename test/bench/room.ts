@@ -1,14 +1,13 @@
 /**
- * One room of ever more members, each of whom delivers everything: what a delivery and an event cost,
- * against a bare loop with as much pending, and where the time goes. `scenarios/protocols/large/room-100k.yaml` with
- * fewer members, its crashes and losses included; the time is that of whole runs.
+ * `npm run bench`: the cost of an event in one room of ever more members, against a bare loop with as many pending
+ * events. The scenario is `room-100k` with fewer members. The times are those of whole runs, with crashes and losses.
  */
+import { getOrCreate } from '../../src/base/maps.ts';
 import { run } from '../../src/run/index.ts';
 import { latencyDistribution } from '../../src/simulator/index.ts';
 import { bareLoop } from './bare-loop.ts';
 import { cpuUs } from './cpu.ts';
 import { optionsOf } from './options.ts';
-import { sharesByFolder } from './profile.ts';
 import { bareNsNow, speedThere } from './reference-machine.ts';
 import { median, type Row } from './table.ts';
 
@@ -96,26 +95,23 @@ function fanOutRow(members: number): Row {
   };
 }
 
-export function roomRows(): readonly Row[] {
-  const costs = sizes.map(costOf);
-  const [small, large] = [1_000, 100_000].map((members) => costs.find((cost) => cost.members === members) as Cost);
-  const growth = (large as Cost).deliveryNs / (small as Cost).deliveryNs;
-  const bareGrowth = (large as Cost).bareNs / (small as Cost).bareNs;
-  const shares = sharesByFolder(() => run(optionsFor(20_000)));
-  return [
-    ...costs.map(rowOf),
-    fanOutRow(100_000),
-    {
-      figure: 'cost per delivery, 100,000 members against 1,000',
-      value: growth / bareGrowth,
-      goal: 1.5,
-      better: 'less',
-      unit: '× growth of bare loop',
-      detail: `grows ${growth.toFixed(2)} ×; bare loop ${bareGrowth.toFixed(2)} ×`,
-    },
-    ...shares.map(({ folder, percent }): Row => {
-      const figure = `time spent in ${folder}, 20,000 members`;
-      return { figure, value: percent, goal: undefined, better: 'less', unit: '%', detail: '' };
-    }),
-  ];
+function growthRow(small: Cost, large: Cost): Row {
+  const growth = large.deliveryNs / small.deliveryNs;
+  const bareGrowth = large.bareNs / small.bareNs;
+  return {
+    figure: `cost per delivery, ${large.members.toLocaleString('en')} members against ${small.members.toLocaleString('en')}`,
+    value: growth / bareGrowth,
+    goal: 1.5,
+    better: 'less',
+    unit: '× growth of bare loop',
+    detail: `grows ${growth.toFixed(2)} ×; bare loop ${bareGrowth.toFixed(2)} ×`,
+  };
+}
+
+export function* roomRows(): Iterable<Row> {
+  const costs = new Map<number, Cost>();
+  const costAt = (members: number) => getOrCreate(costs, members, () => costOf(members));
+  for (const members of sizes) yield rowOf(costAt(members));
+  yield growthRow(costAt(1_000), costAt(100_000));
+  yield fanOutRow(100_000);
 }

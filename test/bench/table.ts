@@ -11,23 +11,6 @@ export interface Row {
   readonly detail: string;
 }
 
-/** The median speed of `measured` as a multiple of `reference`; both give nanoseconds per event and take turns. */
-export function ratioOf(
-  figure: string,
-  goal: number,
-  reference: () => number,
-  measured: () => number,
-  rounds = 7,
-): Row {
-  reference();
-  measured();
-  const pairs = Array.from({ length: rounds }, () => ({ reference: reference(), measured: measured() }));
-  const value = median(pairs.map((pair) => pair.reference / pair.measured));
-  const ns = (of: 'reference' | 'measured') => median(pairs.map((pair) => pair[of])).toFixed(0);
-  const detail = `${ns('measured')} ns per event; bare loop ${ns('reference')} ns`;
-  return { figure, value, goal, better: 'more', unit: '× bare loop', detail };
-}
-
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.floor(sorted.length / 2)] as number;

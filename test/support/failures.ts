@@ -81,9 +81,6 @@ function chosenOf(protocol: Protocol | undefined): ChosenProtocol {
   return { protocolSpecifier: protocol.name, protocol, contractViolations: [] };
 }
 
-/** Contrasts: sound protocols or not, they fail in these scenarios as they are. */
-export const contrasts = ['chat-server-forgets', 'newsfeed', 'lying-sync', 'rot-of-last-batch'] as const;
-
 export function failureOfSeed(prepared: PreparedScenario, seed: string): Failure | undefined {
   return failureOf(prepared, caseOfSeed(prepared, seed), toolVersion);
 }

@@ -18,10 +18,7 @@ import {
 import { relay } from '../../support/fixtures/protocols/relay.ts';
 import { expectMinimal } from '../../support/minimality.ts';
 
-/**
- * Scenario, mutant and first seed; and how many elements the counterexample has at most. `npm run bench shrink` tries many
- * more.
- */
+/** Scenario, mutant and first seed; and how many elements the counterexample has at most. */
 const cases = [
   [forgets, undefined, '1', 4],
   [resends, undefined, '1', 2],

@@ -73,7 +73,6 @@ export function request(type: number, realTid: number, address: number, data: nu
  */
 export class TracedGroup {
   readonly id: number;
-  stopCount = 0;
   /** New threads that stopped while the tracer waited for another thread. */
   readonly #stoppedEarly = new Set<number>();
   readonly #statusAddress = addressOf(status);
@@ -84,7 +83,6 @@ export class TracedGroup {
 
   /** The next stop of any thread, or of the thread `id`. Undefined if no such thread is left. */
   next(id = -this.id): { readonly realTid: number; readonly stop: number } | undefined {
-    this.stopCount++;
     for (;;) {
       const realTid = libc().waitpid(id, this.#statusAddress, waitOptions);
       if (realTid > 0) {

@@ -56,10 +56,6 @@ export class Sandbox {
   #initId: number | undefined;
   #init: Tracee | undefined;
 
-  get stopCount(): number {
-    return this.#group?.stopCount ?? 0;
-  }
-
   /** Returns process 2, which is ready for execve(2). Call `kill` also after an error. */
   start(options: SandboxOptions): Tracee {
     const group = this.#launch(options);

@@ -1,35 +1,14 @@
 /**
  * Measures the real CPU time of a program, for reports. getrusage(2) does not count the program's processes,
- * because no real parent waits for them. `test/bench/linux.ts` also gets the stops and the memory.
+ * because no real parent waits for them.
  */
-import { channel } from 'node:diagnostics_channel';
 import type { Process, Subsystem, Thread } from '../kernel/kernel.ts';
 import { timespec } from '../kernel/struct.ts';
 import { libc } from './libc.ts';
-import type { Sandbox } from './sandbox.ts';
-import type { Watchdog } from './watchdog.ts';
-
-export interface ProgramUsage {
-  /** The number of ptrace stops. */
-  readonly stops: number;
-  readonly cpuMs: number;
-  /** The memory in use when the program ends. */
-  readonly memoryMb: number;
-}
-
-/** Gets a `ProgramUsage` at the end of each program. */
-export const usageChannel = channel('tutti:linux-usage');
 
 export class UsageMeter implements Subsystem {
-  readonly #sandbox: Sandbox;
-  readonly #watchdog: Watchdog;
   readonly #realPids = new Map<Process, number>();
   #endedMs = 0;
-
-  constructor(sandbox: Sandbox, watchdog: Watchdog) {
-    this.#sandbox = sandbox;
-    this.#watchdog = watchdog;
-  }
 
   get cpuMs(): number {
     return [...this.#realPids.values()].reduce((sum, realPid) => sum + cpuMsOf(realPid), this.#endedMs);
@@ -48,13 +27,6 @@ export class UsageMeter implements Subsystem {
   onKill(): void {
     this.#endedMs = this.cpuMs;
     this.#realPids.clear();
-    if (!usageChannel.hasSubscribers) return;
-    const usage: ProgramUsage = {
-      stops: this.#sandbox.stopCount,
-      cpuMs: this.#endedMs,
-      memoryMb: this.#watchdog.memoryMb,
-    };
-    usageChannel.publish(usage);
   }
 }
 

@@ -92,14 +92,10 @@ export class Watchdog {
     if (isIdle) this.#busyMs = 0;
   }
 
-  get memoryMb(): number {
-    return this.#sumMb('smaps_rollup', /^Pss:\s*(\d+)/gm);
-  }
-
   #checkMemory(): void {
     // RSS counts shared pages once for each process. PSS is exact, but slow to read.
     if (this.#sumMb('status', /^Rss(?:Anon|Shmem):\s*(\d+)/gm) <= this.#maxMemoryMb) return;
-    if (this.memoryMb <= this.#maxMemoryMb) return;
+    if (this.#sumMb('smaps_rollup', /^Pss:\s*(\d+)/gm) <= this.#maxMemoryMb) return;
     throw new ProgramViolation('limit-exceeded', exceedsMemory(this.#maxMemoryMb));
   }
 
