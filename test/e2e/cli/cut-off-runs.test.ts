@@ -105,7 +105,7 @@ it('a control run that is cut off adds no finding, and loses none', () => {
   const env = { MISTAKES: JSON.stringify({ '^c1-1 ': 'repeats', '^c1-2 ': 'holds' }) };
   const scenario = {
     programs: {
-      server: { run: feed('mistakes'), env },
+      server: { run: feed('server'), env },
       client: { run: feed('client'), role: 'client', count: 2, after: ['server'] },
     },
     topology: { rooms: ['general'] },

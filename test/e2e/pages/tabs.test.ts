@@ -9,7 +9,7 @@ const fixture = (name: string) => resolve(`test/support/fixtures/programs/${name
 function run(faults: readonly object[], env: object = {}) {
   const client = { role: 'client', after: ['server'] };
   const programs = {
-    server: { run: fixture('feed/mistakes'), env: { MISTAKES: '{}' } },
+    server: { run: fixture('feed/server') },
     page: { ...client, run: fixture('feed/page'), env },
     plain: { ...client, run: fixture('feed/client') },
   };

@@ -3,6 +3,9 @@ import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { outcomeOf, runChat } from '../../support/fixture-chat.ts';
 
+const everyMessage = (mistake: string) => ({ MISTAKES: JSON.stringify({ '': mistake }) });
+const fiveMessages = (mistake: string) => ({ MISTAKES: JSON.stringify({ '^c1-(3|6|9|12|15) ': mistake }) });
+
 function runFeed(env: object, keys: object = {}) {
   const program = (name: string) => ({
     run: resolve(`test/support/fixtures/programs/feed/${name}.mjs`),
@@ -15,7 +18,7 @@ function runFeed(env: object, keys: object = {}) {
       client: { ...program('client'), role: 'client', count: 2, after: ['server'] },
     },
     guarantees: { to: 'connected' },
-    workload: { broadcasts: 16, every: '2s' },
+    workload: { broadcasts: 16, every: '2s', senders: ['c1'] },
     ...keys,
   });
 }
@@ -24,27 +27,25 @@ it.each([
   ['drops', 'lost'],
   ['fails', 'lost'],
   ['rejects-listeners', 'late'],
-])('a server that %s after a restart must recover within heal.within', (MISTAKE, kind) => {
+])('a server that %s after a restart must recover within heal.within', (mistake, kind) => {
   const faults = [{ at: '3s', crash: 'server', restart: '100ms' }];
-  expect(outcomeOf(runFeed({ MISTAKE, OUTAGE_S: '20' }, { faults }))).toBe(kind);
-  expect(outcomeOf(runFeed({ MISTAKE, OUTAGE_S: '8' }, { faults }))).toBe('passed');
+  expect(outcomeOf(runFeed({ ...everyMessage(mistake), OUTAGE_S: '20' }, { faults }))).toBe(kind);
+  expect(outcomeOf(runFeed({ ...everyMessage(mistake), OUTAGE_S: '8' }, { faults }))).toBe('passed');
 });
 
 it.each([
   ['drops', 'a pause of an unused program', { faults: [{ at: '0s', pause: 'unused', for: '30s' }] }],
   ['fails', 'packet loss', { network: { loss: '1%' } }],
   ['drops', 'packet loss', { network: { loss: '1%' }, guarantees: { delivery: 'at-most-once' } }],
-])('a server that %s messages is not exempted by %s', (MISTAKE, _, keys) => {
-  const { counts } = runFeed({ MISTAKE }, keys);
-  // A probe may be lost too.
-  expect(counts.violated).toEqual({ lost: expect.toBeOneOf([5, 6]) });
+])('a server that %s messages is not exempted by %s', (mistake, _, keys) => {
+  expect(runFeed(fiveMessages(mistake), keys).counts.violated).toEqual({ lost: 5 });
   expect(outcomeOf(runFeed({}, keys))).toBe('passed');
 });
 
 it("an operator's command may lose messages like a fault, until heal.within has passed", () => {
   const keys = { operations: [{ at: '3s', node: 'server', command: 'rebalance' }] };
-  expect(outcomeOf(runFeed({ COMMAND_S: '4' }, keys))).toBe('passed');
-  expect(outcomeOf(runFeed({ COMMAND_S: '20' }, keys))).toBe('lost');
+  expect(outcomeOf(runFeed({ ...everyMessage('drops'), OUTAGE_S: '4' }, keys))).toBe('passed');
+  expect(outcomeOf(runFeed({ ...everyMessage('drops'), OUTAGE_S: '20' }, keys))).toBe('lost');
 });
 
 it.each([
@@ -66,15 +67,15 @@ it.each([
 
 it('a fault of a program that was called only at the start exempts nothing', () => {
   const faults = [{ at: '5s', pause: 'unused', for: '25s' }];
-  expect(runFeed({ MISTAKE: 'drops', GREETS: 'unused' }, { faults }).counts.violated).toEqual({ lost: 6 });
+  expect(runFeed({ ...fiveMessages('drops'), GREETS: 'unused' }, { faults }).counts.violated).toEqual({ lost: 5 });
 });
 
 it('a server that ends a durable subscription instead of delivering does not pass', () => {
-  expect(runFeed({ MISTAKE: 'kicks' }, { guarantees: { to: 'subscribed' } }).verdict).not.toBe('passed');
+  expect(runFeed(fiveMessages('kicks'), { guarantees: { to: 'subscribed' } }).verdict).not.toBe('passed');
 });
 
 it('a server that closes connections instead of delivering is inconclusive', () => {
-  expect(runFeed({ MISTAKE: 'kicks' })).toMatchObject({
+  expect(runFeed(fiveMessages('kicks'))).toMatchObject({
     verdict: 'inconclusive',
     questions: [{ kind: 'undecided' }],
   });

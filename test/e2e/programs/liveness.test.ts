@@ -35,7 +35,10 @@ function factsOf(server: object, keys: object = {}) {
   };
 }
 
-const making = (mistakes: object) => ({ run: feed('mistakes'), env: { MISTAKES: JSON.stringify(mistakes) } });
+const making = (mistakes: object, env: object = {}) => ({
+  run: feed('server'),
+  env: { MISTAKES: JSON.stringify(mistakes), ...env },
+});
 
 describe('after a duplicate', () => {
   const withDuplicate = (mistakes: object) => factsOf(making({ '^c1-1 ': 'repeats', ...mistakes }));
@@ -70,7 +73,7 @@ it('a loss that the run has waited for is not also stuck', () => {
 });
 
 it('the ledger has the probes that an unsubscribed client misses', () => {
-  const server = { run: feed('server'), env: { MISTAKE: 'rejects-listeners', OUTAGE_S: '999' } };
+  const server = making({ '': 'rejects-listeners' }, { OUTAGE_S: '999' });
   const { stuck, ledger } = factsOf(server, { faults: [{ at: '5s', crash: 'server', restart: '100ms' }] });
   expect(stuck).toBe('not-resubscribed');
   expect(ledger.undecidedAcknowledged).toContainEqual(expect.objectContaining({ message: 'probe-general-c1' }));
@@ -108,7 +111,7 @@ describe('a message above the guaranteed size', () => {
 it('the longest outage shows a server that drops messages for long after a short restart', () => {
   const outageOf = (OUTAGE_S: string) => {
     const keys = { faults: [{ at: '1500ms', crash: 'server', restart: '1s' }], heal: { within: '3m' } };
-    return factsOf({ run: feed('server'), env: { MISTAKE: 'drops', OUTAGE_S } }, keys).longestOutage;
+    return factsOf(making({ '': 'drops' }, { OUTAGE_S }), keys).longestOutage;
   };
   expect(outageOf('0')).toBeNull();
   expect(outageOf('120')).toMatchObject({

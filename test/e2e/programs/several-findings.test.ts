@@ -41,7 +41,7 @@ function run(programs: object, keys: Keys = {}): RunResult {
 
 function feedPrograms(mistakes: object, env: object = {}): object {
   const server = {
-    run: fixture('feed/mistakes'),
+    run: fixture('feed/server'),
     restart: '100ms',
     env: { MISTAKES: JSON.stringify(mistakes), ...env },
   };
@@ -227,7 +227,7 @@ it('an exit hides the exit of a program that depends on it, and no other', () =>
   const job = (code: string) => ({ run: resolve(temporaryFolder({ 'job.cjs': code }), 'job.cjs'), restart: '1s' });
   const programs = {
     server: {
-      run: fixture('feed/mistakes'),
+      run: fixture('feed/server'),
       restart: '100ms',
       env: { MISTAKES: JSON.stringify({ '^c1-s1-1-2 ': 'exits' }) },
     },
@@ -243,7 +243,7 @@ it('an exit hides the exit of a program that depends on it, and no other', () =>
 });
 
 it('a crash without a supervisor ends no run of programs, with or without `known`', () => {
-  const server = { run: fixture('feed/mistakes'), env: { MISTAKES: JSON.stringify({ '^c1-s1-1-2 ': 'exits' }) } };
+  const server = { run: fixture('feed/server'), env: { MISTAKES: JSON.stringify({ '^c1-s1-1-2 ': 'exits' }) } };
   const programs = { server, client: { run: fixture('feed/client'), role: 'client', count: 2, after: ['server'] } };
   const plain = run(programs, { guarantees: { to: 'connected' } });
   const known = plain.findings.map(({ key }) => knownLineOf(key));

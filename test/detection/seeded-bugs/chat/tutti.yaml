@@ -1,3 +1,4 @@
+# The toy for the plan: a correct chat with one seeded bug for each generator.
 programs:
   store:
     run: ./store.mjs

@@ -1,4 +1,5 @@
-// Keeps one log of events, and streams it from a cursor. An event with a `text` is a message or its edit.
+// The toy for edits, deletions and removals. It keeps one log of events, and streams that log from a cursor.
+// An event with a `text` is a message or its edit.
 import { appendFileSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';

@@ -1,4 +1,5 @@
-// One room in memory. A message with a known key is a retry. A stream begins after the position in `after`.
+// The toy for the faults of pages, with one room in memory.
+// A message with a known key is a retry. A stream begins after the position in `after`.
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
