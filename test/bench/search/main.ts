@@ -1,6 +1,6 @@
 /**
  * `npm run bench search`: the CPU time until `tutti explore` prints the finding of each bug. README.md has the
- * options and the recorded figures.
+ * options.
  */
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
