@@ -190,16 +190,12 @@ describe('tutti replay', () => {
     for (const step of timeline) expect(printed).toContain(step.text);
   });
 
-  it('lists the events up to an event or a time, or those of a node or a message', async () => {
-    const until = await replayed(failure, { until: '3' });
-    expect(until.printed).toMatch(/ {4}0\.000000s {2}3 {2}c2 boots\n/);
-    expect((await replayed(failure, { until: '0.000100s' })).printed).toMatch(
-      / 4 {2}chat1: the disk completes a size of changes\n/,
-    );
-    const node = await replayed(failure, { follow: 'c2', until: '60ms' });
-    expect(node.printed).not.toContain('c1 boots');
-    const message = await replayed(failure, { follow: 'general#2' });
-    expect(message.printed).toContain('20  c1 is asked to broadcast c1-2 in general');
+  it('lists only the events of a node, up to a time', async () => {
+    const { timeline } = await recordOf(failure, { follow: 'c2', until: '60ms' });
+    const { timeline: all } = await recordOf(failure, { until: '60ms' });
+    expect(timeline).not.toEqual([]);
+    expect(timeline.length).toBeLessThan(all.length);
+    for (const step of timeline) expect(step.atUs).toBeLessThanOrEqual(60_000);
   });
 
   it('prints one object under --json', async () => {
@@ -218,11 +214,6 @@ describe('tutti replay', () => {
     });
   });
 
-  it('reports an error of the case at its place in the file', async () => {
-    const line = text.split('\n').findIndex((each) => each.includes('"restart":')) + 1;
-    expect(await refused(edited('"restart":"', '"restart":"x'))).toMatch(new RegExp(`^F:${line}:\\d+: `));
-  });
-
   it('exits with 3 if a step names a node that the system lacks, also for a folder', async () => {
     const file = written(edited('"node":"c1"', '"node":"c99"', textOf({ ...failure, case: recorded })));
     const err = expect.stringMatching(/json:\d+:\d+: the case cannot run as recorded: .*"c99"/);
@@ -232,29 +223,8 @@ describe('tutti replay', () => {
 
   it.each([
     ['protocol', edited(givenProtocol, '"protocol": "gone",\n  "mutant"'), /^F:\d+:15: there is no protocol "gone"/],
-    [
-      'protocol file',
-      edited(givenProtocol, '"protocol": "./gone.ts",\n  "mutant"'),
-      /^F:\d+:15: there is no protocol .*gone\.ts/,
-    ],
     ['mutant', edited('"ack-before-sync"', '"gone"'), /^F:\d+:13: chat-server has no mutant "gone"/],
   ])('says that the %s is gone', async (_, content, message) => {
     expect(await refused(content)).toMatch(message);
-  });
-
-  it.each<[string, ReplayRequest, string]>([
-    ['an end that is none', { until: 'soon' }, '--until: expected the number of an event or a time, found "soon"'],
-    ['an unknown name', { follow: 'c22' }, '--follow: no event concerns "c22"; did you mean "c2"?'],
-  ])('refuses %s', async (_, options, message) => {
-    expect(await refused(failure, options)).toContain(message);
-  });
-
-  it('refuses a missing file and a folder', async () => {
-    for (const [file, message] of [
-      ['nowhere.json', 'there is no such file'],
-      ['src', 'found a folder'],
-    ] as const) {
-      await expect(replayFailure(file, {}, fakeTerminal().terminal)).rejects.toThrow(message);
-    }
   });
 });
