@@ -14,7 +14,7 @@ async function searchWith(clientPackage: string) {
     cpSync(join('test/bench/bugs', path), join(folder, path));
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
   const version = `programs.client.env.VERSION=${clientPackage}`;
-  const options = ['--test', 'reconnects', '--stop-on-first', '--workers', '1', '--no-shrink'];
+  const options = ['--test', 'reconnects', '--stop-on-first', '--workers', '0', '--no-shrink'];
   return reportOf(folder, 'explore', 'sio-5258/tutti.yaml', '--set', version, ...options);
 }
 

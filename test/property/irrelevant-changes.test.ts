@@ -6,8 +6,8 @@ import { expect, it } from 'vitest';
 import { groupBy } from '../../src/base/lists.ts';
 import { type FindingKey, idOfKey } from '../../src/contract/finding-key.ts';
 import { reportSchema } from '../../src/report/index.ts';
-import { tutti } from '../support/command.ts';
 import { knownLineOf } from '../support/results.ts';
+import { tuttiIn } from '../support/scenario-folder.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { runs } from './runs.ts';
 
@@ -53,7 +53,7 @@ async function outcomeOf(env: object, faults: readonly object[], known: readonly
   };
   const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
   const options = ['--workers', '0', '--no-shrink', '--json'];
-  const { code, out } = await tutti(folder, ['explore', '--seeds', '1', ...options]);
+  const { code, out } = await tuttiIn(folder, ['explore', '--seeds', '1', ...options]);
   const report = reportSchema.parse(JSON.parse(out));
   expect(report.errors).toEqual([]);
   const keys = report.scenarios.flatMap(({ entries }) => entries.map(({ key }) => key as FindingKey));

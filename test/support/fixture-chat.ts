@@ -1,13 +1,13 @@
 /** Scenarios for `test/support/fixtures/programs/chat`. Its traits select guarantees and planted bugs. */
 
 import { join, resolve } from 'node:path';
-import { type Run, simulate } from '../../src/api/index.ts';
 import { type OpenQuestion, questionsOfBatch } from '../../src/judge/index.ts';
 import { labelOfRun } from '../../src/run/index.ts';
 import type { RunResult } from '../../src/run/result.ts';
 import { sumOfCounters } from '../../src/search/totals/counters.ts';
 import { countersOf } from '../../src/search/totals/of-run.ts';
 import { causesOf } from './results.ts';
+import { simulateWithoutTimeline } from './simulate-case.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 export function chatProgram(name: string, traits: string) {
@@ -34,8 +34,8 @@ export function smallChaosChat(traits: string, chaos: readonly string[]) {
   return { programs, topology: { rooms: ['general'] }, workload: { size: '40B' }, heal: { within: '20s' }, chaos };
 }
 
-/** Runs the chat of the fixtures with these traits. `keys` replace those of the scenario. */
-export function runChat(traits: string, keys: object = {}): Run {
+/** A scenario file for the chat of the fixtures with these traits. `keys` replace those of the scenario. */
+export function chatFile(traits: string, keys: object = {}): string {
   const scenario = {
     programs: {
       server: chatProgram('server', traits),
@@ -46,7 +46,11 @@ export function runChat(traits: string, keys: object = {}): Run {
     heal: { within: '10s' },
     ...keys,
   };
-  return simulate(join(temporaryFolder({ 'chat.yaml': JSON.stringify(scenario) }), 'chat.yaml'));
+  return join(temporaryFolder({ 'chat.yaml': JSON.stringify(scenario) }), 'chat.yaml');
+}
+
+export function runChat(traits: string, keys: object = {}): RunResult {
+  return simulateWithoutTimeline(chatFile(traits, keys));
 }
 
 /** The kinds of findings, or else the verdict. */

@@ -1,5 +1,5 @@
 /** Checkouts of a small protocol, and the results of `explore --base`. */
-import { tutti } from './command.ts';
+import { tuttiIn } from './scenario-folder.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 export const deliver = 'host.deliver(message);';
@@ -38,7 +38,7 @@ export function entriesIn(json: string): readonly Entry[] {
 
 /** `statuses` maps the name of each entry to its status. */
 export async function gate(change: string, base: string, options: readonly string[] = ['--seeds', '1']) {
-  const { code, out } = await tutti(change, [
+  const { code, out } = await tuttiIn(change, [
     'explore',
     '-w',
     '0',

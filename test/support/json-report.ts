@@ -1,7 +1,7 @@
 /** The report that `--json` prints, checked against its schema. */
 import { itemAt } from '../../src/base/lists.ts';
 import { type ReportJson, reportSchema } from '../../src/report/json-schema.ts';
-import { tutti } from './command.ts';
+import { tuttiIn } from './scenario-folder.ts';
 
 export function parseReport(json: string): ReportJson {
   return reportSchema.parse(JSON.parse(json));
@@ -9,7 +9,7 @@ export function parseReport(json: string): ReportJson {
 
 /** Runs a command with `--json`. */
 export async function reportOf(folder: string, ...words: readonly string[]): Promise<ReportJson> {
-  return parseReport((await tutti(folder, [...words, '--json'])).out);
+  return parseReport((await tuttiIn(folder, [...words, '--json'])).out);
 }
 
 /** The report's last scenario. Regression tests come before it. */

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Claim } from '../../../src/judge/claims.ts';
 import type { ProtocolJson } from '../../../src/report/comparison.ts';
-import { tutti } from '../../support/command.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 async function compare(folder: string, words: string) {
-  const { code, out } = await tutti(folder, ['compare', '--json', '--workers', '0', ...words.split(' ')]);
+  const { code, out } = await tuttiIn(folder, ['compare', '--json', '--workers', '0', ...words.split(' ')]);
   const protocols: readonly ProtocolJson[] = JSON.parse(out).protocols;
   const verdicts = (row: number, claim: Claim) => protocols[row]?.models.map(({ claims }) => claims[claim]?.verdict);
   return { code, protocols, verdicts };
@@ -56,7 +56,7 @@ describe('tutti compare', () => {
     expect(verdicts(1, 'reliable')).toEqual(['passed', 'passed', 'failed']);
     expect(verdicts(1, 'uniform')).toEqual(['passed', 'failed', 'failed']);
     expect(protocols.map(({ costs }) => costs?.packetsPerBroadcast)).toEqual([4, 20]);
-    const replayed = await tutti(folder, ['replay', protocols[0]?.models[1]?.claims.reliable?.file ?? '', '-v']);
+    const replayed = await tuttiIn(folder, ['replay', protocols[0]?.models[1]?.claims.reliable?.file ?? '', '-v']);
     expect(replayed.out).toContain('reproduced');
     expect(replayed.out).toContain('at-least-once, any order');
   });
@@ -90,7 +90,7 @@ describe('tutti compare', () => {
   });
 
   it('refuses a --set that would replace the three models', async () => {
-    const { code, err } = await tutti(temporaryFolder(), ['compare', 'skeen', '--set', 'model={ links: fifo }']);
+    const { code, err } = await tuttiIn(temporaryFolder(), ['compare', 'skeen', '--set', 'model={ links: fifo }']);
     expect([code, err]).toEqual([2, expect.stringContaining('chooses this key itself')]);
   });
 

@@ -6,11 +6,11 @@ import { loadFailure, shrink } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { asFound, failureOf } from '../../../src/search/failures/failure.ts';
 import { failureText } from '../../../src/search/failures/file-text.ts';
-import { tutti } from '../../support/command.ts';
 import { smallChaosChat } from '../../support/fixture-chat.ts';
 import { checkout, twice } from '../../support/gate.ts';
 import { parseReport, reportOf, scenarioOf } from '../../support/json-report.ts';
 import { recordedCase, statedOptions } from '../../support/run-options.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** It loses the messages that a client misses. */
@@ -32,7 +32,7 @@ it('explore counts its tests, and each report names the file of a red cell', asy
   const folder = folderWith(repeating);
   const environment = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(folder, 'summary.md') };
   const words = ['explore', 'chat.yaml', '--test', 'reconnects-when-idle', '--workers', '0', '--no-shrink'];
-  const { code, out } = await tutti(folder, [...words, '--reporter', 'json,junit,html'], { environment });
+  const { code, out } = await tuttiIn(folder, [...words, '--reporter', 'json,junit,html'], environment);
   const read = (file: string) => readFileSync(join(folder, file), 'utf8');
   const { entries } = scenarioOf(parseReport(read('failures/report.json')));
   const own = entries.filter(({ tests }) => tests.some(({ name }) => name === 'reconnects-when-idle/client'));
@@ -50,7 +50,7 @@ it('explore counts its tests, and each report names the file of a red cell', asy
 
 it('a bug that occurs in several runs is printed, shrunk and saved once', async () => {
   const folder = folderWith(unordered);
-  const { out, err } = await tutti(folder, ['explore', 'chat.yaml', '--seeds', '9', '--workers', '1']);
+  const { out, err } = await tuttiIn(folder, ['explore', 'chat.yaml', '--seeds', '9', '--workers', '1']);
   expect(err).not.toContain('✗');
   expect(out.match(/✗ out of order/g)).toHaveLength(1);
   expect(out.match(/^\d+\) /gm)).toHaveLength(1);
@@ -68,13 +68,13 @@ it('a failure with large messages in its case replays', async () => {
   const file = join(folder, 'large.json');
   writeFileSync(file, failureText(failureOf(system, recordedCase(statedOptions(system)), 'test')!, file));
   expect(readFileSync(file).length).toBeGreaterThan(500_000);
-  expect((await tutti(folder, ['replay', 'large.json'])).out).toContain('reproduced');
+  expect((await tuttiIn(folder, ['replay', 'large.json'])).out).toContain('reproduced');
 });
 
 it('--for ends a run that would take hours, and that is no pass', async () => {
   const scenario =
     '{ protocol: rooms, topology: { clients: 2000 }, workload: { broadcasts: 100000 }, limits: { events: 1000000000 } }';
-  const { code, out } = await tutti(temporaryFolder({ 'long.yaml': scenario }), [
+  const { code, out } = await tuttiIn(temporaryFolder({ 'long.yaml': scenario }), [
     'explore',
     'long.yaml',
     '--for',
@@ -87,14 +87,14 @@ it('a run that --for cuts off keeps its finding, whose file replays', async () =
   const receive = `${twice} const tick = () => host.setTimer('tick', 500, tick); if (count === 1) tick();`;
   const operations = ['1ms', '20h'].map((at) => ({ at, client: 'c1', broadcast: 'general' }));
   const folder = checkout({ receive, keys: { workload: {}, operations, limits: { events: 1e9, virtual: '24h' } } });
-  const { code, out } = await tutti(folder, ['explore', '--for', '1s', '--workers', '0', '--json']);
+  const { code, out } = await tuttiIn(folder, ['explore', '--for', '1s', '--workers', '0', '--json']);
   const { entries, unfinished } = scenarioOf(parseReport(out));
   expect({ code, entries, unfinished }).toMatchObject({
     code: 1,
     entries: [{ key: { name: 'duplicated' } }],
     unfinished: [{ isAtDeadline: true }],
   });
-  expect((await tutti(folder, ['replay', entries[0]!.file!])).code).toBe(1);
+  expect((await tuttiIn(folder, ['replay', entries[0]!.file!])).code).toBe(1);
 });
 
 it('an accepted finding passes, and hides no other', async () => {
@@ -102,7 +102,7 @@ it('an accepted finding passes, and hides no other', async () => {
   const search = ['explore', 'chat.yaml', '--test', 'random', '-n', '20', '--workers', '0', '--no-shrink'];
   const { verdict, entries } = scenarioOf(await reportOf(folder, ...search));
   expect(verdict).toBe('failed');
-  await tutti(folder, ['accept', ...entries.flatMap(({ file }) => file ?? []), '--reason', 'Ticket 7.']);
+  await tuttiIn(folder, ['accept', ...entries.flatMap(({ file }) => file ?? []), '--reason', 'Ticket 7.']);
   const known = entries.map(({ name }) => ({ name, status: 'known', file: null }));
   expect(await reportOf(folder, ...search)).toMatchObject({ exitCode: 0, scenarios: [{ entries: known }] });
   expect(await reportOf(folder, ...search, '--set', 'guarantees.order=total')).toMatchObject({ exitCode: 1 });
@@ -115,9 +115,9 @@ it('the findings of one kind are one entry, and accepting its file passes the ru
   const { entries } = scenarioOf(await reportOf(folder, 'run', 'chat.yaml'));
   expect(entries).toMatchObject([{ name: 'out of order without a fault', checks: { length: 2 } }]);
   const file = entries[0]!.file!;
-  const { out } = await tutti(folder, ['accept', file, '--reason', 'Ticket 7.', '--json']);
+  const { out } = await tuttiIn(folder, ['accept', file, '--reason', 'Ticket 7.', '--json']);
   expect(JSON.parse(out).files).toMatchObject([{ file, change: 'added' }]);
-  expect((await tutti(folder, ['run', 'chat.yaml'])).code).toBe(0);
+  expect((await tuttiIn(folder, ['run', 'chat.yaml'])).code).toBe(0);
 });
 
 it('each fault class has a file, and an accepted class waives no other', async () => {
@@ -133,10 +133,10 @@ it('each fault class has a file, and an accepted class waives no other', async (
   expect(files.map(classesOf)).toEqual(expect.arrayContaining([['disconnects'], ['crashes']]));
 
   const ofCrashes = files.filter((file) => classesOf(file).includes('crashes'));
-  await tutti(folder, ['accept', ...ofCrashes, '--reason', 'Ticket 7.']);
+  await tuttiIn(folder, ['accept', ...ofCrashes, '--reason', 'Ticket 7.']);
   expect(await search()).toEqual({ files: files.filter((file) => !ofCrashes.includes(file)), digest });
 
-  await tutti(folder, ['accept', ...files, '--reason', 'Ticket 8.']);
+  await tuttiIn(folder, ['accept', ...files, '--reason', 'Ticket 8.']);
   expect(await search()).toEqual({ files: [], digest });
 });
 
@@ -152,7 +152,7 @@ it('the first run of shrinking has the failed test alone, and replaces the run a
   writeFileSync(alone, failureText(shrunk, alone));
   expect(asFound(loadFailure(alone)).case.tests).toMatchObject([{ name: finding.test }]);
   for (const options of [[], ['--found']])
-    expect((await tutti(folder, ['replay', 'alone.json', ...options])).code).toBe(1);
+    expect((await tuttiIn(folder, ['replay', 'alone.json', ...options])).code).toBe(1);
 });
 
 const withKnown = (entry: string) =>
@@ -164,7 +164,7 @@ it('a stale entry only warns', async () => {
     exitCode: 0,
     scenarios: [{ known: [{ isStale: true }] }],
   });
-  expect((await tutti(folder, ['run'])).out).not.toContain('stale');
+  expect((await tuttiIn(folder, ['run'])).out).not.toContain('stale');
 });
 
 it.each([
@@ -173,7 +173,7 @@ it.each([
   ['finding: late, reason: x', 'after'],
   ['finding: late, after: any', 'reason'],
 ])('known rejects { %s }', async (entry, message) => {
-  const { code, err } = await tutti(withKnown(entry), ['explore']);
+  const { code, err } = await tuttiIn(withKnown(entry), ['explore']);
   expect(err).toMatch(/^tutti\.yaml:3:/);
   expect([code, err]).toEqual([2, expect.stringContaining(message)]);
 });

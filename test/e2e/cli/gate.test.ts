@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { explore } from '../../../src/api/index.ts';
-import { tutti } from '../../support/command.ts';
 import { checkout, deliver, gate, twice } from '../../support/gate.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 
-const accept = (change: string, file: string) => tutti(change, ['accept', file, '--reason', 'a ticket']);
+const accept = (change: string, file: string) => tuttiIn(change, ['accept', file, '--reason', 'a ticket']);
 
 it("passes an entry that the base's report covers", async () => {
   const result = await gate(checkout({ receive: twice }), checkout({ receive: twice }));
@@ -54,12 +54,12 @@ it('is an option of explore()', async () => {
 
 it('begins its report with a weaker claim', async () => {
   const change = checkout({ receive: twice, claim: "delivery: 'at-least-once'" });
-  const { code, out } = await tutti(change, ['explore', '-w', '0', '--seeds', '1', '--base', checkout()]);
+  const { code, out } = await tuttiIn(change, ['explore', '-w', '0', '--seeds', '1', '--base', checkout()]);
   expect(out).toMatch(/^this change weakens the guarantees: exactly-once to at-least-once\n/);
   expect(code).toBe(0);
 });
 
 it('stops if the base is missing', async () => {
-  const { code, err } = await tutti(checkout(), ['explore', '--base', 'absent']);
+  const { code, err } = await tuttiIn(checkout(), ['explore', '--base', 'absent']);
   expect([code, err]).toEqual([2, expect.stringContaining('there is no checkout in absent')]);
 });

@@ -3,8 +3,8 @@ import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Failure } from '../../../src/search/failures/failure.ts';
 import { failureText } from '../../../src/search/failures/file-text.ts';
-import { tutti } from '../../support/command.ts';
 import { ackBeforeSync, failing, failureOfSeed, powerLoss } from '../../support/failures.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const found = failing(powerLoss, '1', ackBeforeSync);
@@ -24,8 +24,8 @@ function projectWith(given: Failure, file = 'failure.json') {
   writeFileSync(path, failureText({ ...given, scenario: join(folder, 'tutti.yaml') }, path));
   return {
     folder,
-    command: (name: string, ...options: string[]) => tutti(folder, [name, file, ...options]),
-    keep: async () => JSON.parse((await tutti(folder, ['keep', file, '--json'])).out).files[0],
+    command: (name: string, ...options: string[]) => tuttiIn(folder, [name, file, ...options]),
+    keep: async () => JSON.parse((await tuttiIn(folder, ['keep', file, '--json'])).out).files[0],
     isKept: () => existsSync(join(folder, 'regressions', file)),
   };
 }
@@ -44,7 +44,7 @@ it('refuses a change that only hides a race from the replay, and saves the varia
   expect((await command('replay')).code).toBe(0);
   const { code, out } = await command('keep');
   expect([code, isKept()]).toEqual([1, false]);
-  const again = await tutti(folder, ['replay', /tutti replay (\S+)/.exec(out)![1]!, '--json']);
+  const again = await tuttiIn(folder, ['replay', /tutti replay (\S+)/.exec(out)![1]!, '--json']);
   expect(JSON.parse(again.out)).toMatchObject({ answer: 'occurs', seed: expect.stringMatching(/^\d+-v\d/) });
 });
 

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { tutti } from '../../support/command.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** Finds the first failure of a protocol. */
@@ -11,7 +11,7 @@ async function failureOf(protocol: string, scenario: string, ...options: string[
     'protocol.mjs': `import { defineProtocol } from 'tutti/contract';\nexport default defineProtocol({${protocol}});`,
     'tutti.yaml': `protocol: ./protocol.mjs\n${scenario}\n`,
   });
-  const explore = () => tutti(folder, ['explore', '-n', '10', '-w', '0', '--stop-on-first', ...options]);
+  const explore = () => tuttiIn(folder, ['explore', '-n', '10', '-w', '0', '--stop-on-first', ...options]);
   expect((await explore()).code).toBe(1);
   const file = join('failures', readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))!);
   return {
@@ -24,7 +24,7 @@ async function failureOf(protocol: string, scenario: string, ...options: string[
       writeFileSync(join(folder, name), text.replace(before, after));
     },
     async keep() {
-      const [result] = JSON.parse((await tutti(folder, ['keep', file, '--json'])).out).files;
+      const [result] = JSON.parse((await tuttiIn(folder, ['keep', file, '--json'])).out).files;
       expect(existsSync(join(folder, 'regressions'))).toBe(result.exitCode === 0);
       return result;
     },
@@ -56,7 +56,7 @@ describe('the recorded case still fails', () => {
 
   it('so another protocol that passes is not kept', async () => {
     const { folder, file } = await failureOf(flood(ordered), burst);
-    const result = await tutti(folder, ['keep', file, '--protocol', 'rooms']);
+    const result = await tuttiIn(folder, ['keep', file, '--protocol', 'rooms']);
     expect(result).toMatchObject({ code: 2, err: expect.stringContaining('nothing is kept') });
   });
 
@@ -87,10 +87,10 @@ it('a regression is kept only if the scenario has the value of --set', async () 
     })`;
   const set = ['--set', 'topology.clients=4'];
   const { edit, folder, file } = await failureOf(twice, burst, ...set, '--set', 'network.latency=wan');
-  expect((await tutti(folder, ['replay', file, ...set])).out).not.toContain('Not used');
+  expect((await tuttiIn(folder, ['replay', file, ...set])).out).not.toContain('Not used');
 
   edit('protocol.mjs', 'host.peers.length > 3', 'false');
-  const keep = () => tutti(folder, ['keep', file, ...set]);
+  const keep = () => tuttiIn(folder, ['keep', file, ...set]);
   expect(await keep()).toMatchObject({ code: 2, err: expect.stringContaining('nothing is kept') });
   expect(existsSync(join(folder, 'regressions'))).toBe(false);
   edit('tutti.yaml', 'clients: 3', 'clients: 4');

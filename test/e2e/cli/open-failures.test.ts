@@ -2,16 +2,16 @@
 import { appendFileSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { tutti } from '../../support/command.ts';
 import { parseReport } from '../../support/json-report.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function project(files: Readonly<Record<string, string>>) {
   const folder = temporaryFolder({ 'package.json': '{}', ...files });
   return {
     path: (file: string) => join(folder, file),
-    command: (...words: string[]) => tutti(folder, words),
-    recheck: async () => JSON.parse((await tutti(folder, ['replay', '--json', '--workers', '0'])).out),
+    command: (...words: string[]) => tuttiIn(folder, words),
+    recheck: async () => JSON.parse((await tuttiIn(folder, ['replay', '--json', '--workers', '0'])).out),
     failures: () =>
       readdirSync(join(folder, 'failures'))
         .filter((name) => name.endsWith('.json'))

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { tutti } from '../../support/command.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function project(scenario: string, members: string) {
@@ -13,8 +13,8 @@ function project(scenario: string, members: string) {
   return {
     edit: (file: string, from: string, to: string) =>
       writeFileSync(join(folder, file), readFileSync(join(folder, file), 'utf8').replace(from, to)),
-    run: () => tutti(folder, ['run']),
-    replay: async () => JSON.parse((await tutti(folder, ['replay', '--json', '--workers', '0'])).out),
+    run: () => tuttiIn(folder, ['run']),
+    replay: async () => JSON.parse((await tuttiIn(folder, ['replay', '--json', '--workers', '0'])).out),
   };
 }
 

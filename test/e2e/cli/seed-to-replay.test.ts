@@ -2,8 +2,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { tutti } from '../../support/command.ts';
 import { parseReport, scenarioOf } from '../../support/json-report.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const lossy = `
@@ -15,16 +15,16 @@ network: { loss: 40% }
 `;
 
 async function replayJson(folder: string, given: string) {
-  return JSON.parse((await tutti(folder, ['replay', given, '--json'])).out);
+  return JSON.parse((await tuttiIn(folder, ['replay', given, '--json'])).out);
 }
 
 it('leads from a seed to a file, and from there to the same failure', async () => {
   const folder = temporaryFolder({ 'lossy.yaml': lossy });
-  const run = await tutti(folder, ['run', 'lossy.yaml', '--seed', '3']);
+  const run = await tuttiIn(folder, ['run', 'lossy.yaml', '--seed', '3']);
   const [file = ''] = /failures\/\S+\.json/.exec(run.out) ?? [];
   expect(await replayJson(folder, file)).toMatchObject({ answer: 'occurs', scenario: 'lossy', seed: '3' });
 
-  const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '-n', '3', '--json']);
+  const { code, out } = await tuttiIn(folder, ['run', 'lossy.yaml', '-n', '3', '--json']);
   const { suite, entries } = scenarioOf(parseReport(out));
   expect(code).toBe(1);
   expect(suite).toMatchObject({ name: 'lossy', protocol: 'newsfeed' });
@@ -36,13 +36,13 @@ it('replay takes a scenario with a seed', async () => {
   expect(await replayJson(folder, 'calm.yaml:3')).toMatchObject({ exitCode: 0, seed: '3' });
   const { exitCode, file } = await replayJson(folder, 'lossy.yaml:3');
   expect([exitCode, file]).toEqual([1, expect.stringMatching(/^failures.lossy-[a-z-]+-network-3\.json$/)]);
-  const shrunk = JSON.parse((await tutti(folder, ['replay', 'lossy.yaml:3', '--shrink', '--json'])).out);
+  const shrunk = JSON.parse((await tuttiIn(folder, ['replay', 'lossy.yaml:3', '--shrink', '--json'])).out);
   expect(shrunk).toMatchObject({ exitCode: 0, out: file.replace('.json', '-shrunk.json') });
 });
 
 it('run writes the failure and the page to --out', async () => {
   const folder = temporaryFolder({ 'lossy.yaml': lossy });
-  const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '--seed', '3', '--reporter', 'html', '--out', 'o']);
+  const { code, out } = await tuttiIn(folder, ['run', 'lossy.yaml', '--seed', '3', '--reporter', 'html', '--out', 'o']);
   const [failure, ...others] = readdirSync(join(folder, 'o')).sort();
   expect([code, others.at(-1)]).toEqual([1, 'report.html']);
   expect(out).toContain(`o/${failure}`);

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { applyEdits } from '../../support/transcripts.ts';
 
@@ -31,14 +32,14 @@ it('each step fixes a failure with the cause that it describes', async () => {
   await tutti(folder, ['init', '--program']);
   for (const [, heading = '', preparation = '', command = '', fix = ''] of steps) {
     applyEdits(preparation, folder);
-    const before = await tutti(folder, command.split(' '));
+    const before = await tuttiIn(folder, command.split(' '));
     expect(before.code, `${heading}\n${before.out}${before.err}`).toBe(1);
     const file = /failures\S+\.json/.exec(before.out)![0];
     const { difference, fix: advice } = JSON.parse(readFileSync(resolve(folder, file), 'utf8')).finding.explanation;
     expect.soft([difference?.step, advice !== undefined], heading).toEqual(causes[heading as keyof typeof causes]);
 
     applyEdits(fix, folder);
-    const after = await tutti(folder, ['replay', file]);
+    const after = await tuttiIn(folder, ['replay', file]);
     expect(after.code, `${heading}\n${after.out}${after.err}`).toBe(0);
   }
 });

@@ -1,8 +1,8 @@
 /** A system that has acknowledged messages has recovered only when it acknowledges them again. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { simulate } from '../../../src/api/index.ts';
 import { lateCrash, oneSender, runChat } from '../../support/fixture-chat.ts';
+import { simulateWithoutTimeline } from '../../support/simulate-case.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const run = (traits: string) => runChat(traits, { ...oneSender, ...lateCrash });
@@ -74,5 +74,5 @@ it.each([
     heal: { within: '10s' },
   };
   const folder = temporaryFolder({ 'client.mjs': client, 'server.cjs': server, 'chat.yaml': JSON.stringify(scenario) });
-  expect(simulate(join(folder, 'chat.yaml')).verdict).toBe(verdict);
+  expect(simulateWithoutTimeline(join(folder, 'chat.yaml')).verdict).toBe(verdict);
 });

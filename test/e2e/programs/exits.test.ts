@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { tutti } from '../../support/command.ts';
 import { chaosChat, chatProgram, lateCrash, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** A chat, and a supervised job that talks to nobody. The first process of the job executes `ending`. */
@@ -102,9 +102,9 @@ it.each([['run'], ['explore', '--seeds', '1', '--workers', '1', '--no-shrink']])
       ...oneSender,
       ...lateCrash,
     });
-    const { code, out } = await tutti(folder, [command, 'chat.yaml', ...options]);
+    const { code, out } = await tuttiIn(folder, [command, 'chat.yaml', ...options]);
     expect(code).toBe(0);
-    const replay = await tutti(folder, ['replay', /replay (\S+)/.exec(out)![1]!, '--json']);
+    const replay = await tuttiIn(folder, ['replay', /replay (\S+)/.exec(out)![1]!, '--json']);
     const { answer, recorded, timeline } = JSON.parse(replay.out);
     expect([answer, recorded.check]).toEqual(['occurs', 'exit-after-fault']);
     expect(JSON.stringify(timeline)).toMatch(/crashes.*lost the server/);

@@ -1,7 +1,7 @@
 /** The fault classes of a finding, which decide whether `known` waives it. */
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { simulate } from '../../../src/api/index.ts';
+import { simulateWithoutTimeline } from '../../support/simulate-case.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const fixture = (name: string) => resolve(`test/support/fixtures/programs/sabotage/${name}.mjs`);
@@ -17,7 +17,7 @@ function projectWith(bugs: string, keys: object): string {
 }
 
 const classesOf = (bugs: string, keys: object) =>
-  simulate(join(projectWith(bugs, keys), 'tutti.yaml')).findings[0]?.faults;
+  simulateWithoutTimeline(join(projectWith(bugs, keys), 'tutti.yaml')).findings[0]?.faults;
 
 it.each([
   [{ disconnect: 'c2' }, 'crashes'],

@@ -4,8 +4,8 @@ import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import type { RunResult } from '../../../src/run/index.ts';
 import { type WrittenPhase, withTests } from '../../support/cases.ts';
-import { tutti } from '../../support/command.ts';
-import { simulateChanged } from '../../support/simulate-case.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
+import { simulateWithoutTimeline } from '../../support/simulate-case.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const source = (name: string) => resolve(`test/detection/seeded-bugs/editable-chat/${name}.mjs`);
@@ -21,7 +21,7 @@ function folderOf(MISTAKE: string, keys: object): string {
 
 function run(mistake: string, phase: WrittenPhase): RunResult {
   const file = resolve(folderOf(mistake, { 'final-reads': { crash: true } }), 'tutti.yaml');
-  return simulateChanged(file, (given) => withTests(given, { a: [phase] }));
+  return simulateWithoutTimeline(file, (given) => withTests(given, { a: [phase] }));
 }
 
 const findingsOf = (result: RunResult) =>
@@ -47,7 +47,7 @@ it('the loss of a stored message belongs to the final crash', () => {
 it('the final crash has its own row in the table', async () => {
   const folder = folderOf('skips-first-line', { chaos: [], workload: { size: '40B' }, 'final-reads': { crash: true } });
   const quick = ['--workers', '0', '--no-shrink'];
-  const { out } = await tutti(folder, ['explore', '--seeds', '1', '--verbose', ...quick]);
+  const { out } = await tuttiIn(folder, ['explore', '--seeds', '1', '--verbose', ...quick]);
   expect(out).toMatch(/single messages +✓/);
   expect(out).toMatch(/final crash +#1/);
   expect(out).toContain('(final-crash)');

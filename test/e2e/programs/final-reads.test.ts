@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { simulate } from '../../../src/api/index.ts';
 import { checkedLines, gapLines } from '../../../src/report/checked-lines.ts';
 import { countersOf } from '../../../src/search/totals/of-run.ts';
 import { chatProgram, lateCrash, outcomeOf, questionsOfRuns, runChat } from '../../support/fixture-chat.ts';
+import { simulateWithoutTimeline } from '../../support/simulate-case.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** The bugs of the chat hit the third message. */
@@ -90,7 +90,7 @@ function runPollers(count: number, onText: string, keys: object) {
         },
       });`,
   });
-  return simulate(join(folder, 'tutti.yaml'));
+  return simulateWithoutTimeline(join(folder, 'tutti.yaml'));
 }
 
 it('gives a slow worker the time for its probe', () => {

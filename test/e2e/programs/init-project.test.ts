@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
-import { tutti } from '../../support/command.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const project = {
@@ -17,7 +17,7 @@ const yamlIn = (folder: string, file: string) => parse(readFileSync(join(folder,
 describeLinux('init beside a compose file', ['docker-compose'], () => {
   it.each([[[]], [['--client', 'sse']]])('with %j starts from the application', async (options) => {
     const folder = temporaryFolder(project);
-    expect((await tutti(folder, ['init', ...options])).out).toContain('The application is server.mjs');
+    expect((await tuttiIn(folder, ['init', ...options])).out).toContain('The application is server.mjs');
     expect(yamlIn(folder, 'tutti.yaml')).toMatchObject({
       compose: './compose.yaml',
       programs: {
@@ -25,14 +25,14 @@ describeLinux('init beside a compose file', ['docker-compose'], () => {
         client: { run: './tutti/client.mjs', after: ['app'], env: { SERVER: 'http://app:3000' } },
       },
     });
-    expect(await tutti(folder, ['explore'])).toMatchObject({ code: 2, err: expect.stringContaining('to do: adapt') });
+    expect(await tuttiIn(folder, ['explore'])).toMatchObject({ code: 2, err: expect.stringContaining('to do: adapt') });
   });
 
   it('needs --app if package.json names no file', async () => {
     const folder = temporaryFolder({ ...project, 'package.json': '{}' });
-    expect(await tutti(folder, ['init'])).toMatchObject({ code: 2, err: expect.stringContaining('--app') });
+    expect(await tuttiIn(folder, ['init'])).toMatchObject({ code: 2, err: expect.stringContaining('--app') });
     expect(readdirSync(folder).sort()).toEqual(Object.keys(project));
-    await tutti(folder, ['init', '--app', 'server.mjs']);
+    await tuttiIn(folder, ['init', '--app', 'server.mjs']);
     expect(yamlIn(folder, 'tutti.yaml').programs.app.run).toBe('./server.mjs');
   });
 });
@@ -45,8 +45,8 @@ it.each([
 ])('an existing %s wins', async (file, path) => {
   const scenario = 'programs: {}\nchaos: everything\n';
   const folder = temporaryFolder({ ...project, '.git': '', [file]: scenario });
-  expect(await tutti(folder, ['init'])).toMatchObject({ code: 2, err: expect.stringContaining(path) });
-  expect(await tutti(folder, ['init', '--ci', 'github'])).toMatchObject({ code: 0 });
+  expect(await tuttiIn(folder, ['init'])).toMatchObject({ code: 2, err: expect.stringContaining(path) });
+  expect(await tuttiIn(folder, ['init', '--ci', 'github'])).toMatchObject({ code: 0 });
   const { defaults, jobs } = yamlIn(folder, '.github/workflows/tutti.yml');
   expect(defaults.run['working-directory']).toBe('.');
   expect(JSON.stringify(jobs['pull-request'])).toContain(`tutti explore ${path} `);
@@ -56,6 +56,6 @@ it.each([
 
 it('a new folder in a project gets the example of a protocol', async () => {
   const folder = temporaryFolder(project);
-  await tutti(folder, ['init', 'my-room']);
+  await tuttiIn(folder, ['init', 'my-room']);
   expect(yamlIn(folder, 'my-room/tutti.yaml').protocol).toBe('./echo-room.ts');
 });

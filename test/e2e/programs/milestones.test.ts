@@ -9,6 +9,7 @@ import { caseOf } from '../../../src/scenario/index.ts';
 import { runCase } from '../../../src/search/load/execute.ts';
 import { startTutti, tutti } from '../../support/command.ts';
 import { chaosChat } from '../../support/fixture-chat.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 
 function chatWith(traits: string) {
   const written = { chaos: undefined, topology: { rooms: ['general'] }, workload: { broadcasts: 5, every: '100ms' } };
@@ -48,7 +49,7 @@ it('tutti list tests reports its run on stderr, and estimates the smoke tests', 
 
 it('a test that tutti list tests names can be printed, and replayed as tutti run executes it', async () => {
   const folder = chaosChat('', { chaos: ['disconnects'] });
-  const command = (...words: string[]) => tutti(folder, words);
+  const command = (...words: string[]) => tuttiIn(folder, words);
   const { out } = await command('list', 'tests', 'chat.yaml', '--test', 'line-breaks', '--verbose');
   const [, name = ''] = /^# (line-breaks.*)$/m.exec(out) ?? [];
   expect(out).toMatch(/^tests:\n {2}- /m);

@@ -2,14 +2,14 @@
 
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import type { RunResult } from '../../../src/run/index.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
-import { runCase } from '../../../src/search/load/execute.ts';
+import { executeCase } from '../../../src/search/load/execute.ts';
 import { type WrittenPhase, withTests } from '../../support/cases.ts';
 import { expectSameFindings } from '../../support/exported-history.ts';
 import { knownLineOf } from '../../support/results.ts';
+import { simulateWithoutTimeline } from '../../support/simulate-case.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const fixture = (name: string) => resolve(`test/support/fixtures/programs/${name}.mjs`);
@@ -36,7 +36,7 @@ function optionsOf(programs: object, { faults = {}, ...keys }: Keys) {
 
 function run(programs: object, keys: Keys = {}): RunResult {
   const options = optionsOf(programs, keys);
-  return runCase(options.system, options.case);
+  return executeCase(options.system, options.case).result;
 }
 
 function feedPrograms(mistakes: object, env: object = {}): object {
@@ -168,7 +168,9 @@ describe('a later test', () => {
 
 it('the final crash is no class of a finding that the read before it shows', () => {
   const keys = { workload: { broadcasts: 3 }, 'final-reads': { crash: true } };
-  expect(findingsOf(simulate(scenarioFile(chatPrograms('starts-history-at-second'), keys)))).toEqual(['null: lost']);
+  expect(findingsOf(simulateWithoutTimeline(scenarioFile(chatPrograms('starts-history-at-second'), keys)))).toEqual([
+    'null: lost',
+  ]);
 });
 
 it('a client that crashes with a message in hand has not dropped it', () => {

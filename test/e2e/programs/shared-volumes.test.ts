@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { tutti } from '../../support/command.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -53,7 +53,11 @@ function runChat(programs: object, keys: object, ...words: string[]) {
     ...keys,
   };
   const files = { 'server.mjs': server, 'worker.mjs': worker, 'client.mjs': client };
-  return tutti(temporaryFolder({ ...files, 'tutti.yaml': JSON.stringify(scenario) }), ['run', 'tutti.yaml', ...words]);
+  return tuttiIn(temporaryFolder({ ...files, 'tutti.yaml': JSON.stringify(scenario) }), [
+    'run',
+    'tutti.yaml',
+    ...words,
+  ]);
 }
 
 const keys = { run: 'server.mjs', shared: { '/data': 'messages' } };

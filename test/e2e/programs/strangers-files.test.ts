@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { loadFailure, replay, shrink } from '../../../src/api/index.ts';
 import { tutti } from '../../support/command.ts';
 import { isWindows } from '../../support/platform.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const scenario = {
@@ -29,13 +30,16 @@ function projects(main = failingProgram) {
   const home = temporaryFolder(Object.fromEntries([...inProject('mine'), ...inProject('other')]));
   const write = (path: string, text: string) => writeFileSync(join(home, path), text);
   const command = (words: readonly string[], environment = {}, cwd = 'mine') =>
-    tutti(join(home, cwd), words, { environment: { HOME: home, ...environment } });
+    tuttiIn(join(home, cwd), words, { HOME: home, ...environment });
+  /** Only the terminal of a real process escapes its output. */
+  const spawned = (words: readonly string[], environment = {}) =>
+    tutti(join(home, 'mine'), words, { environment: { HOME: home, ...environment } });
   const record = async (cwd = 'mine') => {
     await command(['run', 'tutti.yaml'], {}, cwd);
     const name = readdirSync(join(home, cwd, 'failures')).find((each) => each.endsWith('.json'));
     return { file: `failures/${name}`, failure: JSON.parse(readFileSync(join(home, cwd, `failures/${name}`), 'utf8')) };
   };
-  return { home, write, command, record };
+  return { home, write, command, spawned, record };
 }
 
 describe('a failure file', () => {
@@ -137,29 +141,29 @@ function expectHarmless(output: string): void {
 
 describe('the text of a file', () => {
   it('reaches the terminal without control characters, and cannot forge a colour or a line', async () => {
-    const { write, command, record } = projects();
+    const { write, spawned, record } = projects();
     const { failure } = await record();
     const texts = { toolVersion: hostile, files: { [hostile]: '0' }, binaries: { [hostile]: '0' } };
     write('mine/edited.json', JSON.stringify({ ...failure, scenario: 'tutti.yaml', ...texts }));
-    const { out } = await command(['replay', 'edited.json'], { FORCE_COLOR: '1' });
+    const { out } = await spawned(['replay', 'edited.json'], { FORCE_COLOR: '1' });
     expect(out).toContain('\\u001b]0;title');
     // biome-ignore lint/suspicious/noControlCharactersInRegex: these are tutti's own colours
     const ownColors = /\u001b\[(1|2|22|3\d)m/g;
     expect(out).toMatch(ownColors);
     expectHarmless(out.replace(ownColors, ''));
 
-    const json = await command(['replay', 'edited.json', '--json']);
+    const json = await spawned(['replay', 'edited.json', '--json']);
     expectHarmless(json.out);
     expect(JSON.parse(json.out).recorded.toolVersion).toBe(hostile);
 
     write('mine/edited.json', JSON.stringify({ ...failure, [hostile]: 1 }));
-    expectHarmless((await command(['replay', 'edited.json'])).err);
+    expectHarmless((await spawned(['replay', 'edited.json'])).err);
   });
 });
 
 describe('merge', () => {
   const exploreShard = (index: number) =>
-    `explore tutti.yaml --no-shrink --seeds 2 --workers 1 --shard ${index}/2 --out shards`.split(' ');
+    `explore tutti.yaml --no-shrink --seeds 2 --workers 0 --shard ${index}/2 --out shards`.split(' ');
 
   it('refuses shards that have read different versions of a file', async () => {
     const { write, command } = projects();
@@ -175,7 +179,7 @@ describe('merge', () => {
 
   /** `mergeWith` replaces a text in the first shard. */
   async function shards() {
-    const { home, write, command } = projects();
+    const { home, write, command, spawned } = projects();
     await command(exploreShard(1));
     await command(exploreShard(2));
     const file = 'mine/shards/report-1-of-2.json';
@@ -183,7 +187,7 @@ describe('merge', () => {
     const mergeWith = (from: RegExp, to: string, environment = {}) => {
       expect(original).toMatch(from);
       write(file, original.replace(from, to));
-      return command(['merge', 'shards', '--reporter', 'html'], environment);
+      return spawned(['merge', 'shards', '--reporter', 'html'], environment);
     };
     return { home, write, mergeWith };
   }

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { withTests } from '../../support/cases.ts';
-import { simulateChanged } from '../../support/simulate-case.ts';
+import { simulateWithoutTimeline } from '../../support/simulate-case.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const client = `import { defineClient } from 'tutti/user';
@@ -40,7 +40,7 @@ function findingsWith(mistake: string): readonly string[] {
       socket.on('end', () => socket.end(JSON.stringify(texts)));
     }).listen(3000);`;
   const folder = temporaryFolder({ 'client.mjs': client, 'server.cjs': server, 'chat.yaml': JSON.stringify(scenario) });
-  const { findings } = simulateChanged(join(folder, 'chat.yaml'), (given) => withTests(given, tests));
+  const { findings } = simulateWithoutTimeline(join(folder, 'chat.yaml'), (given) => withTests(given, tests));
   return [...new Set(findings.map(({ test, kind }) => `${test}: ${kind}`))];
 }
 

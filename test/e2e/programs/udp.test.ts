@@ -1,6 +1,6 @@
 /** Programs that talk over UDP, from the scenario to the report. */
 import { expect, it } from 'vitest';
-import { tutti } from '../../support/command.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** A chat that trusts the network. */
@@ -30,7 +30,7 @@ function runChat(keys: string) {
       server: { run: ./server.cjs },
       client: { run: ./client.cjs, role: client, count: 2, after: [server] } } }`;
   const folder = temporaryFolder({ ...chat, 'tutti.yaml': scenario });
-  return tutti(folder, ['run', 'tutti.yaml']);
+  return tuttiIn(folder, ['run', 'tutti.yaml']);
 }
 
 it('passes without faults', async () => {

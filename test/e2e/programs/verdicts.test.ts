@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { simulate } from '../../../src/api/index.ts';
 import {
+  chatFile,
   chatProgram,
   lateCrash,
   offline,
@@ -176,7 +178,7 @@ describe('a work queue', () => {
   });
 
   it('blames no producer for a job that is stored and never done', () => {
-    const run = runChat('queue roles drop', queue);
+    const run = simulate(chatFile('queue roles drop', queue));
     expect(causesOf(run.findings)).toMatchObject([
       {
         description: expect.stringMatching(/^c1-3 .* no client ever got it/),
@@ -267,7 +269,7 @@ describe('a stuck run', () => {
   });
 
   it('has a message that waits until a probe wakes the server', () => {
-    const run = runChat('lost-wake-up', { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] } });
+    const run = simulate(chatFile('lost-wake-up', { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] } }));
     expect([ruleOf(run), reasonOf(run)]).toEqual([
       'liveness/stalled',
       expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages; the wait ended only/),

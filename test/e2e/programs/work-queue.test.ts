@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../src/api/index.ts';
 import { exploreScenarios } from '../../../src/cli/commands/explore.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';
 import { chatProgram, lateCrash, runChat } from '../../support/fixture-chat.ts';
 import { causesOf } from '../../support/results.ts';
+import { simulateWithoutTimeline } from '../../support/simulate-case.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** The fixture sends as `producer1`, and consumes under any other name. */
@@ -38,7 +38,7 @@ describe('a mistake in the setup', () => {
 
   it('is a warning if a listener is missing after a fault', () => {
     const file = queueFile({ sender: 'worker1', last: 'faults: [{ at: 1s, crash: server, restart: 1s }]' });
-    const { verdict, warnings } = simulate(file);
+    const { verdict, warnings } = simulateWithoutTimeline(file);
     expect(verdict).not.toBe('passed');
     expect(warnings).toEqual([expect.stringContaining('worker cannot send messages')]);
   });
@@ -66,13 +66,13 @@ describe('a wrong use of tutti/user', () => {
 
   it('is an error before the first fault', () => {
     const file = queueFile({ workerRole: 'server', last: 'faults: [{ at: 1s, crash: server, restart: 1s }]' });
-    expect(() => simulate(file)).toThrow('add `role: client`');
+    expect(() => simulateWithoutTimeline(file)).toThrow('add `role: client`');
   });
 });
 
 describe('the clients', () => {
   it('have the names of their programs, in findings and in the ids of messages', () => {
-    const [violation] = simulate(queueFile({ traits: 'drop' })).findings;
+    const [violation] = simulateWithoutTimeline(queueFile({ traits: 'drop' })).findings;
     expect(violation?.description).toMatch(/^producer1-\d+ /);
   });
 });

@@ -1,8 +1,8 @@
 /** A protocol with `chaos` has only random runs, and its pass says which faults they had. */
 import { expect, it } from 'vitest';
 import { randomSearchRuns } from '../../../src/search/random-search.ts';
-import { tutti } from '../../support/command.ts';
 import { reportOf, scenarioOf } from '../../support/json-report.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const cheap = { protocol: 'best-effort', chaos: [], topology: { clients: 2, rooms: 1 }, workload: { broadcasts: 2 } };
@@ -30,7 +30,7 @@ it.each([
   ['run --test steps', 'only random runs'],
   ['list tests', 'no test plan'],
 ])('tutti %s is an error', async (words, message) => {
-  const ended = await tutti(folderWith(cheap), words.split(' '));
+  const ended = await tuttiIn(folderWith(cheap), words.split(' '));
   expect(ended).toMatchObject({ code: 2, err: expect.stringContaining(message) });
 });
 
@@ -40,7 +40,7 @@ it('the failures of a protocol file are named after that file', async () => {
 export default defineProtocol({ name: 'mute', peer: ${peer} });`;
   const folder = temporaryFolder({ 'My_Draft.mjs': source });
   const words = ['explore', './My_Draft.mjs', '--seeds', '1', '--workers', '0', '--no-shrink'];
-  expect((await tutti(folder, words)).out).toMatch(/failures.my-draft-lost-/);
+  expect((await tuttiIn(folder, words)).out).toMatch(/failures.my-draft-lost-/);
 });
 
 const replicated = {
@@ -54,7 +54,7 @@ const replicated = {
 
 async function passWith(faults: readonly object[], model: object = replicated.model): Promise<string> {
   const words = ['explore', '--test', 'random', '--seeds', '2', '--workers', '0', '--verbose'];
-  const { code, out } = await tutti(folderWith({ ...replicated, faults, model }), words);
+  const { code, out } = await tuttiIn(folderWith({ ...replicated, faults, model }), words);
   expect(code, out).toBe(0);
   return out;
 }

@@ -3,8 +3,8 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadFailure } from '../../../src/api/index.ts';
-import { tutti } from '../../support/command.ts';
 import { checkout, deliver } from '../../support/gate.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 
 it('shrinks an entry whose key occurs earlier in its run, before the fault', async () => {
   const keys = {
@@ -19,9 +19,9 @@ it('shrinks an entry whose key occurs earlier in its run, before the fault', asy
   };
   const receive = `${deliver} if (_ === host.id) throw new Error('own message');`;
   const folder = checkout({ receive, keys });
-  const { out } = await tutti(folder, ['explore', '--seeds', '1', '--workers', '0']);
+  const { out } = await tuttiIn(folder, ['explore', '--seeds', '1', '--workers', '0']);
   const file = 'failures/flood-threw-receive-crashes.json';
   expect(loadFailure(join(folder, file)).counterexample).toMatchObject({ isMinimal: true });
   expect(out).toContain(`npx tutti replay ${file}`);
-  expect((await tutti(folder, ['replay', file])).out).toContain('reproduced');
+  expect((await tuttiIn(folder, ['replay', file])).out).toContain('reproduced');
 });

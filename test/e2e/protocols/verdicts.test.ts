@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { reportText, simulate } from '../../../src/api/index.ts';
 import { checkHistory } from '../../../src/run/logs/check.ts';
 import { Recording } from '../../../src/run/logs/recording.ts';
-import { lateCrash, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
+import { chatFile, lateCrash, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
 import { checkLogs } from '../../support/history-shorthand.ts';
 import { causesOf } from '../../support/results.ts';
 
@@ -86,7 +86,7 @@ describe('a subscriber that misses a message without an acknowledgement', () => 
   };
 
   it('is undecided if only the sender got it, and the report says how to decide', () => {
-    const run = runChat('live forget skip', keys);
+    const run = simulate(chatFile('live forget skip', keys));
     expect(run.counts.exempted).toEqual([{ kind: 'lost', reason: 'echo', count: 1 }]);
     expect(reportText(run)).toMatch(/report\s+`acknowledged`/);
   });
