@@ -47,7 +47,6 @@ export default {
     'go',
     'ldd',
     'mkfifo',
-    'nats-server',
     'openssl',
     'perf',
   ],
