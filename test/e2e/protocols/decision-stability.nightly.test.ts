@@ -1,6 +1,6 @@
 /**
  * If one fault is removed, all other decisions keep their values. In drawn scenarios, nine in ten of the
- * other faults also hit the same target. `npm run bench decision-stability` measures 200 runs.
+ * other faults also hit the same target.
  */
 import { expect, it } from 'vitest';
 import { medianOf, remainsOf } from '../../support/decision-stability.ts';

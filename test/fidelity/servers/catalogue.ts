@@ -1,4 +1,4 @@
-/** The servers of this folder, for its test and for `npm run bench linux`. */
+/** The servers of this folder. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { findBinary } from '../../../src/programs/binaries.ts';
