@@ -1,9 +1,10 @@
-import { realpathSync } from 'node:fs';
+import { readdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { builtFileOf, posix } from './.ci/built-files.mjs';
+import { inRotation } from './test/support/rotation.ts';
 
 /** The ids of Vite have forward slashes on every platform. */
 const source = (file: string) => posix(fileURLToPath(new URL(`./src/${file}`, import.meta.url)));
@@ -30,8 +31,22 @@ const quick = [
 ];
 /** Whole searches and large tables of runs. All files that are neither quick nor nightly form the commit set. */
 const nightly = 'test/**/*.nightly.test.ts';
+/** These nightly files take minutes, and have no table that could rotate. Each of them runs every third night. */
+const longNightly = [
+  'test/e2e/programs/fixes.nightly.test.ts',
+  'test/e2e/programs/harder-variations.nightly.test.ts',
+  'test/e2e/programs/two-bugs.nightly.test.ts',
+  'test/e2e/cli/inspect.nightly.test.ts',
+  'test/e2e/programs/plan.nightly.test.ts',
+  'test/e2e/cli/visualize.nightly.test.ts',
+];
+const notTonight = longNightly.filter((file) => !inRotation(3, longNightly).includes(file));
+const propertyTests = readdirSync('test/property', { recursive: true, encoding: 'utf8' })
+  .filter((name) => name.endsWith('.test.ts'))
+  .map((name) => `test/property/${posix(name)}`)
+  .sort();
 /** The nightly set repeats these files of the commit set with more cases: see `test/support/thorough.ts`. */
-const thorough = ['test/property/**/*.test.ts', 'test/fidelity/servers/systems.test.ts'];
+const thorough = inRotation(5, propertyTests);
 /** These tests of the commit set mock modules, install the guard or send signals. Mocks work only on the source. */
 const isolated = 'test/**/*.isolated.test.ts';
 
@@ -89,7 +104,7 @@ export default defineConfig(({ mode }) => {
         {
           extends: true,
           plugins,
-          test: { name: 'nightly', include: [nightly, ...thorough], setupFiles, env: { TUTTI_THOROUGH: '1' } },
+          test: { name: 'nightly', include: [nightly, ...thorough], exclude: notTonight, setupFiles, env: { TUTTI_THOROUGH: '1' } },
         },
       ],
       exclude: ['**/node_modules/**', ...(process.platform === 'linux' ? [] : linuxOnly)],

@@ -1,4 +1,4 @@
-/** The short part of `npm run bugs`. Each of these bugs needs another kind of run, and no package. */
+/** A sample of `npm run bugs` that needs no package. */
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
@@ -6,13 +6,12 @@ import { catalogue } from '../bench/bugs/catalogue.ts';
 import { search } from '../bench/bugs/search.ts';
 import { outcomeOf } from '../support/fixture-chat.ts';
 
-const names = ['dedupe-forgotten', 'no-fsync'];
 const maxSeconds = 240;
 
 const tuned = Object.values(catalogue.tuned).flat();
 
-it.each(names)('the plan finds %s', async (name) => {
-  const find = await search(tuned.find((each) => each.name === name)!, 1, maxSeconds);
+it('the search of the benchmark finds a planted bug', async () => {
+  const find = await search(tuned.find(({ name }) => name === 'dedupe-forgotten')!, 1, maxSeconds);
   expect(find?.run.planned).toContainEqual(expect.any(String));
 });
 

@@ -8,6 +8,7 @@ import { explanationOf } from '../../src/explain/index.ts';
 import { runWithDetails, traceOf } from '../../src/run/index.ts';
 import { caseOf } from '../../src/scenario/index.ts';
 import { prepareText } from '../support/failures.ts';
+import { inRotation } from '../support/rotation.ts';
 
 const sends = (count: number, every: string, size = '40B') => ({
   workload: { broadcasts: count, every, size, senders: ['c1'] },
@@ -42,7 +43,7 @@ const scripts: Readonly<Record<string, object>> = {
 
 const maxSeeds = 6;
 
-it.each(Object.entries(scripts))('%s', (VARIANT, script) => {
+it.each(inRotation(5, Object.entries(scripts)))('%s', (VARIANT, script) => {
   const programs = {
     server: { run: './server.mjs', restart: '300ms', files: { '/data/': '' }, env: { VARIANT } },
     client: { run: './client.mjs', role: 'client', count: 2, after: ['server'], env: { VARIANT } },

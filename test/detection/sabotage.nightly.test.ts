@@ -1,3 +1,6 @@
+import { inRotation } from '../support/rotation.ts';
 import { sabotages, testSabotages } from '../support/sabotage-suite.ts';
 
-testSabotages(sabotages.filter(({ isInSample }) => !isInSample));
+const others = sabotages.filter(({ isInSample }) => !isInSample);
+
+testSabotages(inRotation(6, others));

@@ -1,7 +1,4 @@
 /** Explorations for tests: in this thread and with few seeds. */
-import { expect } from 'vitest';
-import { prepareScenario } from '../../src/api/inputs.ts';
-import type { Finding } from '../../src/judge/index.ts';
 import type { RunResult } from '../../src/run/index.ts';
 import { defaultOptions, type ExplorationOptions, type ExplorePlan, explore } from '../../src/search/explore.ts';
 import type { JobId, RunRequest } from '../../src/search/job.ts';
@@ -46,19 +43,6 @@ export async function runExploration(
   const report = await explore(plan, optionsWith({ ...given, listener: { ...given.listener, onRun } }));
   runs.sort((one, other) => one.jobIndex - other.jobIndex || one.suite - other.suite);
   return { ...judgeReport(report), runs };
-}
-
-/** The findings of these planned tests, without the runs that would only classify or shrink them. */
-export async function findingsOfTests(
-  file: string,
-  tests: readonly string[],
-  set: readonly string[] = [],
-): Promise<readonly Finding[]> {
-  const prepared = prepareScenario(file, { set });
-  const plan = { regressions: [], scenarios: [{ input: prepared.input, prepared }] };
-  const { runs, errors, bug } = await runExploration(plan, { seeds: 'default', tests });
-  expect({ errors, bug }).toEqual({ errors: [], bug: null });
-  return runs.flatMap(({ result }) => result.findings);
 }
 
 const small = `

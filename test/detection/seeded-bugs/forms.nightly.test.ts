@@ -1,5 +1,7 @@
 /** Scripts wait for events. So they keep their effect in a chat that is slow, throttles, rejects, or logs in late. */
+
 import { describe, expect, it } from 'vitest';
+import { inRotation } from '../../support/rotation.ts';
 import { type Form, forms, ReferenceSystem } from './systems.ts';
 
 /** By mistake, a test that exposes it. */
@@ -9,7 +11,7 @@ const exposures = {
   'write-fails': 'write-fails/store',
 };
 
-describe.each(Object.keys(forms) as Form[])('the %s chat', (form) => {
+describe.each(inRotation(4, Object.keys(forms) as Form[]))('the %s chat', (form) => {
   it('passes, each test has its effect, and mistakes are found', () => {
     const system = new ReferenceSystem(form);
     const tests = ['connection-is-reset/front/client', ...Object.values(exposures)];

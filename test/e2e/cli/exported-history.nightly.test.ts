@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { caseOfSeed } from '../../../src/search/load/generated.ts';
 import { prepare } from '../../../src/search/load/prepare.ts';
 import { expectSameFindings } from '../../support/exported-history.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { portableFiles, shipped } from '../../support/shipped.ts';
 
 /** All programs report through the same adapter, so a few of them stand for the others. */
@@ -17,7 +18,7 @@ const scenarios = [...portableFiles].filter(([name]) => {
 
 scenarios.push(['socketio-repeats', 'test/support/fixtures/chats/socketio-repeats.yaml']);
 
-it.each(scenarios)('%s', (_name, file) => {
+it.each(inRotation(6, scenarios))('%s', (_name, file) => {
   const prepared = prepare({ file, text: readFileSync(file, 'utf8') });
   if ('errors' in prepared) expect.fail('the scenario is invalid');
   expectSameFindings({ system: prepared, case: caseOfSeed(prepared, prepared.scenario.seed) });

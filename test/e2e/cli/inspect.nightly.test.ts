@@ -12,13 +12,13 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 const protocolFiles = {
   'relay.ts': readFileSync('test/support/fixtures/protocols/relay.ts', 'utf8'),
   'faulty.ts': `import { relay } from './relay.ts';
-interface Count {
-  packets: number;
+interface Bug {
+  suffix: string;
 }
-const count: Count = { packets: 0 };
+const bug: Bug = { suffix: '-3' };
 export default relay('faulty', (_host, packet) => {
-  count.packets++;
-  if (count.packets === 3) throw new Error(packet.kind);
+  const { id } = packet.message;
+  if (id.endsWith(bug.suffix)) throw new Error(packet.kind);
 });
 `,
   'tutti.yaml': 'protocol: ./faulty.ts\nworkload: { broadcasts: 5 }\nlimits: { handler: 200ms }\n',
@@ -105,12 +105,13 @@ describe('a protocol', () => {
   it('stops at breakpoints in one run only, outlasts the time limit, and keeps its digest', async () => {
     const { client, urlOf, expectRecordedRun } = await startDebugging(protocolFiles);
     await client.breakAt(urlOf('faulty.ts'), 5);
-    await client.breakAt(urlOf('faulty.ts'), 7);
+    const breakpointId = await client.breakAt(urlOf('faulty.ts'), 7);
     expect([await client.start(), await client.resume()]).toEqual(['faulty.ts:5', 'faulty.ts:7']);
     await outlastLimits(client);
     expect(await client.stepOver()).toBe('faulty.ts:8');
-    expect(await client.evaluate('count.packets + packet.kind')).toBe('1say');
+    expect(await client.evaluate('packet.kind + bug.suffix')).toBe('say-3');
     expect([await client.resume(), await client.resume()]).toEqual(['faulty.ts:7', 'faulty.ts:7']);
+    await client.request('Debugger.removeBreakpoint', { breakpointId });
     expect(await client.resume()).toBe('end');
     await expectRecordedRun();
   });
@@ -126,7 +127,7 @@ describe('a protocol', () => {
     const { client, urlOf, command } = await startDebugging(protocolFiles);
     await client.breakAt(urlOf('faulty.ts'), 7);
     await client.start();
-    await client.evaluate('count.packets = 100');
+    await client.evaluate("bug.suffix = 'none'");
     client.detach();
     expect(await command.ended).toMatchObject({ code: 1, err: expect.stringContaining('not the recorded') });
   });

@@ -1,4 +1,5 @@
 /** An interrupt at any moment loses no failure that was announced, and leaves no damaged file. */
+
 import { randomInt } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { expect, it, vi } from 'vitest';
 import { replay } from '../../../src/api/index.ts';
 import { startTutti } from '../../support/command.ts';
 import { chaosChat } from '../../support/fixture-chat.ts';
+import { inRotation } from '../../support/rotation.ts';
 
 /** Every seed has two kinds of findings. */
 const traits = 'double no-dedupe skip';
@@ -18,7 +20,7 @@ const commands = [
   ['replay chat.yaml:2 --shrink', 'SIGINT'],
 ] as const;
 
-it.each(commands)('tutti %s has saved each announced failure after %s', async (words, signal) => {
+it.each(inRotation(3, commands))('tutti %s has saved each announced failure after %s', async (words, signal) => {
   const folder = chaosChat(traits);
   const out = join(folder, 'failures');
   const saved = () => (existsSync(out) ? readdirSync(out).filter((name) => name.endsWith('.json')) : []);

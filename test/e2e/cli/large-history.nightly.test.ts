@@ -1,10 +1,12 @@
 /** A log of a million deliveries by the build: what was spoilt in it is found, and it needs little memory. */
+
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Judgement } from '../../../src/judge/index.ts';
 import { tutti } from '../../support/command.ts';
 import { checkLogs } from '../../support/history-shorthand.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** Prints the most memory that the process had, in KiB. */
@@ -36,10 +38,12 @@ function writeLog(path: string, readers: number, messages: number): void {
   closeSync(file);
 }
 
-it.each([
-  [100, 10_000],
-  [2, 500_000],
-])('judges what %d readers were shown of %d messages in less than 512 MiB', async (readers, messages) => {
+it.each(
+  inRotation(2, [
+    [100, 10_000],
+    [2, 500_000],
+  ]),
+)('judges what %d readers were shown of %d messages in less than 512 MiB', async (readers, messages) => {
   const folder = temporaryFolder();
   writeLog(join(folder, 'log.jsonl'), readers, messages);
   const environment = { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(tellMemory)}` };

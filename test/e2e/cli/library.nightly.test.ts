@@ -30,7 +30,7 @@ describe.concurrent('a program', () => {
     expect(threads).toEqual(here);
     const scenario = { unfinished: [], counters: { runs: 3 }, isChecked: true };
     expect(here).toMatchObject({ verdict: 'failed', scenarios: [scenario, scenario] });
-    expect(here.failures[0]).toMatchObject({ protocol: 'echo-room.ts', finding: { kind: 'stuck' } });
+    expect(here.failures[0]).toMatchObject({ protocol: 'echo-room.ts', finding: { kind: 'unresolved' } });
   });
 });
 

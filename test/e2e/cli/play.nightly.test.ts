@@ -1,4 +1,5 @@
 /** `tutti play` from the command, through Chromium, and back to the command. */
+
 import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
@@ -10,6 +11,7 @@ import { caseOfSeed } from '../../../src/search/load/generated.ts';
 import { tutti } from '../../support/command.ts';
 import { chromiumPath } from '../../support/executables.ts';
 import { openPlayPage } from '../../support/play-page.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { shippedFile, shippedFiles } from '../../support/shipped.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -125,7 +127,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     expect(await texts('.is-sent span')).toContain('Hello');
   });
 
-  it.each(smallScenarios)('%s has the digest of Node', async (name) => {
+  it.each(inRotation(10, smallScenarios))('%s has the digest of Node', async (name) => {
     const prepared = prepareScenario(shippedFile(name), {});
     const base = baseRunOf(prepared, caseOfSeed(prepared, prepared.scenario.seed), {
       nodes: Number.POSITIVE_INFINITY,

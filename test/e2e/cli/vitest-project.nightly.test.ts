@@ -5,11 +5,9 @@ import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/in
 import { forgets } from '../../support/failures.ts';
 import { compile, project, runTests } from '../../support/user-project.ts';
 
-const readme = readFileSync('README.md', 'utf8');
-
 /** The tests in the documentation, by the file name in their first line. */
 function examples(): Record<string, string> {
-  const page = readme + readFileSync('scenarios/manual/ci.md', 'utf8');
+  const page = readFileSync('scenarios/manual/ci.md', 'utf8');
   const blocks = page.matchAll(/^```ts\n(\/\/ (\S+\.test\.ts)\n(?:.*\n)*?)```$/gm);
   return Object.fromEntries([...blocks].map(([, text = '', name = '']) => [name, text]));
 }
@@ -27,10 +25,9 @@ it('explores too many seeds', async () => {
 
 it('the tests in the documentation pass, and explore() reports a failure before the timeout of its test', async () => {
   const files = examples();
-  expect(Object.keys(files)).toEqual(['chat.test.ts', 'echo-room.test.ts', 'any-faults.test.ts']);
+  expect(Object.keys(files)).toEqual(['echo-room.test.ts', 'any-faults.test.ts']);
   const folder = project({
     'echo-room.ts': protocolTemplate,
-    'chat.yaml': /^# chat.yaml\n(.*?)```/ms.exec(readme)?.[1] ?? '',
     'tutti.yaml': scenarioTemplate,
     'forgets.yaml': readFileSync(forgets, 'utf8'),
     'endless.test.ts': endless,
@@ -42,5 +39,5 @@ it('the tests in the documentation pass, and explore() reports a failure before 
   expect(cutShort).toContain('npx tutti replay failures/forgets');
   expect(cutShort).toContain('vitest ends this test after 3000 ms\nfor more time, write it(name, test, 60000), or set');
   expect([...failed.keys()]).toEqual(['explores too many seeds']);
-  expect(passed).toHaveLength(5);
+  expect(passed).toHaveLength(4);
 });

@@ -1,4 +1,5 @@
 /** The pages of the manual that run Linux programs. */
+import { inRotation } from '../../support/rotation.ts';
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -40,11 +41,14 @@ function withApplication(work: string): Record<string, string> {
   return asUserProject(work);
 }
 
-describeLinux('the manual with a database', ['postgres'], () => describeTranscripts(servicePages, withApplication));
+const otherPages = [
+  { needs: ['postgres'], pages: servicePages, setup: withApplication },
+  { needs: ['redis-server', 'python3'], pages: linuxPages, setup: asUserProject },
+  { needs: ['chromium'], pages: browserPages, setup: asUserProject },
+];
 
-describeLinux('the manual', ['redis-server', 'python3'], () => describeTranscripts(linuxPages, asUserProject));
-
-describeLinux('the manual with a browser', ['chromium'], () => describeTranscripts(browserPages, asUserProject));
+for (const { needs, pages, setup } of inRotation(3, otherPages))
+  describeLinux(`the manual with ${needs.join(' and ')}`, needs, () => describeTranscripts(pages, setup));
 
 describeLinux('the manual with images', [...imageTools, 'redis-server', 'docker-compose'], () =>
   describeTranscripts(composePages, withRedisImage),

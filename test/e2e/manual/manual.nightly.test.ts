@@ -1,4 +1,5 @@
 import { slowPages } from '../../support/manual.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { asUserProject, describeTranscripts } from '../../support/transcripts.ts';
 
-describeTranscripts(slowPages, asUserProject);
+describeTranscripts(inRotation(4, slowPages), asUserProject);

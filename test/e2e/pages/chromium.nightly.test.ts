@@ -1,4 +1,5 @@
 /** The web platform in the Linux guest, and the ways to find a browser. */
+
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { copyFileSync, cpSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
@@ -6,6 +7,7 @@ import { join, resolve } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { prepare } from '../../../src/search/load/prepare.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -52,10 +54,12 @@ const faults = [
 afterEach(() => void vi.unstubAllEnvs());
 
 describeLinux('Chromium', ['openssl', `${installation}/chromium`, `${installation}/chromium-headless-shell`], () => {
-  it.each([
-    { browser: "the system's headless shell", url: 'http://chat:3000/', downloads: () => temporaryFolder() },
-    { browser: "Playwright's full browser", url: 'https://chat/', downloads: imitateDownload },
-  ])('runs a real page at $url in $browser', ({ url, downloads }) => {
+  it.each(
+    inRotation(2, [
+      { browser: "the system's headless shell", url: 'http://chat:3000/', downloads: () => temporaryFolder() },
+      { browser: "Playwright's full browser", url: 'https://chat/', downloads: imitateDownload },
+    ]),
+  )('runs a real page at $url in $browser', ({ url, downloads }) => {
     vi.stubEnv('PLAYWRIGHT_BROWSERS_PATH', downloads());
     const { lines, result } = visit(projectWith(['playwright-core', 'ws']), url, faults);
     const logged = lines.filter((line) => /^page|failed|error/.test(line));

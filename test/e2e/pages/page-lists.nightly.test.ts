@@ -2,51 +2,61 @@ import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { causesOf } from '../../support/results.ts';
+import { inRotation } from '../../support/rotation.ts';
 
-const scenario = 'test/support/fixtures/pages/virtualized/virtualized.yaml';
-
-describeLinux('a virtualized list with markup', ['chromium'], () => {
-  it('loses and alters nothing, and a fresh client scrolls through all of it', () => {
-    const { verdict, findings, questions } = simulate(scenario);
-    expect({ verdict, findings, questions }).toEqual({ verdict: 'passed', findings: [], questions: [] });
-  });
-
-  it('shows a hole in an older page', () => {
-    const { findings } = simulate(scenario, { set: ['programs.server.env.BUG=hole'] });
-    expect(causesOf(findings)).toMatchObject([{ kind: 'lost', description: expect.stringMatching(/^c1-s3 /) }]);
-  });
-
-  it('shares its room with a plain client', () => {
-    const { verdict, findings, questions } = simulate(scenario.replace('virtualized.yaml', 'mixed.yaml'));
-    expect({ verdict, findings, questions }).toEqual({ verdict: 'passed', findings: [], questions: [] });
-  });
+const passed = { verdict: 'passed', findings: [], questions: [] };
+const withCause = (start: RegExp, cause: object = {}) => ({
+  causes: [{ ...cause, description: expect.stringMatching(start) }],
 });
 
-describeLinux('a page that only one tab may use', ['chromium'], () => {
-  const runWith = (bug: string) =>
-    simulate('test/support/fixtures/pages/one-tab/one-tab.yaml', { set: [`programs.server.env.BUG=${bug}`] });
-
-  it('passes, because the user opens the room again', () => {
-    expect(runWith('none')).toMatchObject({ verdict: 'passed' });
-  });
-
-  it('shows a history that is lost behind a full box', () => {
-    expect(causesOf(runWith('forgets').findings)).toMatchObject([
-      { description: expect.stringMatching(/^c1-s1 has vanished/) },
-    ]);
-  });
-
-  it('is not reloaded after it has gone blank', () => {
-    expect(runWith('blank')).toMatchObject({ verdict: 'failed' });
-  });
-});
-
-describeLinux('a page that rejects a message', ['chromium'], () => {
-  it('passes with a rejection, and its notice counts as not checked', () => {
-    expect(simulate('test/support/fixtures/screens/rejection.yaml')).toMatchObject({
+const pages = [
+  {
+    name: 'a virtualized list with markup loses and alters nothing, and a fresh client scrolls through all of it',
+    file: 'pages/virtualized/virtualized.yaml',
+    expected: passed,
+  },
+  {
+    name: 'a virtualized list shows a hole in an older page',
+    file: 'pages/virtualized/virtualized.yaml',
+    bug: 'hole',
+    expected: withCause(/^c1-s3 /, { kind: 'lost' }),
+  },
+  { name: 'a page shares its room with a plain client', file: 'pages/virtualized/mixed.yaml', expected: passed },
+  {
+    name: 'a page that only one tab may use passes, because the user opens the room again',
+    file: 'pages/one-tab/one-tab.yaml',
+    bug: 'none',
+    expected: { verdict: 'passed' },
+  },
+  {
+    name: 'a page shows a history that is lost behind a full box',
+    file: 'pages/one-tab/one-tab.yaml',
+    bug: 'forgets',
+    expected: withCause(/^c1-s1 has vanished/),
+  },
+  {
+    name: 'a page is not reloaded after it has gone blank',
+    file: 'pages/one-tab/one-tab.yaml',
+    bug: 'blank',
+    expected: { verdict: 'failed' },
+  },
+  {
+    name: 'a page passes with a rejection, and its notice counts as not checked',
+    file: 'screens/rejection.yaml',
+    expected: {
       verdict: 'passed',
       outcomes: { acknowledged: 2, rejected: 1, unknown: 0 },
       uncheckedEntries: { count: 1, example: 'Slow down' },
+    },
+  },
+];
+
+describeLinux('in Chromium', ['chromium'], () => {
+  for (const { name, file, bug, expected } of inRotation(4, pages)) {
+    it(name, () => {
+      const set = bug === undefined ? [] : [`programs.server.env.BUG=${bug}`];
+      const run = simulate(`test/support/fixtures/${file}`, { set });
+      expect({ ...run, causes: causesOf(run.findings) }).toMatchObject(expected);
     });
-  });
+  }
 });

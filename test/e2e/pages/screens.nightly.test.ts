@@ -9,6 +9,7 @@ import { isObservation, type Simulator, type TraceEntry } from '../../../src/sim
 import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { tutti } from '../../support/command.ts';
 import { parseReport, scenarioOf } from '../../support/json-report.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { statedOptions } from '../../support/run-options.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -87,33 +88,23 @@ describeLinux('a wrong definition of a page', ['chromium'], () => {
     return err;
   }
 
-  function expectScreenshot(error: string): void {
-    const file = defined(/screenshot: (\S+)/.exec(error)?.[1], 'the screenshot');
-    expect(readFileSync(file, 'latin1')).toMatch(/^.PNG/);
-  }
+  const mistakes = [
+    ['explore', 'mistake.yaml', 'open', /user\.mjs:\d+:\d+: c1 cannot open its page.*\n.*getByText\('Sign in'\)/],
+    ['explore', 'mistake.yaml', 'input', /user\.mjs:\d+:\d+: c1 cannot send a message.*\n.*getByLabel\('Say'\)/],
+    ['explore', 'mistake.yaml', 'pending', /`pending` \(".own"\) still marks c1-/],
+    ['explore', 'mistake.yaml', 'older', /c\d cannot load older messages.*\n.*getByText\('Load more'\)/],
+    ['explore', 'mistake.yaml', 'list', /several messages in one match/],
+    // A written fault comes first.
+    ['run', 'throws.yaml', 'messages', /`messages` \(".message"\) matches no visible .*"ol > li.own > span.text"/],
+    // `open` works only for a user who is logged out.
+    ['run', 'reload.yaml', 'once', /c1 cannot open its page after a reload.*Your name/s],
+  ] as const;
 
-  it.each([
-    ['open', /user\.mjs:\d+:\d+: c1 cannot open its page.*\n.*getByText\('Sign in'\)/],
-    ['input', /user\.mjs:\d+:\d+: c1 cannot send a message.*\n.*getByLabel\('Say'\)/],
-    ['pending', /`pending` \(".own"\) still marks c1-/],
-    ['older', /c\d cannot load older messages.*\n.*getByText\('Load more'\)/],
-    ['list', /several messages in one match/],
-  ])('is an error with a screenshot: %s', async (mistake, expected) => {
-    const error = await errorOf('explore', 'mistake.yaml', `env.MISTAKE=${mistake}`);
+  it.each(inRotation(7, mistakes))('ends %s %s with a screenshot: %s', async (command, file, mistake, expected) => {
+    const error = await errorOf(command, file, `env.MISTAKE=${mistake}`);
     expect(error).toMatch(expected);
-    expectScreenshot(error);
-  });
-
-  it('is an error also if a written fault comes first', async () => {
-    const error = await errorOf('run', 'throws.yaml', 'env.MISTAKE=messages');
-    expect(error).toMatch(/`messages` \(".message"\) matches no visible element; \S+ is in "ol > li.own > span.text"/);
-    expectScreenshot(error);
-  });
-
-  it('is an error if `open` works only for a user who is logged out', async () => {
-    const error = await errorOf('run', 'reload.yaml', 'env.MISTAKE=once');
-    expect(error).toMatch(/c1 cannot open its page after a reload.*Your name/s);
-    expectScreenshot(error);
+    const screenshot = defined(/screenshot: (\S+)/.exec(error)?.[1], 'the screenshot');
+    expect(readFileSync(screenshot, 'latin1')).toMatch(/^.PNG/);
   });
 
   it('names a selector that is no CSS', async () => {

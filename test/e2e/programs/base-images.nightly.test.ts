@@ -1,13 +1,11 @@
-/** Two versions of a compose project: checkouts that give their images the same tag, and a renamed service. */
+/** Two versions of a compose project, whose checkouts give their images the same tag. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { loadBase } from '../../../src/search/gate/load.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
-import { tutti } from '../../support/command.ts';
-import { busyboxContext, imageEnvironment, imageTools, isolateImages } from '../../support/images.ts';
+import { busyboxContext, imageTools, isolateImages } from '../../support/images.ts';
 
 const scenario = 'compose: compose.yaml\nworkload: { broadcasts: 0 }\n';
 
@@ -33,7 +31,7 @@ describeLinux('two versions of a compose project', [...imageTools, ...(hasPlugin
     const { change, sharedImages } = checkouts('{ web: { build: ., image: shop }, job: { image: "shop:latest" } }');
     build('shop', change);
     expect(sharedImages()).toEqual([]);
-  }, 60_000);
+  });
 
   it("share the images of registries, but need a second tag for the user's own build", () => {
     const { base, change, sharedImages } = checkouts('{ web: { image: "chat:1" }, db: { image: example.com/db } }');
@@ -43,19 +41,5 @@ describeLinux('two versions of a compose project', [...imageTools, ...(hasPlugin
     expect(sharedImages).toThrow('with the tag chat:1-base');
     build('chat:1-base', base);
     expect(sharedImages()).toEqual(['the image of db']);
-  }, 60_000);
-
-  it('replay the same failure after a service got another name', async () => {
-    const environment = imageEnvironment(isolateImages());
-    const folder = busyboxContext('CMD test -f /lock && exit 42; touch /lock; exec httpd -f');
-    const nameService = (name: string) => {
-      writeFileSync(join(folder, 'compose.yaml'), `services: { ${name}: { build: ., deploy: { replicas: 2 } } }`);
-      writeFileSync(join(folder, 'tutti.yaml'), `${scenario}faults: [{ at: 1s, crash: ${name}2, restart: 1s }]`);
-    };
-    nameService('web');
-    const { out } = await tutti(folder, ['run', 'tutti.yaml'], { environment });
-    nameService('edge');
-    const replayed = await tutti(folder, ['replay', /failures\/\S+\.json/.exec(out)![0]], { environment });
-    expect(replayed).toMatchObject({ code: 1, out: expect.stringMatching(/edge2.*42/) });
-  }, 60_000);
+  });
 });

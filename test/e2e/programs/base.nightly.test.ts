@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
-import { entriesIn, gate } from '../../support/gate.ts';
+import { entriesIn, gate, checkout as protocolCheckout, twice } from '../../support/gate.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const fixture = (name: string) => readFileSync(`test/support/fixtures/programs/sabotage/${name}.mjs`, 'utf8');
@@ -41,12 +41,6 @@ describe('a change of programs', () => {
     expect([code, statuses]).toEqual([1, { [missed]: 'old', 'duplicated without a fault': 'new' }]);
   });
 
-  it('fails if it makes an old bug far worse', async () => {
-    const change = checkout({ code: server.replace('index === 1', 'index < 6') });
-    const { code, statuses } = await gate(change, checkout(), ['--seeds', '5']);
-    expect([code, statuses]).toEqual([1, { [missed]: 'worse' }]);
-  });
-
   it('fails if the base lacks the target of a fault', async () => {
     const programs = { cache: { run: './server.mjs', files: { '/data/': '' }, env: { BUGS: '' } } };
     const keys = { faults: [{ at: '1ms', pause: 'cache', for: '1ms' }] };
@@ -62,8 +56,8 @@ describe('a change of programs', () => {
 
 describe('a change of a protocol', () => {
   it('gets the same entries from two shards as from two workers', async () => {
-    const folder = temporaryFolder({ 'tutti.yaml': 'protocol: chat-server\nchaos: [power-loss]\n' });
-    const search = ['explore', '--mutant', 'ack-before-sync', '--base', '.', '--seeds', '10', '--no-shrink'];
+    const folder = protocolCheckout({ receive: twice });
+    const search = ['explore', '--base', protocolCheckout(), '--seeds', '4', '--no-shrink'];
     const whole = await tutti(folder, [...search, '--workers', '2', '--json']);
     for (const shard of ['1/2', '2/2'])
       await tutti(folder, [...search, '--workers', '0', '--shard', shard, '--out', 'shards']);

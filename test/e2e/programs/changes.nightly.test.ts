@@ -1,10 +1,11 @@
 /** Edits, deletions, removals and `state`, from the plan to the report. Each correct design passes. */
 
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { cpSync, readFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
 import { parseReport, reportOf, scenarioOf } from '../../support/json-report.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const scenario = resolve('test/detection/seeded-bugs/editable-chat/tutti.yaml');
@@ -17,32 +18,37 @@ function explore(tests: readonly string[], env: string, ...options: string[]) {
   return tutti(temporaryFolder({}), ['explore', scenario, ...chosen, ...quick, ...sets, ...options]);
 }
 
-it.each([
-  ['an optimistic change that is rejected', 'rejects-some', []],
-  ['placeholders for deleted messages', 'placeholders', []],
-  ['edits that are merged into one', 'merges-edits', []],
-  ['a bounded list', 'bounded-list', ['--set', 'guarantees.history=8']],
-])('a chat with %s passes', async (_, style, options) => {
+it.each(
+  inRotation(4, [
+    ['an optimistic change that is rejected', 'rejects-some', []],
+    ['placeholders for deleted messages', 'placeholders', []],
+    ['edits that are merged into one', 'merges-edits', []],
+    ['a bounded list', 'bounded-list', ['--set', 'guarantees.history=8']],
+  ]),
+)('a chat with %s passes', async (_, style, options) => {
   const { code, out } = await explore(['crashes+changes', 'all-send-at-once+changes'], `STYLE: ${style}`, ...options);
   expect(out).toMatch(/acknowledged changes: \d+ edits, \d+ deletions/);
   expect(code, out).toBe(0);
 });
 
-it.each([
-  ['MISTAKE: forgets-edit', 'edit-lost'],
-  ['MISTAKE: forgets-delete', 'deletion-lost'],
-  ['MISTAKE: undoes-edit', 'edit-reverted'],
-  ['MISTAKE: counts-edits', 'state-differs'],
-  ['MISTAKE: keeps-optimistic, STYLE: rejects-some', 'change-not-made'],
-])('%s fails the check %s', async (env, check) => {
+it.each(
+  inRotation(5, [
+    ['MISTAKE: forgets-edit', 'edit-lost'],
+    ['MISTAKE: forgets-delete', 'deletion-lost'],
+    ['MISTAKE: undoes-edit', 'edit-reverted'],
+    ['MISTAKE: counts-edits', 'state-differs'],
+    ['MISTAKE: keeps-optimistic, STYLE: rejects-some', 'change-not-made'],
+  ]),
+)('%s fails the check %s', async (env, check) => {
   const { out } = await explore(['all-send-at-once+changes'], env, '--json');
   expect(scenarioOf(parseReport(out)).entries.flatMap(({ checks }) => checks)).toContain(check);
 });
 
 it('follows a missed edit in the timeline, and shrinks to one message and its change', async () => {
-  const folder = temporaryFolder({});
+  const folder = temporaryFolder({ '.git': '' });
+  cpSync(dirname(scenario), folder, { recursive: true });
   const mistake = ['--set', 'programs.server.env.MISTAKE=changes'];
-  const { entries } = scenarioOf(await reportOf(folder, 'run', scenario, '--test', 'is-away+changes', ...mistake));
+  const { entries } = scenarioOf(await reportOf(folder, 'run', '--test', 'is-away+changes', ...mistake));
   const entry = entries.find(({ key }) => key.name === 'diverged');
   const steps = entry?.timeline.map(({ actor, text }) => `${actor} ${text}`).join('\n');
   expect(steps).toMatch(
@@ -50,11 +56,11 @@ it('follows a missed edit in the timeline, and shrinks to one message and its ch
   );
   const file = entry?.file ?? '';
   const { counterexample, out: shrunkFile } = JSON.parse(
-    (await tutti(folder, ['replay', file, '--shrink', '--json'])).out,
+    (await tutti(folder, ['replay', file, ...mistake, '--shrink', '--json'])).out,
   );
   expect(JSON.stringify(counterexample.elements)).toMatch(/is asked to (edit|delete)/);
   expect(JSON.parse(readFileSync(resolve(folder, shrunkFile), 'utf8')).scenario).not.toHaveProperty('phases');
-  expect((await tutti(folder, ['replay', file])).code).toBe(1);
+  expect((await tutti(folder, ['replay', file, ...mistake])).code).toBe(1);
 });
 
 const source = (name: string) => resolve(`test/detection/seeded-bugs/editable-chat/${name}.mjs`);

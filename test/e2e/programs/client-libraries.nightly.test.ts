@@ -8,6 +8,7 @@ import { itemAt } from '../../../src/base/lists.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
 import { craftedImage, isolateImages, tarOf } from '../../support/images.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { simulateChanged, withFaultsInStartup } from '../../support/simulate-case.ts';
 
 const languages = [
@@ -350,7 +351,7 @@ function suite(command: object): void {
   });
 }
 
-for (const { name, binaries, command } of languages) {
+for (const { name, binaries, command } of inRotation(3, languages)) {
   describeLinux(`the client library for ${name}`, binaries, () => {
     beforeAll(() => {
       const env = { ...process.env, CGO_ENABLED: '0' };
@@ -380,7 +381,7 @@ describeLinux('defineClient', ['node'], () => {
     expect(outcomeOf(run({ run: './client.mjs' }, 'changes leaks slow-login subscribes-at-once', keys))).toBe('passed');
   });
 
-  it.each([
+  it.each(inRotation(4, [
     ['{ sned() {} }', 'unknown key `sned`'],
     ['{ async send() {}, retry: 3 }', 'pass a boolean'],
     ['{ async send() {}, retry: true, reconnect: false }', 'leave retries and time limits to the connection'],
@@ -394,7 +395,7 @@ describeLinux('defineClient', ['node'], () => {
     ['{ send() {} }', 'make it async'],
     ['{ receive() {} }', 'async *receive'],
     ["{ async *receive() { yield { text: Buffer.from('c1-1') } } }", 'String(body)'],
-  ])('says what to change in %s', (definition, remedy) => {
+  ]))('says what to change in %s', (definition, remedy) => {
     writeFileSync(join(folder, 'wrong.cjs'), `require('tutti/user').defineClient(${definition});`);
     expect(() => run({ run: './wrong.cjs' }, '')).toThrow(remedy);
   });
@@ -443,13 +444,13 @@ describe('the setup of a client', () => {
 });
 
 describeLinux('run_client', ['python3'], () => {
-  it.each([
+  it.each(inRotation(5, [
     ['send=lambda message: None', 'send(connection, message)'],
     ['send=lambda connection, message: txet', 'wrong.py:1'],
     ['send=lambda connection, message: message.txet', 'send has never worked'],
     ['send=lambda connection, message: None, pipeline=True', 'returns no function'],
     ['receive=lambda connection, subscription: [b"c1-1"]', 'decode it'],
-  ])('says what to change in %s', (parameters, remedy) => {
+  ]))('says what to change in %s', (parameters, remedy) => {
     writeFileSync(join(folder, 'wrong.py'), `import tutti; tutti.run_client(${parameters})`);
     expect(() => run({ exec: 'python3 -S wrong.py' }, '')).toThrow(remedy);
   });

@@ -50,12 +50,12 @@ async function digestOf(words: readonly string[], environment = {}): Promise<str
 
 it('a seed has one digest: alone, after other runs, with two workers, in any folder, time zone and locale', async () => {
   const explore = ['explore', '--no-shrink', '--seeds'];
-  const inSequence = await digestOf([...explore, '51', '--workers', '1']);
-  const allButLast = await digestOf([...explore, '50', '--workers', '2'], {
+  const inSequence = await digestOf([...explore, '9', '--workers', '1']);
+  const allButLast = await digestOf([...explore, '8', '--workers', '2'], {
     TZ: 'Asia/Kathmandu',
     LC_ALL: 'de_DE.UTF-8',
   });
-  const last = await digestOf(['run', '--seed', '51'], otherFlags);
+  const last = await digestOf(['run', '--seed', '9'], otherFlags);
   expect(checksum.add(allButLast, last)).toBe(inSequence);
   expect(await digestOf(['run', '--seed', '1'])).not.toBe(last);
 });

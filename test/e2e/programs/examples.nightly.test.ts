@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { writeFailureFile } from '../../../src/api/failures.ts';
 import { replay, simulate } from '../../../src/api/index.ts';
+import { inRotation } from '../../support/rotation.ts';
 import '../../../src/api/vitest.ts';
 import { portableFiles, shipped } from '../../support/shipped.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -12,7 +13,7 @@ const examples = [...portableFiles.values()].filter((file) => shipped(file).prog
 const scenarios = [...examples, ...filesIn('test/support/fixtures/chats', '.yaml')];
 
 describe('the programs of', () => {
-  it.each(scenarios)('%s end as the scenario expects', (file) => {
+  it.each(inRotation(4, scenarios))('%s end as the scenario expects', (file) => {
     const { verdict, findings, questions, unmet } = simulate(file);
     expect({ verdict, unmet }, JSON.stringify({ findings, questions })).toEqual({ verdict: 'passed', unmet: [] });
   });

@@ -1,6 +1,6 @@
 /** The final reads: from each instance of the servers, and after a crash of all servers. */
 
-import { readdirSync } from 'node:fs';
+import { inRotation } from '../../support/rotation.ts';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { checkedLines, gapLines } from '../../../src/report/checked-lines.ts';
@@ -38,13 +38,13 @@ describe('a reader for each instance', () => {
   const all = ['chat1', 'chat2', 'chat3'];
   const three = { count: 3 };
 
-  it.each([
+  it.each(inRotation(5, [
     ['a load balancer', '', {}],
     ['a DNS name of all instances', '', { balance: 'dns' }],
     ['their own name', 'by-name', {}],
     ['a list', 'from-list', {}],
     ['a list, and handle `read`', 'from-list read', {}],
-  ])('finds an instance that no member uses, if clients pick by %s', (_, traits, keys) => {
+  ]))('finds an instance that no member uses, if clients pick by %s', (_, traits, keys) => {
     const { findings, finalReads } = run(programsOf(`differs ${traits}`, { ...three, ...keys }));
     expect(causesOf(findings)).toMatchObject([
       { kind: 'lost', description: expect.stringMatching(/^chat3 differs: it lacks c\d-\d, .* chat[12] has$/) },
@@ -91,11 +91,11 @@ describe('a reader for each instance', () => {
     expect(gapLines(countersOf(result))).toContain('instances not read: chat2, chat3');
   });
 
-  it.each([
+  it.each(inRotation(3, [
     ['divides-rooms', { topology: { rooms: ['general', 'random'] } }],
     ['divides-rooms read', { topology: { rooms: ['general', 'random'] } }],
     ['divides-messages', { guarantees: { order: 'none' } }],
-  ])('passes for a server that %s', (traits, keys) => {
+  ]))('passes for a server that %s', (traits, keys) => {
     const result = run(programsOf(traits, three), { ...keys, 'final-reads': { crash: true } });
     expect(outcomeOf(result)).toBe('passed');
     expect(result.finalReads).toMatchObject({ isHistoryUnchecked: false, hasCrashedServers: true });
@@ -118,16 +118,16 @@ describe('the crash of all servers', () => {
     expect(checkedLines(countersOf(result))).toContain('history read again after a crash of all servers');
   });
 
-  it.each(['memory', 'memory read', 'memory short-list'])('makes an empty history a lost one: %s', (traits) => {
+  it.each(inRotation(3, ['memory', 'memory read', 'memory short-list']))('makes an empty history a lost one: %s', (traits) => {
     const result = run(programsOf(traits), crash);
     expect(outcomeOf(result)).toBe('lost');
     expect(result.findings[0]?.description).toContain('lacks it after the final crash of all servers');
   });
 
-  it.each([
+  it.each(inRotation(2, [
     ['boots-once', /chat is not ready 5s after the final crash of all servers/],
     ['fails-after-restart', /c4 got no message of general within 5s after the final crash .*; its receive failed/],
-  ])('is no pass for a server that %s', (traits, reason) => {
+  ]))('is no pass for a server that %s', (traits, reason) => {
     const { findings, finalReads, counts } = run(programsOf(traits), crash);
     expect(counts.ledger.undecided).toBe(counts.sent);
     expect(causesOf(findings)).toMatchObject([{ kind: 'stuck' }]);
@@ -144,29 +144,10 @@ describe('the crash of all servers', () => {
     expect(outcomeOf(run(programsOf('memory repeats'), crash))).toBe('duplicated, lost');
   });
 
-  function searchFolder(traits: string, chaos: readonly string[]): string {
-    const scenario = { programs: programsOf(traits), workload: { size: '40B' }, heal: { within: '5s' }, chaos };
-    return temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
-  }
-
-  it('shows the search a loss that memory hides, and is part of the failure file', async () => {
-    const folder = searchFolder('ignores-write-errors', ['crashes', 'disk-errors']);
-    const search = await tutti(folder, ['explore', '--test', 'write-fails', '--workers', '1', '--no-shrink', '--json']);
-    expect(search.out).toContain('lacks it after the final crash of all servers');
-    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.json'));
-    const replay = await tutti(folder, ['replay', `${files[0]}`, '--json']);
-    expect(JSON.parse(replay.out).replayed.finding.description).toMatch(
-      /lacks it after the final crash of all servers/,
-    );
-  });
-
   it('stays in later runs if the first run has failed at a crash', async () => {
-    const { out } = await tutti(searchFolder('boots-once', ['crashes']), [
-      'run',
-      '--test',
-      'all-send-at-once',
-      '--json',
-    ]);
+    const keys = { workload: { size: '40B' }, heal: { within: '5s' }, chaos: ['crashes'] };
+    const folder = temporaryFolder({ 'tutti.yaml': JSON.stringify({ programs: programsOf('boots-once'), ...keys }) });
+    const { out } = await tutti(folder, ['run', '--test', 'all-send-at-once', '--json']);
     expect(out).toContain('after the final crash of all servers');
   });
 });

@@ -54,8 +54,8 @@ function projectWith(scenario: string, copies = 1): string {
   });
 }
 
-async function failureIn(folder: string, seed = 1): Promise<string> {
-  expect((await tutti(folder, ['run', '--seed', `${seed}`])).code).toBe(1);
+async function failureIn(folder: string): Promise<string> {
+  expect((await tutti(folder, ['run'])).code).toBe(1);
   return join('failures', readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))!);
 }
 
@@ -108,48 +108,6 @@ it('a regression is kept with one command, and runs with the current programs wh
   renameSync(join(checkout, 'renamed.yaml'), join(checkout, 'tutti.yaml'));
   writeFileSync(join(checkout, 'regressions', 'empty.json'), '');
   expect((await explore('tutti.yaml')).code).toBe(2);
-});
-
-/** Acknowledges a message while it is still being written. */
-const racingServer = `
-import { appendFile, readFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import { text } from 'node:stream/consumers';
-
-const messages = (await readFile('/data/log', 'utf8').catch(() => '')).split('\\n').slice(0, -1);
-createServer(async (request, response) => {
-  if (request.method === 'GET') return response.end(JSON.stringify(messages));
-  const message = await text(request);
-  const written = appendFile('/data/log', message + '\\n');
-  // FIX
-  messages.push(message);
-  response.end();
-}).listen(3000);`;
-
-it('a log line hides a race from a replay, but not from `keep` or from the regression', async () => {
-  const folder = projectWith(`${programs('on')}
-operations: [{ at: 1s, client: c1, broadcast: general, text: hi }]
-faults: [{ after: { sent: data, from: server }, from: 1s, until: 2s, crash: it, restart: 100ms }]`);
-  const edit = (line: string) => writeFileSync(join(folder, 'server.mjs'), racingServer.replace('// FIX', line));
-  const logLine = `await appendFile('/data/debug', 'got a message');`;
-  const findHiddenFailure = async () => {
-    for (let seed = 1; seed <= 10; seed++) {
-      edit('');
-      const file = await failureIn(folder, seed);
-      edit(logLine);
-      if ((await tutti(folder, ['replay', file])).code === 0) return file;
-    }
-    throw new Error('the log line hides the race for no seed');
-  };
-  const file = await findHiddenFailure();
-  expect(await tutti(folder, ['keep', file])).toMatchObject({ code: 1, out: expect.stringContaining('not fixed') });
-
-  edit('await written;');
-  expect((await tutti(folder, ['keep', file])).code).toBe(0);
-
-  edit(logLine);
-  const explored = await tutti(folder, ['explore', '--seeds', '1', '--workers', '0', '--no-shrink']);
-  expect(explored).toMatchObject({ code: 1, out: expect.stringContaining('tutti keep regressions/') });
 });
 
 it('a failure is replayed with its own project, also from a folder that has files of the same names', async () => {

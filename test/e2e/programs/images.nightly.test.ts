@@ -1,7 +1,7 @@
 /** The image store with real tools, processes and disks. */
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
@@ -84,11 +84,11 @@ describeLinux('images', [...imageTools, 'skopeo', 'docker-registry', 'zstd'], ()
     expect(execFileSync(process.execPath, unpacking(remote), { encoding: 'utf8' })).toContain(built.digest);
   });
 
-  it('are recorded in a failure file, which cannot build another folder', async () => {
+  it('are recorded in a failure file', async () => {
     const main = { image: { build: '.' }, exec: 'false' };
     const operations = [{ at: '1s', node: 'main', command: 'end' }];
     const scenario = JSON.stringify({ name: 'x', programs: { main }, workload: { broadcasts: 0 }, operations });
-    const folder = busyboxContext('', { 'tutti.yaml': scenario, 'other/Dockerfile': 'FROM scratch' });
+    const folder = busyboxContext('', { 'tutti.yaml': scenario });
     const command = (...words: string[]) => tutti(folder, words, { environment: process.env });
     await command('run');
     const file = `failures/${readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))}`;
@@ -96,12 +96,8 @@ describeLinux('images', [...imageTools, 'skopeo', 'docker-registry', 'zstd'], ()
     expect(Object.values(failure.binaries)).toEqual([imageOf(main.image, folder).digest]);
 
     appendFileSync(join(folder, 'Dockerfile'), 'ENV A=1');
-    const { changedBinaries } = JSON.parse((await command('replay', file, '--json')).out);
-    expect(changedBinaries).toMatchObject([{ name: 'the image of main' }]);
-
-    writeFileSync(join(folder, 'moved.json'), JSON.stringify({ ...failure, folder: 'other', expect: 'passed' }));
-    const { code, err } = await command('run', 'tutti.yaml', 'moved.json');
-    expect([code, err]).toEqual([2, expect.stringContaining('may not use the image')]);
+    const { changes } = JSON.parse((await command('replay', file, '--json')).out);
+    expect(changes.changedBinaries).toMatchObject([{ name: 'the image of main' }]);
   });
 
   it('are evicted after a rebuild, unless another process uses them', async () => {

@@ -18,8 +18,8 @@ async function initialized(services: object, files: Record<string, string> = {},
     'key.txt': 'hunter/2\n',
     ...files,
   });
-  const { code, out } = await tutti(root, ['init', ...options]);
-  expect(code).toBe(0);
+  const { code, out, err } = await tutti(root, ['init', ...options]);
+  expect(code, err).toBe(0);
   const read = (path: string) => readFileSync(join(root, path), 'utf8');
   return { root, read, out };
 }
@@ -69,7 +69,7 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
       'nats.conf': 'cluster {\n port: 6222\n}\nauthorization: {\n user: shop\n password: "hunter/2"\n}',
       Dockerfile: 'FROM redis:8',
     };
-    const { root, read, out } = await initialized({ db }, files);
+    const { root, read, out } = await initialized({ db }, files, ['--app', 'db']);
     const scenario = scenarioIn(root);
     expect(scenario.programs?.find(({ role }) => role === 'client')?.env.SERVER).toBe(url);
     expect(read('tutti.yaml') + out).not.toContain('hunter');
@@ -97,9 +97,9 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
 
   it('takes a volume that is bound to a folder as a bind mount', async () => {
     const volumes = { store: { driver_opts: { type: 'none', o: 'bind', device: './store' } } };
-    const services = { db: { image: 'redis', volumes: ['store:/data'] } };
+    const services = { chat: { image: 'chat', ports: [80] }, db: { image: 'redis', volumes: ['store:/data'] } };
     const root = temporaryFolder({ 'compose.yaml': JSON.stringify({ services, volumes }), 'store/dump.rdb': '' });
-    expect((await tutti(root, ['init'])).out).not.toContain('service db');
+    expect((await tutti(root, ['init', '--app', 'chat'])).out).not.toContain('service db');
     const scenario = scenarioIn(root);
     expect(JSON.stringify(scenario.programs)).toContain('"store"');
   });

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { catalogue } from '../../../src/scenario/fault-catalogue.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { portableFiles, shippedFiles } from '../../support/shipped.ts';
 
 const isLarge = (file: string) => /^large: true$/m.test(readFileSync(file, 'utf8'));
@@ -25,9 +26,9 @@ it('each fault of a page has an example', () => {
 });
 
 describeLinux('the example', ['redis-server', 'postgres', 'nats-server', 'etcd', 'python3'], () => {
-  it.each(servers)('%s ends as it expects', endsAsExpected);
+  it.each(inRotation(4, servers))('%s ends as it expects', endsAsExpected);
 });
 
 describeLinux('the example with a browser', ['chromium'], () => {
-  it.each(pages)('%s ends as it expects', endsAsExpected);
+  it.each(inRotation(2, pages))('%s ends as it expects', endsAsExpected);
 });

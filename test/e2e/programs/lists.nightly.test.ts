@@ -1,9 +1,11 @@
 /** Clients that report lists: the shipped example, with mistakes from public bug reports. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { reportOf, scenarioOf } from '../../support/json-report.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 type Edit = readonly [before: string, after: string];
@@ -59,7 +61,7 @@ const mistakes: readonly (readonly [name: string, test: string, edits: readonly 
   ],
 ];
 
-it.each(mistakes)('the plan finds %s', async (_, test, edits, output) => {
+it.each(inRotation(3, mistakes))('the plan finds %s', async (_, test, edits, output) => {
   const folder = chatWith(edits, { chaos: ['disconnects'], workload: { size: '40B' } });
   const { entries } = scenarioOf(await reportOf(folder, 'explore', '--test', test, '--no-shrink', '--stop-on-first'));
   const lines = entries.map(({ key, description, timeline }) => `${key.name} ${description} ${timeline.at(-1)?.text}`);

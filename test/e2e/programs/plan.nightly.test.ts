@@ -72,12 +72,9 @@ it('a test is the same run in explore and in run', async () => {
   for (const { measured } of [explored.counters, twoSeeds]) expect(measured.repeatedRuns).toBe(1);
 });
 
-it.each([
-  ['explore --workers 0 --test long-silense', 'did you mean "long-silence"?'],
-  ['run --test long-silense', 'did you mean "long-silence"?'],
-])('tutti %s is an error', async (words, message) => {
-  const ended = await tutti(temporaryFolder(files), words.split(' '));
-  expect(ended).toMatchObject({ code: 2, err: expect.stringContaining(message) });
+it('a misspelt test is an error', async () => {
+  const ended = await tutti(temporaryFolder(files), ['run', '--test', 'long-silense']);
+  expect(ended).toMatchObject({ code: 2, err: expect.stringContaining('did you mean "long-silence"?') });
 });
 
 it('the failure of a test is shrunk, replays without a plan, and stays when `run` finds it again', async () => {

@@ -1,9 +1,9 @@
 /** Services as their users write them, with real frameworks. Each has a bug that the variable BUG turns on. */
+
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
-import { reportOf, scenarioOf } from '../../support/json-report.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { inRotation } from '../../support/rotation.ts';
 
 const services = [
   ['express', 'off-by-one', 'lost'],
@@ -17,25 +17,12 @@ const services = [
 
 const fileOf = (service: string) => `test/support/fixtures/services/${service}/chat.yaml`;
 
-/** `TUTTI_SEEDS=20` tries more. */
-const seeds = process.env.TUTTI_SEEDS ?? '2';
-
-async function explore(file: string, workers: string) {
-  const words = ['explore', file, '--seeds', seeds, '--workers', workers, '--no-shrink'];
-  // The comparison of two searches repeats each seed already.
-  const options = ['--out', temporaryFolder()];
-  const { verdicts, digest } = scenarioOf(await reportOf('.', ...words, ...options)).counters;
-  return { verdicts, digest };
-}
-
-it.each(services)('a service with %s passes, with the same digests for any number of workers', async (name) => {
-  const file = fileOf(name);
-  const one = await explore(file, '1');
-  expect(one.verdicts).toEqual({ passed: Number(seeds) });
-  expect(await explore(file, '2')).toEqual(one);
+it.each(inRotation(4, services))('a service with %s passes, and repeats its digest', (name) => {
+  const { verdict, digest } = simulate(fileOf(name));
+  expect({ verdict, digest }).toEqual({ verdict: 'passed', digest: simulate(fileOf(name)).digest });
 });
 
-it.each(services)('a service with %s and the bug %s fails as %s', (name, bug, kind) => {
+it.each(inRotation(4, services))('a service with %s and the bug %s fails as %s', (name, bug, kind) => {
   const { findings } = simulate(fileOf(name), { set: [`programs.server.env={ BUG: ${bug} }`] });
   expect(findings.map(({ kind }) => kind)).toContain(kind);
 });

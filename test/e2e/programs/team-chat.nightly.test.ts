@@ -1,8 +1,10 @@
 /** Broken twins of the shipped chat with an SDK. `examples.nightly.test.ts` shows that the chat itself passes. */
+
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
 import { parseReport, scenarioOf } from '../../support/json-report.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function run(file: string, ...options: string[]) {
@@ -17,10 +19,12 @@ it("finds the example's bug, and leaves the caches of clients out of the timelin
   expect(entry?.timeline.map(({ text }) => text).join()).not.toContain('-general.json');
 });
 
-it.each([
-  ['deletion-not-saved', 'restarts+changes', 'deletion-missed'],
-  ['download-restores', 'large-messages+changes', 'edit-reverted'],
-])('finds %s in %s', async (variant, test, check) => {
+it.each(
+  inRotation(2, [
+    ['deletion-not-saved', 'restarts+changes', 'deletion-missed'],
+    ['download-restores', 'large-messages+changes', 'edit-reverted'],
+  ]),
+)('finds %s in %s', async (variant, test, check) => {
   const sets = ['server', 'client'].flatMap((name) => ['--set', `programs.${name}.env.VARIANT=${variant}`]);
   const { out } = await run('test/bench/bugs/changes/tutti.yaml', '--test', test, ...sets, '--json');
   expect(scenarioOf(parseReport(out)).entries.flatMap(({ checks }) => checks)).toContain(check);

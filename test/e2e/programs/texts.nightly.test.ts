@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { replay, simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { runExploration } from '../../support/exploration.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const sseClient = join(import.meta.dirname, '../../../scenarios/clients/sse.mjs');
@@ -48,13 +49,15 @@ const chaos = { chaos: [], heal: { within: '10s' } };
 const warning = { verdict: 'inconclusive', questions: [{ kind: 'no-effect' }], passes: true };
 const failure = { verdict: 'failed', passes: false };
 
-it.each([
-  ['response.writeHead(413).end()', { passes: true }],
-  ['request.socket.destroy()', warning],
-  ['undefined', warning],
-  ['response.end()', failure],
-  ['process.exit(1)', failure],
-])('a large message that gets %s is %j', async (onLarge, outcome) => {
+it.each(
+  inRotation(5, [
+    ['response.writeHead(413).end()', { passes: true }],
+    ['request.socket.destroy()', warning],
+    ['undefined', warning],
+    ['response.end()', failure],
+    ['process.exit(1)', failure],
+  ]),
+)('a large message that gets %s is %j', async (onLarge, outcome) => {
   expect(await outcomeOf('large-messages', chat(onLarge, chaos))).toMatchObject(outcome);
 });
 

@@ -79,11 +79,11 @@ async function replayWith(file: string, bugs: string) {
 }
 
 it('each of two bugs has one file, even if its run is repeated, and shrinks to its own message', async () => {
-  const { run, failureFiles, fileOf } = await projectWith('drops alters');
+  const { folder, run, failureFiles, fileOf } = await projectWith('drops alters');
   await run('1');
   expect(failureFiles()).toHaveLength(2);
   const found = loadFailure(fileOf('c1-3'));
-  const small = shrink(found);
+  const small = shrink(found, { scenario: join(folder, 'tutti.yaml') });
   expect(small.finding.key).toEqual(found.finding.key);
   expect(small.counterexample?.elements).toMatchObject([
     // The crash stays, because shrinking keeps the entry's name.

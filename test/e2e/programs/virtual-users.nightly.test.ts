@@ -1,10 +1,12 @@
 /** Many users in one process. `test/e2e/programs/client-libraries.nightly.test.ts` runs them in each language. */
+
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { replay, shrink, simulate } from '../../../src/api/index.ts';
 import { tutti } from '../../support/command.ts';
 import { chatProgram, outcomeOf } from '../../support/fixture-chat.ts';
 import { reportOf, scenarioOf } from '../../support/json-report.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const program = (name: string) => ({ run: resolve(`test/support/fixtures/virtual-users/${name}.mjs`) });
@@ -96,11 +98,13 @@ describe('the plan', () => {
     expect(out).toContain('a-crowd-is-present');
   });
 
-  it.each([
-    ['batch-skips', 'a-crowd-is-present', 24],
-    ['storm-sheds-catch-up', 'reconnects-in-a-crowd/all-clients', 24],
-    ['one-socket-per-user', 'all-send-at-once', 3],
-  ])('finds %s in %s, with %i clients', async (bug, test, clients) => {
+  it.each(
+    inRotation(3, [
+      ['batch-skips', 'a-crowd-is-present', 24],
+      ['storm-sheds-catch-up', 'reconnects-in-a-crowd/all-clients', 24],
+      ['one-socket-per-user', 'all-send-at-once', 3],
+    ]),
+  )('finds %s in %s, with %i clients', async (bug, test, clients) => {
     const folder = folderOf(bug, { users: 12, devices: 2 });
     const { verdict, entries } = scenarioOf(await reportOf(folder, 'run', '--test', test));
     expect(verdict).toBe('failed');

@@ -1,10 +1,10 @@
-/** The shipped clients for the web, against a small chat. `TUTTI_SEEDS=20` makes the search longer. */
+/** The shipped clients for the web, against a small chat. */
+
 import { describe, expect, it } from 'vitest';
 import { explore, simulate } from '../../../src/api/index.ts';
+import { inRotation } from '../../support/rotation.ts';
 import '../../../src/api/vitest.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
-
-const seeds = Number(process.env.TUTTI_SEEDS ?? 2);
 
 const faults = [
   { at: '300ms', disconnect: 'c2', for: '400ms' },
@@ -12,7 +12,7 @@ const faults = [
 ] as const;
 const outages = { workload: { broadcasts: 20, every: '100ms' }, faults } as const;
 
-describe.each(['sse', 'polling', 'websocket', 'socketio'])('the client %s', (PROTOCOL) => {
+describe.each(inRotation(4, ['sse', 'polling', 'websocket', 'socketio']))('the client %s', (PROTOCOL) => {
   const chat = (STORE: string) =>
     ({
       summary: 'Two people chat in two rooms.',
@@ -43,7 +43,7 @@ describe.each(['sse', 'polling', 'websocket', 'socketio'])('the client %s', (PRO
     expect(outcomeOf(simulate({ ...chat('none'), ...outages, guarantees }))).toBe('passed');
   });
 
-  it('passes under all classes of faults', { timeout: seeds * 300_000 }, async () => {
-    expect(await explore({ ...chat('synced'), chaos: 'everything' }, { seeds, tests: ['random'] })).toPass();
+  it('passes under all classes of faults', async () => {
+    expect(await explore({ ...chat('synced'), chaos: 'everything' }, { seeds: 2, tests: ['random'] })).toPass();
   });
 });

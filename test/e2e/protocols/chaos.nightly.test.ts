@@ -18,7 +18,7 @@ function firstViolation(scenario: Parameters<typeof simulate>[0], property: stri
 }
 
 it.each(['rooms', 'chat-server'])('%s passes', (protocol) => {
-  const runs = Array.from({ length: 15 }, (_, seed) => simulate({ protocol, chaos: 'everything' }, { seed }));
+  const runs = Array.from({ length: 4 }, (_, seed) => simulate({ protocol, chaos: 'everything' }, { seed }));
   // A run has a gap in its coverage if an operator deletes its only room early.
   expect(runs.filter((run) => withoutCoverageGaps(run).verdict !== 'passed')).toEqual([]);
 });

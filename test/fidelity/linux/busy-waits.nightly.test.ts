@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { reasonOf } from '../../support/results.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { compile, describeLinux } from './compare.ts';
 
@@ -12,21 +13,23 @@ describeLinux('a thread that waits in user space', ['gcc'], () => {
   const compiled = () => compile('busy-waits.c', { flags: ['-O1'] });
   const waitedMs = ([line]: readonly string[]) => Number(/^done after (\d+) ms$/.exec(line ?? '')?.[1]);
 
-  it.each([
-    'flag',
-    'pause',
-    'mutex',
-    'spinlock',
-    'backoff',
-    ...onX86('statistics'),
-    'clock',
-    'counter',
-    'yield',
-    'count-and-yield',
-    'signal',
-    'process',
-    'turns',
-  ])('lets time advance and others run, in the same way each time: %s', (how) => {
+  it.each(
+    inRotation(4, [
+      'flag',
+      'pause',
+      'mutex',
+      'spinlock',
+      'backoff',
+      ...onX86('statistics'),
+      'clock',
+      'counter',
+      'yield',
+      'count-and-yield',
+      'signal',
+      'process',
+      'turns',
+    ]),
+  )('lets time advance and others run, in the same way each time: %s', (how) => {
     const folder = compiled();
     const [first, second] = [wait(folder, how), wait(folder, how)];
     expect(waitedMs(first.lines)).toBeGreaterThanOrEqual(30);
@@ -76,16 +79,18 @@ describeLinux('a thread that computes', ['gcc'], () => {
 });
 
 describeLinux('a loop that waits for computing to take time', ['gcc'], () => {
-  it.each([
-    ['monotonic', 'store', 2, 1e3, 0],
-    ['monotonic', 'store', 2, 1e8, 0],
-    ['monotonic', 'store', 10, 1e6, 0],
-    ['monotonic', 'store', 1.5, 1e6, 1],
-    ['monotonic', 'store', 2, 1e6, 1_000],
-    ['monotonic', 'getcpu', 2, 1e5, 100],
-    ['processor', 'store', 2, 1e7, 0],
-    ['counter', 'store', 2, 1e6, 0],
-  ])('ends, in the same way each time: %s clock, %s, factor %d, %d ns, after %d reads', (...args) => {
+  it.each(
+    inRotation(4, [
+      ['monotonic', 'store', 2, 1e3, 0],
+      ['monotonic', 'store', 2, 1e8, 0],
+      ['monotonic', 'store', 10, 1e6, 0],
+      ['monotonic', 'store', 1.5, 1e6, 1],
+      ['monotonic', 'store', 2, 1e6, 1_000],
+      ['monotonic', 'getcpu', 2, 1e5, 100],
+      ['processor', 'store', 2, 1e7, 0],
+      ['counter', 'store', 2, 1e6, 0],
+    ]),
+  )('ends, in the same way each time: %s clock, %s, factor %d, %d ns, after %d reads', (...args) => {
     const folder = compile('calibration.c', { flags: ['-O1'] });
     const calibrate = () => runAlone(folder, `main ${args.join(' ')}`, { key: 'exec', limits: { handler: '3s' } });
     const { lines, result } = calibrate();

@@ -1,57 +1,83 @@
-/** Common servers, started as in a real deployment. */
-
+/** The other servers, and the clients of `scenarios/clients` under random faults. */
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { prepareScenario } from '../../../src/api/inputs.ts';
-import { run } from '../../../src/run/index.ts';
-import { caseOfSeed } from '../../../src/search/load/generated.ts';
-import type { TraceEntry } from '../../../src/simulator/index.ts';
+import { simulate } from '../../../src/api/index.ts';
+import { findBinary } from '../../../src/programs/binaries.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { describeLinux } from '../linux/compare.ts';
-import { folderOf, servers, whyNotInstalled } from './catalogue.ts';
+import { describeServer, type Server, scenarioOf } from './suite.ts';
 
-/** Also counts the messages that were first delivered before the first restart, and after the last one. */
-function runScenario(folder: string) {
-  const prepared = prepareScenario(join(folder, 'tutti.yaml'), {});
-  const delivered = new Set<string>();
-  const countsAtCrashes: number[] = [];
-  const record = (entry: TraceEntry) => {
-    if (entry.what === 'crash' || entry.what === 'power-loss') countsAtCrashes.push(delivered.size);
-    if (entry.what === 'observe' && entry.name === 'delivered') delivered.add(entry.detail[2].id);
-  };
-  const result = run({ system: prepared, case: caseOfSeed(prepared, prepared.scenario.seed), tracer: { record } });
-  return { ...result, before: countsAtCrashes[0] ?? 0, after: delivered.size - (countsAtCrashes.at(-1) ?? 0) };
+function whyNatsIsTooOld(): string | undefined {
+  const version = execFileSync(findBinary('nats-server', '.')!, ['--version'], { encoding: 'utf8' }).trim();
+  return /\bv(1\.|2\.\d\.)/.test(version) ? `sync_interval needs NATS 2.10 or newer, found ${version}` : undefined;
 }
 
-for (const server of servers) {
-  const reason = whyNotInstalled(server.name);
-  if (reason !== undefined && !server.isInstalledByCi) {
-    it.skip(`${server.name}: ${reason}`, () => {});
-    continue;
-  }
-  describeLinux(server.name, [() => reason], () => {
-    it('delivers messages, survives a restart, and repeats its digest', { timeout: 3_600_000 }, () => {
-      const folder = folderOf(server);
-      const { verdict, questions, findings, crashes, before, after, persistence, digest } = runScenario(folder);
-      expect({ verdict, questions, findings, crashes }).toEqual({
-        verdict: 'passed',
-        questions: [],
-        findings: [],
-        crashes: [],
-      });
-      expect(before, 'messages before the restart').toBeGreaterThan(0);
-      expect(after, 'messages after the restart').toBeGreaterThan(0);
-      expect(['tested', 'not-claimed']).toContain(persistence);
-      expect(runScenario(folder).digest).toBe(digest);
-    });
+function whyKafkaIsMissing(): string | undefined {
+  return existsSync(join(import.meta.dirname, 'kafka/libs')) ? undefined : 'Kafka is not installed';
+}
 
-    if (server.name === 'ejabberd')
-      it('gets no private file of the real machine', () => {
-        const exec =
-          'true || ejabberdctl; cd /etc/ejabberd; cmp ejabberd.yml /usr/share/ejabberd/ejabberd.yml.example; ls';
-        const { lines } = runAlone(temporaryFolder({ 'package.json': '{}' }), '', { key: 'exec', program: { exec } });
-        expect(lines).toEqual(['ejabberd.yml', 'ejabberdctl.cfg', 'inetrc', 'modules.d']);
-      });
+const nats = ['nats-server', whyNatsIsTooOld];
+const kafka = ['java', whyKafkaIsMissing];
+
+/** MongoDB syncs its journal every 100 ms even with this setting, so the power loss must come in a burst. */
+const unsafeMongodb = [
+  'programs.init.env.JOURNAL="no"',
+  'workload={ broadcasts: 60, every: 10ms }',
+  'faults=[{ at: 550ms, power-loss: db, restart: 200ms }]',
+];
+
+const servers: readonly Server[] = [
+  { name: 'kafka', needs: kafka, unsafe: ['programs.kafka.env.FLUSH="1000000"'] },
+  { name: 'rabbitmq', needs: ['rabbitmq-server'], unsafe: ['programs.rabbit.tmpfs=[/var/lib/rabbitmq/mnesia]'] },
+  { name: 'mongodb', needs: ['mongod'], unsafe: unsafeMongodb },
+  { name: 'mosquitto', needs: ['mosquitto'], unsafe: ['programs.broker.tmpfs=[/var/lib/mosquitto]'] },
+  { name: 'nats', needs: nats, unsafe: ['programs.nats.env.SYNC=2m', 'heal.within=15s'] },
+  { name: 'etcd', needs: ['etcd'] },
+  { name: 'nginx', needs: ['nginx'] },
+  { name: 'sqlite', needs: ['python3'], unsafe: ['programs.server.env.SYNCHRONOUS=normal', 'heal.within=8s'] },
+  { name: 'python', needs: ['python3'], unsafe: ['programs.server.env.SYNC="false"', 'heal.within=3s'] },
+  { name: 'java', needs: ['javac'], unsafe: ['programs.server.env.SYNC="false"', 'heal.within=3s'] },
+  { name: 'node-cluster', needs: ['node'] },
+  { name: 'bun', needs: ['bun'] },
+  { name: 'deno', needs: ['deno'] },
+  { name: 'rails', needs: ['puma'] },
+];
+
+for (const server of inRotation(5, servers)) describeServer(server);
+
+const withoutDiskErrors = '[network, disconnects, deploys, crashes, power-loss, clocks]';
+
+/** `chaos` has the fault classes that the server claims to survive. */
+const clients = [
+  { name: 'rabbitmq', needs: ['rabbitmq-server'], chaos: withoutDiskErrors },
+  { name: 'mongodb', needs: ['mongod'], chaos: 'everything' },
+  { name: 'nats', needs: nats, chaos: withoutDiskErrors },
+  { name: 'postgres', needs: ['postgres'], chaos: 'everything' },
+  { name: 'kafka', needs: kafka, chaos: withoutDiskErrors },
+  { name: 'mosquitto', needs: ['mosquitto'], chaos: '[network, disconnects, deploys, clocks]' },
+  { name: 'redis', needs: ['redis-server'], chaos: withoutDiskErrors },
+];
+
+for (const { name, needs, chaos } of inRotation(7, clients)) {
+  describeLinux(`the shipped client of ${name}`, needs, () => {
+    it('passes under random faults', () => {
+      const set = [`chaos=${chaos}`, 'faults=[]', 'workload={}', 'disk={}', 'heal={}'];
+      // Seed 1 has no faults.
+      const { verdict, questions, findings, faults } = simulate(scenarioOf(name), { set, seed: 2 });
+      expect({ verdict, questions, findings }).toEqual({ verdict: 'passed', questions: [], findings: [] });
+      expect(faults.size).toBeGreaterThan(0);
+    });
   });
 }
+
+describeLinux('a package whose configuration has a password', ['ejabberdctl'], () => {
+  it('gets the template, and no private file of the real machine', () => {
+    const exec = 'true || ejabberdctl; cd /etc/ejabberd; cmp ejabberd.yml /usr/share/ejabberd/ejabberd.yml.example; ls';
+    const { lines } = runAlone(temporaryFolder({ 'package.json': '{}' }), '', { key: 'exec', program: { exec } });
+    expect(lines).toEqual(['ejabberd.yml', 'ejabberdctl.cfg', 'inetrc', 'modules.d']);
+  });
+});

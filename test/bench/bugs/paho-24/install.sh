@@ -1,2 +1,2 @@
-python3 -m pip install -q --target buggy paho-mqtt==1.0
-python3 -m pip install -q --target fixed paho-mqtt==1.1
+/usr/bin/python3 -m pip install -q --target buggy paho-mqtt==1.0
+/usr/bin/python3 -m pip install -q --target fixed paho-mqtt==1.1

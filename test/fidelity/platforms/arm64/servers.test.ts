@@ -1,4 +1,4 @@
-/** Short runs of real servers, because emulation is slow. On x86-64, `test/fidelity/linux` has longer ones. */
+/** Short runs of real servers, because emulation is slow. On x86-64, `test/fidelity/servers` has longer ones. */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,8 +16,8 @@ const slowHandlers = 'limits.handler=300s';
 const short = ['workload={ broadcasts: 6, every: 100ms }', 'heal.within=15s', slowHandlers];
 
 const servers = {
-  Redis: ['test/fidelity/servers/redis/redis.yaml', powerLoss('redis')],
-  Postgres: ['test/fidelity/servers/postgres/postgres.yaml', powerLoss('db')],
+  Redis: ['test/fidelity/servers/redis/tutti.yaml', powerLoss('redis')],
+  Postgres: ['test/fidelity/servers/postgres/tutti.yaml', powerLoss('db')],
   'NATS, in Go,': ['test/fidelity/platforms/arm64/nats.yaml'],
   'a Python server with Python clients': ['scenarios/examples/linux/sqlite/sqlite-full.yaml', powerLoss('server')],
 } as const;

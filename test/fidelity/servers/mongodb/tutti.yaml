@@ -4,7 +4,8 @@ programs:
   db:
     setup: mkdir -p /data/db
     exec: mongod --replSet chat --bind_ip_all
-  init: { run: ./init.mjs, after: [db] }
+    restart: 1s
+  init: { run: ./init.mjs, after: [db], reliable: true, env: { JOURNAL: "yes" } }
   client:
     run: ../../../../scenarios/clients/mongodb.mjs
     role: client

@@ -4,7 +4,8 @@ programs:
   broker:
     exec: mosquitto -c /etc/mosquitto/mosquitto.conf
     user: root
-    files: { /etc/mosquitto/conf.d/chat.conf: "listener 1883\nallow_anonymous true\n" }
+    restart: 1s
+    files: { /etc/mosquitto/conf.d/chat.conf: "listener 1883\nallow_anonymous true\nmax_queued_messages 0\n" }
   client:
     run: ../../../../scenarios/clients/mqtt.mjs
     role: client

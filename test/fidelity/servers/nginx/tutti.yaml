@@ -5,7 +5,7 @@ programs:
     user: root
     files:
       /etc/nginx/sites-available/default: "server { listen 80; location / { proxy_pass http://backend:3000; } }"
-  backend: { run: ../http-backend.mjs }
+  backend: { run: ./backend.mjs }
   client: { run: ../http-client.mjs, role: client, count: 2, after: [proxy, backend] }
 topology: { rooms: [general] }
 workload: { broadcasts: 20, every: 100ms }

@@ -1,10 +1,11 @@
 name: rabbitmq
-summary: Quorum queues. c2 is offline at the crash, so its messages come from the disk.
+summary: Quorum queues. c2 is offline at the power loss, so its messages come from the disk.
 programs:
   rabbit:
     exec: rabbitmq-server
     user: rabbitmq
     ready: 5672
+    restart: 1s
     files: { /etc/rabbitmq/rabbitmq.conf: "loopback_users = none\n" }
   client:
     run: ../../../../scenarios/clients/rabbitmq.mjs
@@ -17,5 +18,5 @@ workload: { broadcasts: 30, every: 200ms, senders: [c1] }
 guarantees: { to: subscribed, delivery: at-least-once, order: none }
 faults:
   - { at: 2500ms, disconnect: c2, for: 1s }
-  - { at: 3s, crash: rabbit, restart: 200ms }
+  - { at: 3s, power-loss: rabbit, restart: 200ms }
 heal: { within: 30s }

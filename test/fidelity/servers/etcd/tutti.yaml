@@ -8,6 +8,7 @@ programs:
       --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://$HOSTNAME:2380
       --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://$HOSTNAME:2379
       --initial-cluster etcd1=http://etcd1:2380,etcd2=http://etcd2:2380,etcd3=http://etcd3:2380
+    ready: http://localhost:2379/health
   client: { run: ../../../../scenarios/examples/linux/etcd/client.mjs, role: client, count: 2, after: [etcd] }
 topology: { rooms: [general] }
 workload: { broadcasts: 20, every: 200ms }

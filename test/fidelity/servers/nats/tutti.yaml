@@ -1,3 +1,5 @@
+name: nats
+summary: Three NATS servers keep every acknowledged message through a crash of one and a power loss of all.
 programs:
   nats:
     exec: nats-server -c nats.conf --name $HOSTNAME
@@ -14,4 +16,8 @@ programs:
     count: 2
     after: [nats]
     env: { SERVER: "nats://nats1,nats://nats2,nats://nats3" }
-chaos: [network, disconnects, deploys, crashes, power-loss, clocks]
+topology: { rooms: [general] }
+workload: { broadcasts: 16, every: 500ms }
+faults:
+  - { every: 2100ms..4s, until: 4s, crash: nats, restart: 300ms }
+  - { at: 7s, power-loss: [nats1, nats2, nats3], restart: 300ms }

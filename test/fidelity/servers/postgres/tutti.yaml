@@ -2,7 +2,11 @@ name: postgres
 summary: Postgres keeps every acknowledged message through crashes and power losses.
 programs:
   db:
-    exec: postgres -D /data -h 0.0.0.0 -B 2MB -N 20 -c recovery_init_sync_method=syncfs
+    exec: >
+      exec postgres -D /data -h 0.0.0.0 -B 2MB -N 20 -c recovery_init_sync_method=syncfs
+      -c synchronous_commit=$SYNC -c wal_writer_delay=10s
+    env: { SYNC: "on" }
+    restart: 1s
     setup: |
       initdb -D /data -U postgres -A trust --locale=C --wal-segsize=1 --no-sync
       echo 'host all all all trust' >> /data/pg_hba.conf

@@ -1,9 +1,0 @@
-name: tokio
-summary: axum on tokio's runtime with several threads, with the messages in a file.
-programs:
-  server: { exec: ./target/release/server, ready: 3000 }
-  client: { run: ../http-client.mjs, role: client, count: 2, after: [server], env: { SERVER: "http://server:3000" } }
-topology: { rooms: [general] }
-workload: { broadcasts: 30, every: 200ms }
-faults: [{ at: 2s, crash: server, restart: 200ms }]
-heal: { within: 10s }
