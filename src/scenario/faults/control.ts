@@ -24,6 +24,8 @@ export interface FaultTarget {
   readonly state: 'up' | 'paused' | 'down';
   readonly incarnation: number;
   readonly retired: boolean;
+  /** The process runs, but has reported with `failure()` that it needs a restart. */
+  readonly hasStopped?: boolean;
   readonly isRecovering?: boolean;
   readonly tabFault?: TabFault | undefined;
   /**

@@ -70,7 +70,7 @@ describe('the adversary', () => {
   });
 
   it.each([
-    ['rooms', 6],
+    ['rooms', 24],
     ['viewstamped-replication', 8],
     ['uniform-reliable', 60],
   ])('is not needed to repeat a run of %s', (protocol, count) => {
@@ -89,6 +89,17 @@ describe('the adversary', () => {
       executeCase(prepared, each).result.findings.some((finding) => finding.check === check),
     );
     expect(failing).toBeDefined();
+  });
+
+  // About one seed of 30 finds each.
+  it.each([
+    ['a corrupt log of the only node that two quorums share', 'bad-frame-is-end'],
+    ['a change of voters that is cut off in its last round', 'change-without-joint'],
+  ])('finds %s', (_, mutant) => {
+    const prepared = prepareScenario({ protocol: 'rooms', chaos: 'everything' }, { mutant });
+    const fails = (seed: number) =>
+      executeCase(prepared, caseOfSeed(prepared, String(seed))).result.verdict === 'failed';
+    expect(Array.from({ length: 250 }, (_, nth) => 1 + nth).some(fails)).toBe(true);
   });
 
   it.each([

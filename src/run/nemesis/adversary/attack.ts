@@ -51,6 +51,8 @@ export class Attack {
   readonly victims: readonly FaultTarget[];
   /** The other nodes. */
   readonly clients: readonly FaultTarget[];
+  /** The nodes that the adversary can give a command. */
+  readonly commandedNodes: readonly FaultTarget[];
   /** All nodes, by shard, tier or role. */
   readonly groups: readonly (readonly FaultTarget[])[];
   /** The node that last reported that it leads. */
@@ -74,6 +76,7 @@ export class Attack {
     this.nodes = nodes;
     this.victims = servers.length > 0 ? servers : nodes;
     this.clients = nodes.filter((node) => !this.victims.includes(node));
+    this.commandedNodes = nodes.filter(({ name }) => settings.commands.some(({ node }) => node === name));
     this.groups = groupBy(nodes, failureGroupOf);
   }
 
@@ -151,12 +154,18 @@ export class Attack {
     sendOne(count);
   }
 
-  /** Gives the node one of its commands, if it has any. */
+  /** Gives the node one of its commands, or a few in a row, so that one arrives while another is in progress. */
   command(random: RandomStream, { id, name }: FaultTarget): void {
     const commands = this.#options.settings.commands.filter(({ node }) => node === name);
     if (commands.length === 0) return;
-    const { operation } = random.oneOf(commands);
-    this.whenAlone(() => this.#options.perform(id, operation));
+    const give = (left: number) => {
+      const { operation } = random.oneOf(commands);
+      this.whenAlone(() => {
+        this.#options.perform(id, operation);
+        if (left > 1) give(left - 1);
+      });
+    };
+    give(random.oneOf([1, 1, 2, 3]));
   }
 
   /** Waits for a microsecond without other events, because a replay could order those before or after `act`. */

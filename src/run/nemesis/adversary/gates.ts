@@ -11,7 +11,7 @@ import type { ChosenFault } from '../chosen-faults.ts';
 import type { Attack, Tactic } from './attack.ts';
 import type { RareEvent } from './rare-events.ts';
 import { Reactions } from './reactions.ts';
-import { maxBlockedKinds, someOf } from './rules.ts';
+import { isOneWay, maxBlockedKinds, someOf } from './rules.ts';
 
 interface Habits {
   readonly linkRules: readonly number[];
@@ -90,8 +90,7 @@ export class Gates implements Tactic {
     const rule = this.#drawLinkRule();
     if (rule === undefined) return;
     this.#close('sides', rule, farSide, nearSide);
-    const step = this.#attack.ruleAt(rule);
-    if ('cut' in step && step.cut.kind === 'one-way') this.#close('sides', rule, nearSide, farSide);
+    if (isOneWay(this.#attack.ruleAt(rule))) this.#close('sides', rule, nearSide, farSide);
   }
 
   #changeLinksOf(node: FaultTarget): void {

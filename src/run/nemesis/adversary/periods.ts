@@ -19,6 +19,8 @@ import type { Attack, Tactic } from './attack.ts';
 import type { RareEvent } from './rare-events.ts';
 import { maxBlockedKinds, someOf } from './rules.ts';
 
+const gatewayBridgePercent = 85;
+
 function drawHabits(random: RandomStream, { rules }: Attack) {
   return {
     linkRules: someOf(random, rules.links),
@@ -183,14 +185,20 @@ export class Periods implements Tactic {
     return [victim, ...random.shuffled(others).slice(0, size - 1)];
   }
 
-  /** Clients are on either side, so that the two sides get different messages. */
+  /**
+   * Clients are on either side, so that the two sides get different messages. Gateways mostly reach both sides,
+   * because a minority of the servers behind them would otherwise get no messages at all.
+   */
   #drawSides(): Sides {
     const random = this.#random;
     const { nodes, victims } = this.#attack;
     const target = [...this.#minority];
     const other: FaultTarget[] = [];
+    const group = this.#minority.flatMap((node) => this.#attack.groupOf(node));
     for (const node of nodes) {
-      if (this.#minority.includes(node) || random.chance(this.#habits.bridgePercent)) continue;
+      const isInFront = node.spec.role === 'gateway' && !group.includes(node);
+      const bridgePercent = isInFront ? gatewayBridgePercent : this.#habits.bridgePercent;
+      if (this.#minority.includes(node) || random.chance(bridgePercent)) continue;
       const isWithMinority = !victims.includes(node) && random.chance(40);
       (isWithMinority ? target : other).push(node);
     }

@@ -59,7 +59,7 @@ function kindOfEvent(event: TriggerEvent): string | undefined {
     case 'operation':
       return event.detail.kind;
     case 'observe':
-      return event.name;
+      return event.name === 'sometimes' ? event.detail[0] : event.name;
     case 'detection':
       return event.what;
     default:

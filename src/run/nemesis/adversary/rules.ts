@@ -1,4 +1,5 @@
 /** Sorts the rules with `when: adversary` by what a strategy can do with them. A rule is an index into the faults. */
+import { retiresNode } from '../../../scenario/faults/action.ts';
 import { kindOf } from '../../../scenario/faults/index.ts';
 import type { FaultRule } from '../../../scenario/index.ts';
 import type { RandomStream } from '../../../simulator/random/index.ts';
@@ -10,8 +11,10 @@ type Use =
   | 'kinds'
   | 'delays'
   | 'crashes'
-  /** Damages a disk for good, as far as `model.lost` and `model.damaged` allow. */
-  | 'damage'
+  /** Destroys a disk, as far as `model.lost` allows. */
+  | 'wipes'
+  /** Corrupts a file, as far as `model.damaged` allows. */
+  | 'rot'
   /** Can hit only clients, such as a disconnect. */
   | 'clients'
   /** Any other fault of a node, such as a pause or a clock step. */
@@ -25,7 +28,8 @@ export function sortRules(rules: readonly FaultRule[]): SortedRules {
     kinds: [],
     delays: [],
     crashes: [],
-    damage: [],
+    wipes: [],
+    rot: [],
     clients: [],
     nodes: [],
   };
@@ -38,8 +42,21 @@ function useOf(rule: FaultRule): Use {
   if ('cut' in rule) return 'packets' in rule && rule.packets !== undefined ? 'kinds' : 'links';
   if ('restart' in rule) return 'crashes';
   if (rule.verb === 'grey') return 'delays';
-  if (budget !== undefined) return 'damage';
+  if (budget !== undefined) return retiresNode(rule) ? 'wipes' : 'rot';
   return category === 'client' ? 'clients' : 'nodes';
+}
+
+export function isOneWay(rule: FaultRule): boolean {
+  return 'cut' in rule && rule.cut.kind === 'one-way';
+}
+
+/** A rule for links. It mostly loses the packets of both directions, because held ones would bring a node up to date. */
+export function lossyCutOf(
+  attack: { rules: SortedRules; ruleAt(rule: number): FaultRule },
+  random: RandomStream,
+): number {
+  const weightOf = (rule: FaultRule) => (isOneWay(rule) ? 1 : 6) * (rule.verb === 'clog' ? 1 : 6);
+  return random.weighted(attack.rules.links.map((rule) => [weightOf(attack.ruleAt(rule)), rule]));
 }
 
 /** With more blocked kinds of packets, hardly any exchange would complete. */

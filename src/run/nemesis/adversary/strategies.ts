@@ -5,12 +5,16 @@
 
 import { retiresNode } from '../../../scenario/faults/action.ts';
 import type { RandomStream } from '../../../simulator/random/index.ts';
+import { AlternatingQuorums, groupsWithMinority } from './alternating-quorums.ts';
 import type { Attack, Tactic } from './attack.ts';
 import { crashAtRandomTimes, crashAtRareEvents, crashSoleHolders } from './crashes.ts';
+import { corruptFiles, restartStoppedNodes, wipeDisks } from './disks.ts';
 import { Gates } from './gates.ts';
+import { InterruptedCommands } from './interrupted-commands.ts';
 import { burstsAndCommands, steadyMessages } from './messages-and-commands.ts';
 import { Periods } from './periods.ts';
-import { diskDamage, faultsOfClients, faultsOfServers, latePackets } from './random-faults.ts';
+import { latePackets, randomFaults } from './random-faults.ts';
+import { ShortReigns } from './short-reigns.ts';
 
 interface Strategy {
   readonly name: string;
@@ -22,35 +26,45 @@ interface Strategy {
 
 const periods = (attack: Attack, random: RandomStream) => new Periods(attack, random);
 const gates = (attack: Attack, random: RandomStream) => new Gates(attack, random);
+const interruptedCommands = (attack: Attack, random: RandomStream) => new InterruptedCommands(attack, random);
+const alternatingQuorums = (attack: Attack, random: RandomStream) => new AlternatingQuorums(attack, random);
+const shortReigns = (attack: Attack, random: RandomStream) => new ShortReigns(attack, random);
+const diskTactics = [corruptFiles, restartStoppedNodes];
 
 const hasGates = ({ rules }: Attack) => rules.links.length + rules.kinds.length > 0;
 /** The other strategies cover the gates, but no disconnects. */
 const needsRandomFaults = (attack: Attack) => !hasGates(attack) || attack.rules.clients.length > 0;
-const hitsOnlyClients = ({ rules, clients }: Attack) =>
-  clients.length > 0 &&
-  rules.clients.length > 0 &&
-  rules.links.length + rules.crashes.length + rules.nodes.length === 0;
 const hasCrashes = ({ rules }: Attack) => rules.crashes.length > 0;
 const hasPermanentCrashes = (attack: Attack) => attack.rules.crashes.some((rule) => retiresNode(attack.ruleAt(rule)));
+
+const hasChangingQuorums = (attack: Attack) =>
+  attack.rules.links.length > 0 && !hasPermanentCrashes(attack) && groupsWithMinority(attack).length > 0;
 
 const strategies: readonly Strategy[] = [
   {
     name: 'isolated minorities',
-    weight: 6,
+    weight: 8,
     isPossible: hasGates,
-    tactics: [periods, latePackets, diskDamage, steadyMessages],
+    tactics: [periods, latePackets, wipeDisks, steadyMessages, ...diskTactics],
   },
+  {
+    name: 'alternating quorums',
+    weight: 4,
+    isPossible: hasChangingQuorums,
+    tactics: [alternatingQuorums],
+  },
+  { name: 'short reigns', weight: 2, isPossible: hasChangingQuorums, tactics: [shortReigns] },
   {
     name: 'gates',
     weight: 2,
     isPossible: hasGates,
-    tactics: [gates, latePackets, crashAtRandomTimes, diskDamage, burstsAndCommands],
+    tactics: [gates, latePackets, crashAtRandomTimes, wipeDisks, burstsAndCommands, ...diskTactics],
   },
   {
     name: 'crashes at rare events',
     weight: 2,
     isPossible: hasCrashes,
-    tactics: [gates, latePackets, crashAtRareEvents, diskDamage, burstsAndCommands],
+    tactics: [gates, latePackets, crashAtRareEvents, wipeDisks, burstsAndCommands, ...diskTactics],
   },
   {
     name: 'sole holders',
@@ -59,16 +73,16 @@ const strategies: readonly Strategy[] = [
     tactics: [gates, crashSoleHolders, burstsAndCommands],
   },
   {
-    name: 'faults of servers',
+    name: 'interrupted commands',
     weight: 5,
-    isPossible: (attack) => needsRandomFaults(attack) && !hitsOnlyClients(attack),
-    tactics: [faultsOfServers, latePackets, diskDamage, steadyMessages],
+    isPossible: ({ rules, commandedNodes }) => rules.links.length > 0 && commandedNodes.length > 0,
+    tactics: [interruptedCommands, steadyMessages],
   },
   {
-    name: 'faults of clients',
-    weight: 4,
-    isPossible: (attack) => needsRandomFaults(attack) && attack.clients.length > 0,
-    tactics: [faultsOfClients, latePackets, diskDamage, steadyMessages],
+    name: 'random faults',
+    weight: 9,
+    isPossible: needsRandomFaults,
+    tactics: [randomFaults, latePackets, wipeDisks, steadyMessages, ...diskTactics],
   },
 ];
 

@@ -102,16 +102,14 @@ export const disconnects: Faults = ({ unitUs }) => [
   { verb: 'disconnect', target, for: rangeUs(unitUs / 10, 5 * unitUs), silent: false },
 ];
 
-export const clockFaults: Faults = ({ random, profile, unitUs }) => {
+export const clockFaults: Faults = (context) => {
+  const { random, profile, unitUs } = context;
   const maxUs = profile.scenario.limits.clockStepUs;
   const stepUs = Math.min(maxUs, random.chance(25) ? unitUs : random.logUniform(1e6, 20 * maxUs));
-  const freezeOf = (clock: 'wall' | 'monotonic'): FaultAction => {
-    return { verb: 'clock-freeze', target, clock, for: rangeUs(unitUs, 15 * unitUs) };
-  };
   return [
     { verb: 'clock-step', target, by: { min: stepUs, max: stepUs }, direction: 'either' },
-    freezeOf('wall'),
-    freezeOf('monotonic'),
+    { verb: 'clock-freeze', target, clock: 'wall', for: rangeUs(unitUs, untilEnd(context).max) },
+    { verb: 'clock-freeze', target, clock: 'monotonic', for: rangeUs(unitUs, 15 * unitUs) },
   ];
 };
 

@@ -60,14 +60,14 @@ function drawTiers(random: RandomStream, tiers: Readonly<Record<string, Tier>>):
 
 /**
  * Draws random values for the protocol's settings. Each setting is changed with a probability of 20% to 60%, depending
- * on the seed, or 70% to 95% if the seed has the feature `small-limits`.
+ * on the seed, or 70% to 95% if the seed wants small limits.
  */
 export function drawSettings(
   random: RandomStream,
   { settings = {} }: SystemUnderTest,
-  { features }: SwarmConfig,
+  hasSmallLimits: boolean,
 ): Case['settings'] {
-  const changedPercent = random.oneOf(features.has('small-limits') ? [70, 95] : [20, 40, 60]);
+  const changedPercent = random.oneOf(hasSmallLimits ? [70, 95] : [20, 40, 60]);
   const entries = Object.keys(settings)
     .sort()
     .flatMap((name) => {

@@ -63,7 +63,7 @@ function drawCluster(random: RandomStream, input: ChaosInput, swarm: SwarmConfig
   for (let attempt = 0; attempt < 2 * attempts; attempt++) {
     const sized = withDrawn(input, caseOf(input.scenario), {
       topology: attempt < attempts ? drawTopology(random.fork(`topology ${attempt}`), input, swarm) : {},
-      settings: drawSettings(random.fork(`settings ${attempt}`), input.code, swarm),
+      settings: drawSettings(random.fork(`settings ${attempt}`), input.code, swarm.features.has('small-limits')),
     });
     const cluster = tryCluster(sized, drawLatencies(random.fork('latencies')), input);
     if (cluster !== undefined) return cluster;

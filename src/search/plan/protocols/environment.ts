@@ -77,11 +77,13 @@ export function drawDisk(
   if (!usesDisks) return {};
   const errors = ['failReadPpm', 'failWritePpm', 'failSyncPpm'] as const;
   const guaranteedError = random.oneOf([...errors, 'failSyncPpm']);
-  const isDrawn = (error: string) => error === guaranteedError || random.chance(15);
+  const isDrawn = (error: string) => error === guaranteedError || random.chance(35);
   const drawn = features.has('disk-errors') ? errors.filter(isDrawn) : [];
   return {
-    ...Object.fromEntries(drawn.map((error) => [error, random.logUniform(10_000, 150_000)])),
-    ...(random.chance(40) && { sectorBytes: 64, tearPpm: 500_000 }),
+    ...Object.fromEntries(
+      drawn.map((error) => [error, random.logUniform(error === 'failReadPpm' ? 50_000 : 20_000, 200_000)]),
+    ),
+    ...(random.chance(features.has('disk-errors') ? 80 : 40) && { sectorBytes: 64, tearPpm: 500_000 }),
   };
 }
 

@@ -20,8 +20,8 @@ export interface SeedClasses {
 const worldsPerRound = 50;
 
 /**
- * One of this many seeds draws its world. Small worlds keep the default settings, and their clients only broadcast. So
- * a protocol with settings, reads or joins has much code that only drawn worlds reach.
+ * One of this many seeds draws its world. In small worlds, clients only broadcast, and disks return no errors. A
+ * protocol with settings, reads or joins has much code that only drawn worlds reach.
  */
 function seedsPerDrawnWorld({ settings = {}, observes = [] }: SystemUnderTest): number {
   const hasSettings = Object.keys(settings).length > 0;

@@ -1,6 +1,6 @@
 /**
- * The small worlds: a few servers, one room, and an adversary that also sends the messages. The cluster of a world is
- * profiled once, and serves many seeds. Sizes and settings that the user's scenario states are kept.
+ * The small worlds: a few servers, one room, and an adversary that also sends the messages. With default settings,
+ * the cluster of a world is profiled once, and serves many seeds. Sizes and settings that the user's scenario states are kept.
  */
 
 import { itemAt } from '../../../base/lists.ts';
@@ -8,12 +8,13 @@ import { getOrCreate } from '../../../base/maps.ts';
 import { type Case, caseOf, type Scenario } from '../../../scenario/index.ts';
 import { numberedRooms } from '../../../scenario/topology.ts';
 import { exactly, fraction } from '../../../scenario/values/units.ts';
-import { RandomStream } from '../../../simulator/random/index.ts';
+import type { RandomStream } from '../../../simulator/random/index.ts';
 import { classesOf } from '../case-builder.ts';
 import { type Drawn, rangeUs, roundedUs, withDrawn } from '../drawn.ts';
 import { type ChaosInput, isEmptied } from '../input.ts';
 import { isAllowed, minPeersOf } from '../model.ts';
 import { adversaryRulesOf, kindGates, latePackets, linkGates, quickRestarts, rot, wipes } from './adversary-rules.ts';
+import { drawSettings } from './cluster.ts';
 import { metro, quantiles } from './environment.ts';
 import type { Profile } from './profile.ts';
 import { drawAdversaryCommands } from './workload.ts';
@@ -78,7 +79,7 @@ const maxEvents = 10_000;
  */
 export function smallWorld(random: RandomStream, input: ChaosInput, nth: number): Case {
   const index = nth % smallWorlds.length;
-  const { case: cluster, profile, commands } = clusterOf(index, input);
+  const { case: cluster, profile } = withSmallLimits(random.fork('settings'), clusterOf(index, input), input);
   const { model } = profile.scenario;
   const allows = (fault: string) => isAllowed(fault, model, classesOf(input.scenario));
   const drawnUnitUs = drawUnitUs(random.fork('unit'), profile);
@@ -97,34 +98,36 @@ export function smallWorld(random: RandomStream, input: ChaosInput, nth: number)
   ];
   // A protocol without timers never retransmits, so only the network can show how it handles an old packet.
   const stragglers = !profile.usesTimers && random.chance(50) ? wholeExchanges : itemAt(smallWorlds, index).stragglers;
+  // A command could make the lost node the only voter, which no model survives.
+  const givesCommands = !losesNodes && !isEmptied(input, 'operations');
+  const commands = givesCommands ? drawAdversaryCommands(random.fork('commands'), profile) : [];
   return withDrawn(input, cluster, {
     ...(allows('straggler') && stragglers?.(unitUs)),
     workload: { sizeBytes: exactly(16), rejectedPpm: fraction.max, ...workload },
-    // A command could make the lost node the only voter, which no model survives.
-    adversary: { timeoutUs: roundedUs(unitUs), commands: losesNodes ? [] : commands, ...adversary },
+    adversary: { timeoutUs: roundedUs(unitUs), commands, ...adversary },
     ...timeLimitsOf(profile, durationUs),
     faults: adversaryRulesOf(faults, { random: random.fork('faults'), profile, unitUs, durationUs, allows }),
   });
 }
 
-type CommandedCluster = Cluster & Pick<Case['adversary'], 'commands'>;
+const knownClusters = new WeakMap<Scenario, Map<number, Cluster>>();
 
-const knownClusters = new WeakMap<Scenario, Map<number, CommandedCluster>>();
-
-function clusterOf(index: number, input: ChaosInput): CommandedCluster {
-  const known = getOrCreate(knownClusters, input.scenario, () => new Map<number, CommandedCluster>());
+function clusterOf(index: number, input: ChaosInput): Cluster {
+  const known = getOrCreate(knownClusters, input.scenario, () => new Map<number, Cluster>());
   return getOrCreate(known, index, () => {
     const { latencies, ...sizes } = itemAt(smallWorlds, index);
     const size = input.scenario.model.failures === 'crash-stop' ? (sizes.crashStopSize ?? sizes.size) : sizes.size;
     const trySize = (count: number) =>
       tryCluster(withDrawn(input, caseOf(input.scenario), { topology: topologyOf(count, input) }), latencies, input);
-    const cluster = trySize(size) ?? trySize(size + 1) ?? statedCluster(input);
-    const random = RandomStream.ofSeed(`world ${index}`);
-    return {
-      ...cluster,
-      commands: isEmptied(input, 'operations') ? [] : drawAdversaryCommands(random, cluster.profile),
-    };
+    return trySize(size) ?? trySize(size - 1) ?? statedCluster(input);
   });
+}
+
+/** A short run fills a window or takes a snapshot only if the limits are small. These also slow a protocol down. */
+function withSmallLimits(random: RandomStream, cluster: Cluster, input: ChaosInput): Cluster {
+  const settings = drawSettings(random, input.code, true);
+  if (Object.keys(settings).length === 0 || random.chance(50)) return cluster;
+  return tryCluster(withDrawn(input, cluster.case, { settings }), {}, input) ?? cluster;
 }
 
 function topologyOf(size: number, input: ChaosInput): Case['topology'] {

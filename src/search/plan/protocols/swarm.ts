@@ -71,11 +71,11 @@ const sets: readonly (readonly [Feature, ...Feature[]])[] = [
   ['failovers', 'small-limits'],
   ['disk-errors', 'restarts'],
   ['clocks', 'restarts'],
-  ['restarts', 'late-packets'],
-  ['rot', 'commands'],
-  ['failovers', 'slow-links'],
+  ['restarts', 'late-packets', 'clocks'],
+  ['rot', 'failovers', 'commands'],
+  ['failovers', 'slow-links', 'small-limits'],
   ['cuts', 'membership', 'small-limits'],
-  ['restarts', 'slow-links'],
+  ['restarts', 'slow-links', 'clocks'],
   ['failovers', 'late-packets', 'small-limits'],
   ['disk-errors', 'restarts', 'small-limits'],
   ['commands'],
@@ -85,7 +85,7 @@ const sets: readonly (readonly [Feature, ...Feature[]])[] = [
   ['lost-nodes', 'stalls'],
   ['commands', 'restarts'],
   ['stalls', 'small-limits'],
-  ['loss', 'late-packets', 'cuts'],
+  ['loss', 'late-packets', 'restarts', 'small-limits'],
 ];
 
 export interface SwarmConfig {

@@ -99,24 +99,25 @@ export function drawOperations(
     .map((step) => ({ ...step, atUs: 1_000 * Math.floor(step.atUs / 1_000) }));
 }
 
-/** The adversary gets commands for this many nodes of a group, and this many draws of each command's arguments. */
+/** The adversary gets commands for this many nodes of a group, and this many draws of a command with arguments. */
 const maxCommandedNodes = 9;
 const drawsPerCommand = 6;
 
 /** Draws the commands that the adversary may give: those that need no further operation after them. */
 export function drawAdversaryCommands(random: RandomStream, profile: Profile): readonly Command[] {
-  const commands = new Map<string, Command>();
+  const commands: Command[] = [];
   for (const group of commandGroupsOf(profile.protocol.commands)) {
     const specs = commandsOf(profile.protocol, group).filter(({ followedBy }) => followedBy === undefined);
+    const draws = specs.flatMap((spec) => Array<CommandSpec>(spec.arguments ? drawsPerCommand : 1).fill(spec));
     for (const node of profile.nodes.filter((each) => groupOf(each) === group).slice(0, maxCommandedNodes)) {
-      for (const [nth, spec] of specs.flatMap((each) => Array<CommandSpec>(drawsPerCommand).fill(each)).entries()) {
+      for (const [nth, spec] of draws.entries()) {
         const context = { random: random.fork(`${node.name} ${nth}`), node, profile, hasRot: false };
         const { command, newRooms } = drawCommand(spec, context);
-        if (newRooms.length === 0) commands.set(JSON.stringify(command), command);
+        if (newRooms.length === 0) commands.push(command);
       }
     }
   }
-  return [...commands.values()];
+  return commands;
 }
 
 /**
@@ -185,9 +186,9 @@ function drawArgument(kind: CommandArgument, context: CommandContext): string | 
  * case.
  */
 function drawReplicas(context: CommandContext): readonly boolean[] {
-  const { random } = context;
+  const { random, node } = context;
   const replicas = replicasOf(context);
-  const chosen = random.oneOf(replicas);
+  const chosen = random.chance(50) && replicas.includes(node) ? node : random.oneOf(replicas);
   // With bit rot, name all replicas but one, which leaves an even number of voters. Half of them are then not a quorum,
   // and that is when a damaged copy matters most.
   if (context.hasRot && replicas.length > 1) return replicas.map((replica) => replica !== chosen);
