@@ -104,7 +104,13 @@ export default defineConfig(({ mode }) => {
         {
           extends: true,
           plugins,
-          test: { name: 'nightly', include: [nightly, ...thorough], exclude: notTonight, setupFiles, env: { TUTTI_THOROUGH: '1' } },
+          test: {
+            name: 'nightly',
+            include: [nightly, ...thorough],
+            exclude: notTonight,
+            setupFiles,
+            env: { TUTTI_THOROUGH: '1' },
+          },
         },
       ],
       exclude: ['**/node_modules/**', ...(process.platform === 'linux' ? [] : linuxOnly)],

@@ -23,6 +23,9 @@ const bugs: Readonly<Record<string, FindingKey>> = {
   throws: { name: 'threw', program: 'server', status: 1, function: 'say' },
 };
 
+/** These end each run before its final reads, so the search is inconclusive even if they are known. */
+const fatalBugs = ['hangs', 'throws'];
+
 const faultOfBystander = fc
   .tuple(fc.constantFrom('crash', 'power-loss'), fc.nat(5_000), fc.constantFrom('100ms', '2s'))
   .map(([verb, atMs, restart]) => ({ at: `${atMs}ms`, [verb]: 'bystander', restart }));
@@ -67,8 +70,12 @@ it.each(chosen)('the bug %s keeps its keys and its exit code', async (BUG, key) 
   expect({ code, keys }).toEqual({ code: 1, keys: expect.arrayContaining([key]) });
   const accepted = BUG === 'skips-in-catch-up' ? (['disconnects'] as const) : 'any';
   const known = keys.map((each) => knownLineOf(each, accepted));
+  const codeIfKnown = fatalBugs.includes(BUG) ? 3 : 0;
   const law = fc.asyncProperty(changes, async ({ faults, isKnown, ...env }) => {
-    expect(await outcomeOf({ BUG, ...env }, faults, isKnown ? known : [])).toEqual({ code: isKnown ? 0 : 1, keys });
+    expect(await outcomeOf({ BUG, ...env }, faults, isKnown ? known : [])).toEqual({
+      code: isKnown ? codeIfKnown : 1,
+      keys,
+    });
   });
   const faults = [{ at: '150ms', 'power-loss': 'bystander', restart: '100ms' as const }];
   const allAtOnce = { WIRE: 'deflate', TICK_MS: '50', LOG: 'yes', faults, isKnown: true } as const;

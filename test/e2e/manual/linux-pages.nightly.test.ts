@@ -1,5 +1,5 @@
 /** The pages of the manual that run Linux programs. */
-import { inRotation } from '../../support/rotation.ts';
+
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,6 +7,7 @@ import { findBinary } from '../../../src/programs/binaries.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { imageEnvironment, imageTools } from '../../support/images.ts';
 import { browserPages, composePages, linuxPages, servicePages } from '../../support/manual.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { asUserProject, describeTranscripts } from '../../support/transcripts.ts';
 
 /** Like the official image, it has its data in a volume and accepts connections from other machines. */

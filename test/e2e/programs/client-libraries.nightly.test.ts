@@ -381,21 +381,23 @@ describeLinux('defineClient', ['node'], () => {
     expect(outcomeOf(run({ run: './client.mjs' }, 'changes leaks slow-login subscribes-at-once', keys))).toBe('passed');
   });
 
-  it.each(inRotation(4, [
-    ['{ sned() {} }', 'unknown key `sned`'],
-    ['{ async send() {}, retry: 3 }', 'pass a boolean'],
-    ['{ async send() {}, retry: true, reconnect: false }', 'leave retries and time limits to the connection'],
-    ['{ async send() {}, setup: () => new Map() }', 'it has a Map'],
-    ["{ async send() {}, setup: () => fetch('http://server:1234') }", 'fetch failed: connect ECONNREFUSED'],
-    ["{ async *receive() { yield { text: 'c1-1', state: 1 } } }", 'a `state` without a `list`'],
-    ['{ async send({ text }) {} }', 'the first is the connection'],
-    ['{ async send() { txet } }', 'txet is not defined'],
-    ['{ async send(_, message) { message.a.b } }', 'send has never worked'],
-    ['{ async send() {}, async receive(_, room) { room.a.b } }', 'receive has never worked'],
-    ['{ send() {} }', 'make it async'],
-    ['{ receive() {} }', 'async *receive'],
-    ["{ async *receive() { yield { text: Buffer.from('c1-1') } } }", 'String(body)'],
-  ]))('says what to change in %s', (definition, remedy) => {
+  it.each(
+    inRotation(4, [
+      ['{ sned() {} }', 'unknown key `sned`'],
+      ['{ async send() {}, retry: 3 }', 'pass a boolean'],
+      ['{ async send() {}, retry: true, reconnect: false }', 'leave retries and time limits to the connection'],
+      ['{ async send() {}, setup: () => new Map() }', 'it has a Map'],
+      ["{ async send() {}, setup: () => fetch('http://server:1234') }", 'fetch failed: connect ECONNREFUSED'],
+      ["{ async *receive() { yield { text: 'c1-1', state: 1 } } }", 'a `state` without a `list`'],
+      ['{ async send({ text }) {} }', 'the first is the connection'],
+      ['{ async send() { txet } }', 'txet is not defined'],
+      ['{ async send(_, message) { message.a.b } }', 'send has never worked'],
+      ['{ async send() {}, async receive(_, room) { room.a.b } }', 'receive has never worked'],
+      ['{ send() {} }', 'make it async'],
+      ['{ receive() {} }', 'async *receive'],
+      ["{ async *receive() { yield { text: Buffer.from('c1-1') } } }", 'String(body)'],
+    ]),
+  )('says what to change in %s', (definition, remedy) => {
     writeFileSync(join(folder, 'wrong.cjs'), `require('tutti/user').defineClient(${definition});`);
     expect(() => run({ run: './wrong.cjs' }, '')).toThrow(remedy);
   });
@@ -444,13 +446,15 @@ describe('the setup of a client', () => {
 });
 
 describeLinux('run_client', ['python3'], () => {
-  it.each(inRotation(5, [
-    ['send=lambda message: None', 'send(connection, message)'],
-    ['send=lambda connection, message: txet', 'wrong.py:1'],
-    ['send=lambda connection, message: message.txet', 'send has never worked'],
-    ['send=lambda connection, message: None, pipeline=True', 'returns no function'],
-    ['receive=lambda connection, subscription: [b"c1-1"]', 'decode it'],
-  ]))('says what to change in %s', (parameters, remedy) => {
+  it.each(
+    inRotation(5, [
+      ['send=lambda message: None', 'send(connection, message)'],
+      ['send=lambda connection, message: txet', 'wrong.py:1'],
+      ['send=lambda connection, message: message.txet', 'send has never worked'],
+      ['send=lambda connection, message: None, pipeline=True', 'returns no function'],
+      ['receive=lambda connection, subscription: [b"c1-1"]', 'decode it'],
+    ]),
+  )('says what to change in %s', (parameters, remedy) => {
     writeFileSync(join(folder, 'wrong.py'), `import tutti; tutti.run_client(${parameters})`);
     expect(() => run({ exec: 'python3 -S wrong.py' }, '')).toThrow(remedy);
   });

@@ -1,6 +1,5 @@
 /** The final reads: from each instance of the servers, and after a crash of all servers. */
 
-import { inRotation } from '../../support/rotation.ts';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { checkedLines, gapLines } from '../../../src/report/checked-lines.ts';
@@ -10,6 +9,7 @@ import { withTests } from '../../support/cases.ts';
 import { tutti } from '../../support/command.ts';
 import { outcomeOf } from '../../support/fixture-chat.ts';
 import { causesOf, withNotes } from '../../support/results.ts';
+import { inRotation } from '../../support/rotation.ts';
 import { simulateChanged } from '../../support/simulate-case.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -38,13 +38,15 @@ describe('a reader for each instance', () => {
   const all = ['chat1', 'chat2', 'chat3'];
   const three = { count: 3 };
 
-  it.each(inRotation(5, [
-    ['a load balancer', '', {}],
-    ['a DNS name of all instances', '', { balance: 'dns' }],
-    ['their own name', 'by-name', {}],
-    ['a list', 'from-list', {}],
-    ['a list, and handle `read`', 'from-list read', {}],
-  ]))('finds an instance that no member uses, if clients pick by %s', (_, traits, keys) => {
+  it.each(
+    inRotation(5, [
+      ['a load balancer', '', {}],
+      ['a DNS name of all instances', '', { balance: 'dns' }],
+      ['their own name', 'by-name', {}],
+      ['a list', 'from-list', {}],
+      ['a list, and handle `read`', 'from-list read', {}],
+    ]),
+  )('finds an instance that no member uses, if clients pick by %s', (_, traits, keys) => {
     const { findings, finalReads } = run(programsOf(`differs ${traits}`, { ...three, ...keys }));
     expect(causesOf(findings)).toMatchObject([
       { kind: 'lost', description: expect.stringMatching(/^chat3 differs: it lacks c\d-\d, .* chat[12] has$/) },
@@ -91,11 +93,13 @@ describe('a reader for each instance', () => {
     expect(gapLines(countersOf(result))).toContain('instances not read: chat2, chat3');
   });
 
-  it.each(inRotation(3, [
-    ['divides-rooms', { topology: { rooms: ['general', 'random'] } }],
-    ['divides-rooms read', { topology: { rooms: ['general', 'random'] } }],
-    ['divides-messages', { guarantees: { order: 'none' } }],
-  ]))('passes for a server that %s', (traits, keys) => {
+  it.each(
+    inRotation(3, [
+      ['divides-rooms', { topology: { rooms: ['general', 'random'] } }],
+      ['divides-rooms read', { topology: { rooms: ['general', 'random'] } }],
+      ['divides-messages', { guarantees: { order: 'none' } }],
+    ]),
+  )('passes for a server that %s', (traits, keys) => {
     const result = run(programsOf(traits, three), { ...keys, 'final-reads': { crash: true } });
     expect(outcomeOf(result)).toBe('passed');
     expect(result.finalReads).toMatchObject({ isHistoryUnchecked: false, hasCrashedServers: true });
@@ -118,16 +122,21 @@ describe('the crash of all servers', () => {
     expect(checkedLines(countersOf(result))).toContain('history read again after a crash of all servers');
   });
 
-  it.each(inRotation(3, ['memory', 'memory read', 'memory short-list']))('makes an empty history a lost one: %s', (traits) => {
-    const result = run(programsOf(traits), crash);
-    expect(outcomeOf(result)).toBe('lost');
-    expect(result.findings[0]?.description).toContain('lacks it after the final crash of all servers');
-  });
+  it.each(inRotation(3, ['memory', 'memory read', 'memory short-list']))(
+    'makes an empty history a lost one: %s',
+    (traits) => {
+      const result = run(programsOf(traits), crash);
+      expect(outcomeOf(result)).toBe('lost');
+      expect(result.findings[0]?.description).toContain('lacks it after the final crash of all servers');
+    },
+  );
 
-  it.each(inRotation(2, [
-    ['boots-once', /chat is not ready 5s after the final crash of all servers/],
-    ['fails-after-restart', /c4 got no message of general within 5s after the final crash .*; its receive failed/],
-  ]))('is no pass for a server that %s', (traits, reason) => {
+  it.each(
+    inRotation(2, [
+      ['boots-once', /chat is not ready 5s after the final crash of all servers/],
+      ['fails-after-restart', /c4 got no message of general within 5s after the final crash .*; its receive failed/],
+    ]),
+  )('is no pass for a server that %s', (traits, reason) => {
     const { findings, finalReads, counts } = run(programsOf(traits), crash);
     expect(counts.ledger.undecided).toBe(counts.sent);
     expect(causesOf(findings)).toMatchObject([{ kind: 'stuck' }]);

@@ -3,8 +3,12 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { simulate } from '../../../src/api/index.ts';
+import { prepareScenario } from '../../../src/api/inputs.ts';
 import { findBinary } from '../../../src/programs/binaries.ts';
+import { run } from '../../../src/run/index.ts';
+import { type Case, faultsOf } from '../../../src/scenario/index.ts';
+import { caseOfSeed } from '../../../src/search/load/generated.ts';
+import type { PreparedScenario } from '../../../src/search/load/prepare.ts';
 import { inRotation } from '../../support/rotation.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -62,14 +66,21 @@ const clients = [
   { name: 'redis', needs: ['redis-server'], chaos: withoutDiskErrors },
 ];
 
+/** A random run of a costly server has few tests, and these may all be without faults. */
+function firstCaseWithDrawnFaults(system: PreparedScenario): Case {
+  for (let seed = 2; seed < 20; seed++) {
+    const drawn = caseOfSeed(system, String(seed));
+    if (faultsOf(drawn).length > system.scenario.faults.length) return drawn;
+  }
+  return expect.fail('no seed draws a fault');
+}
+
 for (const { name, needs, chaos } of inRotation(7, clients)) {
   describeLinux(`the shipped client of ${name}`, needs, () => {
     it('passes under random faults', () => {
-      const set = [`chaos=${chaos}`, 'faults=[]', 'workload={}', 'disk={}', 'heal={}'];
-      // Seed 1 has no faults.
-      const { verdict, questions, findings, faults } = simulate(scenarioOf(name), { set, seed: 2 });
+      const system = prepareScenario(scenarioOf(name), { set: [`chaos=${chaos}`, 'heal={}'] });
+      const { verdict, questions, findings } = run({ system, case: firstCaseWithDrawnFaults(system) });
       expect({ verdict, questions, findings }).toEqual({ verdict: 'passed', questions: [], findings: [] });
-      expect(faults.size).toBeGreaterThan(0);
     });
   });
 }

@@ -6,7 +6,6 @@ programs:
     env: { VERSION: buggy }
   client: { run: ./client.mjs, role: client, count: 2, after: [nats] }
 topology: { rooms: [general] }
-seed: 5
 heal: { within: 20s }
 workload: { broadcasts: 2, every: 1s }
 operations: [{ at: 2500ms, client: c1, broadcast: general }, { at: 2500ms, client: c2, broadcast: general }]

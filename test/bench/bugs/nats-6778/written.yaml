@@ -13,4 +13,4 @@ operations:
   - { at: 5s, client: producer1, broadcast: jobs, count: 2 }
 faults:
   # The second job is acknowledged. NATS has removed its only block, and has not created the next one.
-  - { at: 1068000us, crash: nats, restart: 500ms }
+  - { after: { removed: nats }, from: 1s, crash: it, restart: 500ms }
