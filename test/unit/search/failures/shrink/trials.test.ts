@@ -46,3 +46,22 @@ it('rejects a candidate that has lost its last fault, and says that it still fai
   expect(trials.reproduce(faultFree)).toBeUndefined();
   expect(trials.verdict(faultFree)).toBe('still fails, as out of order without a fault');
 });
+
+it('rejects a candidate that fails with another key, and names that finding', () => {
+  const protocol = relay('two-bugs', (host, packet) => {
+    if (host.random('throws') === 0) throw new Error('broken');
+    if (packet.kind !== 'say' || host.random('repeats') !== 0) return;
+    for (const position of [1, 2]) host.observe.applied(packet.room, position, packet.message);
+  });
+  const text = '{ protocol: two-bugs, topology: { clients: 2, rooms: 1 }, workload: { broadcasts: 2 } }';
+  const prepared = prepare(
+    { file: 'x.yaml', text },
+    { protocolSpecifier: 'two-bugs', protocol, contractViolations: [], fingerprint: '' },
+  );
+  if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
+  const throwing = { ...caseOf(prepared.scenario, '1'), pins: [overrideOf('random s1/1 throws #1', 0)] };
+  const trials = new Trials(prepared, failureOf(prepared, throwing, 'tutti 0')!, {});
+  const other = { case: { ...throwing, pins: [overrideOf('random s1/1 repeats #1', 0)] } };
+  expect(trials.reproduce(other)).toBeUndefined();
+  expect(trials.verdict(other)).toBe('a message is duplicated');
+});
