@@ -49,7 +49,7 @@ describe('tutti compare', () => {
   it('measures each claim under each model, and each cross replays', async () => {
     const folder = temporaryFolder();
     writePeer(folder, 'mine.ts', 'host.deliver(message);');
-    const { code, protocols, verdicts } = await compare(folder, './mine.ts eager-reliable --seeds 20');
+    const { code, protocols, verdicts } = await compare(folder, './mine.ts eager-reliable');
     expect(code).toBe(0);
     expect(verdicts(0, 'reliable')).toEqual(['passed', 'failed', 'failed']);
     expect(verdicts(0, 'persisted')).toEqual(['untested', 'untested', 'failed']);
