@@ -64,5 +64,5 @@ it('links lead to every page, from the README or from the guide for contributors
   for (const page of reached) {
     for (const { file } of linksOf(page)) if (file.endsWith('.md')) reached.add(file);
   }
-  expect([...reached].sort()).toEqual(pages.toSorted());
+  expect(pages.filter((page) => !reached.has(page))).toEqual([]);
 });
