@@ -78,7 +78,10 @@ const healSchema = mapping({
 }).transform((input) => ({ mode: input.mode, withinUs: input.within }));
 
 const adversarySchema = mapping({
-  timeout: timeLimit('300ms', 'How long the protocol takes to react to a failure. Faults last a few times as long.'),
+  timeout: quantity(duration)
+    .refine((us) => us >= 1_000, "expected at least 1ms, or the adversary's own moves would flood the run")
+    .prefault('300ms')
+    .describe('How long the protocol takes to react to a failure. Faults last a few times as long.'),
   for: quantity(duration).prefault('0s').describe('The attack lasts this long, or until the workload has ended.'),
   broadcasts: count(0, 1_000_000).prefault(0).describe('The most messages that the adversary sends itself.'),
   commands: list('commands', commandSchema).prefault([]).describe('The commands that the adversary may give.'),

@@ -212,4 +212,8 @@ describe('the adversary', () => {
   ] as const)('rejects %j', (fault, message) => {
     expect(() => prepareScenario({ protocol: 'rooms', faults: [fault] }, {})).toThrow(message);
   });
+
+  it('rejects a timeout below a millisecond', () => {
+    expect(() => prepareScenario({ protocol: 'zab', adversary: { timeout: '7us' } }, {})).toThrow('at least 1ms');
+  });
 });
