@@ -55,9 +55,8 @@ for (const server of inRotation(5, servers)) describeServer(server);
 
 const withoutDiskErrors = '[network, disconnects, deploys, crashes, power-loss, clocks]';
 
-/** `chaos` has the fault classes that the server claims to survive. */
+/** `chaos` has the fault classes that the server claims to survive. RabbitMQ boots too slowly for a test plan. */
 const clients = [
-  { name: 'rabbitmq', needs: ['rabbitmq-server'], chaos: withoutDiskErrors },
   { name: 'mongodb', needs: ['mongod'], chaos: 'everything' },
   { name: 'nats', needs: nats, chaos: withoutDiskErrors },
   { name: 'postgres', needs: ['postgres'], chaos: 'everything' },
@@ -75,7 +74,7 @@ function firstCaseWithDrawnFaults(system: PreparedScenario): Case {
   return expect.fail('no seed draws a fault');
 }
 
-for (const { name, needs, chaos } of inRotation(7, clients)) {
+for (const { name, needs, chaos } of inRotation(6, clients)) {
   describeLinux(`the shipped client of ${name}`, needs, () => {
     it('passes under random faults', () => {
       const system = prepareScenario(scenarioOf(name), { set: [`chaos=${chaos}`, 'heal={}'] });

@@ -2,7 +2,9 @@ name: rabbitmq
 summary: Quorum queues. c2 is offline at the power loss, so its messages come from the disk.
 programs:
   rabbit:
-    exec: rabbitmq-server
+    # Mnesia does not sync the schema that the first boot writes, and cannot start if a power loss tears it.
+    # This sync comes before c2 goes offline, so the messages that c2 misses depend on RabbitMQ's own syncs.
+    exec: (sleep 3; sync) & exec rabbitmq-server
     user: rabbitmq
     ready: 5672
     restart: 1s
