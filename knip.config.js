@@ -20,7 +20,7 @@ export default {
         'src/cli/{main,inspect-thread}.ts',
         'src/search/{workers/worker,gate/base-process}.ts',
         'test/**/*.test.ts',
-        'test/support/{save-coverage,stop-deadlines}.ts',
+        'test/support/{save-coverage,setup}.ts',
         'test/bench/main.ts',
         'test/bench/bugs/main.ts',
         'test/fidelity/node/conformance/main.ts',

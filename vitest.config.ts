@@ -79,14 +79,11 @@ const report = process.env.TUTTI_TEST_REPORT;
 
 export default defineConfig(({ mode }) => {
   const plugins = mode === 'build' ? [built] : [];
-  const setupFiles = process.env.NODE_V8_COVERAGE ? ['test/support/save-coverage.ts'] : [];
-  const inSharedProcess = (name: string, include: string[], others: string[], setup: string[] = []) => {
+  const coverage = process.env.NODE_V8_COVERAGE ? ['test/support/save-coverage.ts'] : [];
+  const setupFiles = ['test/support/setup.ts', ...coverage];
+  const inSharedProcess = (name: string, include: string[], others: string[]) => {
     const exclude = [...others, nightly, isolated];
-    return {
-      extends: true as const,
-      plugins,
-      test: { name, include, exclude, setupFiles: [...setupFiles, ...setup], isolate: false },
-    };
+    return { extends: true as const, plugins, test: { name, include, exclude, setupFiles, isolate: false } };
   };
   return {
     // Protocols in test/support/fixtures import the package by its name.
@@ -98,7 +95,7 @@ export default defineConfig(({ mode }) => {
       reporters: report ? ['minimal', ['json', { outputFile: report }]] : ['minimal'],
       sequence: { sequencer: LongTestsFirst },
       projects: [
-        inSharedProcess('quick', quick, [], ['test/support/stop-deadlines.ts']),
+        inSharedProcess('quick', quick, []),
         inSharedProcess('commit', ['test/**/*.test.ts'], quick),
         { extends: true, test: { name: 'isolated', include: [isolated], setupFiles } },
         {

@@ -21,6 +21,9 @@ const commandPattern = /^(?<typed> {4}\$ .*\n(?: {4}> .*\n)*)(?<shown>(?:\n*(?! 
 const fencePattern = /^```(?<language>.*)\n(?<content>(?:.*\n)*?)```$/;
 const blockPattern = new RegExp(`${fencePattern.source}|${commandPattern.source}`, 'gm');
 
+/** Like `setup.ts`: a slow machine must shrink a failure as far as a fast one. */
+const stoppedDeadlines = { NODE_OPTIONS: '--import=data:text/javascript,process.uptime=()=>1e6' };
+
 /** Fills the folder in which a document begins. Returns further variables for its commands. */
 type Setup = (work: string) => Readonly<Record<string, string>>;
 
@@ -125,7 +128,7 @@ async function runEach(commands: readonly string[], work: string, env: NodeJS.Pr
 async function outcomeOf(command: string, work: string, env: NodeJS.ProcessEnv): Promise<string> {
   const shell = spawn('sh', ['-c', `exec 2>&1; ${command.replace(/npx (--package \S+ )?tutti/g, 'tutti')}`], {
     cwd: work,
-    env: command.includes('tutti init') ? { ...env, ...fixedToday } : env,
+    env: { ...env, ...(command.includes('tutti init') ? fixedToday : stoppedDeadlines) },
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   let output = '';

@@ -46,8 +46,9 @@ it.each(
 )('judges what %d readers were shown of %d messages in less than 512 MiB', async (readers, messages) => {
   const folder = temporaryFolder();
   writeLog(join(folder, 'log.jsonl'), readers, messages);
-  const environment = { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(tellMemory)}` };
-  const { code, out, err } = await tutti(folder, ['check', 'log.jsonl', '--json'], { environment });
+  // Without a limit, the peak includes garbage, whose amount depends on the speed of the collector's threads.
+  const NODE_OPTIONS = `--max-old-space-size=320 --import data:text/javascript,${encodeURIComponent(tellMemory)}`;
+  const { code, out, err } = await tutti(folder, ['check', 'log.jsonl', '--json'], { environment: { NODE_OPTIONS } });
   expect(code).toBe(1);
   const last = `n${readers}`;
   const { findings } = JSON.parse(out) as Judgement;
