@@ -1,5 +1,5 @@
 // Describes all JavaScript and types in `dist`, for `.ci/build.mjs`. All of it ships, except `dist/modules`.
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { dts } from 'rolldown-plugin-dts';
 import { builtFileOf, nameOf, posix, shipsAsModule } from './.ci/built-files.mjs';
@@ -18,8 +18,9 @@ const importsBuilt = (isBuilt) => ({
   resolveId(name, importer) {
     if (!name.startsWith('.') || importer === undefined) return null;
     const source = resolve(dirname(importer), name);
+    if (!existsSync(source) || !isBuilt(source)) return null;
     // Rolldown makes the import relative to each output file, as if the output went to `src`, where the inputs are.
-    return isBuilt(source) ? { id: resolve('src', relative('dist', builtFileOf(source))), external: true } : null;
+    return { id: resolve('src', relative('dist', builtFileOf(source))), external: true };
   },
 });
 

@@ -20,6 +20,8 @@ const generatedFile = join('src/api/scenario-types.ts');
 /** Written last, so that an interrupted build does not count. */
 const stampFile = 'dist/modules/inputs.sha256';
 const hasSourceMaps = process.argv.includes('--sourcemaps');
+/** The bundles contain installed packages, which may have lagged behind the lock file at the last build. */
+const followsInstall = ['ci', 'install'].includes(process.env.npm_command);
 
 // In a clone, `npx tutti` runs `prepare` and hides its output. Ctrl-C during that silence would break the cache of npx.
 const isPreparedByNpx = process.env.npm_command === 'exec' && process.env.npm_lifecycle_event === 'prepare';
@@ -31,8 +33,10 @@ async function buildIfStale() {
     .filter((path) => path !== generatedFile && !path.endsWith('.md'))
     .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile())
     .sort();
-  const hash = hashOf([...configuration, ...sources]);
-  if (existsSync(generatedFile) && existsSync(stampFile) && readFileSync(stampFile, 'utf8') === hash) return;
+  const inputs = [...configuration, ...sources];
+  const hash = hashOf(inputs);
+  const isCurrent = existsSync(generatedFile) && existsSync(stampFile) && readFileSync(stampFile, 'utf8') === hash;
+  if (isCurrent && !followsInstall) return;
   rmSync('dist', { recursive: true, force: true });
   const { build } = await import('rolldown');
   const { declarationFolder, scripts, types } = await import('../rolldown.config.mjs');
@@ -42,7 +46,8 @@ async function buildIfStale() {
   await build(types);
   rmSync(declarationFolder, { recursive: true });
   chmodSync('dist/cli/main.js', 0o755);
-  writeFileSync(stampFile, hash);
+  // After an edit during the build, `dist` may be a mix of both versions.
+  if (hashOf(inputs) === hash) writeFileSync(stampFile, hash);
 }
 
 function hashOf(paths) {
