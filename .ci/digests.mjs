@@ -47,6 +47,7 @@ function identities([command, ...leading], files) {
   const words = [...leading, 'dist/cli/main.js', 'run', ...files, '--json'];
   const ran = spawnSync(command, words, { encoding: 'utf8', maxBuffer: 1 << 28, stdio: ['ignore', 'pipe', 'inherit'] });
   try {
+    if (ran.status !== 0) throw new Error('expected exit code 0');
     const scenarios = JSON.parse(ran.stdout).scenarios.filter(({ suite }) => !suite.isRegression);
     const identityOf = ({ verdict, counters }) => `${verdict}, ${counters.events} events, ${counters.digest}`;
     return new Map(scenarios.map((scenario) => [scenario.suite.file, identityOf(scenario)]));
