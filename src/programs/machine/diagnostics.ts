@@ -136,7 +136,7 @@ export class Diagnostics implements ProgramStatus {
     const check = this.readyCheck;
     if (check === undefined || check.kind === 'port') {
       const closed = check === undefined ? 'no port is' : `port ${check.port} is not`;
-      return `${closed} open to other machines; a server must listen on 0.0.0.0, not on localhost`;
+      return `${closed} open to other machines (listening on localhost does not count)`;
     }
     // Failure files store this text, and the arguments of a command may hold a password from a compose file.
     const subject = check.kind === 'url' ? check.url : `\`${commandNameOf(check.command)}\``;

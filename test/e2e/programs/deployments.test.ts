@@ -125,7 +125,7 @@ describe('after', () => {
 
   it('says that a port on localhost does not count', () => {
     const reason = reasonOf(run({ programs: { a: idleAfter('b'), b: { run: 'local.cjs' } } }));
-    expect(reason).toContain('listen on 0.0.0.0, not on localhost');
+    expect(reason).toContain('listening on localhost does not count');
   });
 });
 
