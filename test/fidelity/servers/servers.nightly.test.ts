@@ -1,14 +1,15 @@
 /** The other servers, and the clients of `scenarios/clients` under random faults. */
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { prepareScenario } from '../../../src/api/inputs.ts';
+import { parse } from 'yaml';
 import { findBinary } from '../../../src/programs/binaries.ts';
 import { run } from '../../../src/run/index.ts';
 import { type Case, faultsOf } from '../../../src/scenario/index.ts';
 import { caseOfSeed } from '../../../src/search/load/generated.ts';
 import type { PreparedScenario } from '../../../src/search/load/prepare.ts';
+import { prepareText } from '../../support/failures.ts';
 import { inRotation } from '../../support/rotation.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -65,11 +66,17 @@ const clients = [
   { name: 'redis', needs: ['redis-server'], chaos: withoutDiskErrors },
 ];
 
+/** Leaves out the scenario's own faults and workload, which each profiling run would repeat. */
+function systemUnder(chaos: string, file: string): PreparedScenario {
+  const { programs, topology, guarantees } = parse(readFileSync(file, 'utf8'));
+  return prepareText({ file, text: JSON.stringify({ programs, topology, guarantees, chaos: parse(chaos) }) }).prepared;
+}
+
 /** A random run of a costly server has few tests, and these may all be without faults. */
 function firstCaseWithDrawnFaults(system: PreparedScenario): Case {
   for (let seed = 2; seed < 20; seed++) {
     const drawn = caseOfSeed(system, String(seed));
-    if (faultsOf(drawn).length > system.scenario.faults.length) return drawn;
+    if (faultsOf(drawn).length > 0) return drawn;
   }
   return expect.fail('no seed draws a fault');
 }
@@ -77,7 +84,7 @@ function firstCaseWithDrawnFaults(system: PreparedScenario): Case {
 for (const { name, needs, chaos } of inRotation(6, clients)) {
   describeLinux(`the shipped client of ${name}`, needs, () => {
     it('passes under random faults', () => {
-      const system = prepareScenario(scenarioOf(name), { set: [`chaos=${chaos}`, 'heal={}'] });
+      const system = systemUnder(chaos, scenarioOf(name));
       const { verdict, questions, findings } = run({ system, case: firstCaseWithDrawnFaults(system) });
       expect({ verdict, questions, findings }).toEqual({ verdict: 'passed', questions: [], findings: [] });
     });
