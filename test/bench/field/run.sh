@@ -61,7 +61,7 @@ install() {
       conda postgresql=18.6 python=3.12 pip
       "$prefix/bin/pip" install -q matrix-synapse==1.163.2 psycopg2-binary
       ;;
-    *) echo "expected one of: $(dirname -- */tutti.yaml | xargs)" >&2 && exit 2 ;;
+    *) echo "expected one of: $(dirname -- */tutti.yaml | grep -v durable-objects | xargs)" >&2 && exit 2 ;;
   esac
 }
 if [ ! -f "$prefix/installed" ]; then
