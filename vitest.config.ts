@@ -61,7 +61,7 @@ const linuxOnly = [
 
 /** These short files run whole tables of scenarios, mutants or pages. */
 const longTests =
-  /\/(?:correct-chat|digests|examples|large-scenarios|manual|manual-pages|mutants|planted-bugs|public-bug|sabotage|servers|systems|tour|transcripts|seeded-bugs)\.(?:nightly\.)?test\.ts$/;
+  /\/(?:correct-chat|digests|examples|large-scenarios|manual|manual-pages|mutants|planted-bugs|public-bug|sabotage|servers|tour|transcripts|seeded-bugs)\.(?:nightly\.)?test\.ts$/;
 
 /** Without times from an earlier run, vitest starts short files last. A long test then leaves the other cores idle. */
 class LongTestsFirst extends BaseSequencer {

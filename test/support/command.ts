@@ -10,6 +10,9 @@ const command = resolve('dist/cli/main.js');
 /** `init` writes tomorrow's date. With these variables, that is always 2026-01-01. */
 export const fixedToday = { NODE_OPTIONS: `--import=data:text/javascript,Date.now=()=>${Date.UTC(2025, 11, 31, 12)}` };
 
+/** Stops the clock of deadlines, as `setup.ts` does. A slow machine then shrinks a failure as far as a fast one. */
+export const stoppedDeadlines = { NODE_OPTIONS: '--import=data:text/javascript,process.uptime=()=>1e6' };
+
 export interface CommandResult {
   readonly code: number | null;
   readonly out: string;

@@ -11,7 +11,7 @@ import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { describe, it } from 'vitest';
-import { fixedToday } from './command.ts';
+import { fixedToday, stoppedDeadlines } from './command.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 const indent = '    ';
@@ -20,9 +20,6 @@ const indent = '    ';
 const commandPattern = /^(?<typed> {4}\$ .*\n(?: {4}> .*\n)*)(?<shown>(?:\n*(?! {4}\$ ) {4}.*\n)*)/;
 const fencePattern = /^```(?<language>.*)\n(?<content>(?:.*\n)*?)```$/;
 const blockPattern = new RegExp(`${fencePattern.source}|${commandPattern.source}`, 'gm');
-
-/** Like `setup.ts`: a slow machine must shrink a failure as far as a fast one. */
-const stoppedDeadlines = { NODE_OPTIONS: '--import=data:text/javascript,process.uptime=()=>1e6' };
 
 /** Fills the folder in which a document begins. Returns further variables for its commands. */
 type Setup = (work: string) => Readonly<Record<string, string>>;

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { protocolTemplate } from '../../../src/cli/commands/init.ts';
-import { tutti } from '../../support/command.ts';
+import { stoppedDeadlines, tutti } from '../../support/command.ts';
 import { chromiumPath } from '../../support/executables.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tutti-'));
@@ -16,10 +16,11 @@ let failureFile = '';
 let replayed = '';
 
 beforeAll(async () => {
-  await tutti(folder, ['explore', ...failing, '--seeds', '1', '--workers', '0', '--reporter', 'html']);
+  const search = ['explore', ...failing, '--seeds', '1', '--workers', '0', '--reporter', 'html'];
+  await tutti(folder, search, { environment: stoppedDeadlines });
   failureFile = `failures/${readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))}`;
   replayed = (await tutti(folder, ['replay', failureFile, '--html', 'run.html', '--svg', 'run.svg'])).out;
-}, 120_000);
+});
 
 it('the picture of the Node service is what --svg writes', async () => {
   await tutti(folder, ['init', '--program', 'my-chat']);

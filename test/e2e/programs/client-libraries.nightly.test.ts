@@ -359,12 +359,13 @@ for (const { name, binaries, command } of inRotation(3, languages)) {
     });
     suite(command);
 
-    it.runIf(name === 'Go')('works in an image without a shell or a C library', () => {
-      isolateImages();
-      const image = craftedImage([tarOf({ path: 'empty' })]);
-      const container = { image, mounts: { '/main': './main' }, exec: '/main', user: '5:5' };
-      expect(outcomeOf(run(container, '', { faults: [offline] }))).toBe('passed');
-    });
+    if (name === 'Go')
+      it('works in an image without a shell or a C library', () => {
+        isolateImages();
+        const image = craftedImage([tarOf({ path: 'empty' })]);
+        const container = { image, mounts: { '/main': './main' }, exec: '/main', user: '5:5' };
+        expect(outcomeOf(run(container, '', { faults: [offline] }))).toBe('passed');
+      });
   });
 }
 

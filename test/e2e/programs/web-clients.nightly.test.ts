@@ -32,16 +32,18 @@ describe.each(inRotation(4, ['sse', 'polling', 'websocket', 'socketio']))('the c
     expect(simulate({ ...chat('unsynced'), ...outages }).findings.map(({ kind }) => kind)).toContain('lost');
   });
 
-  it.runIf(PROTOCOL === 'polling')('finds the gap of a server that answers with its newest page', () => {
-    const scenario = { ...chat('synced'), workload: { broadcasts: 20, every: '20ms' } } as const;
-    expect(outcomeOf(simulate(scenario))).toBe('passed');
-    expect(outcomeOf(simulate(scenario, { set: ['programs.server.env.PAGE=newest'] }))).toBe('lost');
-  });
+  if (PROTOCOL === 'polling')
+    it('finds the gap of a server that answers with its newest page', () => {
+      const scenario = { ...chat('synced'), workload: { broadcasts: 20, every: '20ms' } } as const;
+      expect(outcomeOf(simulate(scenario))).toBe('passed');
+      expect(outcomeOf(simulate(scenario, { set: ['programs.server.env.PAGE=newest'] }))).toBe('lost');
+    });
 
-  it.skipIf(PROTOCOL === 'polling')('holds the guarantees that it states for a relay', () => {
-    const guarantees = { to: 'connected', order: 'per-sender', persisted: false } as const;
-    expect(outcomeOf(simulate({ ...chat('none'), ...outages, guarantees }))).toBe('passed');
-  });
+  if (PROTOCOL !== 'polling')
+    it('holds the guarantees that it states for a relay', () => {
+      const guarantees = { to: 'connected', order: 'per-sender', persisted: false } as const;
+      expect(outcomeOf(simulate({ ...chat('none'), ...outages, guarantees }))).toBe('passed');
+    });
 
   it('passes under all classes of faults', async () => {
     expect(await explore({ ...chat('synced'), chaos: 'everything' }, { seeds: 2, tests: ['random'] })).toPass();

@@ -116,13 +116,14 @@ describe.each([
       }
   });
 
-  it.skipIf(name === 'to connected clients')('has a lost update if the final read lacks a change', () => {
-    const recording = soundRecording(weaker);
-    for (const { change, undo } of casesOf(recording)) {
-      const events = recording.events.map((event) =>
-        event.type === 'read' ? { ...event, items: undo(event.items) } : event,
-      );
-      expect(checksOf(recording, events), change.change).toEqual([`${nounOf(change)}-lost`]);
-    }
-  });
+  if (name !== 'to connected clients')
+    it('has a lost update if the final read lacks a change', () => {
+      const recording = soundRecording(weaker);
+      for (const { change, undo } of casesOf(recording)) {
+        const events = recording.events.map((event) =>
+          event.type === 'read' ? { ...event, items: undo(event.items) } : event,
+        );
+        expect(checksOf(recording, events), change.change).toEqual([`${nounOf(change)}-lost`]);
+      }
+    });
 });

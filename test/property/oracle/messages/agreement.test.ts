@@ -53,19 +53,20 @@ describe.each(combinations)('$delivery, order $order, to $to, persisted $persist
     }
   });
 
-  it.skipIf(guarantees.to === 'one')('judges lists like the deliveries that they show', () => {
-    // This system replays nothing to a subscriber that restarts.
-    const claimed: Guarantees = guarantees.to === 'subscribed' ? { ...guarantees, history: 'none' } : guarantees;
-    for (const { seed, events, choices } of histories(guarantees, runs(40, 6))) {
-      expect(check(asLists(events, 1 + choices.below(8)), claimed), `seed ${seed}`).toEqual({});
-      expect(check(asLists(events), claimed), `seed ${seed}`).toEqual({});
-      const target = deliveriesOf(events).find(({ message, node }) => message === calmMessages[1] && node !== 1)!;
-      for (const [name, { kind }] of Object.entries(anomalies)) {
-        const kinds = Object.keys(check(asLists(plant(name, events, target)), claimed));
-        expect(kinds.join(), `${name}, seed ${seed}`).toBe(kind(guarantees, events) ?? '');
+  if (guarantees.to !== 'one')
+    it('judges lists like the deliveries that they show', () => {
+      // This system replays nothing to a subscriber that restarts.
+      const claimed: Guarantees = guarantees.to === 'subscribed' ? { ...guarantees, history: 'none' } : guarantees;
+      for (const { seed, events, choices } of histories(guarantees, runs(40, 6))) {
+        expect(check(asLists(events, 1 + choices.below(8)), claimed), `seed ${seed}`).toEqual({});
+        expect(check(asLists(events), claimed), `seed ${seed}`).toEqual({});
+        const target = deliveriesOf(events).find(({ message, node }) => message === calmMessages[1] && node !== 1)!;
+        for (const [name, { kind }] of Object.entries(anomalies)) {
+          const kinds = Object.keys(check(asLists(plant(name, events, target)), claimed));
+          expect(kinds.join(), `${name}, seed ${seed}`).toBe(kind(guarantees, events) ?? '');
+        }
       }
-    }
-  });
+    });
 
   it('gives one finding for one anomaly, or none if it is allowed', () => {
     for (const { seed, events } of histories(guarantees, runs(30, 3))) {
