@@ -14,20 +14,26 @@ const sasl = username ? { sasl: { mechanism: 'PLAIN', username, password } } : {
 const options = { clientId: 'tutti', bootstrapBrokers: urls.map(({ host }) => host), ...sasl };
 
 defineClient({
-  async connect({ rooms, signal }) {
+  async connect({ rooms, signal, lost }) {
     const [admin, producer] = [new Admin(options), new Producer(options)];
     signal.addEventListener('abort', () => Promise.allSettled([admin.close(), producer.close()]));
     const existing = await admin.listTopics();
     const topics = rooms.map((room) => `tutti-${room}`).filter((topic) => !existing.includes(topic));
     if (topics.length > 0) await admin.createTopics({ topics, partitions: 1 }).catch(unlessCreatedByAnother);
-    return { producer, close: () => producer.close() };
+    return { producer, lost, close: () => producer.close() };
   },
   send: ({ producer }, { room, text }) => producer.send({ acks: -1, messages: [{ topic: `tutti-${room}`, value: Buffer.from(text) }] }),
-  async *receive(_connection, { room, after = -1, signal }) {
+  async *receive({ lost }, { room, after = -1, signal }) {
     // A new group does not wait for the session of a dead member to expire.
     const consumer = new Consumer({ ...options, groupId: `tutti-${randomUUID()}`, autocommit: false, maxWaitTime: 1000 });
+    consumer.on('error', lost);
     signal.addEventListener('abort', () => consumer.close(true).catch(() => {}));
-    for await (const { value, offset } of await consumer.consume({ topics: [`tutti-${room}`], mode: 'earliest' }))
+    // If the consumer is closed while it joins, its stream emits an error before an `await` could add a listener.
+    const messages = await new Promise((resolve, reject) => {
+      const subscription = { topics: [`tutti-${room}`], mode: 'earliest' };
+      consumer.consume(subscription, (error, stream) => (error ? reject(error) : resolve(stream.on('error', lost))));
+    });
+    for await (const { value, offset } of messages)
       if (offset > after) yield { text: String(value), cursor: Number(offset) };
   },
   retry: true,
