@@ -45,8 +45,9 @@ export function textOrSize(bytes: string): string {
   return isText(bytes) ? bytes : `<${bytes.length} bytes>`;
 }
 
-/** Reads an unsigned big-endian integer. Returns NaN if it extends past the end of the bytes. */
+/** Reads an unsigned big-endian integer. Returns NaN if it extends past the end of the bytes, or the offset is NaN. */
 export function integerAt(bytes: string, offset: number, size: number): number {
+  if (Number.isNaN(offset)) return Number.NaN;
   let value = 0;
   for (let index = offset; index < offset + size; index++) value = value * 256 + bytes.charCodeAt(index);
   return value;

@@ -78,6 +78,8 @@ const examples = [
     '51 bytes',
     '\0\0\0/\0\0\0\x04\0\0\0\x01\0\x07general\0\0\0\x01\0\0\0\x02\0\0\0\0\0\0\0\0\0\x07\xff\xff\xff\xff\xff\xff\xff\xff\0\0\0\0',
   ],
+  // The header of a request for Produce, without a body.
+  ['16 bytes', '\0\0\0\x0c\0\0\0\x06\0\0\0\0\0\x02id'],
   ['SET k "c1-1 hi"; PING', '*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$7\r\nc1-1 hi\r\n*1\r\n$4\r\nPING\r\n'],
   ['OK; 7; nil; READONLY no', '+OK\r\n:7\r\n$-1\r\n-READONLY no\r\n'],
   ['[a [1 <2 bytes>]]', '%1\r\n$1\r\na\r\n*2\r\n:1\r\n$2\r\n\0\x01\r\n'],
