@@ -1,4 +1,4 @@
-import { readdirSync, realpathSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vitest/config';
@@ -41,11 +41,14 @@ const longNightly = [
   'test/e2e/cli/visualize.nightly.test.ts',
 ];
 const notTonight = longNightly.filter((file) => !inRotation(3, longNightly).includes(file));
-const propertyTests = readdirSync('test/property', { recursive: true, encoding: 'utf8' })
-  .filter((name) => name.endsWith('.test.ts'))
-  .map((name) => `test/property/${posix(name)}`)
+const propertyTests = ['test/property', 'test/unit', 'test/e2e/cluster']
+  .flatMap((folder) =>
+    readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => posix(`${folder}/${name}`)),
+  )
+  .filter((file) => file.endsWith('.test.ts'))
+  .filter((file) => file.startsWith('test/property/') || readFileSync(file, 'utf8').includes("from 'fast-check'"))
   .sort();
-/** The nightly set repeats these files of the commit set with more cases: see `test/support/thorough.ts`. */
+/** The nightly set repeats these files with new seeds and more cases: see `test/support/thorough.ts`. */
 const thorough = inRotation(5, propertyTests);
 /** These tests of the commit set mock modules, install the guard or send signals. Mocks work only on the source. */
 const isolated = 'test/**/*.isolated.test.ts';

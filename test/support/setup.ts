@@ -1,5 +1,7 @@
 /** Runs before each test file. */
+import fc from 'fast-check';
 import { setV8Flags } from '../../src/search/workers/engine-options.ts';
+import { isThorough } from './thorough.ts';
 
 // The commands set these too, and they save a tenth of the CPU time of short runs.
 setV8Flags();
@@ -7,3 +9,6 @@ setV8Flags();
 // Stops the clock of deadlines, so that no search or shrinking is cut short on a slow machine. The clock stands far in
 // the future, because worker threads compare a deadline with the real clock. `wall-time.ts` gives a test another clock.
 process.uptime = () => 1_000_000;
+
+// Whether a commit passes must not depend on luck. The nightly set draws new seeds, and a failure prints its seed.
+if (!isThorough) fc.configureGlobal({ seed: 1 });
