@@ -23,6 +23,18 @@ describeHistories('order', checksOfKinds('out-of-order'), [
     { observes: [] },
   ),
   rejects(
+    'total-order',
+    'a position that falls, though no other client disagrees',
+    'c1 broadcasts a; c2 broadcasts b; c3 delivers a at 2; c3 delivers b at 1',
+    { observes: [] },
+  ),
+  rejects(
+    'total-order',
+    'two messages at one position, though no other client disagrees',
+    'c1 broadcasts a; c2 broadcasts b; c3 delivers a at 1; c3 delivers b at 1',
+    { observes: [] },
+  ),
+  rejects(
     'sender-order',
     'two messages of one sender the other way round',
     'c1 broadcasts a b; s1 applies b a at 1; c2 delivers b a at 1',
