@@ -13,14 +13,21 @@ const bugs = Object.values(catalogue)
   .flatMap((groups) => Object.values(groups).flat())
   .filter((bug) => existsSync(fileOf(bug)));
 
+/**
+ * The scenario's own seed, and then others. A bug may need a certain leader, and a Go program can notice the real
+ * processor, so the same seed may elect another leader on another machine. One seed in six shows `nats-5827`.
+ */
+const seeds = [undefined, ...Array.from({ length: 40 }, (_, index) => index + 1)];
+
 describeLinux('the written scenario', ['go', 'micromamba', 'python3'], () => {
   for (const bug of inRotation(9, bugs)) {
     it(`of ${bug.name} fails, and passes with the fixed version`, () => {
       install(folderOf(bug));
-      const causes = causesOf(simulate(fileOf(bug)).findings);
-      const isShown = causes.some((finding) => canCause(bug, finding));
-      expect.soft(isShown, `the findings are [${causes.map(({ description }) => description)}]`).toBe(true);
-      const { verdict, findings, questions } = simulate(fileOf(bug), { set: bug.fixed ?? [] });
+      const showsBug = (seed: number | undefined) =>
+        causesOf(simulate(fileOf(bug), { seed }).findings).some((finding) => canCause(bug, finding));
+      const index = seeds.findIndex(showsBug);
+      expect(index, 'the index of a seed that shows the bug').not.toBe(-1);
+      const { verdict, findings, questions } = simulate(fileOf(bug), { seed: seeds[index], set: bug.fixed ?? [] });
       expect({ verdict, findings, questions }).toEqual({ verdict: 'passed', findings: [], questions: [] });
     });
   }
