@@ -28,7 +28,8 @@ describeLinux('the written scenario', ['go', 'micromamba', 'python3'], () => {
       const index = seeds.findIndex(showsBug);
       expect(index, 'the index of a seed that shows the bug').not.toBe(-1);
       const { verdict, findings, questions } = simulate(fileOf(bug), { seed: seeds[index], set: bug.fixed ?? [] });
-      expect({ verdict, findings, questions }).toEqual({ verdict: 'passed', findings: [], questions: [] });
+      const run = `the fixed version with seed ${seeds[index] ?? 'of the scenario'}`;
+      expect({ verdict, findings, questions }, run).toEqual({ verdict: 'passed', findings: [], questions: [] });
     });
   }
 });

@@ -1,2 +1,2 @@
-/** Whether the nightly set is running. It repeats the files that `vitest.config.ts` lists as `thorough`, with more cases. */
+/** Whether the nightly set is running. It repeats the property tests with new seeds and more cases. */
 export const isThorough = process.env.TUTTI_THOROUGH === '1';
