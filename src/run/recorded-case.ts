@@ -41,7 +41,7 @@ export function recordedAttackOf(execution: Execution): Case | undefined {
 
 /** Of several `overrides` of one decision, the last counts. Operations after `untilUs` are left out. */
 function withRecordedSteps(execution: Execution, overrides: readonly Override[], untilUs: number): Case {
-  const { case: given, simulator, nemesis, operations, chaosEndUs } = execution;
+  const { case: given, simulator, nemesis, phases, operations, chaosEndUs } = execution;
   const pins: Override[] = [];
   const choices = new Map<string, FaultChoice[]>();
   for (const override of new Map(overrides.map((each) => [idOf(each.decision), each])).values()) {
@@ -57,6 +57,7 @@ function withRecordedSteps(execution: Execution, overrides: readonly Override[],
     ...given,
     workload: { ...given.workload, broadcasts: 0, reads: 0, membership: 0 },
     adversary: { ...given.adversary, forUs: 0, broadcasts: 0, commands: [] },
+    lastMessageNumber: phases.lastMessageNumber,
     operations: operations
       .filter(({ atUs }) => atUs <= untilUs)
       .map(

@@ -14,7 +14,7 @@ import type { ScriptContext } from './script/context.ts';
 import { type PhaseStart, ScriptRun } from './script/script-run.ts';
 import { ScriptWatch } from './script/watch.ts';
 import { runSteps } from './steps.ts';
-import { ScriptedOperations } from './workload/scripted.ts';
+import { isRequest, ScriptedOperations } from './workload/scripted.ts';
 
 export interface TestsOptions extends AfterTestOptions, Pick<ScriptContext, 'scenario' | 'nodeId'> {
   readonly tests: readonly TestPlan[];
@@ -46,15 +46,16 @@ export class Tests {
     this.#options = options;
     this.changes = new ChangeLog();
     options.checker.addObserver(this.changes);
-    const { simulator, checker, scenario, tests } = options;
+    const { simulator, checker, scenario, tests, numbers } = options;
     const watch = new ScriptWatch(simulator);
     if (tests.length > 0) {
       watch.start(checker);
       checker.addObserver({ lostPower: () => this.#onPowerLoss() });
     }
-    const { alphabet, reads } = scenario.workload;
+    const { alphabet, reads, membership } = scenario.workload;
     const firstRead = reads + operationsOf(scenario).length + 1;
-    const scripted = new ScriptedOperations({ tests: tests.map(({ name }) => name), alphabet, firstRead });
+    const firstRequest = membership + scenario.operations.filter(isRequest).length + 1;
+    const scripted = new ScriptedOperations({ numbers, alphabet, firstRead, firstRequest });
     this.#context = { ...options, watch, scripted, perform: this.#perform };
   }
 
@@ -166,8 +167,7 @@ export class Tests {
       return;
     }
     const requests = { perform: this.#perform };
-    const number = this.#begun.length;
-    const createProbes = () => new Probes({ ...options, requests }, `probe${number}`);
+    const createProbes = () => new Probes({ ...options, requests });
     const steps = recoverBetweenTests(options, { startEvent: begun.startEvent, createProbes });
     runSteps(simulator, steps, (outcome) => {
       begun.hasRecovered = outcome !== 'given-up';

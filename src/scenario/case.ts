@@ -5,8 +5,9 @@
  */
 import { assert } from '../base/assert.ts';
 import type { Override } from '../simulator/random/index.ts';
+import { lastNumberOf, type NumberedSteps, withMessageNumbers } from './message-numbers.ts';
 import { expandProgramsInRegions, resolveTargets } from './programs.ts';
-import { type FaultStep, faultsOf, nameOfStep } from './steps.ts';
+import { type FaultStep, faultsOf, nameOfStep, operationsOf } from './steps.ts';
 import { resolveMembers, type StatedTopology } from './topology.ts';
 import type { Scenario } from './types.ts';
 
@@ -26,7 +27,9 @@ type OwnKey =
   | 'expect';
 
 /** @internal */
-export interface Case extends Omit<Scenario, OwnKey | 'seed' | 'topology' | 'settings'> {
+export interface Case
+  extends Omit<Scenario, OwnKey | 'seed' | 'topology' | 'settings'>,
+    Pick<NumberedSteps, 'lastMessageNumber'> {
   /** Fixed decisions about packets, disks, clocks and threads. A recorded fault has its own, in `choices`. */
   readonly pins: readonly Override[];
   /** Only the sizes that were drawn or shrunk. They replace those of the system key by key, and tier by tier. */
@@ -46,7 +49,7 @@ export interface Case {
 export function caseOf(scenario: Scenario, seed = scenario.seed): Case {
   const { name, summary, todo, large, compose, programs, protocol, mutant, ...others } = scenario;
   const { statedTopology, chaos, known, expect, ...stated } = others;
-  return { ...stated, seed, pins: [], topology: {}, settings: {} };
+  return withMessageNumbers({ ...stated, seed, pins: [], topology: {}, settings: {}, lastMessageNumber: 0 });
 }
 
 /** The topology of the system, with the sizes of the case. */
@@ -59,7 +62,7 @@ export function statedTopologyOf({ statedTopology }: Scenario, { topology }: Pic
  * one of the protocol's `tiers` stands for the instances that the system has now.
  */
 export function withCase(scenario: Scenario, given: Case, tiers: readonly string[] = []): Scenario {
-  const { seed, pins, ...stated } = given;
+  const { seed, pins, lastMessageNumber, ...stated } = given;
   const { programs } = scenario;
   const statedTopology = statedTopologyOf(scenario, given);
   const hasOwnSizes = Object.keys(given.topology).length > 0;
@@ -102,6 +105,8 @@ export function findBrokenInvariant(given: Case): string | undefined {
   if (new Set(names).size < names.length) return 'two faults have the same id';
   if (new Set(given.tests.map(({ name }) => name)).size < given.tests.length) return 'two tests have the same name';
   if (given.faults.some(({ through }) => through !== undefined)) return 'a fault outside a test lasts through a phase';
+  if (operationsOf(given).some((step) => lastNumberOf(step) > given.lastMessageNumber))
+    return 'a message has a number above `last-message-number`';
   for (const { name, phases } of given.tests) {
     for (const [index, { faults }] of phases.entries()) {
       const isOutside = ({ through = index + 1 }: FaultStep) => through <= index || through > phases.length;

@@ -1,6 +1,6 @@
 /**
  * The steps of a case as plain data. A step has the notation of its entry in a scenario, with the keys that only tutti
- * writes: `id`, `recorded`, `trips`, `every-trips`, `through` and `in-startup`.
+ * writes: `id`, `number`, `recorded`, `trips`, `every-trips`, `through` and `in-startup`.
  */
 import { z } from 'zod';
 import { makeMessage, type Operation } from '../contract/index.ts';
@@ -43,11 +43,11 @@ export function printOperation(step: OperationStep): Data {
 export function printRequest({ node, operation }: Pick<PlannedOperation, 'node' | 'operation'>): Data {
   switch (operation.kind) {
     case 'broadcast': {
-      const { room, text, sizeBytes, alphabet, count, everyUs, everyTrips, name } = operation;
+      const { room, text, sizeBytes, alphabet, count, everyUs, everyTrips, name, number } = operation;
       const body = sizeBytes === undefined ? { text } : { size: formatSize(sizeBytes), alphabet };
       const every = everyUs ? formatDuration(everyUs) : undefined;
       const series = name === undefined && { count, every, 'every-trips': everyTrips || undefined };
-      return { client: node, broadcast: room, ...body, ...series, name };
+      return { client: node, broadcast: room, number, ...body, ...series, name };
     }
     case 'join':
     case 'leave':
@@ -114,12 +114,12 @@ const recordedOperation: z.ZodType<RecordedOperation> = mapping({
 }).transform(({ at, node, recorded }) => ({ isRecorded: true, atUs: at, node, operation: recorded }));
 
 const plannedOperation: z.ZodType<PlannedOperation> = z
-  .looseObject({ trips: trips.optional(), 'every-trips': trips.optional() })
-  .transform(({ trips, 'every-trips': everyTrips, ...entry }, context) => {
+  .looseObject({ number: ordinal.optional(), trips: trips.optional(), 'every-trips': trips.optional() })
+  .transform(({ number, trips, 'every-trips': everyTrips, ...entry }, context) => {
     const { data: planned, error } = operationSchema.safeParse(entry);
     for (const { message, path } of error?.issues ?? []) addIssue(context, { problem: message }, path);
     if (planned === undefined) return z.NEVER;
-    const operation = { ...planned.operation, ...(everyTrips && { everyTrips }) };
+    const operation = { ...planned.operation, ...(everyTrips && { everyTrips }), ...(number && { number }) };
     return { ...planned, ...(trips && { trips }), operation };
   });
 

@@ -71,6 +71,8 @@ export interface PlannedBroadcasts {
   readonly count?: number | undefined;
   readonly everyUs?: number | undefined;
   readonly everyTrips?: number;
+  /** The number of the first message. Making a case assigns it. Without it, a message takes the run's next number. */
+  readonly number?: number;
   /** The name by which a later edit or delete operation refers to this message. */
   readonly name?: string;
 }

@@ -97,7 +97,7 @@ export function mayStayPending({ sender, changes }: MessageRecord, node: NodeId)
   return node === sender && changes.some(({ outcome }) => outcome !== 'acknowledged');
 }
 
-/** Names a version of a message for reports: `the original`, `the edit c1-edit-s2` or `the deletion c1-delete-s1`. */
+/** Names a version of a message for reports: `the original`, `the edit c1-edit-2` or `the deletion c1-delete-1`. */
 export function nameOfVersion(version: Version): string {
   if (!isChange(version)) return 'the original';
   return `the ${version.kind === 'edit' ? 'edit' : 'deletion'} ${nameOfMessage(version.id)}`;

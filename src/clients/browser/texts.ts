@@ -7,7 +7,7 @@ const nextWord = /([\p{L}\d][\p{L}\p{M}\d]*(?:-[a-z\d]+)*)(\s*(?:…|\.\.\.))?/u
 /** Matches a message body whose first word no markup changes. A leading emoji may become an image or a name. */
 const plainStart = /^"?[\p{L}\d]/u;
 
-/** The index of the id as a whole word, or -1. An id may contain another: `probe-general-c1.2`. */
+/** The index of the id as a whole word, or -1. An id may contain another: `c1-12` contains `c1-1`. */
 export function indexOfId(shown: string, id: string): number {
   for (let index = shown.indexOf(id); index >= 0; index = shown.indexOf(id, index + 1)) {
     const isPartOfWord =

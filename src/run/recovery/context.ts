@@ -5,6 +5,7 @@ import type { Guarantees, NodeId, RoomId } from '../../contract/index.ts';
 import { formatDuration, type Scenario } from '../../scenario/index.ts';
 import type { Simulator, Symptom } from '../../simulator/index.ts';
 import type { DamageTracker } from '../nemesis/damage-tracker.ts';
+import type { MessageNumbers } from '../workload/message-numbers.ts';
 import type { Requests } from '../workload/requests.ts';
 import { describeVoters } from './describe-voters.ts';
 
@@ -19,6 +20,7 @@ export interface RecoveryContext {
   readonly heal: Scenario['heal'];
   readonly guarantees: Guarantees;
   readonly requests: Requests;
+  readonly numbers: MessageNumbers;
   readonly probeText: string;
   readonly senders: Scenario['workload']['senders'];
   /** `clients[0]` is client 1, named `c1`. */

@@ -41,11 +41,8 @@ export interface FinalReadsOptions extends RecoveryContext {
   readonly maxVirtualUs: number;
 }
 
-/**
- * Waits for the system to recover, and returns whether it did. A failure is recorded. The ids of the probe messages
- * begin with `label`.
- */
-export type Recover = (label: string) => Steps<boolean>;
+/** Waits for the system to recover, and returns whether it did. A failure is recorded. */
+export type Recover = () => Steps<boolean>;
 
 export class FinalReadsPhase {
   hasBegun = false;
@@ -162,12 +159,12 @@ export class FinalReadsPhase {
     const { simulator, maxVirtualUs } = this.#context;
     const notReady = yield* this.#restartServers();
     if (notReady !== undefined) return notReady;
-    this.#awaitsMessages = yield* recover('probe-restart');
+    this.#awaitsMessages = yield* recover();
     if (!this.#awaitsMessages) return undefined;
     // Give the member that was removed from the room time to reconnect. No event shows when it has, and its backoff may
     // be longer than that of the other clients.
     yield* awaitQuietTime(simulator, maxVirtualUs);
-    this.#awaitsMessages = yield* recover('probe-removal');
+    this.#awaitsMessages = yield* recover();
     yield leakWaitUs;
     return undefined;
   }

@@ -31,7 +31,7 @@ export function* checkFinalReplay(options: FinalReplayOptions, recover: Recover)
     simulator.nodeControl.crash(peer.id);
     simulator.nodeControl.restart(peer.id);
     // The peer may notice only at the next message that it lacks the earlier ones.
-    if (!(yield* recover(`probe-restart-${peer.name}`))) return;
+    if (!(yield* recover())) return;
     const ownRooms = [...unread].filter(({ clients }) => clients.includes(peer.id));
     const replays = () => ownRooms.flatMap((each) => replayOf(peer.id, each, startedSeq) ?? []);
     yield* awaitReplays(replays, options);

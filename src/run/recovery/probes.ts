@@ -94,9 +94,15 @@ function isDeclaredReceiver({ node }: Receiver, { simulator }: ProbeContext): bo
   return simulator.node(node).spec.program?.isReceiver === true;
 }
 
+interface Round {
+  /** Counts from 1. */
+  readonly nth: number;
+  /** The first of the message numbers that the round has reserved. */
+  readonly firstNumber: number;
+}
+
 export class Probes {
   readonly #context: ProbeContext;
-  readonly #label: string;
   /** The senders of these messages must get an acknowledgement, whereas a delivery is enough for other senders. */
   readonly #unanswered: readonly MessageRecord[];
   #rooms: readonly ProbedRoom[];
@@ -104,10 +110,8 @@ export class Probes {
   #round = 0;
   #nextRoundUs = 0;
 
-  /** `label` is the prefix of each probe message's id. */
-  constructor(context: ProbeContext, label: string) {
+  constructor(context: ProbeContext) {
     this.#unanswered = unansweredMessages(context);
-    this.#label = label;
     this.#context = context;
     this.#rooms = Array.from(context.checker.messages.rooms.values(), (room) => this.#plan(room));
   }
@@ -130,9 +134,9 @@ export class Probes {
   send(stalledUs: number, limitUs: number): void {
     const { simulator } = this.#context;
     if (simulator.nowUs < this.#nextRoundUs || stalledUs * 4 > limitUs * 3) return;
-    const round = ++this.#round;
-    this.#nextRoundUs = simulator.nowUs + Math.min(firstBackoffUs * 2 ** (round - 1), Math.floor(limitUs / 8));
-    if (round === 1) for (const probed of this.#rooms) this.#tryBlockedSenders(probed);
+    const round = this.#beginRound();
+    this.#nextRoundUs = simulator.nowUs + Math.min(firstBackoffUs * 2 ** (round.nth - 1), Math.floor(limitUs / 8));
+    if (round.nth === 1) for (const probed of this.#rooms) this.#tryBlockedSenders(probed, round);
     for (const { probed, probers, cannotSend, cannotReceive, unacknowledged } of this.#waiting()) {
       const senders = cannotReceive.length > 0 ? probers : [...cannotSend, ...unacknowledged];
       for (const [index, { node }] of senders.entries()) {
@@ -142,13 +146,29 @@ export class Probes {
   }
 
   /**
+   * Reserves a number for each client in each room. Faults and earlier messages decide which clients send a probe, and
+   * must not change the ids of the other probes, because randomness is keyed by id.
+   */
+  #beginRound(): Round {
+    const { numbers, clients } = this.#context;
+    return { nth: ++this.#round, firstNumber: numbers.reserve(this.#rooms.length * clients.length) };
+  }
+
+  #numberOf(probed: ProbedRoom, node: NodeId, { firstNumber }: Round): number {
+    const { numbers, clients } = this.#context;
+    const place = clients.indexOf(node);
+    // A fresh client of the final reads is not one of `clients`.
+    return place < 0 ? numbers.reserve() : firstNumber + this.#rooms.indexOf(probed) * clients.length + place;
+  }
+
+  /**
    * Blocked clients normally send no probe messages. But if a room has no other sender, they send one each, because
    * nobody else can show that the room works. The recovery does not wait for these probes.
    */
-  #tryBlockedSenders(probed: ProbedRoom): void {
+  #tryBlockedSenders(probed: ProbedRoom, round: Round): void {
     if (probed.probers.length > 0) return;
     const blocked = new Set(this.#context.checker.messages.queries.blockedClients);
-    for (const node of blocked) if (probed.room.senders.has(node)) this.#sendOne(probed, node, 1);
+    for (const node of blocked) if (probed.room.senders.has(node)) this.#sendOne(probed, node, round);
   }
 
   /** Cancels the probe messages that are scheduled but not sent yet. */
@@ -210,15 +230,15 @@ export class Probes {
     return able.find(({ node }) => stated.includes(node)) ?? able[0];
   }
 
-  #sendIfDue(probed: ProbedRoom, node: NodeId, round: number): void {
+  #sendIfDue(probed: ProbedRoom, node: NodeId, round: Round): void {
     if (this.#rooms.includes(probed) && this.#waitingIn(probed) !== undefined) this.#sendOne(probed, node, round);
   }
 
-  #sendOne(probed: ProbedRoom, node: NodeId, round: number): void {
+  #sendOne(probed: ProbedRoom, node: NodeId, round: Round): void {
     const { simulator, requests, checker, probeText } = this.#context;
     const room = probed.room.name;
-    const messageId = `${this.#label}-${room}-${simulator.node(node).name}${round === 1 ? '' : `.${round}`}`;
-    if (round > 1) this.#retries.add(messageId);
+    const messageId = `${simulator.node(node).name}-${this.#numberOf(probed, node, round)}`;
+    if (round.nth > 1) this.#retries.add(messageId);
     requests.perform(node, { kind: 'broadcast', room, message: makeMessage(messageId, probeText), isProbe: true });
     const probe = checker.messages.messages.get(messageId);
     if (probe !== undefined) probed.probes.push(probe);

@@ -162,7 +162,7 @@ export class Traffic {
 
   #perform(planned: PlannedOperation): void {
     const { simulator, scripted, watch, perform } = this.#context;
-    const operation = scripted.create(planned, this.#options.place);
+    const operation = scripted.create(planned, this.#options.place.test);
     if (operation === undefined) return;
     const id = idOf(operation);
     if (id !== undefined) watch.expect(id);

@@ -12,6 +12,7 @@ import type { InstanceOptions, SystemUnderTest } from '../../simulator/index.ts'
 import { Decisions, type IdTranslation, type Recording, type TimedOperation } from '../../simulator/random/index.ts';
 import type { RunOptions } from '../options.ts';
 import { type FurtherBroadcasts, furtherBroadcastsOf, planWorkload } from '../workload/index.ts';
+import { MessageNumbers } from '../workload/message-numbers.ts';
 import {
   buildNodeLayout,
   checkClients,
@@ -41,6 +42,7 @@ export interface RunSetup {
   /** The planned operations, excluding those that test scripts issue. */
   readonly operations: readonly TimedOperation[];
   readonly broadcastOf: FurtherBroadcasts;
+  readonly numbers: MessageNumbers;
   /** When the planned operations and faults are over. The adversary may go on after that. */
   readonly stepsEndUs: number;
   /** The planned end of the fault-injection phase. Tests and armed triggers may extend the phase beyond this time. */
@@ -87,7 +89,9 @@ export function setUpRun(
   if (scenario.network.wire === 'encoded' && system.codec === undefined) {
     throw new SetupError(`\`wire: encoded\` needs a codec, and ${system.name} has none`, ['network', 'wire']);
   }
+  const numbers = new MessageNumbers(given);
   const workload = {
+    numbers,
     rooms: topology.rooms,
     clients: layout.clients,
     decisions,
@@ -116,6 +120,7 @@ export function setUpRun(
     translate,
     operations,
     broadcastOf: furtherBroadcastsOf(workload),
+    numbers,
     stepsEndUs,
     chaosEndUs: endUs,
   };

@@ -16,12 +16,14 @@ import {
 import type { Decision, Decisions, TimedOperation } from '../../simulator/random/index.ts';
 import { messageBody } from './body.ts';
 import { Membership, middle, WorkloadChoices, wholePpm, wrapOneBased } from './choices.ts';
+import type { MessageNumbers } from './message-numbers.ts';
 import { ScriptedOperations, timetableOf } from './scripted.ts';
 
 export interface WorkloadOptions {
   readonly plan: WorkloadPlan;
   /** The operations that the case lists outside its tests. */
   readonly operations: readonly OperationStep[];
+  readonly numbers: MessageNumbers;
   readonly rooms: readonly RoomSpec[];
   /** `clients[0]` is client 1. */
   readonly clients: readonly NodeId[];
@@ -50,8 +52,8 @@ interface WorkloadSoFar {
  * Returns all operations in order of time, except those of test scripts. At equal times, the order is: operations
  * listed in the scenario, broadcasts, reads, joins and leaves.
  *
- * Ids: `c3-17` is broadcast 17, sent by c3. `c3-join-2` or `c3-leave-2` is the second change of membership. Operations
- * that the scenario lists have `c3-s1`, `c3-join-s2` and `c3-edit-s3`.
+ * Ids: `c3-17` is message 17, sent by c3. `c3-join-2` or `c3-leave-2` is the second change of membership. The requests
+ * that the scenario lists continue that count.
  *
  * @throws Error when a listed operation names an unknown node.
  */
@@ -144,7 +146,7 @@ function broadcastIntent(
     const found = nearestMember(soFar.membership, rooms, wantedRoom, wantedSender, allowedSenders);
     if (found === undefined) return undefined;
     const message = makeMessage(
-      `${options.nameOf(nodeOf(options, found.client))}-${nth}`,
+      `${options.nameOf(nodeOf(options, found.client))}-${options.numbers.ofGenerated(nth)}`,
       messageBody(nth, sizeBytes, plan.alphabet),
     );
     return { node: nodeOf(options, found.client), operation: { kind: 'broadcast', room: found.room, message } };
@@ -219,8 +221,13 @@ function nodeOf({ clients }: WorkloadOptions, client: number): NodeId {
  *
  * @throws Error if an operation names an unknown node.
  */
-function scriptedOperations({ operations, plan, nodeId }: WorkloadOptions): readonly TimedOperation[] {
-  const scripted = new ScriptedOperations({ tests: [], alphabet: plan.alphabet, firstRead: plan.reads + 1 });
+function scriptedOperations({ operations, numbers, plan, nodeId }: WorkloadOptions): readonly TimedOperation[] {
+  const scripted = new ScriptedOperations({
+    numbers,
+    alphabet: plan.alphabet,
+    firstRead: plan.reads + 1,
+    firstRequest: plan.membership + 1,
+  });
   const planned = timetableOf(operations.filter((step): step is PlannedOperation => !isRecordedOperation(step)));
   const steps = [
     ...operations.filter(isRecordedOperation),

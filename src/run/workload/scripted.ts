@@ -1,12 +1,14 @@
 /**
- * Gives ids and bodies to the operations that a scenario lists. Ids are numbered per node and kind of operation, so
- * that adding a line to the scenario changes few other ids. For example, `c3-s1` is the first listed message of c3.
- * Inside a test, the count restarts in each phase: `c3-s2-4-1` means client c3, test 2, phase 4, message 1.
+ * Gives ids and bodies to the planned operations of a case. A message has the number that its step stores: `c3-17`.
+ * Requests have their own sequence of numbers: `c3-join-1`, `c1-edit-2`.
  */
 import { type MessageId, makeMessage, type Operation, type RoomId } from '../../contract/index.ts';
+import type { OperationStep } from '../../scenario/steps.ts';
 import type { Alphabet, PlannedOperation } from '../../scenario/types.ts';
+import type { PlannedBroadcasts } from '../../scenario/workload.ts';
 import { hashText } from '../../simulator/random/index.ts';
 import { bodyCycleOf, messageBody } from './body.ts';
+import type { MessageNumbers } from './message-numbers.ts';
 
 /** One phase of a test. `phase` counts from 1. */
 export interface ScriptPlace {
@@ -15,15 +17,18 @@ export interface ScriptPlace {
 }
 
 interface ScriptedOptions {
-  readonly tests: readonly string[];
+  readonly numbers: MessageNumbers;
   readonly alphabet: Alphabet;
   /** The number of the first read. */
   readonly firstRead: number;
+  /** The number of the first join, leave, kick, edit or delete. */
+  readonly firstRequest: number;
 }
 
 export class ScriptedOperations {
   readonly #options: ScriptedOptions;
   readonly #counts = new Map<string, number>();
+  readonly #usedNumbers = new Set<number>();
   /** The latest message for each combination of test and message name. Edits and deletes refer to messages by name. */
   readonly #named = new Map<string, { readonly room: RoomId; readonly messageId: MessageId }>();
 
@@ -35,12 +40,11 @@ export class ScriptedOperations {
    * Each call assigns a new id, even for the same planned operation. Returns undefined for an edit or delete of a
    * message that was not sent.
    */
-  create({ node, operation }: PlannedOperation, place?: ScriptPlace): Operation | undefined {
-    const test = place?.test;
+  create({ node, operation }: PlannedOperation, test?: string): Operation | undefined {
     switch (operation.kind) {
       case 'broadcast': {
         const { room, text, sizeBytes, alphabet = this.#options.alphabet } = operation;
-        const messageId = this.#nextId(node, place);
+        const messageId = `${node}-${this.#numberOf(operation)}`;
         if (operation.name !== undefined) this.#named.set(`${test} ${operation.name}`, { room, messageId });
         // Derive the body from the test's name and not from its position, so that it is the same in every run with this
         // test.
@@ -54,12 +58,12 @@ export class ScriptedOperations {
       case 'join':
       case 'leave':
       case 'kick':
-        return { ...operation, request: this.#nextId(`${node}-${operation.kind}`, place) };
+        return { ...operation, request: this.#nextRequest(node, operation.kind) };
       case 'edit':
       case 'delete': {
         const message = this.#named.get(`${test} ${operation.name}`);
         if (message === undefined) return undefined;
-        const request = this.#nextId(`${node}-${operation.kind}`, place);
+        const request = this.#nextRequest(node, operation.kind);
         const change = { ...message, request };
         if (operation.kind === 'delete') return { kind: 'delete', ...change };
         return { kind: 'edit', ...change, text: `${change.messageId} ${request} ${operation.text}`.trimEnd() };
@@ -71,14 +75,15 @@ export class ScriptedOperations {
     }
   }
 
-  #nextId(stem: string, place: ScriptPlace | undefined): string {
-    if (place === undefined) return this.#next(`${stem}-s`);
-    const { test, phase } = place;
-    return this.#next(`${stem}-s${this.#options.tests.indexOf(test) + 1}-${phase}-`);
+  /** A message that is sent again takes a new number. */
+  #numberOf({ number }: PlannedBroadcasts): number {
+    if (number === undefined || this.#usedNumbers.has(number)) return this.#options.numbers.reserve();
+    this.#usedNumbers.add(number);
+    return number;
   }
 
-  #next(prefix: string): string {
-    return `${prefix}${this.#count(prefix)}`;
+  #nextRequest(node: string, kind: Operation['kind']): string {
+    return `${node}-${kind}-${this.#options.firstRequest + this.#count('request') - 1}`;
   }
 
   #count(key: string): number {
@@ -86,6 +91,11 @@ export class ScriptedOperations {
     this.#counts.set(key, nth);
     return nth;
   }
+}
+
+/** Whether the step takes a number from the sequence of requests. */
+export function isRequest({ operation }: OperationStep): boolean {
+  return ['join', 'leave', 'kick', 'edit', 'delete'].includes(operation.kind);
 }
 
 /**
@@ -98,8 +108,15 @@ export function timetableOf(entries: readonly PlannedOperation[], tripUs = 0): r
     const { count = 1, everyUs = 0, everyTrips = 0 } = operation.kind === 'broadcast' ? operation : {};
     return Array.from({ length: count }, (_, nth) => ({
       ...planned,
+      operation: nthOf(operation, nth),
       atUs: atUs + nth * everyUs + Math.ceil((trips + nth * everyTrips) * tripUs),
     }));
   });
   return singles.sort((one, other) => one.atUs - other.atUs);
+}
+
+/** `nth` counts from 0. */
+function nthOf(operation: PlannedOperation['operation'], nth: number): PlannedOperation['operation'] {
+  if (operation.kind !== 'broadcast' || operation.number === undefined) return operation;
+  return { ...operation, number: operation.number + nth };
 }

@@ -29,7 +29,7 @@ import { isOfSystem, partHashesOf } from '../load/system-parts.ts';
 import { checksNeededBy } from './checks.ts';
 
 /** Incremented when the format changes. */
-export const failureFormat = 9;
+export const failureFormat = 10;
 
 /** A case, and what its run has shown. */
 export interface RecordedRun {

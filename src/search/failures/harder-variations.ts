@@ -29,7 +29,7 @@ import { maxBodyBytesOf, maxFactorOf, scale, scaleSizes, startOf } from '../plan
 import { lastEventOf, type RecordedRun } from './failure.ts';
 
 export interface HarderCase {
-  /** Describes the variation, such as `crash-server during the delivery of c1-s4`. */
+  /** Describes the variation, such as `crash-server during the delivery of c1-4`. */
   readonly change: string;
   readonly case: Case;
 }

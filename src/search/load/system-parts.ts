@@ -30,7 +30,8 @@ function sectionOf(key: string): string {
  */
 export function partHashesOf(prepared: PreparedScenario): Record<string, string> {
   const { scenario, mutant, code, services, folder, sets } = prepared;
-  const { seed, pins, topology, settings, tests, ...ofCase } = caseOf(scenario);
+  const { seed, pins, topology, settings, tests, lastMessageNumber, ...stated } = caseOf(scenario);
+  const ofCase = { ...stated, operations: scenario.operations };
   // A hash of a password would let anyone test guesses.
   const secrets = lazySecrets(() => (folder === undefined ? [] : credentialsOf({ scenario, services }, folder, [])));
   const programs = (scenario.programs ?? []).map((plan) => [`programs.${plan.name}`, masked(secrets, plan)] as const);
@@ -39,8 +40,8 @@ export function partHashesOf(prepared: PreparedScenario): Record<string, string>
     ...sizesOf({ topology: scenario.statedTopology, settings: scenario.settings }),
     ...Object.entries(ofCase).filter(([key]) => !sets.map(sectionOf).includes(keyAsWritten(key))),
   ];
-  const stated = parts.filter(([, value]) => value !== undefined);
-  return Object.fromEntries(stated.map(([key, value]) => [keyAsWritten(key), hashOf(value)]));
+  const present = parts.filter(([, value]) => value !== undefined);
+  return Object.fromEntries(present.map(([key, value]) => [keyAsWritten(key), hashOf(value)]));
 }
 
 /** The values of `topology` and `settings`, by the keys that a case replaces one by one. */

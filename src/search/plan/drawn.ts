@@ -9,6 +9,7 @@ import {
   type RolePair,
   withIds,
 } from '../../scenario/index.ts';
+import { withMessageNumbers } from '../../scenario/message-numbers.ts';
 import { withDefaultsOfModel } from '../../scenario/model.ts';
 import { duration, fraction } from '../../scenario/values/units.ts';
 import { roundToTwoDigits } from '../../simulator/random/stream.ts';
@@ -90,7 +91,7 @@ export function withDrawn(input: ChaosInput, given: Case, drawn: Drawn): Case {
   const operations = isEmptied(input, 'operations') ? [] : (drawn.operations ?? []);
   const faults = isEmptied(input, 'faults') ? [] : (drawn.faults ?? []);
   const rules = faults.map((rule) => withDefaultsOfModel(rule, given.model));
-  return {
+  return withMessageNumbers<Case>({
     ...given,
     isDrawn: true,
     topology,
@@ -114,7 +115,7 @@ export function withDrawn(input: ChaosInput, given: Case, drawn: Drawn): Case {
     atLeast: Object.assign({}, given.atLeast, unstated('at-least', Object.fromEntries(optional))),
     operations: [...given.operations, ...operations],
     faults: [...given.faults, ...withIds(rules, given.faults)],
-  };
+  });
 }
 
 /** Rounds a duration to two significant digits, so that a failure file is easy to read. */

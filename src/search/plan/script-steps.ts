@@ -15,6 +15,7 @@ import {
   type Timing,
   withIds,
 } from '../../scenario/index.ts';
+import { withMessageNumbers } from '../../scenario/message-numbers.ts';
 import { withDefaultsOfModel } from '../../scenario/model.ts';
 import { exactly } from '../../scenario/values/units.ts';
 import { atLeastNone } from './drawn.ts';
@@ -59,7 +60,7 @@ export function withTest(given: Case, { name, script }: NamedScript): Case {
       faults: steps.filter((_, index) => phasesOfFaults[index] === phase),
     })),
   };
-  return { ...given, tests: [...given.tests, test] };
+  return withMessageNumbers({ ...given, tests: [...given.tests, test] });
 }
 
 function operationStepOf(timed: TimedOperation): PlannedOperation {

@@ -11,7 +11,6 @@ import {
   type Case,
   type FaultStep,
   isRecordedFault,
-  isRecordedOperation,
   nameOfStep,
   type RecordedFault,
   type RecordedOperation,
@@ -69,13 +68,11 @@ function withEdit(given: Case, edit: Edit): Case {
  * time does not change the ids of others.
  */
 function withMessage(given: Case, { atUs, node, room, text }: Extract<Edit, { kind: 'send' }>): Case {
-  const recorded = given.operations.filter(isRecordedOperation);
-  const usedIds = recorded.flatMap(({ operation }) => (operation.kind === 'broadcast' ? operation.message.id : []));
-  let nth = 1;
-  while (usedIds.includes(`${node}-u${nth}`)) nth++;
-  const operation = { kind: 'broadcast', room, message: makeMessage(`${node}-u${nth}`, text) } as const;
+  const lastMessageNumber = given.lastMessageNumber + 1;
+  const operation = { kind: 'broadcast', room, message: makeMessage(`${node}-${lastMessageNumber}`, text) } as const;
   const step: RecordedOperation = { isRecorded: true, atUs, node, operation };
-  return { ...given, operations: [...given.operations, step].sort((one, other) => one.atUs - other.atUs) };
+  const operations = [...given.operations, step].sort((one, other) => one.atUs - other.atUs);
+  return { ...given, operations, lastMessageNumber };
 }
 
 /** A crash widens a fault model without failures, so that the user can see why a protocol needs that model. */

@@ -16,6 +16,7 @@ import {
   type RecordedOperation,
   type Timing,
 } from '../../../scenario/index.ts';
+import { withMessageNumbers } from '../../../scenario/message-numbers.ts';
 import { duration } from '../../../scenario/values/units.ts';
 import { smallBytes } from '../profile.ts';
 
@@ -43,8 +44,10 @@ export function scale(given: Case, factor: number, absenceUs: number): Case {
     trips: phase.trips * factor,
     operations: phase.operations.map((planned) => scalePlanned(planned, stretch)),
   });
-  return {
+  const recorded = scaleRecorded(given, stretch);
+  return withMessageNumbers({
     ...given,
+    lastMessageNumber: recorded.lastMessageNumber,
     workload: { ...workload, broadcasts: workload.broadcasts * factor },
     adversary: {
       ...adversary,
@@ -53,14 +56,14 @@ export function scale(given: Case, factor: number, absenceUs: number): Case {
       broadcasts: adversary.broadcasts * factor,
     },
     operations: [
-      ...scaleRecorded(given.operations.filter(isRecordedOperation), healAtUs, stretch),
+      ...recorded.operations,
       ...given.operations.flatMap((step) => (isRecordedOperation(step) ? [] : scalePlanned(step, stretch))),
     ],
     faults,
     tests: tests.map(({ name, phases }) => ({ name, phases: phases.map(scalePhase) })),
     limits: { ...limits, virtualUs: later(limits.virtualUs) },
     ...(healAtUs !== undefined && { healAtUs: later(healAtUs) }),
-  };
+  });
 }
 
 /** Returns the largest factor at which no idle period exceeds `absenceUs`, or 1 if there is nothing to scale. */
@@ -122,23 +125,18 @@ function scalePlanned(planned: PlannedOperation, { factor, later }: Stretch): Pl
   const moved = { ...planned, atUs: later(atUs), ...(trips && { trips: trips * factor }) };
   if (operation.kind !== 'broadcast' || operation.count === undefined) return moved;
   const count = operation.count * factor;
-  return count * (operation.sizeBytes ?? 0) > maxBytesOfSeries
-    ? moved
-    : { ...moved, operation: { ...operation, count } };
+  if (count === operation.count || count * (operation.sizeBytes ?? 0) > maxBytesOfSeries) return moved;
+  // The longer series needs new numbers, because the numbers after its own belong to the next step.
+  const { number, ...unnumbered } = operation;
+  return { ...moved, operation: { ...unnumbered, count } };
 }
 
-/**
- * Repeats each message until the next operation, so its sender is still in the room. A repetition has a new id, with a
- * number that no recorded id has.
- */
-function scaleRecorded(
-  steps: readonly RecordedOperation[],
-  healAtUs: number | undefined,
-  { factor, later }: Stretch,
-): readonly RecordedOperation[] {
-  const numbers = steps.filter(isRecordedMessage).map(({ operation }) => /\d*$/.exec(operation.message.id)?.[0]);
-  let number = numbers.reduce((max, digits) => Math.max(max, Number(digits)), 0);
-  return steps.flatMap((step, index) => {
+/** Repeats each message until the next operation, so its sender is still in the room. A repetition has a new number. */
+function scaleRecorded(given: Case, { factor, later }: Stretch): Pick<Case, 'operations' | 'lastMessageNumber'> {
+  const { healAtUs } = given;
+  const steps = given.operations.filter(isRecordedOperation);
+  let { lastMessageNumber } = given;
+  const operations = steps.flatMap((step, index) => {
     const moved = { ...step, atUs: later(step.atUs) };
     if (!isRecordedMessage(step)) return moved;
     const gapUs = Math.max(0, (steps[index + 1]?.atUs ?? healAtUs ?? step.atUs) - step.atUs);
@@ -146,10 +144,11 @@ function scaleRecorded(
     const repetitions = Array.from({ length: factor - 1 }, (_, nth) => ({
       ...step,
       atUs: moved.atUs + (nth + 1) * gapUs,
-      operation: { ...step.operation, message: makeMessage(`${step.node}-${++number}`, body) },
+      operation: { ...step.operation, message: makeMessage(`${step.node}-${++lastMessageNumber}`, body) },
     }));
     return [moved, ...repetitions];
   });
+  return { operations, lastMessageNumber };
 }
 
 /**

@@ -1,0 +1,35 @@
+/**
+ * A message's id is its sender and a number: `c3-17`. All senders of a run share one sequence of numbers:
+ *
+ * 1. The numbers that the steps of the case have reserved.
+ * 2. The generated broadcasts, and then those that the adversary may send.
+ * 3. The messages that only the run creates: the retries of a script, and probe messages.
+ */
+import type { Case } from '../../scenario/index.ts';
+
+export class MessageNumbers {
+  readonly #lastOfSteps: number;
+  #last: number;
+
+  constructor({ lastMessageNumber, workload, adversary }: Pick<Case, 'lastMessageNumber' | 'workload' | 'adversary'>) {
+    this.#lastOfSteps = lastMessageNumber;
+    this.#last = lastMessageNumber + workload.broadcasts + adversary.broadcasts;
+  }
+
+  /** The last number that is reserved so far. */
+  get last(): number {
+    return this.#last;
+  }
+
+  /** `nth` counts from 1, and the broadcasts of the adversary continue the count. */
+  ofGenerated(nth: number): number {
+    return this.#lastOfSteps + nth;
+  }
+
+  /** Reserves the next `count` numbers, and returns the first. */
+  reserve(count = 1): number {
+    const first = this.#last + 1;
+    this.#last += count;
+    return first;
+  }
+}
