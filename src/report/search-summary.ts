@@ -1,14 +1,12 @@
 /** Fills the summary of `run`, `explore` and `merge`. */
 
 import { groupBy, itemAt } from '../base/lists.ts';
-import { formatOrder } from '../contract/guarantees.ts';
 import { incomplete } from '../judge/index.ts';
 import { nameOfRun } from '../run/index.ts';
 import type { Case } from '../scenario/index.ts';
 import { roomsRow, type UnfinishedRun } from '../search/report.ts';
 import { sumOfCounters } from '../search/totals/counters.ts';
 import { type JudgedEntry, type JudgedReport, type JudgedScenario, joinedByCause } from '../search/verdicts.ts';
-import { weakerGuarantees } from '../search/weaker-guarantees.ts';
 import { faultFacts, gapFacts, questionFacts, verboseFacts, warningFacts } from './checked-facts.ts';
 import { checkedLines } from './checked-lines.ts';
 import { protocolLabel } from './command.ts';
@@ -139,16 +137,11 @@ function baseLines({ base, verdict }: JudgedScenario): string[] {
   return [`compared with ${pluralize(base.runs, base.isCached ? 'cached run' : 'run')} of the base`];
 }
 
-function adviceLines({ plan, smokeRuns, tests, counters }: JudgedScenario): string[] {
-  if (plan === null && smokeRuns === null) return [];
-  const claims = Object.entries(weakerGuarantees(counters) ?? {}).map(
-    ([key, value]) => `\`${key}: ${Array.isArray(value) ? formatOrder(value) : value}\``,
-  );
+function adviceLines({ tests }: JudgedScenario): string[] {
   const failsWithRooms = tests.some(({ row, verdict }) => row === roomsRow && verdict === 'failed');
-  return [
-    claims.length > 0 && `if these findings are by design, claim ${claims.join(' and ')} in \`guarantees\``,
-    failsWithRooms && 'if the service has only certain rooms, or ignores rooms, list them in `topology.rooms`',
-  ].filter((line) => line !== false);
+  return failsWithRooms
+    ? ['if the service has only certain rooms, or ignores rooms, list them in `topology.rooms`']
+    : [];
 }
 
 /** Says why scenarios, tests and runs have no verdict, unless the verdict's line says it. */

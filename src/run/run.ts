@@ -282,9 +282,7 @@ function limitReached({ end, simulator, checker, scenario: { limits } }: Executi
     return { key: 'duplicates', description: defined(checker.messages.duplicateFlood, 'the flood') };
   if (end === 'event-timeout') {
     const slowEvent = `event ${events} took more than ${limits.handlerMs} ms of CPU time`;
-    const cause =
-      "no handler was running: perhaps one of the protocol's invariant checks or disk readers never returns";
-    return { key: 'handler', description: `${slowEvent}, but ${cause}` };
+    return { key: 'handler', description: `${slowEvent}, outside the protocol's handlers` };
   }
   if (end === 'events') {
     const reached = `the limit of ${limits.events} events was reached at ${formatDuration(nowUs)} of virtual time`;

@@ -9,9 +9,6 @@ import { isLivenessKind } from '../../src/contract/guarantees.ts';
 import { completeGuarantees, type FindingKind, type StatedGuarantees } from '../../src/contract/index.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
 import { caseOfSeed } from '../../src/search/load/generated.ts';
-import { countersOf } from '../../src/search/totals/of-run.ts';
-import { weakerGuarantees } from '../../src/search/weaker-guarantees.ts';
-import { identityOf, resultWith } from '../support/results.ts';
 import { Choices } from './oracle/choices.ts';
 import { combinations, verdictOf, withAnomalies } from './oracle/messages/histories.ts';
 import { System } from './oracle/messages/system.ts';
@@ -32,11 +29,13 @@ const brokenRuns = fc.record({ system: fc.constantFrom(...brokenSystems), seed: 
 
 type BrokenRun = typeof brokenRuns extends fc.Arbitrary<infer Value> ? Value : never;
 
-function resultOf({ system: { protocol, mutant }, seed }: BrokenRun, guarantees = {}, extra: Partial<RunOptions> = {}) {
+function runOf({ system: { protocol, mutant }, seed }: BrokenRun, guarantees = {}, extra: Partial<RunOptions> = {}) {
   const prepared = prepareScenario({ protocol, chaos: 'everything' }, {});
   const drawn = { ...caseOfSeed(prepared, String(seed)), guarantees: completeGuarantees(guarantees) };
-  return runWithDetails({ system: { ...prepared, mutant }, case: drawn, ...extra }, {}).result;
+  return runWithDetails({ system: { ...prepared, mutant }, case: drawn, ...extra }, {});
 }
+
+const resultOf = (...inputs: Parameters<typeof runOf>) => runOf(...inputs).result;
 
 describe('findings and counts are the same with and without the compressed storage', () => {
   it('in any history', () => {
@@ -60,22 +59,6 @@ describe('findings and counts are the same with and without the compressed stora
     });
     fc.assert(law, { numRuns: runs(12, 6), seed: 1 });
   });
-});
-
-it('a history passes under the weaker guarantees that the advice names', () => {
-  const advised = new Set<string>();
-  const law = fc.property(fc.constantFrom(...combinations), choiceBytes, (guarantees, bytes) => {
-    const choices = new Choices(bytes);
-    const events = withAnomalies(new System(guarantees, choices).run(), choices, 1 + choices.below(4));
-    const verdict = verdictOf(events, guarantees);
-    const findings = verdict.findings.map((finding) => ({ ...identityOf(finding.check), ...finding }));
-    const weaker = weakerGuarantees(countersOf(resultWith({ ...verdict, guarantees, findings })));
-    if (weaker === undefined) return;
-    for (const key of Object.keys(weaker)) advised.add(key);
-    expect(verdictOf(events, { ...guarantees, ...weaker }).findings).toEqual([]);
-  });
-  fc.assert(law, { numRuns: runs(8_000, 1_500), seed: 1 });
-  expect(advised).toEqual(new Set(['delivery', 'order']));
 });
 
 interface Weakening {
@@ -137,9 +120,14 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
     const isSafety = (check: string) =>
       invariants.some(({ checks: { [check]: found } }) => found && !found.isSymptom && !isLivenessKind(found.kind));
     const law = fc.property(brokenRuns, (run) => {
-      const broken = resultOf(run).findings.find(({ check }) => isSafety(check));
+      const { result, details } = runOf(run);
+      const planned = details.operations.flatMap(({ operation }) =>
+        'message' in operation ? operation.message.id : [],
+      );
+      const broken = result.findings.find(({ check }) => isSafety(check));
+      if (broken === undefined || checks.includes(broken.check)) return;
       // After the heal, the guarantees decide when probes are sent, so the runs may differ.
-      if (broken === undefined || checks.includes(broken.check) || broken.related?.startsWith('probe-')) return;
+      if (broken.related !== undefined && !planned.includes(broken.related)) return;
       const { check, event, description } = broken;
       expect(resultOf(run, guarantees).findings).toContainEqual(expect.objectContaining({ check, event, description }));
     });

@@ -92,11 +92,9 @@ export class AnomalyReporter {
     message: MessageName,
     { node, instance, room, seq, takenSeq }: Pick<Anomaly, 'room' | 'seq' | 'takenSeq'> & AnomalyObserver,
     text: (message: string, node: string) => string,
-    note?: string,
   ): void {
     const describe = () => ({
       description: text(nameOfMessage(message.id), node === undefined ? '' : this.#options.nameOfNode(node)),
-      ...(note !== undefined && { notes: [note] }),
       nodes: [node, instance],
     });
     this.#anomalies.add({ check, message, room, seq, takenSeq, describe });

@@ -97,9 +97,8 @@ export class ReadCheck {
     const gaps = this.gapsOf(read);
     if (isFinal) this.#persistence.read(room.name, [...items, ...gaps.expected], [...gaps.beforeList]);
     if (isFinal) this.#historyLosses.add(read, gaps.expected, items);
-    const advice = isFinal ? this.#adviceOf(read, gaps, items) : undefined;
     for (const message of gaps.missing) {
-      if (gaps.expected.has(message)) this.#reportUnread(message, read, gaps, advice);
+      if (gaps.expected.has(message)) this.#reportUnread(message, read, gaps);
       else if (gaps.beforeList.has(message)) this.#anomalies.exempt('not-delivered', message, 'before-list');
       else if (isFinal) this.#anomalies.exempt('lost', message, 'retention');
     }
@@ -153,27 +152,6 @@ export class ReadCheck {
     });
   }
 
-  #adviceOf(read: EventOf<'read'>, gaps: ReadGaps, items: readonly MessageRecord[]): string | undefined {
-    if (!read.isReplay) return this.#retentionAdvice(gaps, items);
-    return 'if a peer without files need not get old messages again, claim `guarantees: { history: none }`';
-  }
-
-  /**
-   * Suggests declaring a retention limit if the read is missing only old messages. If the returned history begins at a
-   * crash, data loss is more likely, so there is no suggestion.
-   */
-  #retentionAdvice(gaps: ReadGaps, items: readonly MessageRecord[]): string | undefined {
-    const newest = gaps.missing.at(-1);
-    if (newest === undefined || gaps.expected.size === 0) return undefined;
-    if (!gaps.looksLikeRetention || !gaps.lacksOlderMessage) return undefined;
-    const beginsAtCrash = this.#facts.faults.crashes.some(
-      ({ startSeq, endSeq }) =>
-        newest.sentSeq < endSeq && items.every(({ acknowledgedSeq }) => acknowledgedSeq > startSeq),
-    );
-    if (beginsAtCrash) return undefined;
-    return `if only the newest messages are kept, claim \`guarantees: { history: ${new Set(items).size} }\`, or set \`history\` to how long they are kept, such as \`1d\``;
-  }
-
   /**
    * Finds an exemption for a message that a read is missing: a clock step made it expire early, or the system does not
    * claim persistence and a server on the message's route has restarted since the send.
@@ -190,7 +168,7 @@ export class ReadCheck {
     return listsAllFaults ? undefined : { reason: 'faults-unknown' };
   }
 
-  #reportUnread(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string | undefined): void {
+  #reportUnread(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps): void {
     const commit = describeCommit(message, this.#facts);
     const exemption = this.#exemptionOfUnread(message, read);
     if (exemption !== undefined) {
@@ -198,7 +176,7 @@ export class ReadCheck {
       if (read.extent === 'final') this.ledger.addExempted(message, read.node, exemption);
     } else if (read.extent === 'final') {
       this.ledger.add('findings');
-      this.#reportMissingFromHistory(message, read, gaps, advice);
+      this.#reportMissingFromHistory(message, read, gaps);
     } else {
       this.#reporter.report(
         'stale',
@@ -213,12 +191,7 @@ export class ReadCheck {
    * A server instance is reported as lagging if it lacks only the newest messages of another instance, and as differing
    * if it has a gap before messages that it does have.
    */
-  #reportMissingFromHistory(
-    message: MessageRecord,
-    read: EventOf<'read'>,
-    gaps: ReadGaps,
-    advice: string | undefined,
-  ): void {
+  #reportMissingFromHistory(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps): void {
     const { nameOfNode } = this.#facts;
     const commit = describeCommit(message, this.#facts);
     const holder = read.source?.holders.get(message.id);
@@ -240,14 +213,12 @@ export class ReadCheck {
     const lack = read.isReplay
       ? `${reader} did not get it again when tutti restarted ${reader} at the end`
       : `the final read of ${reader} lacks it${when}`;
-    const remedy = isAfterFinalCrash ? undefined : advice;
     const takenSeq = this.#historyLosses.takenSeqOf(message);
     this.#reporter.report(
       'acknowledged-lost',
       message,
       { ...read, takenSeq },
       (name) => `${name} ${commit}, but ${lack}`,
-      remedy,
     );
   }
 }

@@ -80,14 +80,6 @@ export class ReadGaps {
     return this.#items.length > 0 && this.#missingAmongNewest(this.#items.length).every(deletionOf);
   }
 
-  /**
-   * Whether some missing message is certainly older than all returned ones. Only then can a retention limit explain why
-   * it is missing.
-   */
-  get lacksOlderMessage(): boolean {
-    return this.missing.some((message) => this.#items.every((item) => precedes(message, item)));
-  }
-
   #missingFrom(history: Guarantees['history']): readonly MessageRecord[] {
     if (history === 'all') return this.#absent;
     if (typeof history === 'number') return this.#missingAmongNewest(history);

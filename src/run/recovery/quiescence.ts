@@ -12,8 +12,6 @@ import type { Simulator } from '../../simulator/index.ts';
 export interface Activity {
   readonly node: NodeId;
   readonly description: string;
-  /** Advice for the report: how the protocol can declare that this write or packet is intended. */
-  readonly remedy: string;
 }
 
 /**
@@ -140,10 +138,7 @@ export class QuiescenceWatch {
     }
     const why = this.#areTimersStopped ? 'although no timer fires' : 'which is not listed in `heartbeats`';
     const description = `${simulator.node(from).name} still sends ${simulator.node(to).name} ${kind}, ${why}`;
-    const remedy = heartbeats?.includes(kind)
-      ? 'remove `heartbeatsNeedTimers` from the protocol'
-      : `add "${kind}" to the protocol's \`heartbeats\`, or set \`neverQuiescent\``;
-    this.#activity = { node: from, description, remedy };
+    this.#activity = { node: from, description };
   }
 
   #checkDisks(): void {
@@ -155,8 +150,7 @@ export class QuiescenceWatch {
       if (sizeBytes <= server.sizeBytes && logLength <= server.logLength) continue;
       server.sizeBytes = Math.max(server.sizeBytes, sizeBytes);
       server.logLength = logLength;
-      const remedy = 'set `neverQuiescent` in the protocol';
-      this.#activity = { node: server.id, description: `${name} still adds data to its disk`, remedy };
+      this.#activity = { node: server.id, description: `${name} still adds data to its disk` };
     }
   }
 }

@@ -136,8 +136,6 @@ const counters = fields({
   ),
   /** The errors of programs that crashed by themselves. Errors that differ only in numbers count as one. */
   crashes: byName(someRuns(runSchema.extend({ program: z.string(), reason: z.string() }))),
-  /** The checks that failed in failed runs, and the number of those runs that may hide a loss. */
-  failures: fields({ checks: texts, mayHideLoss: sum }),
   warnings: texts,
   notes: texts,
   coverage,

@@ -49,7 +49,6 @@ export function countersOf(result: RunResult, job = 0, ownSeed?: string): Counte
       result.crashes.map((crash) => ({ ...run, ...crash })),
       ({ program, reason }) => `${program}: ${reason}`.replace(/\d+/g, '#'),
     ),
-    failures: verdict === 'failed' ? failuresOf(result) : noCounters.failures,
     warnings: result.warnings,
     notes: result.notes,
     coverage: coverageOf(result, run, ownSeed),
@@ -148,14 +147,6 @@ function finalReadsOf(result: RunResult): Counters['finalReads'] {
 
 function boundsOf({ bounds: { hasQuotes, hasLineBreaks, ...largest }, broadcasts }: RunResult): Counters['bounds'] {
   return { broadcasts, runsWithQuotes: Number(hasQuotes), runsWithLineBreaks: Number(hasLineBreaks), ...largest };
-}
-
-function failuresOf({ findings, failedChecks, counts }: RunResult): Counters['failures'] {
-  const causes = findings.filter(({ causedBy }) => causedBy === undefined);
-  return {
-    checks: [...failedChecks, ...causes.map(({ check }) => check)],
-    mayHideLoss: Number(counts.exempted.some(({ reason }) => reason === 'unfinished' || reason === 'stuck')),
-  };
 }
 
 function powerLossesOf({ faults, findings, verdict }: RunResult): Counters['powerLosses'] {

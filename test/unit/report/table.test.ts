@@ -19,7 +19,7 @@ import type { PlanResults, ScenarioReport, Shard } from '../../../src/search/rep
 import { countersOfRepetition } from '../../../src/search/totals/of-run.ts';
 import { judgeReport } from '../../../src/search/verdicts.ts';
 import { findingOf, reportOf, searchOf, suiteWith } from '../../support/exploration-results.ts';
-import { resultWith, stuckFor, violationOf, withoutDeliveries } from '../../support/results.ts';
+import { resultWith, violationOf, withoutDeliveries } from '../../support/results.ts';
 import { linesOf, unwrapped } from '../../support/summary.ts';
 
 /** By the name of a test, its state or its finding. */
@@ -278,20 +278,9 @@ describe('the advice', () => {
   const withChecks = (kind: FindingKind, ...failedChecks: string[]): Partial<RunResult> => {
     return { findings: [{ ...violationOf(`x/${failedChecks[0]}`), kind }], failedChecks };
   };
-  const duplicated = withChecks('duplicated', 'delivered-twice');
-  const unfinished = { ...resultWith().counts, exempted: [{ kind: 'lost', reason: 'unfinished', count: 1 }] } as const;
 
-  it.each<[string, Partial<RunResult>[], string | undefined]>([
-    ['two senders', [withChecks('out-of-order', 'total-order')], 'order: [causal, real-time]'],
-    ['one sender', [withChecks('out-of-order', 'sender-order')], 'order: [total, real-time]'],
-    ['a hidden check', [withChecks('out-of-order', 'real-time', 'sender-order')], 'order: total'],
-    ['only crashed clients', [withChecks('not-delivered', 'uniformity')], 'uniform: false'],
-    ['duplicates', [duplicated], 'delivery: at-least-once'],
-    ['a loss in another run', [duplicated, withChecks('lost', 'acknowledged-lost')], undefined],
-    ['an undecided loss', [{ ...duplicated, counts: unfinished }], undefined],
-    ['a stuck run', [duplicated, stuckFor('no leader')], undefined],
-  ])('names only a guarantee that no run breaks: %s', (_, runs, claim) => {
-    expect(/claim `(.*?)`/.exec(textOf(calm, runs))?.[1]).toBe(claim);
+  it('names no weaker guarantee for a finding', () => {
+    expect(textOf(calm, [withChecks('duplicated', 'delivered-twice')])).not.toContain('at-least-once');
   });
 
   it('says so if programs have passed without virtual users', () => {

@@ -48,15 +48,8 @@ it('counts the messages that retention has removed', () => {
   expect(checkRead(3, 'cde').counts.exempted).toMatchObject([{ reason: 'retention', count: 2 }]);
 });
 
-it('suggests a shorter history only if the oldest messages are missing', () => {
-  expect(checkRead('all', 'cde').findings[0]?.notes?.[0]).toContain('history: 3');
-  expect(checkRead('all', 'ace').findings[0]?.notes).toBeUndefined();
-});
-
-it('suggests no shorter history if the missing message overlaps a returned one', () => {
-  const rival = [{ event: 'broadcast', node: 'c2', message: 'r', time: 0 }];
-  const { findings } = checkRead('all', 'rbcde', {}, rival);
-  expect(findings.find(({ messageId }) => messageId === 'a')).not.toHaveProperty('notes');
+it('advises no shorter history if the oldest messages are missing', () => {
+  expect(checkRead('all', 'cde').findings).toEqual([expect.not.objectContaining({ notes: expect.anything() })]);
 });
 
 it('lets the duplicates of a message fill a bounded history only if a fault explains a retry', () => {

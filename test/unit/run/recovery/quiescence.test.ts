@@ -83,9 +83,8 @@ describe('a token that circulates without a timer', () => {
   });
 });
 
-it('names the remedies', () => {
-  expect(violationsWith(echo)).toMatch(/add "ping" to the protocol's `heartbeats`, or set `neverQuiescent`/);
-  expect(violationsWith(every(500_000, write))).toMatch(/if this is intended, set `neverQuiescent`/);
+it('does not advise the protocol to turn the check off', () => {
+  expect(violationsWith(echo)).toMatch(/^not-quiescent: (?!.*neverQuiescent)/s);
 });
 
 it('a client of rooms stops asking for the messages of a deleted room', () => {
