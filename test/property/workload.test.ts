@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { planWorkload } from '../../src/run/workload/index.ts';
+import { MessageNumbers } from '../../src/run/workload/message-numbers.ts';
 import type { PlannedOperation, WorkloadPlan } from '../../src/scenario/types.ts';
 import { Decisions, type RecordedDecision, type Schedule } from '../../src/simulator/random/index.ts';
 
@@ -45,7 +46,8 @@ function planned(one: Case, schedule: Schedule) {
   const decisions = new Decisions(schedule, { nameOf: String, record: true });
   const nodeId = (name: string) => clients[Number(name.slice(1)) - 1];
   const nameOf = (node: number) => `c${clients.indexOf(node) + 1}`;
-  const operations = planWorkload({ ...one, clients, nodeId, nameOf, decisions });
+  const numbers = new MessageNumbers({ lastMessageNumber: 0, workload: one.plan, adversary: { broadcasts: 0 } });
+  const operations = planWorkload({ ...one, numbers, clients, nodeId, nameOf, decisions });
   return { operations, recorded: decisions.recorded as readonly RecordedDecision[] };
 }
 

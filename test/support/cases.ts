@@ -2,6 +2,7 @@
 import { defined } from '../../src/base/assert.ts';
 import { faultSchema } from '../../src/scenario/faults/index.ts';
 import { type Case, type FaultStep, faultsOf, withIds } from '../../src/scenario/index.ts';
+import { withMessageNumbers } from '../../src/scenario/message-numbers.ts';
 import { withDefaultsOfModel } from '../../src/scenario/model.ts';
 import { testSchema } from '../../src/scenario/step-data.ts';
 
@@ -40,5 +41,6 @@ export function withTests(given: Case, written: Readonly<Record<string, readonly
     const ofModel = (step: FaultStep) => ({ ...step, ...withDefaultsOfModel(step, given.model) });
     return { name, phases: test.phases.map((phase) => ({ ...phase, faults: phase.faults.map(ofModel) })) };
   });
-  return { ...given, workload: { ...given.workload, broadcasts: 0 }, tests: [...given.tests, ...tests] };
+  const workload = { ...given.workload, broadcasts: 0 };
+  return withMessageNumbers({ ...given, workload, tests: [...given.tests, ...tests] });
 }

@@ -5,13 +5,19 @@
  * 2. The generated broadcasts, and then those that the adversary may send.
  * 3. The messages that only the run creates: the retries of a script, and probe messages.
  */
-import type { Case } from '../../scenario/index.ts';
+
+/** The parts of a case that reserve numbers. */
+interface Reservations {
+  readonly lastMessageNumber: number;
+  readonly workload: { readonly broadcasts: number };
+  readonly adversary: { readonly broadcasts: number };
+}
 
 export class MessageNumbers {
   readonly #lastOfSteps: number;
   #last: number;
 
-  constructor({ lastMessageNumber, workload, adversary }: Pick<Case, 'lastMessageNumber' | 'workload' | 'adversary'>) {
+  constructor({ lastMessageNumber, workload, adversary }: Reservations) {
     this.#lastOfSteps = lastMessageNumber;
     this.#last = lastMessageNumber + workload.broadcasts + adversary.broadcasts;
   }

@@ -78,7 +78,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     const original = await digests();
     for (const name of ['post from c1 to gw1', 'Drop']) await button(name).press('Enter');
     await settled();
-    expect(await texts('.is-dropped')).toEqual(['post\nc1-s1']);
+    expect(await texts('.is-dropped')).toEqual(['post\nc1-1']);
     await page.keyboard.press('z');
     await settled();
     expect(await digests()).toEqual(original);

@@ -19,7 +19,7 @@ const pages = [
     name: 'a virtualized list shows a hole in an older page',
     file: 'pages/virtualized/virtualized.yaml',
     bug: 'hole',
-    expected: withCause(/^c1-s3 /, { kind: 'lost' }),
+    expected: withCause(/^c1-3 /, { kind: 'lost' }),
   },
   { name: 'a page shares its room with a plain client', file: 'pages/virtualized/mixed.yaml', expected: passed },
   {
@@ -32,7 +32,7 @@ const pages = [
     name: 'a page shows a history that is lost behind a full box',
     file: 'pages/one-tab/one-tab.yaml',
     bug: 'forgets',
-    expected: withCause(/^c1-s1 has vanished/),
+    expected: withCause(/^c1-1 has vanished/),
   },
   {
     name: 'a page is not reloaded after it has gone blank',

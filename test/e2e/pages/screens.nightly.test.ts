@@ -50,10 +50,10 @@ describeLinux('the screens of pages', ['chromium'], () => {
     const picture = defined(/Screens +(\S+\.svg)/.exec(out)?.[1], 'the picture');
     const svg = readFileSync(picture, 'utf8');
     expect([...svg.matchAll(/<text.*?>(.*?)</g)].map(([, text]) => text).slice(-4)).toEqual([
-      'c1, the sender of c1-s1',
-      'shows c1-s1',
+      'c1, the sender of c1-2',
+      'shows c1-2',
       'c2',
-      'does not show c1-s1; it belongs at the dashed line',
+      'does not show c1-2; it belongs at the dashed line',
     ]);
     expect(svg.match(/<image width="800" height="600"/g)).toHaveLength(2);
 
@@ -68,7 +68,7 @@ describeLinux('the screens of pages', ['chromium'], () => {
     const options = statedOptions(prepareScenario(`${fixtures}/states.yaml`, {}));
     const { event, digest, printed } = runBeyondAnswerOfServer(options);
     expect(printed).toContain('page error: the tab has crashed\n');
-    const { pages, ...stopped } = screensAt(options, { event }, { messageId: 'c1-s1', nodes: [] });
+    const { pages, ...stopped } = screensAt(options, { event }, { messageId: 'c1-2', nodes: [] });
     expect(stopped).toMatchObject({ event, digest });
     expect(pages.map(({ png, ...page }) => ({ ...page, hasPicture: png !== undefined }))).toMatchObject([
       { name: 'c1', hasPicture: true, remark: undefined, sightings: [{ elements: [{ isPending: true }] }] },

@@ -51,9 +51,7 @@ it('follows a missed edit in the timeline, and shrinks to one message and its ch
   const { entries } = scenarioOf(await reportOf(folder, 'run', '--test', 'is-away+changes', ...mistake));
   const entry = entries.find(({ key }) => key.name === 'diverged');
   const steps = entry?.timeline.map(({ actor, text }) => `${actor} ${text}`).join('\n');
-  expect(steps).toMatch(
-    /is asked to edit c\d-s[\d-]+ \((c\d-edit-s[\d-]+)\).*→ server .*\1.*still shows that version/s,
-  );
+  expect(steps).toMatch(/is asked to edit c\d-\d+ \((c\d-edit-\d+)\).*→ server .*\1.*still shows that version/s);
   const file = entry?.file ?? '';
   const { counterexample, out: shrunkFile } = JSON.parse(
     (await tutti(folder, ['replay', file, ...mistake, '--shrink', '--json'])).out,

@@ -109,7 +109,7 @@ it('only a stated sender probes a room in which nobody has sent', () => {
   const operations = [{ at: '0s', client: 'c2', broadcast: 'general' }];
   const prepared = prepareScenario(join(chaosChat('plain', { ...keys, operations }), 'chat.yaml'), {});
   const { messages } = execute(statedOptions(prepared), {}).checker.messages;
-  expect([...messages.keys()].find((id) => id.startsWith('probe-random'))).toBe('probe-random-c2');
+  expect([...messages.values()].find(({ room }) => room.name === 'random')?.id).toMatch(/^c2-/);
 });
 
 it('a server that exits on every disk error is not stuck, because the errors begin after the startup', () => {

@@ -69,7 +69,7 @@ it.each([
   ],
 ])('a fault %s moves to each step of the message', async (_, fault) => {
   const { keepWith } = await failureWith('saves-late', 500, `${message}\nfaults: [${fault}]`);
-  expect(await keepWith({ EXTENT: 1 })).toMatchObject(notFixed('crash-\\w+ during the delivery of c1-s1'));
+  expect(await keepWith({ EXTENT: 1 })).toMatchObject(notFixed('crash-\\w+ during the delivery of c1-1'));
   expect(await keepWith({ BUGS: 'none' })).toMatchObject(fixed);
 });
 
@@ -81,7 +81,7 @@ it('a fault moves into the phase of the message, and the later phases still end'
     { until: { reconnected: ['c2'] } },
   ];
   const { keepWith } = await failureWith('saves-late', 500, '', { late });
-  expect(await keepWith({ EXTENT: 1 })).toMatchObject(notFixed('crash-server during the delivery of c1-s1-2-1'));
+  expect(await keepWith({ EXTENT: 1 })).toMatchObject(notFixed('crash-server during the delivery of c1-1'));
   expect(await keepWith({ BUGS: 'none' })).toMatchObject(fixed);
 });
 

@@ -11,7 +11,7 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const feed = (name: string) => resolve(`test/support/fixtures/programs/feed/${name}.mjs`);
 
-/** c1 sends c1-1 to c1-4, unless `keys` say otherwise. */
+/** c1 sends c1-1 to c1-4, and then the probe c1-5, unless `keys` say otherwise. */
 function factsOf(server: object, keys: object = {}) {
   const scenario = {
     programs: { server, client: { run: feed('client'), role: 'client', count: 2, after: ['server'] } },
@@ -44,13 +44,13 @@ describe('after a duplicate', () => {
   const withDuplicate = (mistakes: object) => factsOf(making({ '^c1-1 ': 'repeats', ...mistakes }));
 
   it('a dead server is stuck, and the ledger has its probes', () => {
-    const { kinds, stuck, ledger } = withDuplicate({ '^probe': 'dies' });
+    const { kinds, stuck, ledger } = withDuplicate({ '^c1-5 ': 'dies' });
     expect([kinds, stuck]).toEqual([['duplicated'], 'probe-unaccepted']);
     expect(ledger.undecided).toBeGreaterThan(0);
   });
 
   it('a lost probe is a finding, and is missing in the ledger', () => {
-    expect(withDuplicate({ '^probe-general-c1 ': 'drops' })).toMatchObject({
+    expect(withDuplicate({ '^c1-5 ': 'drops' })).toMatchObject({
       kinds: ['duplicated', 'lost'],
       stuck: undefined,
       ledger: { findings: 2 },
@@ -76,7 +76,7 @@ it('the ledger has the probes that an unsubscribed client misses', () => {
   const server = making({ '': 'rejects-listeners' }, { OUTAGE_S: '999' });
   const { stuck, ledger } = factsOf(server, { faults: [{ at: '5s', crash: 'server', restart: '100ms' }] });
   expect(stuck).toBe('not-resubscribed');
-  expect(ledger.undecidedAcknowledged).toContainEqual(expect.objectContaining({ message: 'probe-general-c1' }));
+  expect(ledger.undecidedAcknowledged).toContainEqual(expect.objectContaining({ message: 'c1-5' }));
 });
 
 describe('a message above the guaranteed size', () => {
@@ -100,7 +100,7 @@ describe('a message above the guaranteed size', () => {
   });
 
   it("does not exempt the loss of another client's probe", () => {
-    expect(meeting('ignores', { '^probe-general-c2 ': 'drops' }).kinds).toEqual(['lost']);
+    expect(meeting('ignores', { '^c2-5 ': 'drops' }).kinds).toEqual(['lost']);
   });
 
   it('must arrive once it is acknowledged', () => {

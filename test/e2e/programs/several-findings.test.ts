@@ -26,7 +26,7 @@ function scenarioFile(programs: object, keys: object): string {
   return resolve(temporaryFolder({ 'tutti.yaml': JSON.stringify({ ...scenario, ...keys }) }), 'tutti.yaml');
 }
 
-/** c1 sends three messages in each test: c1-s1-1-1 to c1-s1-1-3 in `a`, and c1-s3-1-1 to c1-s3-1-3 in `c`. */
+/** c1 sends three messages in each test: c1-1 to c1-3 in `a`, and c1-7 to c1-9 in `c`. */
 function optionsOf(programs: object, { faults = {}, ...keys }: Keys) {
   const operations = ['1s', '3s', '5s'].map((at) => ({ at, client: 'c1', broadcast: 'general', text: 'hi' }));
   const written = Object.fromEntries(tests.map((name) => [name, [{ operations, faults: faults[name] ?? [] }]]));
@@ -84,7 +84,7 @@ describe('a run goes on', () => {
     ['drops', 'lost'],
     ['holds', 'late'],
   ])('after a server %s the last message of a test', (mistake, kind) => {
-    const result = runFeed({ '^c1-s[12]-1-3 ': mistake });
+    const result = runFeed({ '^c1-[36] ': mistake });
     expect(findingsOf(result)).toEqual([`a: ${kind}`, `b: ${kind}`]);
     expect(recovered(result)).toEqual(tests);
     expect(result.finalReads).not.toBeNull();
@@ -92,33 +92,33 @@ describe('a run goes on', () => {
 
   it('after a loss without an order, which no probe can prove', () => {
     const result = runFeed(
-      { '^c1-s1-1-2 ': 'drops', '^c1-s3-1-2 ': 'repeats' },
+      { '^c1-2 ': 'drops', '^c1-8 ': 'repeats' },
       { guarantees: { to: 'connected', order: 'none' } },
     );
     expect(findingsOf(result)).toEqual(['a: lost', 'c: duplicated']);
   });
 
   it('without waiting again for an earlier loss', () => {
-    const [, b, c] = runFeed({ '^c1-s1-1-3 ': 'drops' }).tests;
+    const [, b, c] = runFeed({ '^c1-3 ': 'drops' }).tests;
     expect(c!.startUs - b!.startUs).toBeLessThan(6_000_000);
   });
 
   it('until the system is dead', () => {
-    const result = runFeed({ '^c1-s1-1-1 ': 'repeats', '^c1-s2-1-2 ': 'dies' });
+    const result = runFeed({ '^c1-1 ': 'repeats', '^c1-5 ': 'dies' });
     expect(findingsOf(result)).toEqual(['a: duplicated', 'b: stuck']);
     expect(result.tests.map(({ hasRecovered }) => hasRecovered)).toEqual([true, false]);
   });
 
   it('and a control run decides whether early probes have released a message of a busy system', () => {
-    const result = runFeed({ '^c1-s1-1-3 ': 'drops', '^c1-s2-1-3 ': 'holds' }, {}, { TICK_MS: '3' });
+    const result = runFeed({ '^c1-3 ': 'drops', '^c1-6 ': 'holds' }, {}, { TICK_MS: '3' });
     expect(findingsOf(result)).toEqual(['a: lost', 'b: late']);
-    expect(result.stuck?.stalledMessage?.messageId).toBe('c1-s2-1-3');
+    expect(result.stuck?.stalledMessage?.messageId).toBe('c1-6');
     expect(result.virtualUs).toBeLessThan(60_000_000);
   });
 });
 
 it('a flood of duplicates ends the run, which cannot pass even if duplicates are known', () => {
-  const mistakes = { '^c1-s1-1-1 ': 'repeats-for-ever' };
+  const mistakes = { '^c1-1 ': 'repeats-for-ever' };
   const result = runFeed(mistakes);
   expect(result).toMatchObject({ verdict: 'failed', limit: { key: 'duplicates' }, tests: [{ name: 'a' }] });
   const known = result.findings.map(({ key }) => knownLineOf(key));
@@ -132,12 +132,12 @@ describe('a later test', () => {
   };
 
   it('does not exempt an earlier loss', () => {
-    const result = runFeed({ '^c1-s1-1-3 ': 'drops' }, crashInNextTest);
-    expect(result.findings[0]).toMatchObject({ test: 'a', affectedMessageIds: ['c1-s1-1-3'], faults: [] });
+    const result = runFeed({ '^c1-3 ': 'drops' }, crashInNextTest);
+    expect(result.findings[0]).toMatchObject({ test: 'a', affectedMessageIds: ['c1-3'], faults: [] });
   });
 
   it('does not exempt an earlier loss in the exported history either', () => {
-    expectSameFindings(optionsOf(feedPrograms({ '^c1-s1-1-3 ': 'drops' }), crashInNextTest));
+    expectSameFindings(optionsOf(feedPrograms({ '^c1-3 ': 'drops' }), crashInNextTest));
   });
 
   it('does not disguise an earlier miss by repairing it', () => {
@@ -216,12 +216,12 @@ it('a message without a sync belongs to the power loss that took it, and not to 
 
 it('a finding has the classes of all earlier faults, and of no later one', () => {
   const faults = { a: [{ at: '2s', pause: 'c2', for: '100ms' }], c: [{ at: '0s', disconnect: 'c2', for: '100ms' }] };
-  const result = runFeed({ '^c1-s[123]-1-3 ': 'repeats' }, { faults });
+  const result = runFeed({ '^c1-[369] ': 'repeats' }, { faults });
   expect(result.findings.map((each) => each.faults.join())).toEqual(['clocks', 'clocks', 'disconnects,clocks']);
 });
 
 it('each test has its own exit', () => {
-  const result = runFeed({ '^c1-s[13]-1-3 ': 'exits' });
+  const result = runFeed({ '^c1-[39] ': 'exits' });
   expect(findingsOf(result).filter((each) => each.includes('exit'))).toEqual(['a: exit', 'c: exit']);
 });
 
@@ -231,7 +231,7 @@ it('an exit hides the exit of a program that depends on it, and no other', () =>
     server: {
       run: fixture('feed/server'),
       restart: '100ms',
-      env: { MISTAKES: JSON.stringify({ '^c1-s1-1-2 ': 'exits' }) },
+      env: { MISTAKES: JSON.stringify({ '^c1-2 ': 'exits' }) },
     },
     watcher: { ...job(`require('net').connect(3000, 'server').on('close', () => process.exit(1))`), after: ['server'] },
     loner: job(
@@ -245,7 +245,7 @@ it('an exit hides the exit of a program that depends on it, and no other', () =>
 });
 
 it('a crash without a supervisor ends no run of programs, with or without `known`', () => {
-  const server = { run: fixture('feed/server'), env: { MISTAKES: JSON.stringify({ '^c1-s1-1-2 ': 'exits' }) } };
+  const server = { run: fixture('feed/server'), env: { MISTAKES: JSON.stringify({ '^c1-2 ': 'exits' }) } };
   const programs = { server, client: { run: fixture('feed/client'), role: 'client', count: 2, after: ['server'] } };
   const plain = run(programs, { guarantees: { to: 'connected' } });
   const known = plain.findings.map(({ key }) => knownLineOf(key));

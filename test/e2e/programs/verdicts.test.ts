@@ -285,7 +285,7 @@ describe('a stuck run', () => {
 
   it('has a probe that waits until the next one wakes the server', () => {
     const keys = { workload: { broadcasts: 2, every: '100ms', senders: ['c1'] } };
-    expect(runChat('lost-wake-up', keys).stuck?.stalledMessage?.messageId).toBe('probe-general-c1');
+    expect(runChat('lost-wake-up', keys).stuck?.stalledMessage?.messageId).toBe('c1-3');
   });
 
   it('has a client that notices its dead connection only when it sends a probe', () => {

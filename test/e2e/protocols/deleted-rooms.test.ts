@@ -45,6 +45,11 @@ function outcomeOf(laziness: Laziness = {}, text = scenario) {
   return { ...result, reports };
 }
 
+/** The scenario has 3 listed and 80 generated messages. */
+function isOfProbe(report: string): boolean {
+  return report.startsWith('broadcast ') && Number(report.split('-').at(-1)) > 83;
+}
+
 function isTold(value: unknown): boolean {
   return typeof value === 'string' || typeof value === 'number';
 }
@@ -53,9 +58,9 @@ describe('a room that is deleted and created again', () => {
   it('passes, and only the new room is probed and read back', () => {
     const { verdict, questions, findings, reports } = outcomeOf();
     expect({ verdict, questions, findings }).toEqual({ verdict: 'passed', questions: [], findings: [] });
-    expect(reports).toContain('outcome general c2-s1 rejected');
+    expect(reports).toContain('outcome general c2-1 rejected');
     expect(reports).toContain('delivered general~2 1');
-    const probed = reports.filter((report) => report.startsWith('broadcast') && report.includes('probe-'));
+    const probed = reports.filter(isOfProbe);
     expect(new Set(probed.map((report) => report.split(' ')[1]))).toEqual(new Set(['side', 'general~2']));
     const readBack = reports.filter((report) => /^readStarted 1\d{9} /.test(report));
     expect(readBack.map((report) => report.split(' ')[2])).toEqual(['side', 'general~2']);
@@ -65,8 +70,8 @@ describe('a room that is deleted and created again', () => {
     const late = `${scenario}  - { at: 2s, node: s1, command: delete, arguments: { room: side } }\n`;
     const { verdict, questions, findings, reports } = outcomeOf({ deletesAfterUs: 30_000 }, late);
     expect({ verdict, questions, findings }).toEqual({ verdict: 'passed', questions: [], findings: [] });
-    const probed = reports.filter((report) => report.startsWith('broadcast side probe-'));
-    expect(probed).toEqual(['broadcast side probe-side-c1']);
+    const probed = reports.filter((report) => isOfProbe(report) && report.includes(' side '));
+    expect(probed).toEqual([expect.stringMatching(/^broadcast side c1-/)]);
   });
 
   it('is named by a stuck run if the new room accepts nothing', () => {

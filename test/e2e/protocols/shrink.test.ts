@@ -128,7 +128,7 @@ describe('a shrunk failure is still the one that was found', () => {
     return { found, small: shrink(prepared, found) as Failure };
   };
   const isFifth = (messageId: string) => /^c\d-5$/.test(messageId);
-  const isProbe = (messageId: string) => messageId.startsWith('probe-');
+  const isProbe = (messageId: string) => Number(messageId.split('-')[1]) > 40;
   const elementsOf = ({ counterexample }: Failure) => counterexample?.elements.map(({ description }) => description);
 
   /** Idle gateways, which the server can count. */

@@ -28,12 +28,12 @@ describe('the replay of a scenario that passes', () => {
   it('shows the fault, and only the messages next to it', async () => {
     const { code, text } = await replayed();
     expect(code).toBe(0);
-    expect(text).toMatch(/c2 +delivers c1-s2.*! 1\.500000s .* c2 +goes offline.*c2 +delivers c1-s3/s);
-    expect(text).not.toMatch(/c1-s[14]/);
+    expect(text).toMatch(/c2 +delivers c1-2.*! 1\.500000s .* c2 +goes offline.*c2 +delivers c1-3/s);
+    expect(text).not.toMatch(/c1-[14]/);
   });
 
   it('lists the events of a message, also as JSON', async () => {
-    expect((await replayed(() => ({ follow: 'c1-s4' }))).text).toMatch(/5\.000000s .* c1 is asked to broadcast c1-s4/);
+    expect((await replayed(() => ({ follow: 'c1-4' }))).text).toMatch(/5\.000000s .* c1 is asked to broadcast c1-4/);
     const report = JSON.parse((await replayed(() => ({ json: true }))).text);
     expect(report).toMatchObject({ verdict: 'passed', exitCode: 0 });
     expect(report.timeline).toContainEqual(expect.objectContaining({ mark: 'fault', atUs: 1_500_000 }));
@@ -41,7 +41,7 @@ describe('the replay of a scenario that passes', () => {
 
   it('writes a trace and a page', async () => {
     const { folder } = await replayed((at) => ({ trace: join(at, 'run.jsonl'), html: join(at, 'run.html') }));
-    expect(readFileSync(join(folder, 'run.jsonl'), 'utf8')).toContain('c1-s3');
+    expect(readFileSync(join(folder, 'run.jsonl'), 'utf8')).toContain('c1-3');
     expect(readFileSync(join(folder, 'run.html'), 'utf8')).toContain('<html');
   });
 

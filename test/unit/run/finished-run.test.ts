@@ -41,7 +41,7 @@ describe('a finished run of programs', () => {
     'server.cjs': `require('net').createServer((socket) => {
         require('readline').createInterface({ input: socket }).on('line', (line) => {
           require('fs').appendFileSync('log', ' '.repeat(5000) + line);
-          if (!line.startsWith('c1-s1')) socket.write(line + '\\n');
+          if (!line.startsWith('c1-1')) socket.write(line + '\\n');
         });
       }).listen(3000);`,
   };
@@ -58,7 +58,7 @@ describe('a finished run of programs', () => {
     expectPlain(finished);
     expect(finished.result.findings[0]?.explanation).toBeUndefined();
     expect(withExplanations(structuredClone(finished)).result.findings[0]?.explanation?.text).toMatch(
-      /^server read c1-s1/,
+      /^server read c1-1/,
     );
   });
 });

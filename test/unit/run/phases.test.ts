@@ -32,7 +32,7 @@ ${more}`;
 
 describe('after heal', () => {
   it('a room is probed by its members', () => {
-    expect(probesOf('')).toEqual({ findings: [], probes: ['probe-attic-c1'] });
+    expect(probesOf('')).toEqual({ findings: [], probes: [expect.stringMatching(/^c1-/)] });
   });
 
   it('a room is not probed by a client whose join was lost with its process', () => {

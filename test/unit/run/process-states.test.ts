@@ -46,7 +46,7 @@ ${more}`);
 
 it('traces each new state, with the digest of a run without state()', () => {
   const { digest, ofFirstNode } = recordPeers((sent) => sent);
-  expect(ofFirstNode.slice(0, 3)).toEqual([[], ['c1-s1'], ['c1-s1', 'c1-s2']]);
+  expect(ofFirstNode.slice(0, 3)).toEqual([[], ['c1-1'], ['c1-1', 'c1-2']]);
   expect(digest).toBe(recordPeers().digest);
 });
 
@@ -80,7 +80,7 @@ it('a page shows a crashed node as down, without the state of its interrupted ha
     { change: 'boots' },
     { kind: 'down' },
     { change: 'boots' },
-    { change: 'sent gains c1-s2', fields: [{ isChanged: false }, { text: '[c1-s2]', isChanged: true }] },
+    { change: 'sent gains c1-2', fields: [{ isChanged: false }, { text: '[c1-2]', isChanged: true }] },
   ]);
 });
 

@@ -9,10 +9,10 @@ const rows = (numbers: string) => [...numbers].map((n) => ({ text: n === '-' ? '
 describe('a rendered text', () => {
   const plain = 'c1-1 dolce forte largo';
   const hard = `c1-12 "it's" <b>&amp; 🎻`;
-  const edits = ['c1-1 c1-edit-s1 mezzo', 'c1-1 c1-edit-s12 piano'];
-  const probes = ['probe-general-c1 dolce', 'probe-general-c1.2 dolce'];
+  const edits = ['c1-1 c1-edit-1 mezzo', 'c1-1 c1-edit-12 piano'];
+  const prefixed = ['c1-7 dolce', 'c1-72 dolce'];
   const sent = new SentTexts();
-  for (const text of [plain, hard, 'c1-2 größer', 'c1-3 🎻 più', ...edits, ...probes]) sent.add(text);
+  for (const text of [plain, hard, 'c1-2 größer', 'c1-3 🎻 più', ...edits, ...prefixed]) sent.add(text);
   const firstOfSeveral: string[] = [];
   const onSeveral = (first: string) => void firstOfSeveral.push(first);
   const recognize = (...texts: string[]) => sent.recognize({ texts, pending: [], fromStart: false }, onSeveral).texts;
@@ -23,9 +23,9 @@ describe('a rendered text', () => {
     ['shortening within the first word', 'c1-1 dol…', plain],
     ['markup and emoji images', 'c1-12 “it’s” & :violin:', hard],
     ['an emoji as the first word', 'c1-3 :violin: più', 'c1-3 🎻 più'],
-    ['the first edit', 'c1-1 c1-edit-s1 mezzo (edited)', edits[0]],
-    ['an edit whose name begins with that of another', 'c1-1 c1-edit-s12 piano', edits[1]],
-    ['an id that begins with another', 'probe-general-c1.2 dolce', probes[1]],
+    ['the first edit', 'c1-1 c1-edit-1 mezzo (edited)', edits[0]],
+    ['an edit whose name begins with that of another', 'c1-1 c1-edit-12 piano', edits[1]],
+    ['an id that begins with another', 'c1-72 dolce', prefixed[1]],
   ])('is the sent one despite %s', (_, shown, text) => {
     expect(recognize(shown)).toEqual([text]);
   });
@@ -62,10 +62,10 @@ describe('a rendered text', () => {
 
 describe('an acknowledgement', () => {
   it('needs the version without the mark', () => {
-    const isEdited = isSettled('c1-1 c1-edit-s1');
+    const isEdited = isSettled('c1-1 c1-edit-1');
     expect(isEdited([{ text: 'c1-1 dolce', pending: false }])).toBe(false);
-    expect(isEdited([{ text: 'c1-1 c1-edit-s1', pending: true }])).toBe(false);
-    expect(isEdited([{ text: 'c1-1 c1-edit-s1', pending: false }])).toBe(true);
+    expect(isEdited([{ text: 'c1-1 c1-edit-1', pending: true }])).toBe(false);
+    expect(isEdited([{ text: 'c1-1 c1-edit-1', pending: false }])).toBe(true);
   });
 
   it('takes a placeholder for a deletion, unless it has the mark', () => {
@@ -76,8 +76,8 @@ describe('an acknowledgement', () => {
   });
 
   it('takes no return to an older text for a deletion', () => {
-    const versions = ['c1-1 dolce', 'c1-1 c1-edit-s1 mezzo', 'c1-1 c1-edit-s2 piano'];
-    const isDeleted = isGone({ id: 'c1-1', versions }, [{ text: 'c1-1 c1-edit-s2 piano', pending: false }]);
+    const versions = ['c1-1 dolce', 'c1-1 c1-edit-1 mezzo', 'c1-1 c1-edit-2 piano'];
+    const isDeleted = isGone({ id: 'c1-1', versions }, [{ text: 'c1-1 c1-edit-2 piano', pending: false }]);
     expect(versions.filter((text) => isDeleted([{ text, pending: false }]))).toEqual([]);
     expect(isDeleted([{ text: 'c1-1 was deleted', pending: false }])).toBe(true);
   });

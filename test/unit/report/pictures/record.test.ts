@@ -46,7 +46,7 @@ describe('a diagram', () => {
     const mixedOptions = statedOptions(prepareScenario(mixed, {}));
     const all = recordDiagram(mixedOptions, limits).diagram.rows;
     const found = new Set(all.flatMap(({ kind, messageIds }) => (kind === 'sent' ? messageIds : [])));
-    expect([...found]).toEqual(['c1-1', 'c1-s1', 'probe-general-c1']);
+    expect([...found]).toEqual(['c1-2', 'c1-1', 'c1-3']);
   });
 
   it('has each fault from its start to its end', () => {

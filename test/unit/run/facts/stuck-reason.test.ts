@@ -77,13 +77,13 @@ describe('a stuck run without any failure', () => {
 
   it('is a violation if a probe is delivered and has no outcome', () => {
     const silent = changed<Packet>(relay('silent'), (host, operation) => {
-      if (operation.kind !== 'broadcast' || !operation.message.id.startsWith('probe-')) return false;
+      if (operation.kind !== 'broadcast' || !operation.isProbe) return false;
       host.observe.broadcast(operation.room, operation.message.id);
       host.send(1, { ...operation, kind: 'say' });
       return true;
     });
     expect(resultOf(silent as Protocol).findings).toMatchObject([
-      { check: 'unanswered', messageId: 'probe-general-c1', isAboutProbes: true },
+      { check: 'unanswered', messageId: 'c1-101', isAboutProbes: true },
     ]);
   });
 

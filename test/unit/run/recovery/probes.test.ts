@@ -21,22 +21,22 @@ const sending = (clients: number, senders: string) =>
 
 describe('probes', () => {
   it('come from each member that has sent a message', () => {
-    expect(requestsOf(sending(50, 'c1, c3')).probes).toEqual(['probe-general-c1', 'probe-general-c3']);
+    expect(requestsOf(sending(50, 'c1, c3')).probes).toEqual(['c1-21', 'c3-23']);
   });
 
   it('come from fewer senders in a larger room', () => {
-    expect(requestsOf(sending(51, 'c2, c3')).probes).toEqual(['probe-general-c2', 'probe-general-c3']);
-    expect(requestsOf(sending(1_251, 'c2, c3')).probes).toEqual(['probe-general-c2']);
+    expect(requestsOf(sending(51, 'c2, c3')).probes).toEqual(['c2-22', 'c3-23']);
+    expect(requestsOf(sending(1_251, 'c2, c3')).probes).toEqual(['c2-22']);
   });
 
   it('come from one member if nobody has sent a message', () => {
     const { probes } = requestsOf('topology: { clients: 3, rooms: [general] }, workload: { broadcasts: 0 }');
-    expect(probes).toEqual(['probe-general-c1']);
+    expect(probes).toEqual(['c1-1']);
   });
 
   it('do not come from a sender that has left', () => {
     const { probes } = requestsOf(`${sending(3, 'c1, c2')}, operations: [{ at: 5s, client: c1, leave: general }]`);
-    expect(probes).toEqual(['probe-general-c2']);
+    expect(probes).toEqual(['c2-22']);
   });
 });
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RoomSpec } from '../../../../src/contract/index.ts';
 import { planWorkload } from '../../../../src/run/workload/index.ts';
+import { MessageNumbers } from '../../../../src/run/workload/message-numbers.ts';
 import type { PlannedOperation, WorkloadPlan } from '../../../../src/scenario/types.ts';
 import { Decisions, type Override, type Schedule } from '../../../../src/simulator/random/index.ts';
 import { overrideOf } from '../../../support/decisions.ts';
@@ -28,8 +29,10 @@ function planned(
     readonly retention?: number;
   } = {},
 ) {
+  const workload = { ...quiet, ...plan };
   return planWorkload({
-    plan: { ...quiet, ...plan },
+    plan: workload,
+    numbers: new MessageNumbers({ lastMessageNumber: 0, workload, adversary: { broadcasts: 0 } }),
     operations: options.operations ?? [],
     rooms: options.rooms ?? [general, random],
     clients: [11, 12, 13, 14, 15, 16],
@@ -189,7 +192,7 @@ describe('listed operations', () => {
       '2000 12 join',
       '2000 12 broadcast c2-1',
       '2250 12 read',
-      '2500 12 broadcast c2-s1',
+      '2500 12 broadcast c2-2',
       '2500 12 read',
       '4500 12 read',
       '6750 12 read',
@@ -197,12 +200,12 @@ describe('listed operations', () => {
       '8000 11 read',
       '9000 12 leave',
     ]);
-    expect(operations[0]).toMatchObject({ operation: { request: 'c2-join-s1' } });
-    expect(operations[9]).toMatchObject({ operation: { request: 'c2-leave-s1' } });
+    expect(operations[0]).toMatchObject({ operation: { request: 'c2-join-1' } });
+    expect(operations[9]).toMatchObject({ operation: { request: 'c2-leave-2' } });
     expect(operations[4]).toMatchObject({ operation: { read: 4 } });
     expect(operations[8]).toMatchObject({ operation: { read: 5 } });
     expect(operations[3]).toMatchObject({
-      operation: { message: { bytes: new TextEncoder().encode('c2-s1 hello: world') } },
+      operation: { message: { bytes: new TextEncoder().encode('c2-2 hello: world') } },
     });
   });
 

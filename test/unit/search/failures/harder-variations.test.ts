@@ -51,7 +51,8 @@ describe.each([
 
   it('have ten times the messages, lengths and sizes', () => {
     const scaled = caseWith(/^10 times/, cases)!;
-    expect(run(scaled).details.arrivedMessages.filter((id) => !id.startsWith('probe'))).toHaveLength(40);
+    const { result, details } = run(scaled);
+    expect([result.broadcasts, details.arrivedMessages.length > 40]).toEqual([40, true]);
     expect(outageUsOf(scaled)).toBeGreaterThanOrEqual(1_000_000);
     expect(maxBodyBytesOf(caseWith(/larger/, cases)!)).toBe(10_000);
   });
