@@ -5,7 +5,6 @@ import { unlessFileError } from '../base/files/file-error.ts';
 import { ancestorsOf, withForwardSlashes } from '../base/files/folders.ts';
 import { kindOf, readFolder, readText } from '../base/files/read.ts';
 import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../base/installation/shipped-scenarios.ts';
-import { withExplanations } from '../explain/index.ts';
 import { judgeRun } from '../judge/index.ts';
 import { findingToShow, runUnjudged, runWithDetails } from '../run/index.ts';
 import { type Case, nearest, type ScenarioError, seedError } from '../scenario/index.ts';
@@ -375,7 +374,7 @@ function requireSavedDigest(file: string, saved: SavedRun, system: PreparedScena
 
 /** Runs the case, and writes its failure to `failures`. `run` becomes part of the file's name. */
 function recordFailure(given: string, prepared: PreparedScenario, ofRun: Case, run: string): PreparedFailure {
-  const ran = withExplanations(runWithDetails({ system: prepared, case: ofRun }, { checkpoints: { every: 1 } }));
+  const ran = runWithDetails({ system: prepared, case: ofRun }, { checkpoints: { every: 1 } });
   const finding = findingToShow(ran.result);
   if (finding === undefined) {
     const [question] = judgeRun(ran.result, { kind: 'passed' }).questions;

@@ -1,8 +1,8 @@
-/** The events that `replay --until` and `--follow` print in place of the timeline. */
+/** The events that `replay --until` and `--follow` print before the block. */
 import { InputError } from '../api/inputs.ts';
 import { type EventFilter, eventListOf } from '../explain/trace/event-list.ts';
 import { eventLines } from '../report/log-text.ts';
-import type { FailureReport, RunOptions, TimelineStep } from '../run/index.ts';
+import type { RunOptions, TimelineStep } from '../run/index.ts';
 import { nearest } from '../scenario/index.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -25,12 +25,4 @@ export function listEvents(
 
 export function printEvents(steps: readonly TimelineStep[], terminal: Terminal): void {
   if (steps.length > 0) terminal.print(`${eventLines(steps, terminal.colors).join('\n')}\n`);
-}
-
-/** The block of a replay has the long timeline, unless a listing replaces it. */
-export function withTimelineOfReplay(
-  report: FailureReport,
-  listing: readonly TimelineStep[] | undefined,
-): FailureReport {
-  return { ...report, shortTimeline: listing === undefined ? report.timeline : [] };
 }

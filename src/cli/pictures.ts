@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { requireWritable, writeAtomically } from '../base/files/write.ts';
 import { describeKey } from '../checker/index.ts';
 import { isSameKey } from '../contract/finding-key.ts';
+import { blockOf } from '../report/block.ts';
 import type { DiagramData } from '../report/pictures/diagram-data.ts';
 import { type PageRun, pictureOf, reportPageOf, runPageOf } from '../report/pictures/page.ts';
 import { type DiagramLimits, recordDiagram } from '../report/pictures/record.ts';
@@ -115,7 +116,7 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
 function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
   const { options, finding } = run;
   const key = finding?.key;
-  const recorded = { ...run, ...recordDiagram(options, limits, finding, run.counterexample?.isMinimal) };
+  const recorded = { ...run, ...recordDiagram(options, limits, finding) };
   if (isSameKey(recorded.result.finding?.key, key)) return recorded;
   const warning = `This is not the original run, which ${key === undefined ? 'passed' : `had the finding "${describeKey(key)}"`}: the code has changed, or is not deterministic.`;
   return { ...recorded, counterexample: undefined, warning };
@@ -185,8 +186,8 @@ function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
     const { diagram, warning, result, hasPages } = record(run, limits);
     if (warning !== undefined) return { ...run, warning: 'Not drawn: the replay has a different result.' };
     // The viewer needs the steps of this very run. It also has source lines if the search had no time to record them.
-    const { timeline, shortTimeline: steps, stateTable, source, codeFrame } = result;
-    const block = run.block && { ...run.block, steps, stateTable, source, codeFrame };
+    const { timeline } = result;
+    const block = run.block && hasFinding(result) ? { ...blockOf(result), facts: run.block.facts } : run.block;
     const screens = run.screens ?? (hasPages ? drawScreens(run.options, result) : undefined);
     return { ...run, block, timeline, screens, picture: pictureOf(diagram) };
   } catch (error) {

@@ -4,7 +4,7 @@
  */
 
 import { markOutputFile } from '../base/files/output-marker.ts';
-import { explainRun, withExplanations } from '../explain/index.ts';
+import { explainRun } from '../explain/index.ts';
 import type { EventFilter } from '../explain/trace/event-list.ts';
 import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { judgementOf, judgeRun } from '../judge/index.ts';
@@ -22,7 +22,7 @@ import {
   withDescribingTrace,
 } from '../run/index.ts';
 import { inspectIfAsked, type inspectOptions } from './inspect.ts';
-import { listEvents, printEvents, withTimelineOfReplay } from './list-events.ts';
+import { listEvents, printEvents } from './list-events.ts';
 import { type OpenedRun, openRun, type RunChoice } from './open-run.ts';
 import type { OptionValues } from './options.ts';
 import { inputFilesOf, pictureFiles, type pictureOptions, requireDistinctFiles, writePictures } from './pictures.ts';
@@ -51,25 +51,25 @@ export async function replaySeed(
   const command = commandLine({ command: 'replay', file, options: { test, protocol, set } });
   const exitCode = exitCodeOf(result);
   if (!json) {
-    const shown = hasFinding(result) ? [{ report: withTimelineOfReplay(result, listing) }] : [];
+    const shown = hasFinding(result) ? [{ report: result, hasAllRows: isVerbose }] : [];
     printEvents(listing ?? (hasFinding(result) ? [] : result.timeline), terminal);
     terminal.print(summaryText(runSummary(result, { shown, isVerbose }), terminal.colors));
   }
   const folder = prepared.folder ?? '.';
   writePictures({ options, folder, command, finding: result.finding }, request, terminal);
   if (json) {
-    const { scenario, seed, digest, events, stateTable } = result;
-    const timeline = stepsJson(listing ?? result.timeline);
+    const { scenario, seed, digest, events } = result;
+    const timeline = stepsJson(listing ?? (hasFinding(result) ? [] : result.timeline));
     const report = { toolVersion, ...judgementOf(result), exitCode, file, scenario, seed, digest, events, timeline };
     const failures = hasFinding(result) ? [findingJson(result, command)] : [];
-    terminal.print(JSON.stringify({ ...report, stateTable, failures }, undefined, 2));
+    terminal.print(JSON.stringify({ ...report, failures }, undefined, 2));
   }
   return exitCode;
 }
 
 function execute({ options }: OpenedRun, request: ReplayRequest): RunResult & RunReport {
   const { result, details } = withTrace(request, options, (tracer) =>
-    withExplanations(runWithDetails(options, { tracer, keepsTrace: true })),
+    runWithDetails(options, { tracer, keepsTrace: true }),
   );
   const judged = { ...result, ...judgeRun(result, { kind: 'passed' }) };
   const finding = findingToShow(judged);

@@ -3,8 +3,8 @@
 import { groupBy, lastOf } from '../base/lists.ts';
 import { masked } from '../base/secrets.ts';
 import type { SampledPacket, TrafficSample } from '../run/counters/traffic-sampler.ts';
+import { shapeOf } from './trace/contrast.ts';
 import { decodeBytes, toLine } from './trace/traffic/describe-bytes.ts';
-import { shapeOf } from './trace/transfer-text.ts';
 
 /** Two lines, because a request and its response are equally frequent and both should be shown. */
 const maxLines = 2;

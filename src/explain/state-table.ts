@@ -1,23 +1,23 @@
 /** Builds the table of a conflict, like figure 8 of the Raft paper: the state of each replica after a few events. */
 import { printable } from '../base/escape.ts';
 import { itemAt, lastOf } from '../base/lists.ts';
-import type { StateRow, StateTable } from '../run/result.ts';
+import type { StateRow, StateTable } from '../run/evidence.ts';
 import { isObservation } from '../simulator/index.ts';
 import { type Conflict, hasTable } from './conflict/conflict.ts';
-import { fieldsOf, packetExcerptOf, type RivalTest } from './conflict/excerpt.ts';
+import { fieldsOf, type RivalTest } from './conflict/excerpt.ts';
 import {
   type History,
   handlerOf,
   isInterruption,
   isLate,
-  namesAny,
   originOf,
   sendOf,
   type Transition,
 } from './conflict/history.ts';
 import { rowsOf } from './conflict/rows.ts';
 import type { HopGraph } from './graph/hop-graph.ts';
-import { describeEntry } from './timeline/lines.ts';
+import { namesAny } from './graph/states.ts';
+import { describeEntry } from './rows/lines.ts';
 import { describeEvent, formatTime } from './trace/describe.ts';
 import { describeStateChanges, stateChanges } from './trace/state-changes.ts';
 
@@ -27,11 +27,17 @@ const reportsToShow = ['becameLeader', 'sometimes'] as const;
 
 type Fields = ReadonlyMap<string, string>;
 
-export function tableOf(graph: HopGraph, conflict: Conflict): StateTable | undefined {
+/** `ranksOf` gets the place of a row in the order of importance. */
+export function tableOf(
+  graph: HopGraph,
+  conflict: Conflict,
+  ranksOf: (nth: number) => Pick<StateRow, 'rank' | 'rankOfCells'>,
+): StateTable | undefined {
   if (!hasTable(conflict)) return undefined;
   const messages = conflict.rivals.map(({ path }) => path.id);
   const hasRival = (value: unknown) => namesAny(graph, value, messages);
-  const indices = rowsOf(graph, conflict);
+  const byPriority = rowsOf(graph, conflict);
+  const indices = byPriority.toSorted((one, other) => one - other);
   const columns = columnsOf(graph, conflict, indices);
   const cellsOfRows = indices.map((index) => {
     const endIndex = graph.endOf(graph.at(index).event);
@@ -48,16 +54,34 @@ export function tableOf(graph: HopGraph, conflict: Conflict): StateTable | undef
       isDown,
       values: fields.map((field) => texts.get(field) ?? ''),
     }));
-    return { atUs, event, text: printable(describeRow(graph, conflict, index, hasRival)), cells };
+    const text = printable(describeRow(graph, conflict, index, messages));
+    return {
+      atUs,
+      event,
+      text,
+      change: changeAt(graph, conflict, index),
+      cells,
+      ...ranksOf(byPriority.indexOf(index)),
+    };
   });
   return { nodes: columns.map((history) => graph.nameOf(itemAt(history, 0).node)), messages, fields, rows };
+}
+
+/** Empty for a restart, whose text has its changes. */
+function changeAt(graph: HopGraph, { histories }: Conflict, index: number): string {
+  const { node, event } = graph.at(index);
+  const history = histories.find(([first]) => first?.node === node) ?? [];
+  const place = history.findLastIndex((each) => graph.at(each.index).event === event);
+  const transition = history[place];
+  if (transition?.kind !== 'change') return '';
+  return describeStateChanges(stateChanges(history[place - 1]?.state, transition.state));
 }
 
 /** Of too many replicas, keeps those that commit a rival, and then those of the last rows. */
 function columnsOf(graph: HopGraph, { histories, rivals }: Conflict, rows: readonly number[]): readonly History[] {
   const actors = [...rows, ...rivals.flatMap(({ commitIndex }) => commitIndex ?? [])].map((at) => graph.at(at).node);
-  const rankOf = (history: History) => actors.lastIndexOf(itemAt(history, 0).node);
-  const kept = histories.toSorted((one, other) => rankOf(other) - rankOf(one)).slice(0, maxColumns);
+  const placeOf = (history: History) => actors.lastIndexOf(itemAt(history, 0).node);
+  const kept = histories.toSorted((one, other) => placeOf(other) - placeOf(one)).slice(0, maxColumns);
   return histories.filter((history) => kept.includes(history));
 }
 
@@ -72,7 +96,7 @@ function fieldsToShow(states: readonly Fields[], hasRival: RivalTest): readonly 
 }
 
 /** Says what caused the event, and what the node did in it. */
-function describeRow(graph: HopGraph, conflict: Conflict, index: number, hasRival: RivalTest): string {
+function describeRow(graph: HopGraph, conflict: Conflict, index: number, followed: readonly string[]): string {
   const entry = graph.at(index);
   const { node, event } = entry;
   const name = graph.nameOf(node);
@@ -81,16 +105,16 @@ function describeRow(graph: HopGraph, conflict: Conflict, index: number, hasRiva
   const isReport = (each: number) =>
     commits.includes(each) || reportsToShow.some((report) => isObservation(graph.at(each), report));
   const reports = inEvent.filter(isReport).map((each) => sentenceAt(graph, each));
-  if (index >= conflict.lastIndex && reports.length === 0) return 'the check fails';
+  if (index >= conflict.lastIndex && reports.length === 0) return 'the states when the checker reports the finding';
   const start = conflict.histories.flat().find((each) => each.kind === 'start' && inEvent.includes(each.index));
-  const causes = start ? [describeStart(graph, start)] : describeHandler(graph, index, hasRival);
+  const causes = start ? [describeStart(graph, start)] : describeHandler(graph, index, followed);
   const withoutName = (text: string) => (text.startsWith(`${name} `) ? text.slice(name.length + 1) : text);
   const [first, ...others] = new Set([...causes, ...reports]);
   return [first, ...others.map(withoutName)].join('; ');
 }
 
-function sentenceAt(graph: HopGraph, index: number): string {
-  const { actor, text } = describeEntry(graph, index, []);
+function sentenceAt(graph: HopGraph, index: number, followed: readonly string[] = []): string {
+  const { actor, text } = describeEntry(graph, index, followed);
   return `${actor}${graph.at(index).what === 'timer' ? ':' : ''} ${text}`;
 }
 
@@ -103,11 +127,11 @@ function describeStart(graph: HopGraph, { node, state, crash }: Transition): str
 }
 
 /** Describes the handler that has the entry, or that the entry has interrupted. */
-function describeHandler(graph: HopGraph, index: number, hasRival: RivalTest): readonly string[] {
+function describeHandler(graph: HopGraph, index: number, followed: readonly string[]): readonly string[] {
   const entry = graph.at(index);
   if (isInterruption(entry)) {
     const previous = lastOf(graph.indicesOf(entry.node, 0, index));
-    return [...describeHandler(graph, previous, hasRival), describeEvent(entry, graph.nameOf)];
+    return [...describeHandler(graph, previous, followed), describeEvent(entry, graph.nameOf)];
   }
   const originIndex = originOf(graph, index);
   const origin = graph.at(originIndex);
@@ -120,7 +144,6 @@ function describeHandler(graph: HopGraph, index: number, hasRival: RivalTest): r
     .some((each) => graph.at(each).what === 'state' && originOf(graph, each) !== originIndex);
   if (origin.what !== 'receive' || isShared) return [trigger, ...sends];
   const delay = isLate(graph, index) ? `, sent at ${formatTime(graph.timeOf(sendOf(graph, index) ?? index))}` : '';
-  const packet = packetExcerptOf(graph, origin.detail, hasRival);
-  const receipt = `${graph.nameOf(origin.node)} receives ${packet} from ${graph.nameOf(origin.other)}${delay}`;
+  const receipt = sentenceAt(graph, originIndex, followed) + delay;
   return [receipt, ...(triggerIndex === originIndex ? [] : [trigger]), ...sends];
 }

@@ -1,12 +1,14 @@
-/** Chooses the message that an explanation traces, and the target node to which it is traced. */
+/** Chooses the message that the evidence follows, and the target node to which it is followed. */
+import { lastOf } from '../base/lists.ts';
 import type { FindingKind, NodeId, Violation } from '../contract/index.ts';
+import type { Finding } from '../judge/index.ts';
 import { isFault, isPacketEntry, operationOf, type TraceEntry } from '../simulator/index.ts';
 import type { HopGraph, MessagePath } from './graph/hop-graph.ts';
-import { inputsOf } from './graph/routes.ts';
+import { mentions } from './trace/mentions.ts';
 
 export interface Subject {
   readonly graph: HopGraph;
-  readonly finding: Violation;
+  readonly finding: Finding;
   /** Undefined for a finding without a message, such as an exit. */
   readonly path: MessagePath | undefined;
   /** The node that lacks the message, or that has delivered it wrongly. */
@@ -26,7 +28,7 @@ export function isStall({ kind, property }: Violation): boolean {
   return kind === 'stuck' || property === 'liveness';
 }
 
-export function subjectOf(graph: HopGraph, finding: Violation): Subject {
+export function subjectOf(graph: HopGraph, finding: Finding): Subject {
   const { kind, check, event, messageId, related = '' } = finding;
   const victim = victimOf(graph, finding);
   const isMissingKind = kind !== undefined && missingKinds.includes(kind);
@@ -54,13 +56,6 @@ function victimOf(graph: HopGraph, finding: Violation): NodeId {
   const isStalled = (target: NodeId) => stalledMessage({ graph, target, endIndex }) !== undefined;
   const isServed = (client: NodeId) => graph.transfers.some(({ from, to }) => from === named && to === client);
   return receivers.filter(isServed).find(isStalled) ?? receivers.find(isStalled) ?? named;
-}
-
-/** The target's last delivery of the message, and the hop that has brought it. */
-export function lastArrivalOf({ graph, path, target, endIndex }: MessageSubject) {
-  const delivery = path.deliveries.findLast(({ node, index }) => node === target && index < endIndex);
-  const input = delivery && inputsOf(graph, path, target, delivery.index).at(-1);
-  return delivery && input && { delivery, input };
 }
 
 /**
@@ -154,4 +149,25 @@ function headOfLine(graph: HopGraph, path: MessagePath | undefined): MessagePath
     ({ sender, sentIndex, hops }) => sender === path.sender && sentIndex < path.sentIndex && hops.length > 0,
   );
   return previous === undefined || isAcknowledged(graph, previous) ? path : previous;
+}
+
+/**
+ * Returns the index of the trace entry that the checker rejected. Returns undefined if the finding is that something
+ * did not happen in time.
+ */
+export function violatingIndexOf({ graph, finding, isMissing }: Subject): number | undefined {
+  const { kind, event, atUs, messageId = '', related = '' } = finding;
+  const [victim = 0] = finding.nodes;
+  const inEvent = graph.indicesOf(victim, graph.endOf(event - 1), graph.endOf(event));
+  if (isStall(finding) || inEvent.length === 0 || graph.timeOf(lastOf(inEvent)) < atUs) return undefined;
+  // A client may report many messages in one event, so look for the trace entry that has the right message id.
+  const names = (id: string) => (index: number) => id !== '' && mentions(graph.at(index).detail, id);
+  const reports = inEvent.filter((index) => graph.at(index).what === 'observe' && graph.at(index).name !== 'printed');
+  const ending = inEvent.find((index) => ['exit-reason', 'violation'].includes(graph.at(index).what));
+  if (kind === undefined) return ending ?? reports.at(-1);
+  const deliveries = reports.filter((index) => graph.at(index).name !== 'outcome');
+  const list = deliveries.findLast((index) => graph.at(index).name === 'listed');
+  if (list !== undefined) return list;
+  if (isMissing) return deliveries.find(names(related));
+  return deliveries.findLast(names(messageId)) ?? reports.findLast(names(messageId)) ?? reports.at(-1);
 }

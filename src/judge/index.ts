@@ -38,7 +38,6 @@ export {
   mergeAll,
   type OpenQuestion,
   otherKeysOf,
-  type PathDifference,
   questionKinds,
   type Verdict,
   waive,

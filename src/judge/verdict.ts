@@ -35,35 +35,6 @@ export interface Finding extends Violation {
   readonly exitCount?: number;
   /** Why the finding is tolerated. Null if it fails the run. */
   readonly waiver: Waiver | null;
-  /** Added for reports after the verdict is decided, so it has no effect on the finding's key, waiver or verdict. */
-  readonly explanation?: Explanation;
-}
-
-/** How a finding came about, according to the trace. In contrast, `Finding.description` says what the user saw. */
-export interface Explanation {
-  /** One sentence, without a full stop: `server1 read c1-3 from bus, and did not send it to c2`. */
-  readonly text: string;
-  /** Replaces the general title of the finding: `c1 and c2 disagree about their first message, c1-1 or c2-1`. */
-  readonly headline?: string | undefined;
-  /** One sentence, without a full stop. Set only if the cause proves its premise, such as an unsynced write. */
-  readonly fix?: string | undefined;
-  /** The message that `text` and the finding's timeline are about. */
-  readonly messageId?: string | undefined;
-  /** Where the message's path went wrong. Undefined if the trace does not show it, as with encrypted traffic. */
-  readonly difference?: PathDifference | undefined;
-}
-
-/**
- * The step at which an affected message's path first differs from that of a correctly delivered message. It contains no
- * message id and no instance name, so it can be compared across runs.
- */
-export interface PathDifference {
-  /** Such as `not-sent`, `not-read` or `not-delivered`. `src/explain/README.md` has the list. */
-  readonly step: string;
-  /** The program that performs the step. For a built-in or user-written protocol, the node's tier or role. */
-  readonly program: string;
-  /** A line that the program printed at this step, with numbers and ids removed. */
-  readonly output?: string | undefined;
 }
 
 export const questionKinds = [

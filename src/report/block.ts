@@ -1,60 +1,93 @@
 /** Describes a finding as one block. All commands and formats show a finding in this way. */
 
 import { describeKeyUnder } from '../checker/index.ts';
+import type { FindingKey } from '../contract/finding-key.ts';
 import { isLivenessKind } from '../contract/guarantees.ts';
 import type { Guarantees } from '../contract/index.ts';
-import type { Finding } from '../judge/index.ts';
-import type { FailureReport } from '../run/index.ts';
-import type { FaultClass } from '../scenario/index.ts';
+import type { Ranked, StateRow } from '../run/evidence.ts';
+import type { Evidence, FailureReport } from '../run/index.ts';
 import { backlogLines } from './backlogs.ts';
+import { colorsAt } from './format.ts';
 import { type Fact, type FindingBlock, fact } from './summary.ts';
+import { blockText } from './text.ts';
 
-/** `facts` follow the fix, and say for example how to replay the finding. */
-export function blockOf(report: FailureReport, facts: readonly Fact[] = []): FindingBlock {
-  const { finding, guarantees, shortTimeline, stateTable, source, codeFrame } = report;
-  const { property, description, explanation, notes = [] } = finding;
+/** A block has at most 40 lines, and its command takes up to two. */
+const maxLines = 38;
+
+export const noEvidence: Evidence = {
+  sentences: [],
+  steps: [],
+  custody: [],
+  connections: [],
+  missing: 'all events, because the run that records them was interrupted or has differed',
+};
+
+/**
+ * `facts` follow the fix, and say for example how to replay the finding. They differ between commands, so they do not
+ * decide which rows fit. Only `replay --verbose` sets `hasAllRows`.
+ */
+export function blockOf(report: FailureReport, facts: readonly Fact[] = [], hasAllRows = false): FindingBlock {
+  const { evidence = noEvidence } = report;
+  const ofCells = evidence.stateTable?.rows.map(({ rankOfCells }) => rankOfCells) ?? [];
+  const ranks = [...new Set([0, ...ofCells, ...rankedPartsOf(evidence).map(({ rank }) => rank)])].sort(
+    (one, other) => other - one,
+  );
+  const fits = (maxRank: number) => {
+    const text = blockText(blockUpTo(maxRank, report, evidence), colorsAt(0), 1);
+    return hasAllRows || text.split('\n').length <= maxLines;
+  };
+  const block = blockUpTo(ranks.find(fits) ?? 0, report, evidence);
+  return { ...block, facts: [...block.facts, ...facts] };
+}
+
+function rankedPartsOf({ steps, custody, connections, stateTable }: Evidence): readonly Ranked[] {
+  return [...steps, ...custody, ...connections, ...(stateTable?.rows ?? [])];
+}
+
+function blockUpTo(
+  maxRank: number,
+  { finding, guarantees, backlogs }: FailureReport,
+  evidence: Evidence,
+): FindingBlock {
+  const { sentences, paths, steps, custody, connections, stateTable, codeFrame, fix, missing } = evidence;
+  const { key, kind, property, description, notes = [] } = finding;
+  const isKept = ({ rank }: Ranked) => rank <= maxRank;
+  const rows = [...(paths?.rows ?? []), ...steps.filter(isKept)].sort((one, other) => one.atUs - other.atUs);
+  const faults = new Set(rows.flatMap(({ fault }) => fault ?? []));
   return {
-    title: titleOf(finding, guarantees),
+    title: titleOf(key, guarantees, [...faults]),
     guarantee: property,
-    cause: [explanation?.text ?? description, ...(replacesNotes(finding) ? [] : notes)],
-    steps: shortTimeline,
-    stateTable,
-    source,
+    sentences: [description, ...sentences, ...notes],
+    paths,
+    steps: steps.filter(isKept),
+    omitted: rankedPartsOf(evidence).filter((part) => !isKept(part)).length,
+    stateTable: stateTable && {
+      ...stateTable,
+      rows: stateTable.rows.filter(isKept).map((row) => rowUpTo(maxRank, row)),
+    },
+    custody: custody.filter(isKept),
+    connections: connections.filter(isKept),
     codeFrame,
     facts: [
-      ...fact('Backlog', isLivenessKind(finding.kind) ? backlogLines(report.backlogs) : [], 'warning'),
-      ...fact('Fix', explanation?.fix === undefined ? [] : [`${explanation.fix}.`]),
-      ...facts,
+      ...fact('Missing', missing === undefined ? [] : [missing], 'warning'),
+      ...fact('Backlog', isLivenessKind(kind) ? backlogLines(backlogs) : [], 'warning'),
+      ...fact('Fix', fix === undefined ? [] : [fix]),
     ],
   };
 }
 
-const faultPhrases: Readonly<Record<FaultClass, string>> = {
-  network: 'a network fault',
-  disconnects: 'a disconnect',
-  tabs: 'a change of tabs',
-  deploys: 'a deploy',
-  crashes: 'a crash',
-  'power-loss': 'a power loss',
-  'posix-power-loss': 'a POSIX power loss',
-  'disk-errors': 'a disk error',
-  clocks: 'a clock fault',
-};
-
-/** Such as `A message is lost after a power loss`. The name of a node or a program keeps its case. */
-export function titleOf(
-  { key, faults, explanation }: Pick<Finding, 'key' | 'faults' | 'explanation'>,
-  { to }: Pick<Guarantees, 'to'>,
-): string {
-  if (explanation?.headline !== undefined) return explanation.headline;
-  const phrase = describeKeyUnder(to, key);
-  const symptom = key.program === undefined ? phrase.charAt(0).toUpperCase() + phrase.slice(1) : phrase;
-  const phrases = faults.map((faultClass) => faultPhrases[faultClass]);
-  if (phrases.length === 0) return symptom;
-  return `${symptom} after ${phrases.length > 2 ? 'several kinds of faults' : phrases.join(' and ')}`;
+function rowUpTo(maxRank: number, row: StateRow): StateRow {
+  if (row.rankOfCells <= maxRank) return row;
+  return { ...row, text: [row.text, row.change].filter(Boolean).join(': '), cells: [] };
 }
 
-/** The notes of a stall guess at its cause, or repeat it. */
-function replacesNotes({ explanation }: Finding): boolean {
-  return ['dead-connection', 'retransmitting', 'forked'].includes(explanation?.difference?.step ?? '');
+const maxNamedFaults = 3;
+
+/** Such as `A message is lost after a power loss`. The name of a node or a program keeps its case. */
+export function titleOf(key: FindingKey, { to }: Pick<Guarantees, 'to'>, faults: readonly string[] = []): string {
+  const phrase = describeKeyUnder(to, key);
+  const symptom = key.program === undefined ? phrase.charAt(0).toUpperCase() + phrase.slice(1) : phrase;
+  if (faults.length === 0) return symptom;
+  if (faults.length > maxNamedFaults) return `${symptom} after several kinds of faults`;
+  return `${symptom} after ${[faults.slice(0, -1).join(', '), faults.at(-1)].filter(Boolean).join(' and ')}`;
 }

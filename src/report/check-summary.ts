@@ -40,9 +40,12 @@ function blockOfLog(finding: Finding & LogEvidence, guarantees: Guarantees): Fin
   const { property, description, notes = [], affectedMessageIds = [], remedy, at, lines } = finding;
   const { length } = affectedMessageIds;
   return {
-    title: titleOf(finding, guarantees),
+    title: titleOf(finding.key, guarantees),
     guarantee: property,
-    cause: [description, ...notes],
+    sentences: [description, ...notes],
+    omitted: 0,
+    custody: [],
+    connections: [],
     steps: lines.map(({ file, line, description: text }) => {
       const isViolation = file === at?.file && line === at.line;
       return { actor: '', text, source: { file, line }, mark: isViolation ? 'violation' : undefined };

@@ -10,7 +10,7 @@ import {
   type JudgedReport,
   type JudgedScenario,
   type JudgedTest,
-  joinedByCause,
+  joinedByPlace,
 } from '../search/verdicts.ts';
 import type { SourceLine } from '../simulator/index.ts';
 import { questionText } from './checked-facts.ts';
@@ -235,9 +235,9 @@ function problemOfQuestion({ reason, remedy }: OpenQuestion): Problem {
 }
 
 function problemsOfEntries(entries: readonly JudgedEntry[], files: FailureFiles): Problem[] {
-  return joinedByCause(entries.filter(failsSearch)).map((joined) => {
+  return joinedByPlace(entries.filter(failsSearch)).map((joined) => {
     const block = entryBlock(joined, files);
-    return { kind: 'failure', title: block.title, text: blockText(block, noColors), source: block.source };
+    return { kind: 'failure', title: block.title, text: blockText(block, noColors), source: block.codeFrame?.source };
   });
 }
 

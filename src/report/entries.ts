@@ -13,7 +13,7 @@ import {
   type JudgedEntry,
   type JudgedReport,
   type JudgedScenario,
-  joinedByCause,
+  joinedByPlace,
   type KnownLine,
 } from '../search/verdicts.ts';
 import { blockOf } from './block.ts';
@@ -34,7 +34,7 @@ export interface EntryOptions extends FailureFiles {
   readonly screens?: Pick<ReadonlySet<string>, 'has'> | undefined;
 }
 
-/** Entries with one key and one cause. A report shows the first, and names the others. */
+/** Entries with one key, whose messages stop between the same two programs. A report shows the first, and names the others. */
 export interface NumberedEntries {
   /** Such as `#1`. */
   readonly label: string;
@@ -51,7 +51,7 @@ export function isOpen(entry: JudgedEntry): boolean {
 }
 
 export function numberedEntriesOf(report: JudgedReport): readonly NumberedEntries[] {
-  return joinedByCause(entriesOf(report).filter(isOpen)).map((entries, index) => ({ label: `#${index + 1}`, entries }));
+  return joinedByPlace(entriesOf(report).filter(isOpen)).map((entries, index) => ({ label: `#${index + 1}`, entries }));
 }
 
 /** Leaves out the scenarios that have nothing to show, such as those of another shard, or those that only have an error. */
@@ -100,7 +100,7 @@ export function weakerClaimLines(scenarios: readonly ScenarioReport[]): string[]
 /** The entries that do not fail the search, and the stale lines of `known`. */
 export function waivedFacts({ suite, entries, known }: JudgedScenario, files: FailureFiles): Fact[] {
   const withStatus = (wanted: JudgedEntry['status']) => entries.filter(({ status }) => status === wanted);
-  const exits = joinedByCause(withStatus('allowed')).map(([exit]) => exit);
+  const exits = joinedByPlace(withStatus('allowed')).map(([exit]) => exit);
   const old = withStatus('old').map((entry) => `${entry.name}: ${comparisonText(entry)}`);
   return [
     ...fact('Known', suite.isRegression ? [] : known.flatMap(knownLines), 'warning'),
@@ -118,8 +118,8 @@ export function waivedFacts({ suite, entries, known }: JudgedScenario, files: Fa
   ];
 }
 
-function exitLines({ description, explanation, notes = [] }: Finding): string[] {
-  return [description, explanation?.text ?? [], notes].flat();
+function exitLines({ description, where, notes = [] }: Finding): string[] {
+  return [where === undefined ? description : `${description} (${where})`, ...notes];
 }
 
 function knownLines(line: KnownLine): string[] {

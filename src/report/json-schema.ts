@@ -6,11 +6,11 @@
 
 import { z } from 'zod';
 import { entryStatuses } from '../judge/gate.ts';
+import { codeFrameSchema, custodySchema, stateTableSchema, stepSchema } from '../search/evidence-schema.ts';
 import { counterexampleSchema } from '../search/failures/file-schema.ts';
-import { findingKeySchema, sentenceFields, stateTableSchema } from '../search/failures/finding-schema.ts';
+import { findingKeySchema } from '../search/failures/finding-schema.ts';
 import {
   baseSchema,
-  codeFrameSchema,
   entrySchema,
   errorSchema,
   knownSchema,
@@ -18,8 +18,6 @@ import {
   planSchema,
   savedReportSchema,
   scenarioSchema,
-  sourceLineSchema,
-  stepSchema,
   verdictSchema,
 } from '../search/report-schema.ts';
 import { countSchema, questionsSchema, textsSchema } from '../search/totals/schemas.ts';
@@ -37,7 +35,12 @@ const extentFields = {
   seeds: textsSchema.describe('the seeds of the failed runs outside the test plan'),
 };
 
-const stepsSchema = z.array(stepSchema.extend({ mark: z.enum(['fault', 'violation']).nullable() }));
+const stepsSchema = z.array(
+  stepSchema.omit({ nodes: true, index: true }).extend({
+    cells: textsSchema.optional().describe('in a table of two paths: a time or a word for each column'),
+    mark: z.enum(['fault', 'violation']).nullable(),
+  }),
+);
 
 const judgedEntrySchema = entrySchema.extend({
   name: z.string().describe('such as `lost after power-loss`'),
@@ -51,12 +54,16 @@ const judgedEntrySchema = entrySchema.extend({
   title: z.string().describe('such as `A message is lost after a power loss`'),
   guarantee: z.string(),
   key: findingKeySchema,
-  ...sentenceFields,
-  shortTimeline: stepsSchema.describe('the steps that the terminal shows'),
-  timeline: stepsSchema,
-  source: sourceLineSchema.optional().describe('the line of the write that the cause names'),
-  codeFrame: codeFrameSchema.optional().describe('the lines around `source`'),
+  sentences: textsSchema.describe("the checker's sentence, and then further facts"),
+  paths: z.object({ columns: textsSchema, rows: stepsSchema }).optional().describe('two paths side by side'),
+  steps: stepsSchema.describe('what else happened; a single path is part of it'),
+  omitted: countSchema.describe('the number of rows that did not fit'),
   stateTable: stateTableSchema.optional().describe('the states of the replicas, if they are in conflict'),
+  custody: z.array(custodySchema).describe('when the message entered and left the files and the state of each node'),
+  connections: z.array(z.object({ text: z.string(), requests: stepsSchema })).describe('facts about ended connections'),
+  codeFrame: codeFrameSchema.optional().describe('a write that a power loss took, or an uncaught exception'),
+  fix: z.string().optional().describe('set only if the simulated machine has recorded the cause'),
+  missing: z.string().optional().describe('what the evidence lacks, and why'),
   command: z.string().nullable().describe('repeats the failure'),
   counterexample: counterexampleSchema.nullable().describe('all that the failure needs; null if it was not shrunk'),
   report: z.unknown().optional().describe('the run of the failure, for `tutti merge`'),

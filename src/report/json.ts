@@ -1,12 +1,13 @@
 /** Builds `report.json`, and the object that `--json` prints. */
 
-import type { FailureReport, TimelineStep } from '../run/index.ts';
+import type { FailureReport } from '../run/index.ts';
 import { failureData } from '../search/failures/file-data.ts';
 import type { JudgedEntry, JudgedReport, JudgedScenario } from '../search/verdicts.ts';
-import { titleOf } from './block.ts';
+import { blockOf, noEvidence } from './block.ts';
 import { checkedLines, gapLines } from './checked-lines.ts';
 import { commandOf, type FailureFiles, pathOf } from './entries.ts';
 import type { ErrorJson, ReportJson } from './json-schema.ts';
+import type { Step } from './summary.ts';
 
 interface JsonOptions extends FailureFiles {
   readonly exitCode: number;
@@ -67,26 +68,30 @@ function entryJson(entry: JudgedEntry, options: JsonOptions) {
   };
 }
 
-/** The parts of a finding's block, and its long timeline. `command` repeats the run. */
+/** The parts of a finding's block, as the terminal shows it. `command` repeats the run. */
 export function findingJson(report: FailureReport, command: string | undefined) {
-  const { finding, guarantees, timeline, shortTimeline, source, codeFrame, stateTable } = report;
-  const { property, key, description, explanation, notes } = finding;
+  const { title, guarantee, sentences, paths, steps, omitted, stateTable, custody, connections, codeFrame } =
+    blockOf(report);
   return {
-    title: titleOf(finding, guarantees),
-    guarantee: property,
-    key,
-    description,
-    ...(explanation && { explanation }),
-    ...(notes && { notes }),
-    shortTimeline: stepsJson(shortTimeline),
-    timeline: stepsJson(timeline),
-    source,
-    codeFrame,
+    title,
+    guarantee,
+    key: report.finding.key,
+    sentences,
+    paths: paths && { ...paths, rows: stepsJson(paths.rows) },
+    steps: stepsJson(steps),
+    omitted,
     stateTable,
+    custody: custody.map(({ node, text }) => ({ node, text })),
+    connections: connections.map(({ text, requests }) => ({ text, requests: stepsJson(requests) })),
+    codeFrame,
+    fix: report.evidence?.fix,
+    missing: (report.evidence ?? noEvidence).missing,
     command: command ?? null,
   };
 }
 
-export function stepsJson(steps: readonly TimelineStep[]) {
-  return steps.map(({ mark, nodes: _, index: _index, ...step }) => ({ ...step, mark: mark ?? null }));
+export function stepsJson(steps: readonly Step[]) {
+  return steps.map(({ atUs = 0, event = 0, actor, text, cells, source, mark }) => {
+    return { atUs, event, actor, text, cells, source, mark: mark ?? null };
+  });
 }

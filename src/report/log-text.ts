@@ -64,7 +64,7 @@ export function logLineFormatter(nodes: readonly string[], endUs: number, colors
   };
 }
 
-/** One line for each event, with its exact time and its number for `--until`. Unlike a timeline, it cuts no text. */
+/** One line for each event, with its exact time and its number for `--until`. Unlike a block, it cuts no text. */
 export function eventLines(steps: readonly TimelineStep[], colors: Colors): string[] {
   const timeWidth = formatTimestamp(steps.at(-1)?.atUs ?? 0).length;
   const eventWidth = formatCount(steps.at(-1)?.event ?? 0).length;

@@ -2,7 +2,16 @@
 
 import { groupBy, itemAt } from '../base/lists.ts';
 import { describeKeyUnder } from '../checker/index.ts';
-import { type EntryId, incomplete, isInDoubt, type Judgement, judgementOf, merge, occursIn } from '../judge/index.ts';
+import {
+  type EntryId,
+  incomplete,
+  isInDoubt,
+  type Judgement,
+  judgementOf,
+  merge,
+  nameOfEntry,
+  occursIn,
+} from '../judge/index.ts';
 import type { FailureReport } from '../run/index.ts';
 import type { Changes } from '../search/failures/changes.ts';
 import type { Counterexample, ExplainedFailure } from '../search/failures/failure.ts';
@@ -10,7 +19,7 @@ import type { Replay } from '../search/failures/replay.ts';
 import type { TriedVariation } from '../search/failures/variations.ts';
 import { sumOfCounters } from '../search/totals/counters.ts';
 import { countersOf } from '../search/totals/of-run.ts';
-import { blockOf, titleOf } from './block.ts';
+import { blockOf } from './block.ts';
 import { changeFacts, restoreFacts } from './change-facts.ts';
 import { commandLine } from './command.ts';
 import { formatCount, pluralize } from './format.ts';
@@ -64,7 +73,7 @@ function recordedFacts(judgement: Judgement, { failure, result, isKnown }: Repla
   const { finding, otherKeys = [], found } = failure;
   if (occursIn(judgement, finding))
     return fact('Note', isKnown ? ['`known` accepts this finding in a search, but not in a replay'] : []);
-  const recorded = titleOf({ key: finding.key, faults: finding.faults }, result.guarantees);
+  const recorded = nameOfEntry(finding);
   if (judgement.verdict !== 'failed') return fact('Recorded', [recorded]);
   const others = [...otherKeys, ...(found?.otherKeys ?? [])].map((key) => describeKeyUnder(result.guarantees.to, key));
   return [

@@ -24,6 +24,8 @@ export interface ShownFinding {
   readonly report: FailureReport;
   /** The facts of its block. */
   readonly facts?: readonly Fact[];
+  /** Whether its block may have more than 40 lines. */
+  readonly hasAllRows?: boolean | undefined;
 }
 
 interface RunParts extends Partial<Pick<Summary, 'counts' | 'facts' | 'next'>> {
@@ -41,7 +43,7 @@ export function runSummary(run: RunResult, parts: RunParts): Summary {
   const { verdict, scenario } = run;
   const counters = parts.counters ?? countersOf(run);
   return {
-    findings: shown.map((each) => blockOf(each.report, each.facts)),
+    findings: shown.map((each) => blockOf(each.report, each.facts, each.hasAllRows)),
     counts,
     facts: [
       ...fact('Also', entryNames(unshownFindings(run, shown))),

@@ -6,7 +6,7 @@ import { nameOfRun } from '../run/index.ts';
 import type { Case } from '../scenario/index.ts';
 import { roomsRow, type UnfinishedRun } from '../search/report.ts';
 import { sumOfCounters } from '../search/totals/counters.ts';
-import { type JudgedEntry, type JudgedReport, type JudgedScenario, joinedByCause } from '../search/verdicts.ts';
+import { type JudgedEntry, type JudgedReport, type JudgedScenario, joinedByPlace } from '../search/verdicts.ts';
 import { faultFacts, gapFacts, questionFacts, verboseFacts, warningFacts } from './checked-facts.ts';
 import { checkedLines } from './checked-lines.ts';
 import { protocolLabel } from './command.ts';
@@ -72,7 +72,7 @@ export function entriesOfBlocks(report: JudgedReport, isVerbose: boolean) {
 /** A scenario that expects a finding exists to show it. So its worst one gets a block, unless others would crowd it. */
 function shownExpected(report: JudgedReport, isVerbose: boolean) {
   const scenarios = shownScenarios(report);
-  const joined = scenarios.flatMap(({ entries }) => joinedByCause(entries.filter(isExpected)));
+  const joined = scenarios.flatMap(({ entries }) => joinedByPlace(entries.filter(isExpected)));
   if (isVerbose) return joined;
   return scenarios.length === 1 && report.verdict !== 'failed' ? joined.slice(0, 1) : [];
 }

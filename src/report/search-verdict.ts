@@ -2,7 +2,7 @@
 
 import { failsSearch } from '../judge/gate.ts';
 import { nameOfRun } from '../run/index.ts';
-import { endedRunsOf, type JudgedReport, type JudgedScenario, joinedByCause, unitOf } from '../search/verdicts.ts';
+import { endedRunsOf, type JudgedReport, type JudgedScenario, joinedByPlace, unitOf } from '../search/verdicts.ts';
 import { type CommandCall, commandLine, isSeedNumber, scenarioOptionsOf } from './command.ts';
 import { isOpen, rerunCall, shownScenarios } from './entries.ts';
 import { formatCount, pluralize } from './format.ts';
@@ -72,7 +72,7 @@ function unfinishedText(scenarios: readonly JudgedScenario[]): string | false {
 
 function findingsText(scenarios: readonly JudgedScenario[]): string {
   const entries = scenarios.flatMap((scenario) => scenario.entries);
-  return pluralize(joinedByCause(entries.filter(isOpen)).length, 'finding');
+  return pluralize(joinedByPlace(entries.filter(isOpen)).length, 'finding');
 }
 
 /** These come first, because many readers stop at the verdict, and a long line is cut. */

@@ -1,7 +1,7 @@
 /** The table of a conflict between replicas, as text. The HTML report shares its wording and its marks. */
 import { escapeControls, escapeLineBreaks } from '../base/escape.ts';
 import { formatTime } from '../explain/trace/describe.ts';
-import type { StateRow, StateTable } from '../run/result.ts';
+import type { StateRow, StateTable } from '../run/evidence.ts';
 import type { Colors } from './format.ts';
 import { maxColumns, padEnd, widestOf, wrap } from './width.ts';
 
@@ -18,10 +18,6 @@ export function withSigns({ messages }: StateTable, text: string): string {
   return text.replace(/\w+(?:[.-]\w+)*/g, (word) => (signs[messages.indexOf(word)] ?? '') + word);
 }
 
-function namesRival(table: StateTable, text = ''): boolean {
-  return withSigns(table, text) !== text;
-}
-
 export function paintRivals({ messages }: StateTable, signed: string, colors: Colors): string {
   const paints = [colors.good, colors.bad];
   return signed.replace(/[*+](\w+(?:[.-]\w+)*)/g, (word, id) => paints[messages.indexOf(id)]?.(word) ?? word);
@@ -30,40 +26,40 @@ export function paintRivals({ messages }: StateTable, signed: string, colors: Co
 export function headingOf(table: StateTable): string {
   const { messages } = table;
   const conflict = messages.length === 2 ? `${messages.join(' and ')} compete` : `${messages[0]} is lost`;
-  return withSigns(
-    table,
-    `the state of each replica while ${messages.length === 0 ? 'two leaders compete' : conflict}`,
-  );
+  return withSigns(table, `The states while ${messages.length === 0 ? 'two leaders compete' : conflict}`);
 }
 
-/** Whether a node's field differs from the row above. */
+/** Whether a node's field differs from the last row above that has cells. */
 export function isChanged({ rows }: StateTable, row: number, column: number, field: number): boolean {
-  return rows[row]?.cells[column]?.values[field] !== rows[row - 1]?.cells[column]?.values[field];
+  const above = rows.slice(0, row).findLast(({ cells }) => cells.length > 0);
+  return rows[row]?.cells[column]?.values[field] !== above?.cells[column]?.values[field];
 }
 
 export function stateTableLines(table: StateTable | undefined, colors: Colors): string[] {
   if (table === undefined) return [];
   const { nodes, fields, rows } = table;
   const widths = widthsOf(table);
-  const legend = 'An omitted field is unchanged. (x): the last value of a node that is down. ‹3›: 3 other items.';
+  const legend = [
+    'Only changes are shown',
+    ...(rows.some(({ cells }) => cells.some(({ isDown }) => isDown)) ? ['(x): the node is down'] : []),
+    ...(rows.some(({ cells }) => cells.some(({ values }) => values.join().includes('‹')))
+      ? ['‹3›: 3 other items']
+      : []),
+  ].join('; ');
   const body = rows.flatMap((row, nth) => {
     const isLast = nth === rows.length - 1;
     const values = fields.flatMap((name, field) => {
       const changes = nodes.map((_, column) => isChanged(table, nth, column, field));
-      const hasRival = row.cells.some(({ values }) => namesRival(table, values[field]));
-      const isShown = isLast || hasRival || changes.includes(true);
-      if (!isShown) return [];
+      if (row.cells.length === 0 || !changes.includes(true)) return [];
       const paint = (text: string, column: number) =>
         (changes[column - 1] ? colors.strong : colors.faint)(paintRivals(table, text, colors));
       return gridLines([name, ...valuesOf(table, row, field)], widths, paint);
     });
     return [...captionLines(table, row, isLast, colors), ...values];
   });
+  const heading = wrap(escaped(`${headingOf(table)}. ${legend}.`), maxColumns - indent.length);
   return [
-    ...wrap(escaped(headingOf(table)), maxColumns - indent.length).map(
-      (line) => indent + paintRivals(table, line, colors),
-    ),
-    indent + colors.faint(legend),
+    ...heading.map((line) => indent + paintRivals(table, line, colors)),
     ...gridLines(['', ...nodes], widths, (text) => colors.strong(text)),
     ...body,
   ];

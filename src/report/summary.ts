@@ -4,7 +4,7 @@
  */
 
 import type { Verdict } from '../judge/index.ts';
-import type { FailureReport, TimelineStep } from '../run/index.ts';
+import type { ConnectionNote, Custody, Evidence, TimelineStep } from '../run/evidence.ts';
 
 /** The fields are in the order in which they are printed. */
 export interface Summary {
@@ -57,20 +57,34 @@ export interface VerdictLine {
   readonly wallMs?: number | undefined;
 }
 
-export interface FindingBlock extends Pick<FailureReport, 'stateTable' | 'source' | 'codeFrame'> {
+export interface FindingBlock extends Pick<Evidence, 'paths' | 'stateTable' | 'codeFrame'> {
   /** Such as `A message is lost after a power loss`. */
   readonly title: string;
   /** The guarantee that is violated, such as `persisted`. */
   readonly guarantee: string;
-  /** The sentence that names the cause, and then any diagnoses. */
-  readonly cause: readonly string[];
+  /** The checker's sentence, and then further facts. */
+  readonly sentences: readonly string[];
   readonly steps: readonly Step[];
+  /** The number of rows that did not fit. */
+  readonly omitted: number;
+  readonly custody: readonly Custody[];
+  readonly connections: readonly ConnectionNote[];
   /** Such as `Fix`, `Replay` and `Also`. */
   readonly facts: readonly Fact[];
 }
 
 /** A step of a recorded log may lack a time. Its `source` is its line in the log. */
-export type Step = Partial<TimelineStep> & Pick<TimelineStep, 'actor' | 'text' | 'mark'>;
+export type Step = Partial<TimelineStep> &
+  Pick<TimelineStep, 'actor' | 'text'> & { readonly cells?: readonly string[] };
+
+/** The rows of the block that show an event, from top to bottom. */
+export function stepsOf({ paths, steps, connections }: FindingBlock): readonly Step[] {
+  return [...(paths?.rows ?? []), ...steps, ...connections.flatMap(({ requests }) => requests)];
+}
+
+export function omissionText({ omitted }: FindingBlock): string | undefined {
+  return omitted === 0 ? undefined : `${omitted} more ${omitted === 1 ? 'row' : 'rows'}; replay --verbose shows them.`;
+}
 
 /** Returns no fact if there are no lines, so that a list of facts can spread the result. */
 export function fact(label: string, lines: readonly string[], kind?: Fact['kind']): Fact[] {

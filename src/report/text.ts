@@ -4,6 +4,7 @@
  */
 
 import { escapeLineBreaks, escapeOutput } from '../base/escape.ts';
+import { lastOf } from '../base/lists.ts';
 import { formatTime } from '../explain/trace/describe.ts';
 import type { Verdict } from '../judge/index.ts';
 import type { SourceLine } from '../simulator/index.ts';
@@ -13,12 +14,24 @@ import {
   type Fact,
   type FindingBlock,
   fact,
+  omissionText,
   type ResultTable,
   type Step,
   type Summary,
   type VerdictLine,
 } from './summary.ts';
-import { type Column, columnWidths, formatRow, maxColumns, padEnd, truncate, widestOf, wrap } from './width.ts';
+import {
+  type Column,
+  columnWidths,
+  formatRow,
+  maxColumns,
+  padEnd,
+  truncate,
+  truncateMiddle,
+  widestOf,
+  wrap,
+  wrapData,
+} from './width.ts';
 
 const indent = '   ';
 const gap = '  ';
@@ -49,15 +62,38 @@ export function announcementText(verdict: Verdict, name: string, location: strin
 }
 
 export function blockText(block: FindingBlock, colors: Colors, number?: number): string {
-  const cause = block.cause.flatMap((text) => wrap(asSentence(safe(text)), maxColumns - indent.length));
+  const { sentences, paths, steps, stateTable, custody, connections, codeFrame, facts } = block;
+  const omission = omissionText(block);
   return paragraphs([
     titleLines(block, colors, number),
-    cause.map((line) => indent + line),
-    stepLines(block.steps, colors),
-    stateTableLines(block.stateTable, colors),
-    codeFrameLines(block, colors),
-    factLines(block.facts, colors),
+    proseLines(paragraphOf(sentences)),
+    paths === undefined ? [] : stepLines(paths.rows, colors, paths.columns),
+    [...stepLines(steps, colors), ...(omission === undefined ? [] : [`${indent}${gap}${colors.faint(omission)}`])],
+    stateTableLines(stateTable, colors),
+    custodyLines(custody),
+    connections.flatMap(({ text, requests }) => [...proseLines(text), ...stepLines(requests, colors)]),
+    codeFrameLines(codeFrame, colors),
+    factLines(facts, colors),
   ]);
+}
+
+function proseLines(text: string): string[] {
+  return wrap(safe(text), maxColumns - indent.length).map((line) => indent + line);
+}
+
+/** The names of nodes and messages keep their case. A sentence that begins with another word has an article or a pronoun. */
+function capitalized(text: string): string {
+  return text.replace(/^(?=(the|an?|its?|that|no|if|this|both) )./, (letter) => letter.toUpperCase());
+}
+
+function custodyLines(custody: FindingBlock['custody']): string[] {
+  const nameOf = (node: string) => truncate(safe(node), maxActorWidth);
+  const nameWidth = widestOf(custody.map(({ node }) => nameOf(node))) + gap.length;
+  return custody.flatMap(({ node, text }) => {
+    if (node === '') return proseLines(text);
+    const lines = wrap(safe(text), Math.max(minTextWidth, maxColumns - indent.length - nameWidth));
+    return lines.map((line, nth) => indent + padEnd(nth === 0 ? nameOf(node) : '', nameWidth) + line);
+  });
 }
 
 function paragraphs(parts: readonly (readonly string[])[]): string {
@@ -69,7 +105,11 @@ function safe(text: string): string {
   return escapeLineBreaks(escapeOutput(text)).replaceAll('\t', gap);
 }
 
-export function asSentence(text: string): string {
+export function paragraphOf(sentences: readonly string[]): string {
+  return sentences.map((text) => asSentence(capitalized(text))).join(' ');
+}
+
+function asSentence(text: string): string {
   return /[.?!…]$/.test(text) ? text : `${text}.`;
 }
 
@@ -85,29 +125,62 @@ function titleLines({ title, guarantee }: FindingBlock, colors: Colors, number: 
 }
 
 const maxActorWidth = 28;
-const maxSourceWidth = 32;
+const maxSourceWidth = 20;
 
-/** Each step has one line: mark, time, actor, text and source line. A text that does not fit is cut, except the violation. */
-export function stepLines(steps: readonly Step[], colors: Colors): string[] {
-  const timeOf = ({ atUs }: Step) => (atUs === undefined ? '' : formatTime(atUs));
-  const timeWidth = widestOf(steps.map(timeOf));
-  const actorWidth = Math.min(maxActorWidth, widestOf(steps.map(({ actor }) => safe(actor))));
+const minTextWidth = 20;
+
+/**
+ * A step has a mark, a time, an actor, a text and a source line. With `columns`, its cells follow the actor, and replace
+ * its time. A long text is wrapped, and never cut.
+ */
+function stepLines(steps: readonly Step[], colors: Colors, columns: readonly string[] = []): string[] {
+  const startsOf = ({ atUs, actor, cells }: Step) => {
+    const name = truncateMiddle(safe(actor), maxActorWidth);
+    return cells === undefined ? [atUs === undefined ? '' : formatTime(atUs), name] : [name, ...cells.map(safe)];
+  };
+  const heading = columns.length === 0 ? [] : ['', ...columns.map(safe)];
+  const widths = columnWidths([heading, ...steps.map(startsOf)]);
+  const layout: Column[] = columns.length === 0 ? [{ align: 'right', paint: colors.faint }] : [];
+  const startWidth = widths.reduce((sum, width) => sum + (width === 0 ? 0 : width + gap.length), 0);
+  const margin = ' '.repeat(`${indent}! `.length + startWidth);
   const marks = { fault: colors.warn('!'), violation: colors.bad('✗') };
-  return steps.flatMap((step) => {
-    const { mark, actor, text, source } = step;
-    const time = timeWidth === 0 ? '' : timeOf(step).padStart(timeWidth) + gap;
-    const end = source === undefined ? '' : gap + shortLocation(source);
-    const width = maxColumns - widestOf([`${indent}! ${time}${end}`]);
-    const name = actorWidth === 0 ? '' : padEnd(truncate(safe(actor), maxActorWidth), actorWidth) + gap;
-    const textWidth = width - widestOf([name]);
-    const [first, ...rest] = mark === 'violation' ? wrap(safe(text), textWidth) : [truncate(safe(text), textWidth)];
-    const painted = padEnd(name + first, end === '' ? 0 : width, mark === 'fault' ? colors.warn : undefined);
-    const margin = ' '.repeat(widestOf([`${indent}! ${time}${name}`]));
-    return [
-      `${indent}${mark === undefined ? ' ' : marks[mark]} ${colors.faint(time)}${painted}${colors.faint(end)}`,
-      ...rest.map((line) => margin + line),
-    ];
+  const rows = steps.flatMap((step) => {
+    const { mark, text, source } = step;
+    const starts = startsOf(step);
+    const padding = ' '.repeat(
+      startWidth -
+        widestOf([
+          formatRow(
+            starts,
+            widths,
+            layout.map(({ align }) => ({ align })),
+          ),
+        ]),
+    );
+    const start = `${indent}${mark === undefined ? ' ' : marks[mark]} ${formatRow(starts, widths, layout)}${padding}`;
+    const width = Math.max(minTextWidth, maxColumns - margin.length);
+    const paint = mark === 'fault' ? colors.warn : undefined;
+    const lines = withLocation(wrapData(safe(text), width), source, width, colors, paint);
+    return lines.map((line, nth) => ((nth === 0 ? start : margin) + line).trimEnd());
   });
+  return heading.length === 0 ? rows : [`${indent}${gap}${colors.strong(formatRow(heading, widths, []))}`, ...rows];
+}
+
+/** The source line stands at the right of the last line of text, or below it. */
+function withLocation(
+  lines: readonly string[],
+  source: SourceLine | undefined,
+  width: number,
+  colors: Colors,
+  paint = (plain: string) => plain,
+): readonly string[] {
+  if (source === undefined) return lines.map((line) => paint(line));
+  const location = shortLocation(source);
+  const room = width - widestOf([location]);
+  const all = widestOf([lastOf(lines) + gap]) <= room ? lines : [...lines, ''];
+  return all.map((line, nth) =>
+    nth < all.length - 1 ? paint(line) : padEnd(line, room, paint) + colors.faint(location),
+  );
 }
 
 /** Drops leading folders of a long path. */
@@ -115,15 +188,16 @@ function shortLocation({ file, line }: SourceLine): string {
   const parts = safe(`${file}:${line}`).split('/');
   const tails = parts.map((_, nth) => (nth === 0 ? '' : '…/') + parts.slice(nth).join('/'));
   const fitting = tails.find((tail) => widestOf([tail]) <= maxSourceWidth);
-  return fitting ?? truncate(parts.at(-1) ?? '', maxSourceWidth + 8);
+  return fitting ?? truncateMiddle(parts.at(-1) ?? '', 1.5 * maxSourceWidth);
 }
 
-function codeFrameLines({ source, codeFrame = [] }: FindingBlock, colors: Colors): string[] {
-  const width = widestOf(codeFrame.map(({ line }) => String(line)));
-  return codeFrame.map(({ line, text }) => {
-    const isBlamed = line === source?.line;
+function codeFrameLines(frame: FindingBlock['codeFrame'], colors: Colors): string[] {
+  const { source, lines = [] } = frame ?? {};
+  const width = widestOf(lines.map(({ line }) => String(line)));
+  return lines.map(({ line, text }) => {
+    const isMarked = line === source?.line;
     const code = truncate(`${String(line).padStart(width)} | ${safe(text)}`, maxColumns - indent.length - 4).trimEnd();
-    return indent + gap + (isBlamed ? `${colors.bad('>')} ${code}` : gap + colors.faint(code));
+    return indent + gap + (isMarked ? `${colors.bad('>')} ${code}` : gap + colors.faint(code));
   });
 }
 

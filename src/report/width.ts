@@ -20,6 +20,18 @@ export function wrap(line: string, width: number): string[] {
   return wrapAnsi(line, width, { hard: true }).split('\n');
 }
 
+/** Like `wrap`, but also splits after a comma, because data such as JSON has no spaces. */
+export function wrapData(line: string, width: number): string[] {
+  const lines: string[] = [];
+  let current = '';
+  for (const part of line.split(/(?<=[ ,])(?! )/)) {
+    const hasRoom = stringWidth((current + part).trimEnd()) <= width;
+    if (!hasRoom && current !== '') lines.push(current.trimEnd());
+    current = hasRoom ? current + part : part;
+  }
+  return [...lines, current].flatMap((each) => (stringWidth(each) > width ? wrap(each, width) : each));
+}
+
 export function truncate(line: string, width: number): string {
   if (stringWidth(line) <= width) return line;
   let start = '';
@@ -28,6 +40,13 @@ export function truncate(line: string, width: number): string {
     start += segment;
   }
   return `${start}…`;
+}
+
+/** Keeps both ends of the line, such as the two nodes of a link, or a file and its line number. */
+export function truncateMiddle(line: string, width: number): string {
+  if (stringWidth(line) <= width) return line;
+  const end = [...line].slice(-Math.floor(width / 3)).join('');
+  return truncate(line, width - stringWidth(end)) + end;
 }
 
 export interface Column {

@@ -62,8 +62,6 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly systemCallCount: number;
   /** Whether any process implements the `state()` method. */
   readonly hasStates: boolean;
-  /** Whether the trace has the states and the source lines. */
-  readonly isDescribed: boolean;
   /** A sample of the packets. Set only if the run reached its event limit. */
   readonly traffic: TrafficSample | undefined;
   /** Undefined unless the system under test or the option `keepsTrace` requests a trace. */
@@ -146,7 +144,7 @@ export function nodeNamerOf({ nodeNames }: RunDetails): NameOf {
   return (id) => nodeNames[id] ?? 'the environment';
 }
 
-export function detailsOf(execution: Execution, { keepsTrace, describes = false }: ExecutionOptions): RunDetails {
+export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions): RunDetails {
   const { simulator, checker, phases, nemesis, diagnosis, secrets } = execution;
   const { setupStartUs, workloadStartUs, recoveryEndUs, tests } = phases;
   const { recorded, determined = [] } = simulator.decisions;
@@ -178,7 +176,6 @@ export function detailsOf(execution: Execution, { keepsTrace, describes = false 
     isAgreementUntested: lacksSecondReceiver(execution),
     systemCallCount: diagnosis.systemCallCount(),
     hasStates: simulator.nodeControl.hasStates,
-    isDescribed: describes,
     traffic: execution.end === 'events' ? execution.traffic.sample(secrets) : undefined,
     trace: execution.trace,
     secrets,

@@ -10,6 +10,7 @@ export {
   type RunNode,
   traceOf,
 } from './details.ts';
+export type { Evidence, TimelineStep } from './evidence.ts';
 export type { SelfCheck } from './non-determinism.ts';
 export { describingRun, observe, withDescribingTrace } from './observe.ts';
 export type { LiveRun, Progress, RunOptions, System } from './options.ts';
@@ -33,7 +34,6 @@ export {
   type RunResult,
   type RunUsage,
   type Stuck,
-  type TimelineStep,
 } from './result.ts';
 export { type FinishedRun, run, runUnjudged, runWithDetails } from './run.ts';
 export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts';

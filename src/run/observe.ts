@@ -43,9 +43,8 @@ export function describingRun(options: RunOptions, isSame: IsSame, settings: Exe
  * unless its own trace lacks nothing.
  */
 export function withDescribingTrace(options: RunOptions, details: RunDetails, focusEvent = 0): RunDetails {
-  const { trace, digest, end, cutOffEvent, isDescribed, hasStates } = details;
-  const lacksRecords = !isDescribed && (hasStates || options.system.code.hasSources === true);
-  if (trace !== undefined && covers(trace, focusEvent) && !lacksRecords) return details;
+  const { trace, digest, end, cutOffEvent } = details;
+  if (trace !== undefined && covers(trace, focusEvent) && !trace.lacksRecords) return details;
   const expectedEnd = cutOffEvent === undefined ? end : 'cut-off';
   const isSame = (repeated: RunDetails) => repeated.digest === digest && repeated.end === expectedEnd;
   const repetition = describingRun({ ...options, cutOffEvent }, isSame, { focusEvent });

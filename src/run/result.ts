@@ -4,7 +4,7 @@ import { defined } from '../base/assert.ts';
 import { groupBy } from '../base/lists.ts';
 import type { MessageCounts, Persistence, Unchecked } from '../checker/index.ts';
 import { idOfKey, isSameKey } from '../contract/finding-key.ts';
-import type { ChangeKind, Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
+import type { ChangeKind, Guarantees, MessageId, Violation } from '../contract/index.ts';
 import {
   type Finding,
   findingsToReport,
@@ -13,47 +13,8 @@ import {
   type UnmetExpectation,
 } from '../judge/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
-import type { NodeOutput, RealUsage, RootCause, SourceLine, SparedVolume } from '../simulator/index.ts';
-
-/** One event that led to a violation: a line of its timeline. */
-export interface TimelineStep {
-  readonly atUs: number;
-  readonly event: number;
-  /** Such as `server`, `c1 → server` or `redis, app`. Empty if the step has no node. */
-  readonly actor: string;
-  /** Follows the actor, such as `loses power` or `POST /general c1-1`. */
-  readonly text: string;
-  readonly source?: SourceLine | undefined;
-  /** Why the line is highlighted. */
-  readonly mark: 'fault' | 'violation' | undefined;
-  /** The event in low-level terms: packets, timers and disk operations. */
-  readonly detail?: string;
-  /** The node of the event, and the other end of its packet. */
-  readonly nodes?: readonly NodeId[];
-  /** @internal The index of this step's entry in the trace. */
-  readonly index?: number;
-}
-
-/** A conflict between replicas or peers, as their `state()` after each of a few events. */
-export interface StateTable {
-  /** The names of the replicas. */
-  readonly nodes: readonly string[];
-  /** The ids of two messages that compete, or of one that is lost. Empty if two leaders compete. */
-  readonly messages: readonly string[];
-  /** The paths of the fields of `state()`. */
-  readonly fields: readonly string[];
-  /** The last row completes the conflict. */
-  readonly rows: readonly StateRow[];
-}
-
-/** One event of a `StateTable`, and the states after it. */
-export interface StateRow {
-  readonly atUs: number;
-  readonly event: number;
-  readonly text: string;
-  /** One cell for each node, with one shortened value for each field. A node that is down keeps its last values. */
-  readonly cells: readonly { readonly isDown: boolean; readonly values: readonly string[] }[];
-}
+import type { NodeOutput, RealUsage, RootCause, SparedVolume } from '../simulator/index.ts';
+import type { Evidence, TimelineStep } from './evidence.ts';
 
 /** The part of a result that reports need. */
 export type ReportedFacts = Pick<
@@ -63,18 +24,12 @@ export type ReportedFacts = Pick<
 
 /** A run, described around one of its findings. */
 export interface RunReport extends ReportedFacts {
-  /** The finding that the timeline is about. Undefined if the run has none. */
+  /** The finding that the evidence is about. Undefined if the run has none. */
   readonly finding: Finding | undefined;
-  /** The long timeline, which `replay` prints. */
+  /** Undefined without a finding, and until a run has recorded its trace. */
+  readonly evidence?: Evidence | undefined;
+  /** All events of the evidence, for pictures. Without a finding: the faults, and the messages sent around them. */
   readonly timeline: readonly TimelineStep[];
-  /** At most 12 steps of `timeline`. */
-  readonly shortTimeline: readonly TimelineStep[];
-  /** The line of the write that the cause names, if that is known. */
-  readonly source?: SourceLine | undefined;
-  /** The lines around `source`, without secrets. */
-  readonly codeFrame?: readonly { readonly line: number; readonly text: string }[] | undefined;
-  /** The states of the replicas, if the finding comes from a conflict between them. */
-  readonly stateTable?: StateTable | undefined;
 }
 
 export interface FailureReport extends RunReport {
@@ -86,7 +41,7 @@ export function hasFinding(report: RunReport): report is FailureReport {
   return report.finding !== undefined;
 }
 
-/** The report has no timeline yet. */
+/** The report has no evidence yet. */
 export function failureReportOf(result: ReportedFacts, finding: Finding): FailureReport {
   const { verdict, questions, stuck, backlogs, findings, counts, guarantees } = result;
   return {
@@ -99,7 +54,6 @@ export function failureReportOf(result: ReportedFacts, finding: Finding): Failur
     guarantees,
     finding,
     timeline: [],
-    shortTimeline: [],
   };
 }
 

@@ -27,7 +27,7 @@ import { SetupError } from './setup/layout.ts';
 
 /**
  * Executes one run, from system and case to its verdict. Synchronous, and a pure function of the
- * two. The result has no headlines and no timeline.
+ * two. The result has no evidence.
  *
  * @throws SetupError when the system and the case do not fit each other, or a program misuses `tutti/user`.
  */

@@ -87,9 +87,7 @@ export function explainStalledMessage(
       ? `${messageId} was not acknowledged to ${name}`
       : `${messageId} did not reach ${nameOfReceiver(guarantees, name)}`;
   const reason = `${missing} in ${formatDuration(waitedUs)} without faults or new messages`;
-  const note =
-    'the wait ended only after a later message was sent. Likely causes: a lost wake-up, a retry timeout longer than ' +
-    'heal.within, or a client whose message list skipped this message';
+  const note = 'the wait ended only after a later message was sent';
   const stuck = explainStuck(run, { cause: 'stalled', nodes, reason, notes: [note] });
   return { messageId, stuck: { ...stuck, details: { ...stuck.details, stalledMessage: { messageId, event, atUs } } } };
 }

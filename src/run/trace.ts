@@ -1,5 +1,5 @@
 /**
- * Records the trace of an execution, from which the titles and timelines of its findings are built. A long run keeps
+ * Records the trace of an execution, from which the evidence for its findings is collected. A long run keeps
  * only its first events. Many findings are known only when the run has ended, so the run that describes a later finding
  * records the events around it.
  */
@@ -16,10 +16,12 @@ import {
   type SimNode,
   type Simulator,
   type SourceFinder,
+  type SourceLine,
   type TraceEntry,
   type Tracer,
 } from '../simulator/index.ts';
-import type { RunReport } from './result.ts';
+import type { CodeFrame } from './evidence.ts';
+import type { RunOptions } from './options.ts';
 
 /** The record of one execution. */
 export interface Trace {
@@ -35,10 +37,34 @@ export interface Trace {
   readonly lastEvent: number;
   /** Whether the system claims that all receivers get the messages in one order. */
   readonly hasTotalOrder?: boolean;
+  /** Whether the run was cut off, or stopped at a finding, or is longer than the trace. */
+  readonly endsEarly?: boolean;
+  /** Whether the system has source lines or states that this run has not recorded. */
+  readonly lacksRecords?: boolean;
+  /** The settings in which the case differs from the system. */
+  readonly changedSettings?: readonly ChangedSetting[];
+  readonly hasWrongClocks?: boolean;
+  /** False for a protocol. */
+  readonly runsPrograms?: boolean;
   /** By node id. */
   readonly nodes: readonly (TracedNode | undefined)[];
   /** Set if the entries have source lines. */
   readonly sources?: Pick<SourceFinder, 'textOf'> | undefined;
+}
+
+interface ChangedSetting {
+  readonly name: string;
+  readonly value: number;
+  readonly ofSystem: number;
+}
+
+export function changedSettingsOf({ system: { code, scenario }, case: given }: RunOptions): readonly ChangedSetting[] {
+  const settings = Object.entries(given.settings).map(([name, value]) => {
+    return { name, value, ofSystem: scenario.settings[name] ?? code.settings?.[name]?.default ?? value };
+  });
+  const { retention } = scenario.topology;
+  const ofRooms = { name: 'topology.retention', value: given.topology.retention ?? retention, ofSystem: retention };
+  return [...settings, ofRooms].filter(({ value, ofSystem }) => value !== ofSystem);
 }
 
 export function covers({ firstEvent, lastEvent }: Trace, event: number): boolean {
@@ -46,21 +72,20 @@ export function covers({ firstEvent, lastEvent }: Trace, event: number): boolean
   return hasLeadUp && firstEvent <= event && event <= lastEvent;
 }
 
-/** Adds the line of the report's `source`, with one line before and after it. */
-export function withCodeFrame<Report extends RunReport>({ sources, secrets }: Trace, report: Report): Report {
-  const { source } = report;
-  const text = source && sources?.textOf(source.file)?.trimEnd();
-  if (source === undefined || text === undefined) return report;
+/** The line of the project's code, with one line before and after it. Undefined if the run has not read its file. */
+export function codeFrameOf({ sources, secrets }: Trace, source: SourceLine): CodeFrame | undefined {
+  const text = sources?.textOf(source.file)?.trimEnd();
+  if (text === undefined) return undefined;
   // The whole file is masked, because a name may stand on the line before its secret. Masks keep the length.
   const maskedText = masked(secrets, text);
-  const codeFrame = [];
+  const lines = [];
   let offset = 0;
   for (const [index, { length }] of text.split('\n', source.line + 1).entries()) {
     const line = index + 1;
-    if (line >= source.line - 1) codeFrame.push({ line, text: maskedText.slice(offset, offset + length).trimEnd() });
+    if (line >= source.line - 1) lines.push({ line, text: maskedText.slice(offset, offset + length).trimEnd() });
     offset += length + 1;
   }
-  return { ...report, codeFrame };
+  return { source, lines };
 }
 
 interface TracedNode {

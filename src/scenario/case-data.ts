@@ -2,6 +2,7 @@
  * Prints a case as plain data, in the notation of scenario files, and parses it back. Neither needs the system. The
  * claims are printed in full, and other values only if they differ from their defaults.
  */
+
 import { z } from 'zod';
 import { completeGuarantees } from '../contract/index.ts';
 import { type Case, findBrokenInvariant } from './case.ts';
@@ -9,6 +10,7 @@ import { checkChanges } from './check-changes.ts';
 import { decisionSchema } from './decision-schema.ts';
 import { type LatencyPlan, type LinkPlan, type NetworkPlan, type RegionPlan, rolePairs } from './environment.ts';
 import { printAtLeast } from './faults/print.ts';
+import { highestNumberIn } from './message-numbers.ts';
 import { completeModel } from './model.ts';
 import { targetsOf } from './rule-targets.ts';
 import { sections } from './schema.ts';
@@ -208,7 +210,7 @@ const caseKeys = mapping({
   adversary: sections.adversary,
   drawn: flag().optional(),
   'heal-at': quantity(duration).optional(),
-  'last-message-number': count(0, Number.MAX_SAFE_INTEGER).prefault(0),
+  'last-message-number': count(0, Number.MAX_SAFE_INTEGER).optional(),
   operations: list('operations', operationStepSchema).prefault([]),
   faults: list('faults', faultStepSchema).prefault([]),
   tests: list('tests', testSchema).prefault([]),
@@ -243,7 +245,7 @@ export const caseSchema: z.ZodType<Case> = caseKeys.transform((input, context) =
     adversary,
     ...(input.drawn && { isDrawn: true }),
     ...(input['heal-at'] !== undefined && { healAtUs: input['heal-at'] }),
-    lastMessageNumber: input['last-message-number'],
+    lastMessageNumber: input['last-message-number'] ?? highestNumberIn({ operations, tests }),
     operations,
     faults,
     tests,

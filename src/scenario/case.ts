@@ -5,9 +5,9 @@
  */
 import { assert } from '../base/assert.ts';
 import type { Override } from '../simulator/random/index.ts';
-import { lastNumberOf, type NumberedSteps, withMessageNumbers } from './message-numbers.ts';
+import { highestNumberIn, type NumberedSteps, withMessageNumbers } from './message-numbers.ts';
 import { expandProgramsInRegions, resolveTargets } from './programs.ts';
-import { type FaultStep, faultsOf, nameOfStep, operationsOf } from './steps.ts';
+import { type FaultStep, faultsOf, nameOfStep } from './steps.ts';
 import { resolveMembers, type StatedTopology } from './topology.ts';
 import type { Scenario } from './types.ts';
 
@@ -105,8 +105,7 @@ export function findBrokenInvariant(given: Case): string | undefined {
   if (new Set(names).size < names.length) return 'two faults have the same id';
   if (new Set(given.tests.map(({ name }) => name)).size < given.tests.length) return 'two tests have the same name';
   if (given.faults.some(({ through }) => through !== undefined)) return 'a fault outside a test lasts through a phase';
-  if (operationsOf(given).some((step) => lastNumberOf(step) > given.lastMessageNumber))
-    return 'a message has a number above `last-message-number`';
+  if (highestNumberIn(given) > given.lastMessageNumber) return 'a message has a number above `last-message-number`';
   for (const { name, phases } of given.tests) {
     for (const [index, { faults }] of phases.entries()) {
       const isOutside = ({ through = index + 1 }: FaultStep) => through <= index || through > phases.length;

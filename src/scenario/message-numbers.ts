@@ -2,7 +2,7 @@
  * Numbers the planned messages of a case. A step stores its number, so removing other steps or tests renames none of
  * its messages. `run/workload/message-numbers.ts` continues the sequence during the run.
  */
-import { isRecordedOperation, type OperationStep, type Steps } from './steps.ts';
+import { isRecordedOperation, type OperationStep, operationsOf, type Steps } from './steps.ts';
 import type { PlannedOperation } from './workload.ts';
 
 export interface NumberedSteps extends Pick<Steps, 'operations' | 'tests'> {
@@ -28,8 +28,13 @@ export function withMessageNumbers<Given extends NumberedSteps>(given: Given): G
   return { ...given, operations, tests, lastMessageNumber };
 }
 
-/** The number of the last message of a planned series. 0 for any other step. */
-export function lastNumberOf({ operation }: OperationStep): number {
+export function highestNumberIn(steps: Pick<Steps, 'operations' | 'tests'>): number {
+  return operationsOf(steps).reduce((highest, step) => Math.max(highest, lastNumberOf(step)), 0);
+}
+
+/** The number of the step's last message, or 0 if it has none. */
+function lastNumberOf({ operation }: OperationStep): number {
+  if ('message' in operation) return Number(/-(\d{1,9})$/.exec(operation.message.id)?.[1] ?? 0);
   if (!('number' in operation) || operation.number === undefined) return 0;
   return operation.number + (operation.count ?? 1) - 1;
 }

@@ -2,7 +2,6 @@
 
 import { groupBy, itemAt } from '../base/lists.ts';
 import { lastEventAround } from '../run/trace.ts';
-import { causeOf } from './entries.ts';
 import { describeFailures } from './failures/describe.ts';
 import type { ExplainedFailure } from './failures/failure.ts';
 import { Deadline, unlessAborted } from './load/deadline.ts';
@@ -19,12 +18,12 @@ const afterInterruptMs = 500;
 /** Entries that share a run, and whose findings fit into one trace. */
 type SharedRun = readonly [OpenEntry, ...OpenEntry[]];
 
-/** Reports list known, old and allowed entries in one line, so these need a run only if they have no timeline at all. */
+/** Reports list known, old and allowed entries in one line, so these need a run only if they have no evidence at all. */
 function runsToDescribe({ searches }: SeedLoop): readonly SharedRun[] {
   const entries = searches.flatMap(({ report }, suite) =>
     report.entries.flatMap((entry) => {
       const isListed = ['known', 'old', 'allowed'].includes(judgedEntryOf(entry, report).status);
-      return isListed && entry.report.timeline.length > 0 ? [] : { suite, entry };
+      return isListed && entry.report.evidence !== undefined ? [] : { suite, entry };
     }),
   );
   return groupBy(entries, ({ suite, entry: { run, failure } }) => {
@@ -60,7 +59,7 @@ function describeAfterInterrupt(loop: SeedLoop): void {
   for (const shared of runsToDescribe(loop)) {
     const [{ suite, entry }] = shared;
     // A failure without a digest may have a handler that never returns.
-    if (deadline.hasPassed || entry.report.timeline.length > 0 || entry.failure.digest === undefined) continue;
+    if (deadline.hasPassed || entry.report.evidence !== undefined || entry.failure.digest === undefined) continue;
     const { prepared } = itemAt(loop.searches, suite);
     const described = unlessAborted(() =>
       describeFailures(prepared, failuresOf(shared), () => deadline.abortIfPassed()),
@@ -76,6 +75,6 @@ function failuresOf(shared: SharedRun): readonly ExplainedFailure[] {
 function adopt(loop: SeedLoop, shared: SharedRun, failures: readonly ExplainedFailure[]): void {
   for (const [index, { suite, entry }] of shared.entries()) {
     const { failure, report } = itemAt(failures, index);
-    loop.announce(suite, Object.assign(entry, { failure, report, cause: causeOf(report.finding) }));
+    loop.announce(suite, Object.assign(entry, { failure, report }));
   }
 }

@@ -16,8 +16,6 @@ import type { RunId } from './totals/counters.ts';
 export interface Entry extends WaivableEntry {
   /** The first run in the order of the jobs. The failed test is the first of its `planned`. */
   readonly run: RunId;
-  /** The explanation in `report`, without its numbers and ids. No verdict depends on it. */
-  cause: string;
   /** Shrinking replaces the failure and its report, and keeps the entry's fault classes. */
   failure: Failure;
   report: FailureReport;
@@ -70,11 +68,12 @@ export function entryOf({ key, faults, waiver, run }: EntryHead, failure: Failur
   assert(covers({ key, faults }, failure.finding), 'an entry covers the finding of its failure');
   const { test } = report.finding;
   const planned = run.planned.toSorted((one, other) => Number(other === test) - Number(one === test));
-  return { key, faults, waiver, run: { ...run, planned }, cause: causeOf(report.finding), failure, report };
+  return { key, faults, waiver, run: { ...run, planned }, failure, report };
 }
 
-export function causeOf({ explanation, check }: Finding): string {
-  return explanation?.text.replace(/\d[\w-]*/g, '') ?? check;
+/** Equal for entries with one key whose messages stop between the same two programs. No verdict depends on it. */
+export function placeOf({ key, report: { evidence, finding } }: Entry): string {
+  return `${idOfKey(key)} ${evidence?.between?.join(' ') ?? finding.check}`;
 }
 
 export function textOfId({ key, faults, waiver }: WaivableEntry): string {

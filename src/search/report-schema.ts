@@ -4,8 +4,9 @@ import { z } from 'zod';
 import { guaranteeValues } from '../contract/index.ts';
 import { entryWaivers, trialOutcomes } from '../judge/gate.ts';
 import { faultClasses } from '../scenario/index.ts';
+import { evidenceSchema, stepSchema } from './evidence-schema.ts';
 import { failureSchema } from './failures/file-schema.ts';
-import { findingKeySchema, findingSchema, messageCountsSchema, stateTableSchema } from './failures/finding-schema.ts';
+import { findingKeySchema, findingSchema, messageCountsSchema } from './failures/finding-schema.ts';
 import { endings, stages } from './report.ts';
 import { countersSchema } from './totals/counters.ts';
 import {
@@ -30,32 +31,13 @@ const idSchema = z.object({
   waiver: z.enum(entryWaivers).nullable(),
 });
 
-export const sourceLineSchema = z.object({ file: z.string(), line: countSchema });
-
-export const codeFrameSchema = z.array(z.object({ line: countSchema, text: z.string() }));
-
-export const stepSchema = z.object({
-  atUs: countSchema,
-  event: countSchema,
-  actor: z.string().describe('such as `server`, or `c1 → server`'),
-  text: z.string(),
-  source: sourceLineSchema.optional().describe('the line of the project that caused the step'),
-  mark: z.enum(['fault', 'violation']).optional(),
-  detail: z.string().optional().describe('the event as the trace describes it'),
-  nodes: z.array(countSchema).optional(),
-  index: z.int().optional(),
-});
-
 const failureReportSchema = z.object({
   verdict: verdictSchema,
   questions: questionsSchema,
   finding: findingSchema,
   findings: z.array(findingSchema),
   timeline: z.array(stepSchema),
-  shortTimeline: z.array(stepSchema),
-  source: sourceLineSchema.optional(),
-  codeFrame: codeFrameSchema.optional(),
-  stateTable: stateTableSchema.optional(),
+  evidence: evidenceSchema.optional(),
   stuck: z.looseObject({ cause: z.string(), nodes: textsSchema, output: outputSchema }).nullable(),
   backlogs: z.array(backlogSchema),
   counts: messageCountsSchema,
@@ -64,7 +46,6 @@ const failureReportSchema = z.object({
 
 export const entrySchema = idSchema.extend({
   run: runSchema.describe('the first run with this entry'),
-  cause: z.string(),
   failure: failureSchema,
   report: failureReportSchema,
   trial: z.object({ outcome: z.enum(trialOutcomes), reason: z.string().optional() }).optional(),

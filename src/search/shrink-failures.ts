@@ -2,7 +2,8 @@
 
 import { assert } from '../base/assert.ts';
 import { groupBy } from '../base/lists.ts';
-import { idOfKey, isSameKey } from '../contract/finding-key.ts';
+import { isSameKey } from '../contract/finding-key.ts';
+import { placeOf } from './entries.ts';
 import type { ShrinkResult } from './failures/shrink/index.ts';
 import type { Deadline } from './load/deadline.ts';
 import type { OpenEntry, SeedLoop } from './seed-loop.ts';
@@ -25,12 +26,12 @@ const fewElements = 5;
 /**
  * Shrinks the failures until the deadline. Most runs are spent on removing the last few elements and proving that the
  * rest are needed. So a first round shrinks every failure to `fewElements`, and a second round finishes them. The report
- * shows only the first entry of each cause, so the other entries get the time that is left.
+ * shows only the first entry of those that it joins, so the other entries get the time that is left.
  */
 export async function shrinkFailures(loop: SeedLoop, pool: Pool, limits: ShrinkLimits): Promise<void> {
-  const byCause = groupBy(loop.openEntries, ({ suite, entry }) => `${suite} ${idOfKey(entry.key)} ${entry.cause}`);
-  const shown = byCause.map(([first]) => first);
-  const others = byCause.flatMap((group) => group.slice(1));
+  const byPlace = groupBy(loop.openEntries, ({ suite, entry }) => `${suite} ${placeOf(entry)}`);
+  const shown = byPlace.map(([first]) => first);
+  const others = byPlace.flatMap((group) => group.slice(1));
   for (const entries of [shown, others]) {
     await shrinkEach(entries, fewElements, loop, pool, limits);
     const unfinished = entries.filter(({ entry }) => !entry.failure.counterexample?.isMinimal);

@@ -2,7 +2,6 @@
 
 import { assert } from '../base/assert.ts';
 import { groupBy } from '../base/lists.ts';
-import { idOfKey } from '../contract/finding-key.ts';
 import { type Damage, type EntryStatus, failsSearch, judgeEntries, judgeEntry } from '../judge/gate.ts';
 import {
   covers,
@@ -24,7 +23,7 @@ import {
 } from '../judge/index.ts';
 import { labelOfRun, nameOfRun } from '../run/index.ts';
 import type { KnownFinding } from '../scenario/index.ts';
-import { type Entry, type Extent, extentOf, includes, textOfId } from './entries.ts';
+import { type Entry, type Extent, extentOf, includes, placeOf, textOfId } from './entries.ts';
 import { failureFileName } from './failures/file-names.ts';
 import { isMeant, type PlanEntry } from './plan/index.ts';
 import { randomSearchRuns } from './random-search.ts';
@@ -228,11 +227,7 @@ export function worstFirst(one: Entry, other: Entry): number {
   return order || (textOfId(one) < textOfId(other) ? -1 : 1);
 }
 
-/** Groups the entries that a printed report joins, because their key and cause are equal. */
-export function joinedByCause(entries: readonly JudgedEntry[]) {
-  return groupBy(entries, causeIdOf);
-}
-
-function causeIdOf({ suite, key, cause, status }: JudgedEntry): string {
-  return `${suite.fileStem} ${idOfKey(key)} ${status} ${cause}`;
+/** Groups the entries that a printed report joins. */
+export function joinedByPlace(entries: readonly JudgedEntry[]) {
+  return groupBy(entries, (entry) => `${entry.suite.fileStem} ${entry.status} ${placeOf(entry)}`);
 }

@@ -1,10 +1,10 @@
 /**
  * The trace only explains: without it, each planted bug has the same findings and the same verdict. With it, each
- * finding has a cause.
+ * finding has evidence.
  */
 
 import { expect, it } from 'vitest';
-import { explanationOf } from '../../src/explain/index.ts';
+import { explainFinding } from '../../src/explain/index.ts';
 import { runWithDetails, traceOf } from '../../src/run/index.ts';
 import { caseOf } from '../../src/scenario/index.ts';
 import { prepareText } from '../support/failures.ts';
@@ -61,7 +61,8 @@ it.each(inRotation(5, Object.entries(scripts)))('%s', (VARIANT, script) => {
     const options = { system: { ...prepared, code }, case: caseOf(prepared.scenario, String(seed)) };
     const { result, details } = runWithDetails(options, {});
     const { verdict, findings } = result;
-    for (const finding of keepsTrace ? findings : []) expect(explanationOf(traceOf(details), finding)).toBeDefined();
+    for (const finding of keepsTrace ? findings : [])
+      expect(explainFinding(traceOf(details), result, finding).evidence?.steps.length).toBeGreaterThan(0);
     return { verdict, findings };
   };
   for (let seed = 1; seed <= maxSeeds; seed++) {

@@ -49,3 +49,26 @@ export const [sender, first, second] = [socket(c1, server), socket(c2, server), 
 export const start = [sender.connect, first.connect, ...first.asks('subscribe general after 0')];
 export const uploaded = (id: string) => [asked(id), ...sender.asks(text(id))];
 export const passed = (id: string, on = first) => [...uploaded(id), ...on.answers(text(id)), delivers(c2, id)];
+export const acknowledged = (id: string) => [
+  ...sender.answers('ok'),
+  report(c1, 'outcome', 'general', id, 'acknowledged'),
+];
+export const reconnect = [first.call(c2, 'close'), second.connect, ...second.asks('subscribe general after 2')];
+export const prints = (output: string, node = server) => report(node, 'printed', output);
+export const idle = Array.from({ length: 30 }, (): Entry => ({ what: 'timer' }));
+export const powerCycle = (node: number): Entry[] => [
+  { node, what: 'power-loss' },
+  { node, what: 'boot' },
+];
+
+export const disk = (name: string, ...diskArguments: unknown[]): Entry => ({ name, diskArguments });
+export const writes = (data: string, file = 'log') => disk('write', file, 100, Buffer.from(data, 'latin1'));
+
+/** The server loses power, and with it the message in the file `log`. */
+export function losesWrite(id: string, { isNameLost = false, fileSystem = 'ext4' } = {}): Entry[] {
+  const ranges = [{ before: Buffer.from(text(id)), after: Buffer.alloc(0) }];
+  return [
+    { what: 'power-loss', name: fileSystem === 'posix' ? fileSystem : undefined },
+    { what: 'data-loss', detail: { file: 'log', isNameLost, ranges } },
+  ];
+}

@@ -1,7 +1,6 @@
 /** Variants of `simulate`. */
 import { type LoadOptions, loadScenario, type Run, type ScenarioSource, simulate } from '../../src/api/index.ts';
 import { prepareScenario, withInputErrors } from '../../src/api/inputs.ts';
-import { withExplanations } from '../../src/explain/index.ts';
 import type { RunResult } from '../../src/run/index.ts';
 import { type Case, caseOf } from '../../src/scenario/index.ts';
 import { executeCase } from '../../src/search/load/execute.ts';
@@ -10,7 +9,7 @@ import { executeCase } from '../../src/search/load/execute.ts';
 export function simulateWithoutTimeline(source: ScenarioSource, change = (given: Case) => given): RunResult {
   const prepared = prepareScenario(source, {});
   const given = change(caseOf(prepared.scenario));
-  return withInputErrors(prepared, () => withExplanations(executeCase(prepared, given)).result);
+  return withInputErrors(prepared, () => executeCase(prepared, given).result);
 }
 
 /** Simulates a case that no scenario can state. */

@@ -32,7 +32,12 @@ const exemptions: readonly Exemption[] = [
     'sums over the properties of a packet, which gives the same in any order',
   ),
   exempt('src/simulator/digest/seal.ts', 'Object.keys', 'sums over the properties of a packet, as above'),
-  ...['simulator/nodes/state-snapshot', 'explain/trace/state-changes', 'explain/conflict/excerpt'].map((name) =>
+  ...[
+    'simulator/nodes/state-snapshot',
+    'explain/trace/state-changes',
+    'explain/conflict/excerpt',
+    'explain/graph/states',
+  ].map((name) =>
     exempt(`src/${name}.ts`, 'Object.entries', 'shows a state in the order in which its author wrote it'),
   ),
   exempt('src/simulator/network/transport.ts', 'for…in', 'sums the sizes of properties, as above'),
@@ -60,6 +65,10 @@ const exemptions: readonly Exemption[] = [
     'prints a packet in the order in which its author wrote it',
   ),
   exempt('src/explain/trace/mentions.ts', 'Object.values', 'asks whether a packet mentions an id anywhere'),
+  exempt('src/explain/graph/states.ts', 'Object.values', 'asks whether any list of a state has a message twice'),
+  exempt('src/explain/rows/packets.ts', 'Object.entries', 'prints a packet in the order in which its author wrote it'),
+  exempt('src/explain/rows/packets.ts', 'Object.values', 'asks whether any field of a record has bytes'),
+  exempt('src/run/trace.ts', 'Object.entries', 'names the changed settings in the order of the case'),
   exempt('src/run/setup/simulator-config.ts', 'Object.entries', 'completes settings by name'),
   exempt('src/run/facts/unmet.ts', 'Object.entries', 'reports counts in the order of the scenario file'),
   exempt('src/protocols/rooms/mutants.ts', 'Object.entries', 'makes each mutant of a table'),

@@ -21,7 +21,7 @@ import {
   scenarioRunSyntax,
 } from '../inputs.ts';
 import { inspectIfAsked, inspectOptions } from '../inspect.ts';
-import { listEvents, printEvents, withTimelineOfReplay } from '../list-events.ts';
+import { listEvents, printEvents } from '../list-events.ts';
 import { copyFromMachine } from '../machines/copy.ts';
 import { execOnMachine } from '../machines/exec.ts';
 import { pageOptions, writeScreens, writeTraces } from '../machines/pages.ts';
@@ -178,7 +178,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   const exitCode = exitCodeOf(result);
   const command = commandLine({ command: 'replay', file, options: { found, protocol, set } });
   if (!json) {
-    const shown = failingReports(result).map((report) => ({ report: withTimelineOfReplay(report, listing) }));
+    const shown = failingReports(result).map((report) => ({ report, hasAllRows: options.verbose }));
     const keep = commandLine({ command: 'keep', file, options: { protocol, set } });
     const summary = replaySummary(result, { shown, command, keep, isVerbose: options.verbose });
     printEvents(listing ?? [], terminal);
@@ -211,7 +211,7 @@ interface ReplayOutput {
 }
 
 function replayJson(replayed: Replay, { file, command, exitCode, listing }: ReplayOutput): object {
-  const { answer, isKnown, failure, result, report, finding = null, divergence = null, changes } = replayed;
+  const { answer, isKnown, failure, result, finding = null, divergence = null, changes } = replayed;
   const { verdict, digest, events, scenario, protocol, mutant } = result;
   return {
     toolVersion,
@@ -229,8 +229,7 @@ function replayJson(replayed: Replay, { file, command, exitCode, listing }: Repl
     divergence,
     changes,
     counterexample: failure.counterexample ?? null,
-    timeline: stepsJson(listing ?? report?.timeline ?? []),
-    stateTable: report?.stateTable,
+    timeline: stepsJson(listing ?? []),
     failures: failingReports(replayed).map((run) => findingJson(run, command)),
   };
 }

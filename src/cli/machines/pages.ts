@@ -5,7 +5,7 @@ import { escapeLineBreaks } from '../../base/escape.ts';
 import { markOutputFile } from '../../base/files/output-marker.ts';
 import { requireWritable, writeAtomically } from '../../base/files/write.ts';
 import { type FindingKey, isSameKey } from '../../contract/finding-key.ts';
-import { explainFinding, withExplanations } from '../../explain/index.ts';
+import { explainFinding } from '../../explain/index.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { findingToShow, type RunResult, traceOf, withRecordedExit } from '../../run/index.ts';
 import { tracePages } from '../../run/screens.ts';
@@ -76,7 +76,7 @@ export function writeTraces(
   };
   const output = new OutputFolder(request.playwright ?? '', fail, prepared.code.projects);
   terminal.progress(`${given}  tracing`);
-  const traced = withErrors(() => withExplanations(tracePages(options, from)));
+  const traced = withErrors(() => tracePages(options, from));
   const { result, zips, gaps } = withRecordedExit(traced, failure?.finding);
   for (const gap of gaps) terminal.log(gap);
   if (zips.size === 0) {

@@ -1,9 +1,7 @@
-/** Shortens states and packets for the table of a conflict. A list keeps the rival messages and its length. */
+/** Shortens states for the table of a conflict. A list keeps the rival messages and its length. */
 import { printable } from '../../base/escape.ts';
-import type { AnyPacket } from '../../contract/index.ts';
 import { isStateRecord, placeholder } from '../../simulator/index.ts';
-import type { HopGraph } from '../graph/hop-graph.ts';
-import { countBytes, isMessage, truncateText } from '../trace/describe.ts';
+import { truncateText } from '../trace/describe.ts';
 import { omittedCountOf, pathTo, tailOf } from '../trace/state-changes.ts';
 
 /** Whether the value names a rival message. */
@@ -22,25 +20,6 @@ export function fieldsOf(value: unknown, hasRival: RivalTest, path = ''): readon
   const isSplit = path === '' ? isStateRecord(value) : hasNamedFields;
   if (!isSplit) return [[printable(path), printable(truncateText(excerptOf(value, hasRival), maxValueLength))]];
   return entries.flatMap(([key, item]) => fieldsOf(item, hasRival, pathTo(path, key)));
-}
-
-/** Shortens each field by itself, so that a long log does not hide the numbers after it. */
-export function packetExcerptOf(graph: HopGraph, { kind, ...content }: AnyPacket, hasRival: RivalTest): string {
-  const fields = Object.entries(content).map(
-    ([key, value]) => `${key} ${truncateText(excerptOf(withIds(graph, value), hasRival), maxValueLength)}`,
-  );
-  return fields.length === 0 ? kind : `${kind} (${fields.join(', ')})`;
-}
-
-/** Replaces each message with its id, and also each nested record that wraps one message, such as a request. */
-function withIds(graph: HopGraph, value: unknown, isNested = false): unknown {
-  if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map((item) => withIds(graph, item));
-  if (isMessage(value)) return value.id;
-  const ids = [...new Set(graph.idsIn(value))];
-  if (value instanceof Uint8Array) return ids.length === 0 ? countBytes(value.length) : ids;
-  if (isNested && ids.length === 1) return ids[0];
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withIds(graph, item, true)]));
 }
 
 function excerptOf(value: unknown, hasRival: RivalTest): string {

@@ -1,8 +1,9 @@
 /** The history of a replica: each change of its `state()`, each crash and each restart, with the event that caused it. */
-import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
+import { itemAt, lastOf } from '../../base/lists.ts';
+import type { NodeId, RoomId } from '../../contract/index.ts';
 import { eventKinds, isStateRecord, type TraceEntry } from '../../simulator/index.ts';
-import { stateDropsOf } from '../graph/copies.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
+import { namesAny, stateDropsOf } from '../graph/states.ts';
 import { isEvent } from '../trace/event-list.ts';
 import { promptUs } from '../trace/transfer-text.ts';
 
@@ -86,11 +87,6 @@ export function isInterruption(entry: TraceEntry): boolean {
   return 'interruption' in entry && entry.interruption !== undefined;
 }
 
-export function namesAny(graph: HopGraph, value: unknown, ids: readonly MessageId[]): boolean {
-  const text = JSON.stringify(value) ?? '';
-  return ids.some((id) => text.includes(id) && graph.idsIn(text).includes(id));
-}
-
 /** The transitions at which a message enters the states of replicas, and at which they lose it, in trace order. */
 export interface Presence {
   readonly gains: History;
@@ -101,20 +97,17 @@ export function presenceOf(graph: HopGraph, histories: readonly History[], path:
   const gains: Transition[] = [];
   const losses: Transition[] = [];
   for (const history of histories) {
+    const drops = stateDropsOf(graph, path, itemAt(history, 0).node, lastOf(history).index + 1);
     let hadMessage = false;
     for (const transition of history.filter(({ index }) => index > path.sentIndex)) {
       const hasMessage = namesAny(graph, transition.state, [path.id]);
+      const isForgotten = transition.kind === 'start' && hadMessage && !hasMessage;
       if (hasMessage && !hadMessage) gains.push(transition);
-      if (!hasMessage && hadMessage && isLoss(graph, path, transition)) losses.push(transition);
+      if (isForgotten || drops.includes(transition.index)) losses.push(transition);
       hadMessage = hasMessage;
     }
   }
   return { gains: gains.sort(byIndex), losses: losses.sort(byIndex) };
-}
-
-/** A message also leaves a state when the replica applies it, or when a long list is shortened for the trace. */
-function isLoss(graph: HopGraph, path: MessagePath, { kind, node, index }: Transition): boolean {
-  return kind === 'start' || stateDropsOf(graph, path, node, index + 1).at(-1)?.index === index;
 }
 
 export function byIndex(one: Transition, other: Transition): number {

@@ -2,8 +2,8 @@
  * Selects the events that get a row in the table of a conflict. No rule reads the name of a field or of a packet. A
  * protocol may report no leaders, but elections and recoveries use kinds of packets that are rare in its traffic.
  */
-import { groupBy, itemAt } from '../../base/lists.ts';
-import { isObservation, packetOf, type TraceEntry } from '../../simulator/index.ts';
+import { groupBy } from '../../base/lists.ts';
+import { isObservation, packetOf } from '../../simulator/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { stateChanges } from '../trace/state-changes.ts';
 import type { Conflict } from './conflict.ts';
@@ -15,13 +15,12 @@ const maxPerRule = 3;
 /** The share of the kinds of packets that count as rare. */
 const rareShare = 2 / 3;
 
-/** Returns one trace index for each row, in order. */
+/** Returns one trace index for each row, the most important first. */
 export function rowsOf(graph: HopGraph, conflict: Conflict): readonly number[] {
   const events = new ReplicaEvents(graph, conflict);
   return groupBy(byPriority(events, conflict), (index) => events.rowOf(index))
     .slice(0, maxRows)
-    .map((same) => Math.max(...same))
-    .sort((one, other) => one - other);
+    .map((same) => Math.max(...same));
 }
 
 function byPriority(events: ReplicaEvents, { rivals, lastIndex }: Conflict): readonly number[] {
@@ -43,22 +42,15 @@ function byPriority(events: ReplicaEvents, { rivals, lastIndex }: Conflict): rea
     events.rare.flatMap((ofKind) => events.lastOf(ofKind, index)).filter(isDuring),
   );
   const restarts = events.abruptRestarts(firstIndex);
-  const ofLastNode = events.rare.flatMap((ofKind) => {
-    const changes = events.atNodeOf(ofKind, lastIndex).filter(isDuring);
-    return changes.length > 0 ? changes.slice(-1) : events.lastReceipt(ofKind, lastIndex).filter(isDuring);
-  });
   return [
     ...core,
     ...leaders,
     ...lateSends,
     ...losses.flatMap((index) => events.beforeCrashOf(index)),
-    ...leadUps.flatMap((indices) => indices.slice(0, 1)),
     ...events.forgetfulRestarts(Math.max(firstIndex, ...proposals)).slice(0, maxPerRule - 1),
+    ...leadUps.flatMap((indices) => indices.slice(0, 1)),
     ...events.elections.filter(isDuring).slice(0, maxPerRule),
     ...restarts.slice(0, maxPerRule - 1).flatMap((index) => [...events.beforeCrashOf(index), index]),
-    ...ofLastNode.slice(0, maxPerRule),
-    ...leaders.flatMap((index) => events.changeBefore(index)).filter(isDuring),
-    ...leadUps.flatMap((indices) => indices.slice(1, 2)),
     ...events.elections.filter(isDuring),
   ];
 }
@@ -106,25 +98,6 @@ class ReplicaEvents {
 
   lastChange(index: number): readonly number[] {
     return this.lastOf(this.#transitions, index);
-  }
-
-  /** The node's last change before the packet or timer that led to the entry. */
-  changeBefore(index: number): readonly number[] {
-    const origin = originOf(this.#graph, index);
-    return this.atNodeOf(this.#transitions, index)
-      .filter((each) => each < origin)
-      .slice(-1);
-  }
-
-  /** The node's last packet of the kind that caused these changes. The flaw may be that it changed nothing here. */
-  lastReceipt(ofKind: History, index: number): readonly number[] {
-    const graph = this.#graph;
-    const kind = packetOf(graph.at(handlerOf(graph, itemAt(ofKind, 0).index)))?.kind;
-    const isReceipt = ({ what, detail }: TraceEntry) => what === 'receive' && detail.kind === kind;
-    return graph
-      .indicesOf(graph.at(index).node, 0, index)
-      .filter((each) => isReceipt(graph.at(each)))
-      .slice(-1);
   }
 
   /** The send of the packet that led to the entry, if a replica has sent it. */

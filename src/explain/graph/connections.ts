@@ -1,131 +1,136 @@
-/** Follows TCP connections: the requests and answers on them, their ends, and their retransmissions. */
+/** The TCP connections of a trace: their requests with the answers, and their ends. */
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { eventKinds, isPacketEntry, packetOf } from '../../simulator/index.ts';
+import { isPacketEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
-import { commandsOf, isHeartbeat, promptUs } from '../trace/transfer-text.ts';
+import { commandsOf, promptUs } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
-import { writesOf } from './acts.ts';
-import { type HopGraph, isRead } from './hop-graph.ts';
-import { textCountIn } from './routes.ts';
+import type { HopGraph } from './hop-graph.ts';
 
-const connectionsByGraph = new WeakMap<HopGraph, ReadonlyMap<string, readonly number[]>>();
+export interface Connection {
+  readonly opener: NodeId;
+  readonly acceptor: NodeId;
+  /** The entry at which the opener has connected. */
+  readonly openIndex: number;
+  /** In both directions. */
+  readonly writes: Transfer[];
+  /** The entries of its calls other than writes, of its resets, and of the FINs and RSTs that have arrived. */
+  readonly indices: number[];
+}
 
-/** Returns the indices of the socket calls, segments and resets on the transfer's connection. */
-function indicesOn(graph: HopGraph, { connection = '' }: Transfer, endIndex: number): readonly number[] {
-  const connections = getOrCreate(connectionsByGraph, graph, () => {
-    const found = new Map<string, number[]>();
+const connectionsByGraph = new WeakMap<HopGraph, ReadonlyMap<string | undefined, Connection>>();
+
+/** By id, in the order in which they were opened. */
+export function connectionsOf(graph: HopGraph): ReadonlyMap<string | undefined, Connection> {
+  return getOrCreate(connectionsByGraph, graph, () => {
+    const connections = new Map<string | undefined, Connection>();
     for (const [index, entry] of graph.entries.entries()) {
-      const packet = packetOf(entry);
-      const segment = packet && isTcpPacket(packet) ? packet : undefined;
-      const on = entry.what === 'socket' || entry.what === 'reset' ? entry.detail : segment;
-      if (on !== undefined) getOrCreate(found, on.connection, () => []).push(index);
+      const { what, name, node, other, detail } = entry;
+      if (what === 'socket' && name === 'connect')
+        connections.set(detail.connection, {
+          opener: node,
+          acceptor: other,
+          openIndex: index,
+          writes: [],
+          indices: [],
+        });
+      else if (what === 'reset' || (what === 'socket' && name !== 'write'))
+        connections.get(detail.connection)?.indices.push(index);
+      else if (isPacketEntry(entry) && what === 'receive' && isTcpPacket(entry.detail))
+        if (['fin', 'rst'].includes(entry.detail.kind)) connections.get(entry.detail.connection)?.indices.push(index);
     }
-    return found;
-  });
-  return (connections.get(connection) ?? []).filter((index) => index < endIndex);
-}
-
-export function openingOf(graph: HopGraph, transfer: Transfer): number | undefined {
-  return indicesOn(graph, transfer, transfer.index).find((index) => graph.at(index).name === 'connect');
-}
-
-export function carriesMessage(graph: HopGraph, transfer: Transfer): boolean {
-  return transfer.ids.some((id) => {
-    const path = graph.paths.get(id);
-    return path !== undefined && textCountIn(graph, path, transfer) > 0;
+    for (const transfer of graph.transfers) connections.get(transfer.connection)?.writes.push(transfer);
+    return connections;
   });
 }
 
-/** Returns the node's writes on the connections that it has opened, except heartbeats. */
-export function requestsOf(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): readonly Transfer[] {
-  return [...new Set([node, graph.processOf(node)])]
-    .flatMap((each) => writesOf(graph, each, fromIndex, endIndex))
-    .filter((each) => each.isRequest && each.connection !== undefined && !isHeartbeat(graph, each))
-    .sort((one, other) => one.index - other.index);
+const answersByGraph = new WeakMap<HopGraph, ReadonlyMap<Transfer, readonly Transfer[]>>();
+
+/**
+ * Returns the next write of the other side after it has read the request, and those that follow at once
+ * without a further read. A protocol
+ * may interleave its requests and answers, so a report prints these writes without calling them the answer.
+ */
+export function answerTo(graph: HopGraph, request: Transfer): readonly Transfer[] {
+  const all = getOrCreate(answersByGraph, graph, () => {
+    return new Map([...connectionsOf(graph).values()].flatMap(({ writes }) => [...answersIn(graph, writes)]));
+  });
+  return all.get(request) ?? [];
 }
 
-/** Returns the node's requests that upload no message. */
-export function queriesOf(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): readonly Transfer[] {
-  return requestsOf(graph, node, fromIndex, endIndex).filter((each) => !carriesMessage(graph, each));
+/** One row shows the writes of an answer, so they must have about the same time. */
+const maxAnswerGapUs = 1_000;
+
+function answersIn(graph: HopGraph, writes: readonly Transfer[]): ReadonlyMap<Transfer, readonly Transfer[]> {
+  const answers = new Map<Transfer, Transfer[]>();
+  const requests = writes.filter(({ isRequest }) => isRequest);
+  let readCount = 0;
+  for (const write of writes.filter(({ isRequest }) => !isRequest)) {
+    while ((requests[readCount]?.reads[0] ?? write.index) < write.index) readCount++;
+    const request = requests[readCount - 1];
+    if (request === undefined) continue;
+    const answer = getOrCreate(answers, request, () => []);
+    const [first = write] = answer;
+    const isPrompt = graph.timeOf(write.index) - graph.timeOf(first.index) <= maxAnswerGapUs;
+    const hasNewInput = () =>
+      graph.indicesOf(write.from, first.index, write.index).some((index) => graph.at(index).name === 'read');
+    if (isPrompt && !hasNewInput()) answer.push(write);
+  }
+  return answers;
 }
 
-/** Returns what the receiver wrote on the same connection after it had read the request, except heartbeats. */
-export function answersTo(graph: HopGraph, request: Transfer, endIndex: number): readonly Transfer[] {
-  if (!isRead(request)) return [];
-  return indicesOn(graph, request, endIndex)
-    .flatMap((index) => (index > request.readIndex ? (graph.writtenAt(index) ?? []) : []))
-    .filter((each) => each.from === request.to && !isHeartbeat(graph, each));
+export function isHttp(graph: HopGraph, { writes: [first] }: Connection): boolean {
+  return first !== undefined && commandsOf(graph, first)[0]?.http !== undefined;
 }
 
-/** Returns the write that completes the response to an HTTP request. Its connection may stay open. */
-export function endOfResponse(graph: HopGraph, request: Transfer, endIndex: number): number | undefined {
-  if (!isRead(request) || commandsOf(graph, request)[0]?.http === undefined) return undefined;
-  const isLast = ({ content }: Transfer) => {
+/**
+ * Whether the connection has only served requests that were answered. Its start and its end then say nothing. It is a
+ * connection of HTTP whose last response is complete, or one that was closed without an error soon after its start.
+ */
+export function isRoutine(graph: HopGraph, connection: Connection): boolean {
+  const { openIndex, writes, indices } = connection;
+  const calls = indices.map((index) => graph.at(index));
+  const close = calls.find(({ name }) => name === 'close');
+  const isShort = close !== undefined && close.atUs - graph.timeOf(openIndex) <= promptUs;
+  const isAnswered = writes.at(-1)?.isRequest === false && writes.every(({ readIndex }) => readIndex !== undefined);
+  return (isShort && isAnswered && !calls.some(({ name }) => name === 'error')) || hasWholeResponse(graph, connection);
+}
+
+function hasWholeResponse(graph: HopGraph, connection: Connection): boolean {
+  const { writes } = connection;
+  if (!isHttp(graph, connection)) return false;
+  return writes.slice(writes.findLastIndex(({ isRequest }) => isRequest) + 1).some(({ content }) => {
     const text = content instanceof Uint8Array ? Buffer.from(content).toString('latin1') : '';
-    return /(^|\r\n)0\r\n\r\n$/.test(text.slice(-8)) || /^HTTP.*\r\ncontent-length:/is.test(text.slice(0, 2_000));
-  };
-  return writesOf(graph, request.to, request.readIndex, endIndex).find(
-    (each) => each.connection === request.connection && isLast(each),
-  )?.index;
+    const hasLastChunk = /(^|\r\n)0\r\n\r\n$/.test(text.slice(-8));
+    return hasLastChunk || /^HTTP\S* (204|304|.*\r\ncontent-length:)/is.test(text.slice(0, 2_000));
+  });
 }
 
 export interface ConnectionEnd {
-  /** The first close, error, reset or crash at either end. */
+  /** The first close, error, reset or crash at either side. */
   readonly index: number;
-  /** The other end is gone, and the waiting node has received neither a FIN nor a RST. */
-  readonly isDead: boolean;
+  /** Whether the acceptor's side is gone, and the opener runs on without having received a FIN or a RST. */
+  readonly isUnseen: boolean;
 }
 
-/** Returns undefined if the transfer's connection is still open at both ends. */
-export function endOfConnection(
-  graph: HopGraph,
-  transfer: Transfer,
-  waiter: NodeId,
-  endIndex: number,
-): ConnectionEnd | undefined {
-  const indices = indicesOn(graph, transfer, endIndex);
+/** Returns undefined if the connection is still open at both sides. */
+export function endOf(graph: HopGraph, connection: Connection, endIndex: number): ConnectionEnd | undefined {
+  const { opener, acceptor, openIndex } = connection;
+  const indices = connection.indices.filter((index) => index < endIndex);
   const endAt = (node: NodeId) => {
     const own = indices.filter((index) => graph.at(index).node === node);
     // A program that has shut down its writing side may still read.
     const lastRead = own.findLast((index) => graph.at(index).name === 'read') ?? 0;
     const close = own.find((index) => {
-      const { what, name = '' } = graph.at(index);
+      const { what, name } = graph.at(index);
       return what === 'reset' || name === 'error' || (name === 'close' && index > lastRead);
     });
-    const openIndex = own.find((index) => graph.at(index).what === 'socket') ?? transfer.index;
-    return Math.min(close ?? endIndex, endOfProcess(graph, node, openIndex, endIndex) ?? endIndex);
+    return Math.min(close ?? endIndex, graph.endOfProcess(node, openIndex, endIndex) ?? endIndex);
   };
-  const ownEnd = endAt(waiter);
-  const index = Math.min(ownEnd, endAt(waiter === transfer.from ? transfer.to : transfer.from));
+  const ownEnd = endAt(opener);
+  const index = Math.min(ownEnd, endAt(acceptor));
   if (index === endIndex) return undefined;
-  const isNotified = indices.some((each) => {
-    const { what, node, detail } = graph.at(each);
-    return what === 'receive' && graph.processOf(waiter) === node && ['fin', 'rst'].includes(detail.kind);
-  });
+  const isNotice = (each: number) => graph.at(each).what === 'receive' && graph.isAt(graph.at(each).node, opener);
   const isOverdue = graph.timeOf(endIndex - 1) - graph.timeOf(index) > promptUs;
-  return { index, isDead: ownEnd === endIndex && !isNotified && isOverdue };
-}
-
-export function endOfProcess(graph: HopGraph, node: NodeId, fromIndex: number, endIndex: number): number | undefined {
-  const indices = graph.indicesOf(graph.processOf(node), fromIndex, endIndex);
-  return indices.find(
-    (index) => graph.at(index).what === 'exit-reason' || eventKinds[graph.at(index).what].endsProcess,
-  );
-}
-
-/** Returns the last retransmission of the write's stream, if no data has arrived since the attempt before it. */
-export function retransmissionOf(graph: HopGraph, write: Transfer, endIndex: number): number | undefined {
-  const sequences = new Set<number>();
-  let lastIndex: number | undefined;
-  for (const index of indicesOn(graph, write, endIndex)) {
-    const entry = graph.at(index);
-    if (!isPacketEntry(entry) || !isTcpPacket(entry.detail) || entry.detail.kind !== 'data') continue;
-    const { what, node, detail } = entry;
-    if (what === 'receive' && node === graph.processOf(write.to)) lastIndex = undefined;
-    if ((what !== 'send' && what !== 'lost') || node !== graph.processOf(write.from)) continue;
-    if (sequences.has(detail.sequence) || what === 'lost') lastIndex = index;
-    sequences.add(detail.sequence);
-  }
-  return lastIndex;
+  return { index, isUnseen: ownEnd === endIndex && !indices.some(isNotice) && isOverdue };
 }

@@ -1,13 +1,9 @@
-/**
- * Tracks the copies of a message inside a node: in its files, and in the `state()` of a protocol. A compressed or
- * encrypted copy is not recognized.
- */
+/** Tracks the copies of a message in the files of a node. A compressed or encrypted copy is not recognized. */
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
-import { type EntryOf, eventKinds, type LostData, type TraceEntry } from '../../simulator/index.ts';
-import { indexOfId, mentions } from '../trace/mentions.ts';
-import { dropsItem, stateChanges } from '../trace/state-changes.ts';
-import type { HopGraph, MessagePath } from './hop-graph.ts';
+import type { EntryOf, LostData, TraceEntry } from '../../simulator/index.ts';
+import { indexOfId } from '../trace/mentions.ts';
+import type { HopGraph } from './hop-graph.ts';
 
 /** A location in a file to which the message was written. */
 export interface Copy {
@@ -25,15 +21,25 @@ export interface Copy {
   endIndex?: number;
 }
 
+const maxIdBytes = 40;
+
 const writesByGraph = new WeakMap<HopGraph, ReadonlyMap<MessageId, readonly number[]>>();
 
 /** Returns the indices of the trace entries in which any node writes the message to a file. */
 export function diskWritesOf(graph: HopGraph, id: MessageId): readonly number[] {
   const index = () => {
     const writes = new Map<MessageId, number[]>();
+    // A writer with a buffer of fixed size may split an id between two writes.
+    const tails = new Map<string, Uint8Array>();
     for (const [index, entry] of graph.entries.entries()) {
       if (entry.what !== 'disk' || entry.name !== 'write') continue;
-      for (const each of new Set(graph.idsIn(entry.diskArguments[2]))) getOrCreate(writes, each, () => []).push(index);
+      const [file, offset, bytes] = entry.diskArguments;
+      if (!(bytes instanceof Uint8Array)) continue;
+      const tail = tails.get(`${entry.node} ${file} ${offset}`);
+      const ofEdge = tail ? graph.idsIn(Buffer.concat([tail, bytes.subarray(0, maxIdBytes)])) : [];
+      const split = ofEdge.filter((each) => !graph.idsIn(tail).includes(each));
+      tails.set(`${entry.node} ${file} ${Number(offset) + bytes.length}`, bytes.subarray(-maxIdBytes));
+      for (const each of new Set([...split, ...graph.idsIn(bytes)])) getOrCreate(writes, each, () => []).push(index);
     }
     return writes;
   };
@@ -67,9 +73,19 @@ export function copiesOf(graph: HopGraph, { id }: { id: MessageId }, node: NodeI
   return [...copies];
 }
 
+/**
+ * Returns the `data-loss` entry that took the copy, if there is one. A power loss may also leave the id of an unsynced
+ * message, and tear the rest.
+ */
+export function dataLossOf(graph: HopGraph, copy: Copy): number | undefined {
+  const { damageIndex, endIndex = -1, syncIndex = Number.POSITIVE_INFINITY } = copy;
+  if (damageIndex !== undefined && damageIndex < syncIndex) return damageIndex;
+  return graph.entries[endIndex]?.what === 'data-loss' ? endIndex : undefined;
+}
+
 function copyWrittenBy({ node, detail: error, diskArguments }: EntryOf<'disk'>, index: number, id: MessageId): Copy {
   const [file, start, bytes] = diskArguments;
-  const offset = Number(start) + (bytes instanceof Uint8Array ? indexOfId(bytes, id) : 0);
+  const offset = Number(start) + (bytes instanceof Uint8Array ? Math.max(0, indexOfId(bytes, id)) : 0);
   return { node, writeIndex: index, offset, file: String(file), renames: [], ...(error && { endIndex: index }) };
 }
 
@@ -106,51 +122,4 @@ export function loses({ ranges }: LostData, id: MessageId): boolean {
 
 function isWithin(file: string, path: string): boolean {
   return `${file}/`.startsWith(`${path}/`);
-}
-
-/** Returns the index of the power loss that caused the `data-loss` entry at `lossIndex`. */
-export function powerLossOf(graph: HopGraph, lossIndex: number): number {
-  let index = lossIndex;
-  while (graph.at(index).what === 'data-loss') index--;
-  return index;
-}
-
-/** A running process has removed the message from a field of its state, and no other field has it. */
-export interface StateDrop {
-  readonly index: number;
-  readonly field: string;
-  /** Whether a later state has the message again. */
-  isUndone: boolean;
-}
-
-export function stateDropsOf(graph: HopGraph, path: MessagePath, node: NodeId, endIndex: number): readonly StateDrop[] {
-  const drops: StateDrop[] = [];
-  let stateWithMessage: unknown;
-  for (const index of graph.indicesOf(node, path.sentIndex, endIndex)) {
-    const { what, detail } = graph.at(index);
-    if (eventKinds[what].endsProcess) stateWithMessage = undefined;
-    if (what !== 'state') continue;
-    if (JSON.stringify(detail)?.includes(JSON.stringify(path.id))) {
-      stateWithMessage = detail;
-      for (const drop of drops) drop.isUndone = true;
-    } else if (stateWithMessage !== undefined) {
-      const change = stateChanges(stateWithMessage, detail).find((each) => dropsItem(each, path.id));
-      if (change !== undefined && !isDoneWith(graph, path, index))
-        drops.push({ index, field: change.path, isUndone: false });
-      stateWithMessage = undefined;
-    }
-  }
-  return drops;
-}
-
-/**
- * Whether the node applied or forwarded the message in this event. Removing the message from a queue is then normal,
- * and not a loss.
- */
-function isDoneWith(graph: HopGraph, { id }: MessagePath, stateIndex: number): boolean {
-  const { node, event } = graph.at(stateIndex);
-  return graph.indicesOf(node, graph.endOf(event - 1), stateIndex).some((index) => {
-    const { what, detail } = graph.at(index);
-    return ['observe', 'send', 'lost'].includes(what) && mentions(detail, id);
-  });
 }

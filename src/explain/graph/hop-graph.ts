@@ -1,6 +1,6 @@
 /**
  * A trace as a graph. Its nodes are processes, and each edge is a hop: a socket write or a packet that carries a
- * message. The one-sentence explanation, the timeline and the diagram of a finding are all built from this graph. Each
+ * message. The evidence and the diagram of a finding are both built from this graph. Each
  * `index` and `…Index` points into `entries`.
  */
 
@@ -8,7 +8,7 @@ import { itemAt, partitionPoint } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import type { Trace } from '../../run/trace.ts';
-import { broadcastOf, changeOf, isObservation, type TraceEntry } from '../../simulator/index.ts';
+import { broadcastOf, changeOf, eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
 import { maskedEntries } from '../trace/masked-trace.ts';
 import { idFinder } from '../trace/mentions.ts';
 import { attributeToUsers, processOf } from '../trace/shared-processes.ts';
@@ -103,6 +103,17 @@ export class HopGraph {
 
   readonly isClient = (node: NodeId): boolean => this.trace.nodes[Math.abs(node)]?.isClient === true;
 
+  /** A peer is a client too, but it also passes messages on. */
+  isOnlyClient(node: NodeId): boolean {
+    return this.isClient(node) && !this.peers.includes(node);
+  }
+
+  /** The instances of a server are alike. A client is only like itself, and like the process in which it runs. */
+  areAlike(one: NodeId, other: NodeId): boolean {
+    if (this.isClient(one) || this.isClient(other)) return this.isAt(one, other) || this.isAt(other, one);
+    return this.programOf(one) === this.programOf(other);
+  }
+
   isFreshClient(node: NodeId): boolean {
     return this.trace.nodes[Math.abs(node)]?.isFreshClient === true;
   }
@@ -161,6 +172,11 @@ export class HopGraph {
   /** Returns the start of the process that the node runs at this trace entry. */
   bootIndexOf(node: NodeId, index: number): number {
     return this.indicesOf(this.processOf(node), 0, index).findLast((each) => this.at(each).what === 'boot') ?? 0;
+  }
+
+  /** Returns the first entry in this range at which the node's process ends. */
+  endOfProcess(node: NodeId, fromIndex: number, endIndex = this.entries.length): number | undefined {
+    return this.indicesOf(this.processOf(node), fromIndex, endIndex).find((index) => endsProcess(this.at(index)));
   }
 
   /** Returns the packet or socket write that starts at this trace entry, if any. */
@@ -237,6 +253,10 @@ export function editShownBy({ bytes }: Message, { changes }: MessagePath): Messa
   if (changes.length === 0) return undefined;
   const [, secondWord] = Buffer.from(bytes).toString().split(' ', 2);
   return changes.find(({ id }) => id === secondWord)?.id;
+}
+
+export function endsProcess({ what }: TraceEntry): boolean {
+  return what === 'exit-reason' || eventKinds[what].endsProcess;
 }
 
 export function isRead(hop: Transfer): hop is ReadHop {

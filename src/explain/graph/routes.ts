@@ -1,4 +1,4 @@
-/** Graph traversals: the hops that brought a message to a node, and the route of a comparable message that arrived. */
+/** Graph traversals: the hops that brought a message to a node. */
 import { itemAt, lastOf } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
@@ -34,6 +34,13 @@ export function textCountIn(graph: HopGraph, path: MessagePath, hop: Transfer): 
   return (texts ?? hop.ids.filter((id) => id === path.id)).length;
 }
 
+export function carriesMessage(graph: HopGraph, transfer: Transfer): boolean {
+  return transfer.ids.some((id) => {
+    const path = graph.paths.get(id);
+    return path !== undefined && textCountIn(graph, path, transfer) > 0;
+  });
+}
+
 /**
  * An acknowledgement may repeat the text, and yet not deliver the message. It is the HTTP response to the upload, or it
  * has the text in another field than the writes to other clients.
@@ -67,62 +74,46 @@ function textsIn({ message }: MessagePath, { content }: Transfer): readonly stri
 }
 
 /**
+ * Returns the hop that brought the message to the node before the trace entry `index`. Prefers the last one that has
+ * its text, and is not among `others`.
+ */
+export function lastInputOf(
+  graph: HopGraph,
+  path: MessagePath,
+  { node, index }: { readonly node: NodeId; readonly index: number },
+  others: readonly Transfer[] = [],
+): ReadHop | undefined {
+  const inputs = inputsOf(graph, path, node, index);
+  const carriers = inputs.filter((hop) => textCountIn(graph, path, hop) > 0);
+  return carriers.findLast((hop) => !others.includes(hop)) ?? carriers.at(-1) ?? inputs.at(-1);
+}
+
+/**
  * Follows the message backwards from the hop `last` to its sender, and returns the hops in forward order. If a node
  * received the message several times, the chain uses the latest one, or the earliest when it returns to that node. The
- * chain visits a node at most twice, as in client, server, db, server, client.
+ * chain visits a node at most twice, as in client, server, db, server, client. If the node also received the message on
+ * the same link before a hop of `others`, the chain uses that earlier copy.
  */
-export function chainTo(graph: HopGraph, path: MessagePath, last: Transfer): readonly Transfer[] {
+export function chainTo(
+  graph: HopGraph,
+  path: MessagePath,
+  last: Transfer,
+  others: readonly Transfer[] = [],
+): readonly Transfer[] {
   const chain = [last];
   for (let hop = last; !graph.isAt(hop.from, path.sender); ) {
     const { from, index } = hop;
     const inputs = inputsOf(graph, path, from, index);
-    // Ignore data from clients other than the sender: they only mention the message's id, in an acknowledgement or a
-    // cursor.
-    const upstream = inputs.filter((each) => !graph.isClient(each.from) || graph.isAt(each.from, path.sender));
+    // Clients other than the sender only mention the message's id, in an acknowledgement or a cursor.
+    const upstream = inputs.filter((each) => !graph.isOnlyClient(each.from) || graph.isAt(each.from, path.sender));
     const isRevisit = chain.some(({ to }) => to === from);
-    const previous = (isRevisit ? undefined : upstream.at(-1)) ?? inputs[0];
-    if (previous === undefined) break;
-    chain.unshift(previous);
-    hop = previous;
+    const usual = (isRevisit ? undefined : upstream.at(-1)) ?? inputs[0];
+    if (usual === undefined) break;
+    const sameLink = inputs.filter((each) => graph.areAlike(each.from, usual.from));
+    hop = (others.includes(usual) ? sameLink.findLast((each) => !others.includes(each)) : undefined) ?? usual;
+    chain.unshift(hop);
   }
   return chain;
-}
-
-/**
- * Returns the route that the message should have taken to the target: the route of the most similar message that
- * arrived. If no message reached the target, the route leads to another client of a server that the target talks to.
- */
-export function healthyRoute(graph: HopGraph, path: MessagePath, target: NodeId, endIndex: number) {
-  const peers = new Set(graph.indicesOf(target).map((index) => graph.at(index).other));
-  const arrivals = [...graph.paths.values()].flatMap((other) => {
-    const isComparable = ({ node }: { node: NodeId }) => node !== target && node !== other.sender;
-    const atTarget = other === path ? undefined : other.deliveries.find(({ node }) => node === target);
-    const delivery = atTarget ?? other.deliveries.find(isComparable);
-    if (delivery === undefined) return [];
-    const dissimilarities = [
-      delivery.node !== target,
-      delivery.node === other.sender,
-      delivery.index >= endIndex,
-      other.room !== path.room,
-      // Prefer to compare with a message that was sent later, because the receiver may have moved to another server.
-      other.sentIndex < path.sentIndex,
-      other.sender !== path.sender,
-      Math.abs(other.sentIndex - path.sentIndex),
-    ];
-    return { other, delivery, dissimilarities: dissimilarities.map(Number) };
-  });
-  arrivals.sort((one, other) => compareLists(one.dissimilarities, other.dissimilarities));
-  for (const { other, delivery } of arrivals) {
-    const inputs = inputsOf(graph, other, delivery.node, delivery.index);
-    const last = inputs.findLast((hop) => textCountIn(graph, other, hop) > 0) ?? inputs[0];
-    if (last === undefined || (delivery.node !== target && !peers.has(last.from))) continue;
-    return chainTo(graph, other, last);
-  }
-  return undefined;
-}
-
-function compareLists(one: readonly number[], other: readonly number[]): number {
-  return one.map((value, nth) => value - itemAt(other, nth)).find((difference) => difference !== 0) ?? 0;
 }
 
 const blindSpotsByGraph = new WeakMap<HopGraph, ReadonlySet<string>>();

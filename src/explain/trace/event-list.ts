@@ -1,9 +1,9 @@
 /** Lists the events of a run in words. */
 
 import type { NodeId } from '../../contract/index.ts';
+import type { TimelineStep } from '../../run/evidence.ts';
 import { runUnjudged } from '../../run/index.ts';
 import type { RunOptions } from '../../run/options.ts';
-import type { TimelineStep } from '../../run/result.ts';
 import type { StopPoint } from '../../run/stop-point.ts';
 import type { NameOf } from '../../run/trace.ts';
 import { eventKinds, isFault, sidesOf, type TraceEntry } from '../../simulator/index.ts';

@@ -4,7 +4,7 @@ import { defined } from '../../base/assert.ts';
 import { printable } from '../../base/escape.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId } from '../../contract/index.ts';
-import { describePacket, truncateText } from './describe.ts';
+import { describePacket } from './describe.ts';
 import { type Decoded, soundsLikeHeartbeat, textOrSize } from './traffic/decoder.ts';
 import { decodeBytes, toLine } from './traffic/describe-bytes.ts';
 import type { Transfer } from './transfers.ts';
@@ -17,7 +17,7 @@ const longMask = /\*{4,}/g;
 const randomId = /(?<![\w-])(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}/gi;
 
 /** One decoded protocol message. Its text is a printable line, in which each broadcast's text is replaced by its id. */
-export type Command = Omit<Decoded, 'length' | 'inner'>;
+export type Command = Omit<Decoded, 'length' | 'inner' | 'wholeText'>;
 
 interface Messages {
   readonly messages: ReadonlyMap<MessageId, Message>;
@@ -34,10 +34,10 @@ export function commandsOf(graph: Messages, transfer: Transfer): readonly Comman
     if (!(content instanceof Uint8Array))
       return [{ text: describePacket(content), isHeartbeat: soundsLikeHeartbeat(content.kind) }];
     return decodeBytes(withoutChunkSize(content), maxDecodedCharacters)
-      .flatMap((message) => message.inner ?? message)
+      .flatMap((message) => message.inner ?? splitLines(graph, transfer, message))
       .map((message) => {
         const line = toLine(
-          message.http === undefined ? message.text : describeHttp(message.http),
+          message.http === undefined ? (message.wholeText ?? message.text) : describeHttp(message.http),
           maxDecodedCharacters,
         );
         // The decoders read only the start of a long write, so they may cut a UTF-8 character in half. Replace that
@@ -54,38 +54,30 @@ export function commandsOf(graph: Messages, transfer: Transfer): readonly Comman
   });
 }
 
+/** In a request that no decoder knows, each line counts as a command. The line breaks of a message do not count. */
+function splitLines(
+  { messages }: Messages,
+  { ids, content, isRequest }: Transfer,
+  decoded: Decoded,
+): readonly Decoded[] {
+  const latin1 = (bytes: Uint8Array) => Buffer.from(bytes.subarray(0, maxDecodedCharacters)).toString('latin1');
+  if (!isRequest || !(content instanceof Uint8Array) || decoded.text !== latin1(content)) return [decoded];
+  const text = [...new Set(ids)].reduce(
+    (rest, id) => rest.replaceAll(latin1(defined(messages.get(id), 'a mentioned message').bytes), () => id),
+    decoded.text,
+  );
+  const lines = text.split('\n').filter((line) => line.trim() !== '');
+  return lines.length === 0 ? [{ ...decoded, text: '' }] : lines.map((line) => ({ ...decoded, text: line }));
+}
+
 export function textOf(graph: Messages, transfer: Transfer): string {
   return commandsOf(graph, transfer)
     .map(({ text }) => text)
     .join('; ');
 }
 
-/** Returns the content in backticks, short enough for a sentence. */
-export function quoteTransfer(graph: Messages, transfer: Transfer): string {
-  const texts = commandsOf(graph, transfer).map(({ text }) => text);
-  return `\`${shortenCommands(texts, 64)}\``;
-}
-
-/** Keeps only the first command if not all fit, because a cut across two commands reads like one that was never sent. */
-export function shortenCommands(texts: readonly string[], maxLength: number, focus?: string): string {
-  const [first = '', ...others] = texts;
-  const whole = texts.join('; ');
-  if (others.length === 0 || whole.length <= maxLength) return shorten(whole, maxLength, focus);
-  return `${shorten(first, maxLength - '; …'.length, focus)}; …`;
-}
-
-/** Returns the abbreviated random ids in the content, such as UUIDs. */
-export function randomIdsOf(graph: Messages, transfer: Transfer): readonly string[] {
-  return textOf(graph, transfer).match(/(?<![\w-])[\w-]{4}…[\w-]{3}(?![\w-])/g) ?? [];
-}
-
 export function isHeartbeat(graph: Messages, transfer: Transfer): boolean {
   return commandsOf(graph, transfer).every((command) => command.isHeartbeat);
-}
-
-/** A key that is equal for texts that differ only in numbers, random ids and messages. */
-export function shapeOf(text: string): string {
-  return text.replace(/[\w-]*(\d|…)[\w…-]*|[\w-]{20,}|(?<==)[\w-]+/g, '#');
 }
 
 /** Matches the headers that are not shown: credentials, and those that say nothing about messages. */
@@ -131,21 +123,4 @@ function commonPrefixLength(one: string, other: string): number {
   let length = 0;
   while (length < one.length && one[length] === other[length]) length++;
   return length > 1 ? length : 0;
-}
-
-/**
- * Shortens a long text in the middle, because a command begins with its name and often ends with a cursor. If the text
- * contains `focus`, keeps the part around it instead of the end.
- */
-export function shorten(text: string, maxLength: number, focus?: string): string {
-  if (text.length <= maxLength) return text;
-  const tailLength = Math.max(Math.floor(maxLength / 2) - 2, focus?.length ?? 0);
-  const headLength = Math.max(0, maxLength - tailLength - 2);
-  const focusOffset = focus === undefined ? -1 : text.indexOf(focus);
-  const focusEnd = focusOffset + (focus?.length ?? 0);
-  if (focusOffset >= 0 && focusEnd < maxLength) return truncateText(text, maxLength).replace(/\p{Cs}/gu, '');
-  const end = focusOffset < 0 ? text.length : focusEnd;
-  const short = `${text.slice(0, headLength)}…${text.slice(end - tailLength, end)}${end < text.length ? '…' : ''}`;
-  // Truncation may split a surrogate pair, so remove lone surrogates.
-  return short.replace(/\p{Cs}/gu, '');
 }

@@ -16,7 +16,7 @@ import { svgOf } from './svg.ts';
 export interface PageRun {
   /** Undefined for a run without a finding. */
   readonly block: FindingBlock | undefined;
-  /** The long timeline. */
+  /** All events of the evidence. */
   readonly timeline: readonly Step[];
   /** The command line that repeats the run. */
   readonly command: string;

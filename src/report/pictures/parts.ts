@@ -1,44 +1,54 @@
 /** The parts of a `Summary` as HTML. `../text.ts` prints the same parts for the terminal. */
+import type { CodeFrame } from '../../run/evidence.ts';
 import type { SourceLine } from '../../simulator/index.ts';
 import {
   type Fact,
   type FindingBlock,
   fact,
+  omissionText,
   type ResultTable,
   type Step,
   type Summary,
   type TableCell,
   type VerdictLine,
 } from '../summary.ts';
-import { asSentence, verdictStyles } from '../text.ts';
+import { paragraphOf, verdictStyles } from '../text.ts';
 import { formatTime } from './diagram-data.ts';
 import { type Markup, markup } from './markup.ts';
 import { stateTableOf } from './state-table.ts';
 
 /** With `link`, the title leads to the finding's own page. */
 export function blockMarkup(block: FindingBlock, number?: number, link?: string): Markup {
-  const { title, guarantee, cause, steps, stateTable, facts } = block;
+  const { title, guarantee, sentences, paths, steps, stateTable, custody, connections, codeFrame, facts } = block;
+  const omission = omissionText(block);
+  const notes = connections.map(({ text, requests }) => markup`<p>${text}</p>${stepsMarkup(requests)}`);
   return markup`<article class="block">
 <h2>${number !== undefined && markup`<span class="bad">${number})</span> `}${link === undefined ? title : markup`<a href="${link}">${title}</a>`} <small>(${guarantee})</small></h2>
-${cause.map((text) => markup`<p class="cause">${asSentence(text)}</p>`)}
-${stepsMarkup(steps)}${stateTable && stateTableOf(stateTable)}${codeFrameMarkup(block)}${factsMarkup(facts)}
+<p class="sentences">${paragraphOf(sentences)}</p>
+${paths && stepsMarkup(paths.rows, paths.columns)}${stepsMarkup(steps)}${omission && markup`<p class="faint">${omission}</p>`}
+${stateTable && stateTableOf(stateTable)}${factsMarkup(custody.map(({ node, text }) => ({ label: node, lines: [text] })))}
+${notes}${codeFrame && codeFrameMarkup(codeFrame)}${factsMarkup(facts)}
 </article>\n`;
 }
 
-export function stepsMarkup(steps: readonly Step[]): Markup {
+/** With `columns`, each step has a cell for each of them, in place of its time. */
+export function stepsMarkup(steps: readonly Step[], columns?: readonly string[]): Markup {
+  const cellsOf = (texts: readonly string[]) => texts.map((text) => markup`<time>${text}</time> `);
   const items = steps.map(
-    ({ mark, atUs, actor, text, source }) =>
-      markup`<li class="${mark}"><time>${atUs !== undefined && formatTime(atUs)}</time> <b>${actor}</b> <span>${text}</span> ${source && markup`<small>${locationOf(source)}</small>`}\n`,
+    ({ mark, atUs, cells = [atUs === undefined ? '' : formatTime(atUs)], actor, text, source }) => {
+      const location = source && markup`<small>${locationOf(source)}</small>`;
+      return markup`<li class="${mark}">${cellsOf(cells)}<b>${actor}</b> <span>${text}</span> ${location}</li>\n`;
+    },
   );
-  return markup`${items.length > 0 && markup`<ol class="steps">${items}</ol>`}`;
+  const heading = columns && markup`<div class="heading">${cellsOf(columns)}</div>`;
+  return markup`${items.length > 0 && markup`<ol class="steps${columns && ' paths'}">${heading}${items}</ol>`}`;
 }
 
 function locationOf({ file, line }: SourceLine): string {
   return `${file}:${line}`;
 }
 
-function codeFrameMarkup({ source, codeFrame }: FindingBlock): Markup | undefined {
-  if (source === undefined || codeFrame === undefined) return undefined;
+function codeFrameMarkup({ source, lines: codeFrame }: CodeFrame): Markup {
   const width = String(codeFrame.at(-1)?.line).length;
   const lines = codeFrame.map(({ line, text }) => {
     const code = markup`<small>${String(line).padStart(width)} |</small> ${text.replaceAll('\t', '  ')}\n`;

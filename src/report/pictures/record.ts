@@ -1,9 +1,10 @@
 import type { NodeId } from '../../contract/index.ts';
 import { HopGraph } from '../../explain/graph/hop-graph.ts';
-import { explainRun, withExplanations } from '../../explain/index.ts';
+import { explainRun } from '../../explain/index.ts';
 import { printableLines, RunLog } from '../../explain/trace/run-log.ts';
 import {
   findingToShow,
+  hasFinding,
   nodesOf,
   type RecordedFinding,
   type RunDetails,
@@ -18,7 +19,9 @@ import {
   withRecordedExit,
 } from '../../run/index.ts';
 import { eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
+import { blockOf } from '../block.ts';
 import { formatCount, pluralize } from '../format.ts';
+import { stepsOf } from '../summary.ts';
 import { type DiagramData, type Level, levels, type Row, type Span } from './diagram-data.ts';
 import { payloadOf } from './payloads.ts';
 import { type Draft, Narrator } from './rows.ts';
@@ -39,8 +42,7 @@ export interface DiagramLimits {
 }
 
 /**
- * Executes the run and returns its diagram. `recorded` selects one of several findings. `isShrunk` means that the finding
- * needs every fault and operation of the run.
+ * Executes the run and returns its diagram. `recorded` selects one of several findings.
  *
  * @throws SetupError as `run` does.
  */
@@ -48,13 +50,12 @@ export function recordDiagram(
   options: RunOptions,
   limits: DiagramLimits,
   recorded?: RecordedFinding,
-  isShrunk = false,
 ): { readonly diagram: DiagramData; readonly result: RunResult & RunReport; readonly hasPages: boolean } {
-  const ran = withExplanations(withRecordedExit(runWithDetails(options, { keepsTrace: true }), recorded));
+  const ran = withRecordedExit(runWithDetails(options, { keepsTrace: true }), recorded);
   const finding = findingToShow(ran.result, recorded);
   const details = withDescribingTrace(options, ran.details, finding?.event);
   const trace = traceOf(details);
-  const result = explainRun(trace, ran.result, finding, isShrunk);
+  const result = explainRun(trace, ran.result, finding);
   const nodes = shownNodes(details, result, limits.nodes);
   const lastEvent = finding ? Math.max(finding.event, result.timeline.at(-1)?.event ?? 0) : result.events;
   const diagram = diagramOf({ trace, report: result, lastEvent, nodes, log: new RunLog(options) }, limits);
@@ -97,7 +98,7 @@ interface Placed {
 }
 
 export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun, limits: DiagramLimits): DiagramData {
-  const { finding, timeline, shortTimeline, stateTable } = report;
+  const { timeline, evidence } = report;
   const graph = HopGraph.of(trace);
   const entries = graph.entries.filter(({ event }) => event <= lastEvent);
   const narrator = new Narrator(graph);
@@ -108,7 +109,9 @@ export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun,
 
   const spans = spansOf(entries, isShown);
   const steps = timeline.map((step) => placeStep(step, entries, narrator));
-  const main = finding === undefined ? steps : shortTimeline.map((step) => placeStep(step, entries, narrator));
+  const inBlock = hasFinding(report) ? stepsOf(blockOf(report)).map(({ index }) => index) : undefined;
+  const blockSteps = inBlock?.flatMap((index) => steps.find((each) => each.index === index) ?? []) ?? steps;
+  const main = [...blockSteps, ...steps.filter(({ step }) => step?.mark === 'violation')];
   const timelineLevels = timelineLevelsOf(main, steps, spans, narrator);
   const context = [...timelineLevels.keys()].filter((index) => index in entries);
   const faults = spans.flatMap(({ from, to = from }) => [from, to]);
@@ -149,8 +152,8 @@ export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun,
   return {
     ...numbered,
     nodes: columns.map(graph.nameOf),
-    tableNodes: columns.flatMap((id, column) => (stateTable?.nodes.includes(graph.nameOf(id)) ? column : [])),
-    mainRows: main.map((each) => placed.findLastIndex(({ index }) => index <= each.index)),
+    tableNodes: columns.flatMap((id, column) => (evidence?.stateTable?.nodes.includes(graph.nameOf(id)) ? column : [])),
+    mainRows: blockSteps.map((each) => placed.findLastIndex(({ index }) => index <= each.index)),
     log: placed.flatMap((each, row) => (isInLog(each) ? row : [])),
     states,
     omitted,
@@ -215,10 +218,7 @@ function timelineLevelsOf(
     placed
       .flatMap(({ index }) => [index, narrator.arrowOf(index), spans.find(({ from }) => from === index)?.to])
       .flatMap((index) => (index === undefined ? [] : [[index, level] as const]));
-  // One step of the short timeline may stand for simultaneous faults of several nodes.
-  const faultTimes = main.flatMap(({ draft }) => (draft.kind === 'fault' ? draft.atUs : []));
-  const faults = steps.filter(({ draft }) => draft.kind === 'fault' && faultTimes.includes(draft.atUs));
-  return new Map([...withLevel('timeline', steps), ...withLevel('main', [...main, ...faults])]);
+  return new Map([...withLevel('timeline', steps), ...withLevel('main', main)]);
 }
 
 function isOutput(entry: TraceEntry): boolean {

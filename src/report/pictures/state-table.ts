@@ -1,5 +1,5 @@
 /** Renders the table of a conflict between replicas. Each cell has the whole state, and highlights its changes. */
-import type { StateTable } from '../../run/result.ts';
+import type { StateTable } from '../../run/evidence.ts';
 import { headingOf, isChanged, withSigns } from '../state-table.ts';
 import { formatTime } from './diagram-data.ts';
 import { type Markup, markup } from './markup.ts';

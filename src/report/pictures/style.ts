@@ -49,7 +49,7 @@ h2 small { font-size: 14px; font-weight: normal; display: inline-block; }
 p, pre, dd { margin: 0; }
 a { color: var(--packet); }
 pre, code, figure, .steps, .rows, .nodes, .time-bar { font: ${font}; line-height: 1.4; }
-pre, code, dd, .cause, .label { white-space: pre-wrap; }
+pre, code, dd, .sentences, .label { white-space: pre-wrap; }
 code { background: ${tint('rule', 30)}; padding: 1px 4px; border-radius: 3px; }
 summary, button, .row, .track, .steps [tabindex] { cursor: pointer; }
 svg { display: block; max-width: 100%; height: auto; }
@@ -65,6 +65,10 @@ td.bad, td.warn { font-weight: bold; }
 .finding { display: grid; gap: 12px 20px; grid-template-columns: minmax(0, 1fr); align-items: start; margin: 8px 0; }
 .overview .finding { padding: 12px; border: 1px solid var(--rule); border-radius: 6px; }
 .steps { display: grid; grid-template-columns: max-content max-content fit-content(24ch) minmax(0, 1fr) fit-content(26ch); margin: 12px 0; padding: 0; }
+.steps.paths { grid-template-columns: repeat(3, max-content) fit-content(24ch) minmax(0, 1fr) fit-content(26ch); }
+.steps.paths span:last-child { grid-column: 5 / -1; }
+.steps .heading { display: grid; grid-template-columns: subgrid; grid-column: 2 / -1; }
+.steps .heading time { padding: 3px 5px; color: inherit; font-weight: bold; }
 .steps li { display: grid; grid-template-columns: subgrid; grid-column: 1 / -1; outline-offset: -2px; }
 .steps li > *, .steps li::before { padding: 3px 5px; font-size: inherit; }
 .steps li::before { content: ""; }
@@ -97,6 +101,8 @@ td a { color: inherit; }
 .conflict tbody:last-child th { background: ${tint('violation', 12)}; }
 @media (max-width: 600px) {
   .steps { grid-template-columns: max-content max-content fit-content(14ch) minmax(0, 1fr); }
+  .steps.paths { grid-template-columns: repeat(3, max-content) minmax(0, 1fr); }
+  .steps.paths li > span, .steps.paths span:last-child { grid-column: 2 / -1; }
   .steps li > small { grid-column: 4; padding-block: 0; text-align: left; }
 }
 @media screen {

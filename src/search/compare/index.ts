@@ -9,7 +9,6 @@
 import { toolVersion } from '../../base/installation/version.ts';
 import { itemAt } from '../../base/lists.ts';
 import { idOfKey } from '../../contract/finding-key.ts';
-import { withExplanations } from '../../explain/index.ts';
 import { type Claim, claims, claimsRefutedBy, findingAgainst, isClaimed, judgeClaim } from '../../judge/claims.ts';
 import { unmet } from '../../judge/expectations.ts';
 import { incomplete, type Judgement, type OpenQuestion, withoutCoverageGaps } from '../../judge/index.ts';
@@ -200,7 +199,7 @@ class Trial {
     const drawn = caseOfSeed(prepared, run.seed);
     const { guarantees } = scenarioUnder(this.#model, this.#candidate, prepared.sets, [claim]).prepared.scenario;
     for (const given of [{ ...drawn, guarantees }, drawn]) {
-      const ran = withExplanations(executeCase(prepared, given));
+      const ran = executeCase(prepared, given);
       const finding = findingAgainst(claim, ran.result);
       if (finding !== undefined) return failureOfRun(prepared, given, toolVersion, ran, finding);
     }

@@ -8,7 +8,6 @@ import { withForwardSlashes } from '../../base/files/folders.ts';
 import { itemAt } from '../../base/lists.ts';
 import { lazySecrets, masked } from '../../base/secrets.ts';
 import type { FindingKey } from '../../contract/finding-key.ts';
-import { withExplanations } from '../../explain/index.ts';
 import { type Finding, otherKeysOf } from '../../judge/index.ts';
 import {
   endsAtRealLimit,
@@ -29,7 +28,7 @@ import { isOfSystem, partHashesOf } from '../load/system-parts.ts';
 import { checksNeededBy } from './checks.ts';
 
 /** Incremented when the format changes. */
-export const failureFormat = 10;
+export const failureFormat = 9;
 
 /** A case, and what its run has shown. */
 export interface RecordedRun {
@@ -152,7 +151,7 @@ export function asFound(failure: Failure): Failure {
 
 /** Runs the case, and returns its failure. That is about a waived finding only if the run has no other. */
 export function failureOf(system: PreparedScenario, given: Case, toolVersion: string): Failure | undefined {
-  const ran = withExplanations(runWithDetails({ system, case: given }, { checkpoints: { every: 1 } }));
+  const ran = runWithDetails({ system, case: given }, { checkpoints: { every: 1 } });
   const finding = findingToShow(ran.result);
   return finding && failureOfRun(system, given, toolVersion, ran, finding);
 }

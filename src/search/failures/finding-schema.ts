@@ -31,33 +31,14 @@ const differenceSchema = z
   })
   .describe('where an altered message first differs, in characters, with an excerpt of each text');
 
-const pathDifferenceSchema = z
-  .strictObject({ step: z.string(), program: z.string(), output: z.string().optional() })
-  .describe('the first step at which the message was handled differently from a correctly delivered message');
-
-const explanationSchema = z.strictObject({
-  text: z.string().describe('where the message stopped'),
-  headline: z.string().optional().describe('replaces the general title of the finding'),
-  fix: z.string().optional().describe('set only if the cause proves its premise'),
-  messageId: z.string().optional().describe('the id of the message that the explanation and the timeline are about'),
-  difference: pathDifferenceSchema.optional(),
-});
-
-export const sentenceFields = {
-  description: z.string().describe('what the user saw'),
-  explanation: explanationSchema
-    .exactOptional()
-    .describe('an explanation derived from the trace; it does not affect the verdict'),
-  notes: z.array(z.string()).readonly().exactOptional().describe('diagnoses and remedies'),
-};
-
 /** Allows unknown keys, because a protocol's custom property check may add its own fields to a finding. */
 export const findingSchema = z.object({
   key: findingKeySchema,
   kind: z.enum(findingKinds).exactOptional().describe('what happened to the message'),
   property: z.string(),
   check: z.string(),
-  ...sentenceFields,
+  description: z.string().describe('what the user saw'),
+  notes: z.array(z.string()).readonly().exactOptional().describe('further facts, and remedies'),
   test: z.string().nullable(),
   faults: z.array(z.enum(faultClasses)).readonly().describe('the fault classes that were injected before the finding'),
   waiver: waiverSchema.nullable(),
@@ -84,25 +65,6 @@ export const findingSchema = z.object({
   file: z.string().exactOptional().describe("the name of the file with the key's function"),
   where: z.string().exactOptional().describe('file:line:column in user code'),
   error: z.string().exactOptional().describe('the exception or failed assertion of user code'),
-});
-
-const textsSchema = z.array(z.string()).readonly();
-
-const stateRowSchema = z.strictObject({
-  atUs: z.int().nonnegative(),
-  event: z.int().nonnegative(),
-  text: z.string(),
-  cells: z
-    .array(z.strictObject({ isDown: z.boolean(), values: textsSchema }))
-    .readonly()
-    .describe('one cell for each node, with one shortened value for each field'),
-});
-
-export const stateTableSchema = z.strictObject({
-  nodes: textsSchema,
-  messages: textsSchema.describe('the ids of two messages that compete, or of one that is lost'),
-  fields: textsSchema.describe('the paths of the fields of `state()`'),
-  rows: z.array(stateRowSchema).readonly(),
 });
 
 export const messageCountsSchema = z.object({

@@ -2,7 +2,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { isSameKey } from '../../contract/finding-key.ts';
-import { explainFinding, withExplanations } from '../../explain/index.ts';
+import { explainFinding } from '../../explain/index.ts';
 import {
   answerOfReplay,
   type Finding,
@@ -46,7 +46,7 @@ export interface Replay extends Judgement {
   readonly result: RunResult;
   /** The recorded finding as the new run has it, or else another finding. */
   readonly finding: Finding | undefined;
-  /** Has the timeline of `finding`. */
+  /** Has the evidence for `finding`. */
   readonly report: FailureReport | undefined;
   /** If the recorded finding does not occur: a report for each further key that fails the run. */
   readonly otherReports: readonly FailureReport[];
@@ -89,7 +89,7 @@ export function replay(
   onProgress?: RunOptions['onProgress'],
 ): Replay {
   const options = replayOptionsOf(failure, prepared, onProgress);
-  const ran = withExplanations(runOfReplay(failure, prepared, options, tracer));
+  const ran = runOfReplay(failure, prepared, options, tracer);
   const { details } = ran;
   const result = asRecordedRun(ran, failure, prepared);
   const changes = changesSinceRecording(failure, prepared, details.filesRead);
@@ -111,7 +111,7 @@ export function replay(
     failure,
     result,
     finding,
-    report: finding && explainFinding(trace, result, finding, failure.counterexample?.isMinimal),
+    report: finding && explainFinding(trace, result, finding),
     otherReports: (answer === 'occurs' ? [] : findingsByKey(failing))
       .filter(([other]) => !isSameKey(other.key, finding?.key))
       .map(([other]) => explainFinding(trace, result, other)),

@@ -8,7 +8,6 @@
  */
 
 import { defined } from '../../base/assert.ts';
-import { withExplanations } from '../../explain/index.ts';
 import {
   type Finding,
   isUnwaived,
@@ -179,7 +178,7 @@ function explain(ran: ExecutedRun, recorded: Failure, system: PreparedScenario):
 
 /** Describes a run that `asRecordedRun` has judged as failed: by the recorded finding, or else by another one. */
 function reportOfRerun(ran: ExecutedRun, recorded: Failure): FailureReport {
-  const { result } = withExplanations(ran);
+  const { result } = ran;
   const finding = findingToShow({ findings: result.findings.filter(isUnwaived) }, recorded.finding);
   return { ...ran.explain(defined(finding, 'the finding of a failed run')), ...judgementOf(result) };
 }

@@ -1,7 +1,7 @@
 /** Runs a case on a loaded system, for a search or a command. */
 
 import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';
-import { explainFinding, withExplanations } from '../../explain/index.ts';
+import { explainFinding } from '../../explain/index.ts';
 import type { Finding } from '../../judge/index.ts';
 import {
   type FailureReport,
@@ -28,9 +28,7 @@ export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'onProgress
 
 export interface ExecutedRun extends FinishedRun {
   readonly case: Case;
-  /** The result without explanations. `withExplanations` adds them. */
-  readonly result: RunResult;
-  /** Builds the timeline of a finding or an allowed exit. May repeat the whole run, so a search does not call this. */
+  /** Collects the evidence for a finding or an allowed exit. May repeat the whole run, so a search does not call this. */
   explain(finding: Finding): FailureReport;
   /**
    * Measures the system profile. Valid only for the test plan's first run, which must have kept its trace. Undefined if
@@ -68,8 +66,7 @@ export function executeCase(system: PreparedScenario, given: Case, extra: ExtraR
     explain(finding) {
       // If the deadline passes during the repetition, the finding stays, and loses only what that run would record.
       const { trace } = unlessAborted(() => withDescribingTrace(options, details, finding.event)) ?? details;
-      const explained = withExplanations(finished).result;
-      return trace === undefined ? failureReportOf(explained, finding) : explainFinding(trace, explained, finding);
+      return trace === undefined ? failureReportOf(result, finding) : explainFinding(trace, result, finding);
     },
   };
 }
@@ -79,11 +76,9 @@ function notesOf({ ignored, code }: PreparedScenario, { details: { traffic } }: 
   return [...ignored.map((name) => `${code.name} ignores ${name}`), ...ofTraffic];
 }
 
-/** The result of a case, with explanations, and with the timeline of one finding if it has any. */
+/** The result of a case, with the evidence for one finding if it has any. */
 export function runCase(system: PreparedScenario, given: Case, extra: ExtraRunOptions = {}): RunResult & RunReport {
-  const { result, explain } = withExplanations(executeCase(system, given, extra));
+  const { result, explain } = executeCase(system, given, extra);
   const finding = findingToShow(result);
-  return finding === undefined
-    ? { ...result, finding, timeline: [], shortTimeline: [] }
-    : { ...result, ...explain(finding) };
+  return finding === undefined ? { ...result, finding, timeline: [] } : { ...result, ...explain(finding) };
 }

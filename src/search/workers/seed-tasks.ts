@@ -3,7 +3,7 @@
  * Tasks and replies are plain data, so they can be sent between threads.
  */
 
-import { explainFinding, withExplanations } from '../../explain/index.ts';
+import { explainFinding } from '../../explain/index.ts';
 import type { Finding } from '../../judge/index.ts';
 import { failureReportOf, type Progress, type RunResult, type SelfCheck } from '../../run/index.ts';
 import { firstRunReporter } from '../../run/milestones.ts';
@@ -107,9 +107,8 @@ export function caseOfRun(prepared: PreparedScenario, run: PlannedRun, hooks?: P
 function run(task: RunTask, suite: LoadedSuite, hooks: TaskHooks, limit: TimeLimit): RanReply {
   const { planned = [], seen, toolVersion, measuresProfile } = task;
   const options = { ...hooks, onProgress: limit.onProgress };
-  const ran = withExplanations(
-    'failureFile' in suite ? runRegression(suite, task.jobIndex, options) : runSeed(task, suite.prepared, options),
-  );
+  const ran =
+    'failureFile' in suite ? runRegression(suite, task.jobIndex, options) : runSeed(task, suite.prepared, options);
   const { allowedExits, details } = ran;
   const result = { ...ran.result, planned };
   const { trace, filesRead } = details;

@@ -56,7 +56,7 @@ it('refuses a weaker guarantee that hides the race from the variations', async (
 
 it('prints one object under --json, with the record of the finding', async () => {
   const { out } = await projectWith(failure).command('keep', '--json');
-  const record = { title: expect.any(String), timeline: expect.any(Array), command: 'npx tutti keep failure.json' };
+  const record = { title: expect.any(String), steps: expect.any(Array), command: 'npx tutti keep failure.json' };
   expect(JSON.parse(out)).toMatchObject({ exitCode: 1, files: [{ kept: null, failures: [record] }] });
 });
 

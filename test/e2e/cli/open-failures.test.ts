@@ -81,7 +81,7 @@ it('a broken or untrusted file stops no other, and an accepted failure is closed
     { state: 'invalid' },
     { state: 'invalid' },
     { file, state: 'accepted' },
-    { exitCode: 1, failures: [{ title: expect.any(String), timeline: expect.any(Array) }] },
+    { exitCode: 1, failures: [{ title: expect.any(String), steps: expect.any(Array) }] },
   ]);
 });
 
@@ -173,6 +173,6 @@ it('a kept failure is closed only for its scenario, and only while that scenario
 
 it('reports a missing folder, and a failure file without its case', async () => {
   expect.soft((await project({}).command('replay')).err).toContain('there is no folder failures');
-  const { command } = project({ 'failures/f.json': '{ "format": 10, "finding": {} }' });
+  const { command } = project({ 'failures/f.json': '{ "format": 9, "finding": {} }' });
   expect((await command('replay', '--workers', '0')).code).toBe(2);
 });

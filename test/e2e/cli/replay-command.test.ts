@@ -97,7 +97,7 @@ describe('tutti replay', () => {
     expect(record).toMatchObject({ exitCode: 3, answer: 'cannot-run', questions: [{ kind: 'expectation' }] });
   });
 
-  it('shows the timeline of the recorded finding, names the others, and follows the messages of each', async () => {
+  it('shows the block of the recorded finding, names the others, and follows the messages of each', async () => {
     const folder = temporaryFolder({ '.git/HEAD': '', 'a.yaml': 'protocol: newsfeed\nworkload: { broadcasts: 20 }' });
     const out = join(folder, 'failures');
     const request = { set: ['network.loss=10%', 'network.duplicate=10%', 'expect=altered'], out };
@@ -107,7 +107,8 @@ describe('tutti replay', () => {
     expect(files.length).toBeGreaterThan(1);
     for (const [at, file] of files.entries()) {
       const record = JSON.parse((await tuttiHere('replay', file, '--json')).out);
-      expect(record).toMatchObject({ exitCode: 1, failures: [{ description: findings[at]!.description }] });
+      const sentences = expect.arrayContaining([findings[at]!.description]);
+      expect(record).toMatchObject({ exitCode: 1, failures: [{ sentences }] });
       const { out: printed } = await tuttiHere('replay', file);
       for (const other of findings.toSpliced(at, 1)) expect(printed).toContain(nameOfEntry(other));
     }

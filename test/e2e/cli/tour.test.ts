@@ -2,6 +2,7 @@ import { execFileSync, execSync } from 'node:child_process';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import { firstBlockIn } from '../../support/block.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 it('`npm start` shows the counts of a plan, a lost message, its replay, a fix that works, and a large room', () => {
@@ -18,8 +19,12 @@ it('`npm start` shows the counts of a plan, a lost message, its replay, a fix th
   expect(out).toMatch(/✗ chat failed: \d findings?, in 2 of .*✗ chat failed: reproduced/s);
   expect(readFileSync(/in a browser: (.*)/.exec(out)![1]!, 'utf8')).toContain('lost after a power loss');
 
+  const block = firstBlockIn(out);
+  expect(block.length, block.join('\n')).toBeLessThanOrEqual(20);
+  expect(block).toContainEqual(expect.stringMatching(/Fix +Sync the file before you acknowledge\.$/));
+
   const [, options, server = ''] = /pass (.*) to appendFileSync in (.*)\./.exec(out)!;
   writeFileSync(server, readFileSync(server, 'utf8').replace('(log, record)', `(log, record, ${options})`));
-  const words = ['dist/cli/main.js', 'replay', /npx tutti replay "?([^"\n]*)/.exec(out)![1]!];
-  expect(execFileSync('node', words, { env, encoding: 'utf8' })).toMatch(/✓ chat passed/);
+  const words = [resolve('dist/cli/main.js'), 'keep', /npx tutti replay "?([^"\n]*)/.exec(out)![1]!];
+  expect(execFileSync('node', words, { cwd: temp, env, encoding: 'utf8' })).toMatch(/regressions.*✓ chat passed/s);
 });

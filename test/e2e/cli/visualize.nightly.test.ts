@@ -1,4 +1,5 @@
 /** Pictures as the command writes them, and as a real browser shows them. */
+
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -8,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { protocolTemplate } from '../../../src/cli/commands/init.ts';
 import { stoppedDeadlines, tutti } from '../../support/command.ts';
 import { chromiumPath } from '../../support/executables.ts';
+import { unwrapped } from '../../support/summary.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tutti-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -88,8 +90,10 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     await pane('Timeline').waitFor();
     const timeline = await pane('Timeline').locator('.label').allTextContents();
     expect(timeline.length).toBeGreaterThan(3);
-    // The terminal aligns its columns, and cuts long lines.
-    for (const line of timeline) expect(replayed.replace(/ +/g, ' ')).toContain(line.trim().slice(0, 50));
+    expect(timeline.join()).toMatch(/writes c1-13.*loses power.*applies c1-101/);
+    const block = await page.locator('.block .steps li span').allTextContents();
+    expect(block.length).toBeGreaterThan(3);
+    for (const text of block) expect(unwrapped(replayed)).toContain(text);
     await page.goBack();
     await page.locator('.overview').waitFor();
   });
@@ -142,7 +146,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
   it('searches and steps by keyboard', async () => {
     const { page, pane, event } = await open('run.html');
     await pane('Timeline').press('End');
-    expect(await page.locator('.sequence .exact.violation').count()).toBe(1);
+    expect(await pane('Timeline').locator('.row').last().getAttribute('class')).toContain('exact');
     await page.keyboard.type('/LOSES POWER\n');
     expect(await page.textContent('.event mark')).toBe('loses power');
     expect(await page.textContent('output')).toBe('1 of 1');
@@ -216,24 +220,28 @@ operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 200ms, client:
     const { page, pane } = await open('swapping.html');
     expect(await page.textContent('.block .steps')).toContain('swapping.ts:7');
     expect(await pane('Timeline').textContent()).toContain('swapping.ts:7');
-    expect(await page.textContent('.code-frame mark')).toMatch(/host\.send.*<\/script><img src=x>/);
-    expect(await page.locator('img').count()).toBe(0);
+
+    writeFileSync(join(folder, 'swapping.ts'), protocol.replace('}); //', '}).missing; //'));
+    await tutti(folder, ['replay', 'swapping.yaml', '--html', 'throwing.html']);
+    const { page: throwing } = await open('throwing.html');
+    expect(await throwing.textContent('.code-frame mark')).toMatch(/host\.send.*missing.*<\/script><img src=x>/);
+    expect(await throwing.locator('img').count()).toBe(0);
   });
 
   it('shows the source lines and the code frame of a program, without its secrets', async () => {
     const secret = 'hunter2-hunter2';
-    await tutti(folder, ['init', '--program', 'twice']);
+    await tutti(folder, ['init', '--program', 'throws']);
     const edit = (file: string, text: string, replacement: string) =>
       writeFileSync(join(folder, file), readFileSync(join(folder, file), 'utf8').replace(text, replacement));
-    edit('twice/server.mjs', 'of listeners', `of [...listeners, ...listeners] /* ${secret} */`);
-    const scenario = 'twice/tutti.yaml';
+    edit('throws/server.mjs', 'listener.write', `/* ${secret} */ listener.missing`);
+    const scenario = 'throws/tutti.yaml';
     edit(scenario, 'server.mjs', `server.mjs, env: { API_TOKEN: ${secret} }`);
-    await tutti(folder, ['replay', scenario, '--set', 'faults=[]', '--html', 'twice/run.html']);
-    await tutti(folder, ['run', scenario, '--set', 'faults=[]', '-r', 'html', '-o', 'twice']);
-    for (const file of ['twice/run.html', 'twice/report.html']) {
+    await tutti(folder, ['replay', scenario, '--set', 'faults=[]', '--html', 'throws/run.html']);
+    await tutti(folder, ['run', scenario, '--set', 'faults=[]', '-r', 'html', '-o', 'throws']);
+    for (const file of ['throws/run.html', 'throws/report.html']) {
       const { page } = await open(file);
-      expect(await page.textContent('.block .steps')).toMatch(/twice\/server\.mjs:\d/);
-      expect(await page.textContent('.code-frame mark')).toMatch(/\/\* \*+ \*\/.*listener\.write/);
+      expect(await page.textContent('.block .steps')).toMatch(/throws\/server\.mjs:\d/);
+      expect(await page.textContent('.code-frame mark')).toMatch(/\/\* \*+ \*\/.*listener\.missing/);
       expect(await page.content()).not.toContain(secret);
     }
   });

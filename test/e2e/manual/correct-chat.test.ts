@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import { firstBlockIn } from '../../support/block.ts';
 import { tutti } from '../../support/command.ts';
 import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -13,21 +14,21 @@ const page = readFileSync(path, 'utf8');
 /** A step is a section with a `run` that fails. The edits before that command bring the bug, and those after it fix it. */
 const stepPattern = /^## (.*)\n([\s\S]*?)npx tutti (run.*?)(?: +# exits with 1\n```)?\n([\s\S]*)/;
 
-/** The cause of the first finding of each step, and whether it has a fix. */
-const causes = {
-  'Find and fix a bug': ['not-read', false],
-  'Store before acknowledging': ['not-stored', true],
+/** The key of the first finding of each step, and whether it has a fix. */
+const findings = {
+  'Find and fix a bug': ['not-delivered', false],
+  'Store before acknowledging': ['lost', false],
   'Frame any text': ['altered', false],
-  'Number on the server': ['swapped', false],
-  'Subscribe before loading': ['not-answered', false],
-  'Retry with an id': ['retried', false],
-  'Send a heartbeat': ['dead-connection', true],
+  'Number on the server': ['out-of-order', false],
+  'Subscribe before loading': ['not-delivered', false],
+  'Retry with an id': ['duplicated', false],
+  'Send a heartbeat': ['stuck', true],
 };
 
-it('each step fixes a failure with the cause that it describes', async () => {
+it('each step fixes the failure that it describes', async () => {
   const sections = page.split(/^(?=## )/m);
   const steps = sections.map((section) => stepPattern.exec(section)).filter((step) => step !== null);
-  expect(steps.map(([, heading]) => heading)).toEqual(Object.keys(causes));
+  expect(steps.map(([, heading]) => heading)).toEqual(Object.keys(findings));
   const folder = temporaryFolder();
   await tutti(folder, ['init', '--program']);
   for (const [, heading = '', preparation = '', command = '', fix = ''] of steps) {
@@ -35,8 +36,9 @@ it('each step fixes a failure with the cause that it describes', async () => {
     const before = await tuttiIn(folder, command.split(' '));
     expect(before.code, `${heading}\n${before.out}${before.err}`).toBe(1);
     const file = /failures\S+\.json/.exec(before.out)![0];
-    const { difference, fix: advice } = JSON.parse(readFileSync(resolve(folder, file), 'utf8')).finding.explanation;
-    expect.soft([difference?.step, advice !== undefined], heading).toEqual(causes[heading as keyof typeof causes]);
+    const { key } = JSON.parse(readFileSync(resolve(folder, file), 'utf8')).finding;
+    const hasFix = firstBlockIn(before.out).some((line) => /^ +Fix /.test(line));
+    expect.soft([key.name, hasFix], heading).toEqual(findings[heading as keyof typeof findings]);
 
     applyEdits(fix, folder);
     const after = await tuttiIn(folder, ['replay', file]);

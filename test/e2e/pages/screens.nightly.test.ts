@@ -7,6 +7,7 @@ import { type RunOptions, runWithDetails } from '../../../src/run/index.ts';
 import { screensAt } from '../../../src/run/screens.ts';
 import { isObservation, type Simulator, type TraceEntry } from '../../../src/simulator/index.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
+import { factsOf } from '../../support/block.ts';
 import { tutti } from '../../support/command.ts';
 import { parseReport, scenarioOf } from '../../support/json-report.ts';
 import { inRotation } from '../../support/rotation.ts';
@@ -39,14 +40,13 @@ function runBeyondAnswerOfServer(options: RunOptions) {
 }
 
 describeLinux('the screens of pages', ['chromium'], () => {
-  it('show a finding, beside its timeline with the error of the page, and its traces', async () => {
+  it('show a finding, beside its block with the error of the page, and its traces', async () => {
     const folder = temporaryFolder();
     const { code, out } = await tutti('.', ['run', `${fixtures}/throws.yaml`, '--out', folder, '--reporter', 'json']);
     expect(code).toBe(1);
     const [entry] = scenarioOf(parseReport(readFileSync(join(folder, 'report.json'), 'utf8'))).entries;
-    const steps = entry?.timeline.map(({ actor, text }) => `${actor} ${text}`).join('\n');
+    const steps = factsOf(entry);
     expect(steps).toMatch(/^c2 .*page error: TypeError: Cannot read properties of undefined/m);
-    expect(steps).not.toContain('net::ERR_');
     const picture = defined(/Screens +(\S+\.svg)/.exec(out)?.[1], 'the picture');
     const svg = readFileSync(picture, 'utf8');
     expect([...svg.matchAll(/<text.*?>(.*?)</g)].map(([, text]) => text).slice(-4)).toEqual([

@@ -3,6 +3,7 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import { expectInOrder, factsOf } from '../../support/block.ts';
 import { tutti } from '../../support/command.ts';
 import { parseReport, reportOf, scenarioOf } from '../../support/json-report.ts';
 import { inRotation } from '../../support/rotation.ts';
@@ -44,14 +45,19 @@ it.each(
   expect(scenarioOf(parseReport(out)).entries.flatMap(({ checks }) => checks)).toContain(check);
 });
 
-it('follows a missed edit in the timeline, and shrinks to one message and its change', async () => {
+it('follows a missed edit in the block, and shrinks to one message and its change', async () => {
   const folder = temporaryFolder({ '.git': '' });
   cpSync(dirname(scenario), folder, { recursive: true });
   const mistake = ['--set', 'programs.server.env.MISTAKE=changes'];
   const { entries } = scenarioOf(await reportOf(folder, 'run', '--test', 'is-away+changes', ...mistake));
   const entry = entries.find(({ key }) => key.name === 'diverged');
-  const steps = entry?.timeline.map(({ actor, text }) => `${actor} ${text}`).join('\n');
-  expect(steps).toMatch(/is asked to edit c\d-\d+ \((c\d-edit-\d+)\).*→ server .*\1.*still shows that version/s);
+  const edit = /but \S+ shows the edit (\S+)/.exec(entry?.sentences[0] ?? '')?.[1];
+  expectInOrder(
+    factsOf(entry),
+    new RegExp(`→ server .*${edit}`),
+    /^server → .* never$/,
+    new RegExp(`asked to edit .*${edit}`),
+  );
   const file = entry?.file ?? '';
   const { counterexample, out: shrunkFile } = JSON.parse(
     (await tutti(folder, ['replay', file, ...mistake, '--shrink', '--json'])).out,

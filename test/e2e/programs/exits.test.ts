@@ -94,7 +94,7 @@ it.each([
 });
 
 it.each([['run'], ['explore', '--seeds', '1', '--workers', '1', '--no-shrink']])(
-  '%s saves an allowed exit, and replay shows its timeline',
+  '%s saves an allowed exit, and replay shows its block',
   async (command, ...options) => {
     const folder = chaosChat('throw-offline', {
       chaos: undefined,
@@ -105,8 +105,8 @@ it.each([['run'], ['explore', '--seeds', '1', '--workers', '1', '--no-shrink']])
     const { code, out } = await tuttiIn(folder, [command, 'chat.yaml', ...options]);
     expect(code).toBe(0);
     const replay = await tuttiIn(folder, ['replay', /replay (\S+)/.exec(out)![1]!, '--json']);
-    const { answer, recorded, timeline } = JSON.parse(replay.out);
+    const { answer, recorded, failures } = JSON.parse(replay.out);
     expect([answer, recorded.check]).toEqual(['occurs', 'exit-after-fault']);
-    expect(JSON.stringify(timeline)).toMatch(/crashes.*lost the server/);
+    expect(JSON.stringify(failures[0]?.steps)).toMatch(/crashes.*lost the server/);
   },
 );

@@ -4,8 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
+import { factsOf } from '../../support/block.ts';
 import { reportOf, scenarioOf } from '../../support/json-report.ts';
 import { inRotation } from '../../support/rotation.ts';
+import { unwrapped } from '../../support/summary.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 type Edit = readonly [before: string, after: string];
@@ -64,7 +66,7 @@ const mistakes: readonly (readonly [name: string, test: string, edits: readonly 
 it.each(inRotation(3, mistakes))('the plan finds %s', async (_, test, edits, output) => {
   const folder = chatWith(edits, { chaos: ['disconnects'], workload: { size: '40B' } });
   const { entries } = scenarioOf(await reportOf(folder, 'explore', '--test', test, '--no-shrink', '--stop-on-first'));
-  const lines = entries.map(({ key, description, timeline }) => `${key.name} ${description} ${timeline.at(-1)?.text}`);
+  const lines = entries.map((entry) => `${entry.key.name} ${unwrapped(factsOf(entry))}`);
   expect(lines.join('\n')).toMatch(output);
 });
 

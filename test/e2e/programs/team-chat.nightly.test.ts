@@ -11,12 +11,12 @@ function run(file: string, ...options: string[]) {
   return tutti(temporaryFolder({}), ['run', resolve(file), ...options]);
 }
 
-it("finds the example's bug, and leaves the caches of clients out of the timeline", async () => {
+it("finds the example's bug, and leaves the caches of clients out of the rows", async () => {
   const bug = ['--set', 'programs.server.env.BUG=catch-up'];
   const { out } = await run('scenarios/examples/node/team-chat.yaml', ...bug, '--json');
   const entry = scenarioOf(parseReport(out)).entries.find(({ key }) => key.name === 'diverged');
-  expect(entry?.description).toMatch(/c2 shows the original of \S+ but \S+ shows the deletion/);
-  expect(entry?.timeline.map(({ text }) => text).join()).not.toContain('-general.json');
+  expect(entry?.sentences[0]).toMatch(/c2 shows the original of \S+ but \S+ shows the deletion/);
+  expect(entry?.steps.map(({ text }) => text).join()).not.toContain('-general.json');
 });
 
 it.each(

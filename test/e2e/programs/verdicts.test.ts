@@ -111,14 +111,13 @@ describe('persistence', () => {
   it('says that the final read returns a stored retry twice', () => {
     const { findings } = runChat('live read store-retries late-ack', { ...settledCrash, ...oneSender });
     expect(findings[0]?.description).toMatch(/^the final read of c\d returns c1-\d+ twice$/);
-    expect(findings[0]?.explanation?.difference?.step).toBe('retried');
   });
 
   it('covers as much of the history as is claimed', () => {
     const keys = { ...settledCrash, guarantees: { history: 6 } };
     expect(runChat('window', keys)).toMatchObject({ verdict: 'passed', persistence: 'tested' });
     expect(runChat('window memory', keys).findings[0]?.description).toMatch(/lacks it$/);
-    expect(runChat('window', settledCrash).findings[0]?.notes?.[0]).toContain('guarantees: { history: 6 }');
+    expect(runChat('window', settledCrash).findings[0]?.check).toBe('acknowledged-lost');
   });
 
   it('is not shown by a message that was in flight during the crash', () => {
@@ -186,7 +185,7 @@ describe('a work queue', () => {
         key: { name: 'lost' },
       },
     ]);
-    expect(run.timeline.at(-1)?.text).toBe('no client has got c1-3');
+    expect(run.timeline.at(-1)).toMatchObject({ mark: 'violation', actor: '', text: expect.stringContaining('c1-3') });
   });
 });
 

@@ -4,21 +4,19 @@ import { lazySecrets } from '../../../src/base/secrets.ts';
 import { defineProtocol, type Message } from '../../../src/contract/index.ts';
 import { fieldsOf } from '../../../src/explain/conflict/excerpt.ts';
 import { explainFinding } from '../../../src/explain/index.ts';
-import { blockOf } from '../../../src/report/block.ts';
 import { colorsAt } from '../../../src/report/format.ts';
 import { columnsOf } from '../../../src/report/pictures/diagram-data.ts';
 import { recordDiagram } from '../../../src/report/pictures/record.ts';
 import { stateTableOf } from '../../../src/report/pictures/state-table.ts';
 import { stateTableLines } from '../../../src/report/state-table.ts';
-import { blockText } from '../../../src/report/text.ts';
-import { type RunReport, runWithDetails, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
-import { stateTableSchema } from '../../../src/search/failures/finding-schema.ts';
+import { runWithDetails, traceOf, withDescribingTrace } from '../../../src/run/index.ts';
+import { stateTableSchema } from '../../../src/search/evidence-schema.ts';
 import { runCase } from '../../../src/search/load/execute.ts';
 import { caseOfSeed } from '../../../src/search/load/generated.ts';
+import { factsOf, printedBlockOf } from '../../support/block.ts';
 import { statedOptions } from '../../support/run-options.ts';
 
 const noColors = colorsAt(0);
-const textOf = (report: RunReport) => blockText(blockOf({ ...report, finding: report.finding! }), noColors);
 
 function prepareViewstamped(name: string, mutant: string) {
   const file = new URL(`../../support/fixtures/scenarios/${name}.yaml`, import.meta.url);
@@ -69,16 +67,17 @@ faults: [{ at: 0ms, partition: { from: c1, to: c5 }, for: 30ms }]`;
 
 it('shows the packet after which a replica drops a committed message, the election, and both rivals', () => {
   const result = runViewstamped('vr-state-transfer', 'truncates-before-state-transfer');
-  const text = textOf(result);
-  expect(text).toMatch(/r2 receives Commit \(view 3.*\n.* state-transfer .*\n +log +\[\*c1-s1\] +\[\] +\[\]/);
-  expect(result.stateTable?.rows.map((row) => row.text)).toContainEqual(expect.stringMatching(/DoViewChange .*leader/));
-  expect(text).toMatch(/✗ .*applies \+c2-s1[\s\S]* log +\[\*c1-s1\] +\[\+c2-s1\] +\[\+c2-s1\]/);
-  expect(result.finding?.explanation?.difference?.step).toBe('forked');
-  expect(stateTableSchema.parse(result.stateTable).nodes).toEqual(['r1', 'r2', 'r3']);
+  const text = printedBlockOf(result);
+  expect(text).toMatch(/r2 receives Commit \(view 3.* state-transfer, log\s+loses \*c1-1/);
+  expect(result.evidence?.stateTable?.rows.map((row) => row.text)).toContainEqual(
+    expect.stringMatching(/DoViewChange .*leader/),
+  );
+  expect(text).toMatch(/✗ .*applies \+c2-2[\s\S]* log +\[\*c1-1\] +\[\+c2-2\] +\[\+c2-2\]/);
+  expect(stateTableSchema.parse(result.evidence?.stateTable).nodes).toEqual(['r1', 'r2', 'r3']);
 });
 
 it('goes back to the send of a late packet, and shows what its sender forgot in a restart', () => {
-  const text = textOf(runViewstamped('vr-recovery', 'diskless-recovery'));
+  const text = printedBlockOf(runViewstamped('vr-recovery', 'diskless-recovery'));
   expect(text).toMatch(/r3 has restarted after its crash .*view 1 → 0[\s\S]*DoViewChange .*from r3, sent at/);
 });
 
@@ -89,25 +88,26 @@ it('shows a lost message without a rival, but only if a replica has dropped it',
   const trace = traceOf(withDescribingTrace(options, details));
   const tableAt = (us: number) => {
     const { event, atUs } = trace.entries.find((entry) => entry.atUs > us)!;
-    return explainFinding(trace, result, { ...result.findings[0]!, event, atUs }).stateTable;
+    return explainFinding(trace, result, { ...result.findings[0]!, event, atUs }).evidence?.stateTable;
   };
   expect(tableAt(1_000_000)).toBeUndefined();
   const table = tableAt(1_900_000);
-  expect(table?.messages).toEqual(['c1-s1']);
-  expect(table?.rows.map(({ text }) => text).join()).toMatch(/r2 receives Commit.*the check fails$/);
+  expect(table?.messages).toEqual(['c1-1']);
+  expect(table?.rows.map(({ text }) => text).join()).toMatch(/r2 receives Commit.*the states when the checker reports/);
 });
 
 it('finds the rival of a message that a peer misses', () => {
-  const { stateTable } = runPeers((log) => ({ log }));
-  expect(stateTable?.messages).toEqual(['c1-s1', 'c2-s1']);
+  const stateTable = runPeers((log) => ({ log })).evidence?.stateTable;
+  expect(stateTable?.messages).toEqual(['c1-1', 'c2-2']);
   expect(stateTable?.fields).toEqual(['log']);
-  expect(stateTable?.rows.at(-1)?.text).toMatch(/^c5 receives data .* from c2; delivers c2-s1/);
+  expect(stateTable?.rows.at(-1)?.text).toMatch(/^c5 receives data .* from c2; delivers c2-2/);
 });
 
 it('follows both rivals without a state()', () => {
   const result = runPeers();
-  expect(result.stateTable).toBeUndefined();
-  expect(result.shortTimeline.map(({ actor }) => actor)).toEqual(expect.arrayContaining(['c1', 'c2 → c5']));
+  expect(result.evidence?.stateTable).toBeUndefined();
+  expect(result.evidence?.paths?.columns).toEqual(['c1-1', 'c2-2']);
+  expect(factsOf(result.evidence)).toMatch(/^c2 → c5 .*c2-2/m);
 });
 
 /** A sequencer numbers the messages of three peers, and begins at 0 again after its restart. */
@@ -151,14 +151,14 @@ faults: [{ at: 50ms, partition: { isolate: c2 }, for: 100ms }, { at: 200ms, cras
 
 const runSequencer = (system = prepareSequencer()) => runCase(system, caseOfSeed(system, '1'));
 
-it('calls a fork a fork, and names both peers and both messages', () => {
-  const { difference, headline } = runSequencer().finding!.explanation!;
-  expect(difference?.step).toBe('forked');
-  expect(headline?.match(/\bc\d[\w-]*/g)).toEqual(['c1', 'c2', 'c1-s1', 'c2-s1']);
+it('names both peers and both messages of a fork', () => {
+  expect(factsOf(runSequencer().evidence)).toMatch(
+    /^c1 delivered c1-1 at position 1, and later c2 delivered c2-2 there/m,
+  );
 });
 
 it('has a column for a server beside the peers, and a row for its restart', () => {
-  const { nodes, fields, rows } = runSequencer().stateTable!;
+  const { nodes, fields, rows } = runSequencer().evidence!.stateTable!;
   expect(nodes).toEqual(['c1', 'c2', 'c3', 'sequencer-1']);
   const restart = rows.find(({ atUs }) => atUs === 300_000);
   expect(restart?.cells[3]?.values[fields.indexOf('next')]).toBe('0');
@@ -171,11 +171,12 @@ it('the diagram has a lane for each column of the table', () => {
 });
 
 it('sees no conflict between peers that claim no total order', () => {
-  expect(runPeers((log) => ({ log }), 'none').stateTable).toBeUndefined();
+  expect(runPeers((log) => ({ log }), 'none').evidence?.stateTable).toBeUndefined();
 });
 
 it('masks, escapes and wraps a hostile state', () => {
-  const table = runPeers((log) => ({ log, '<b>\n': `hunter2-hunter2 <img>\x1b[2J${'x'.repeat(300)}` })).stateTable!;
+  const table = runPeers((log) => ({ log, '<b>\n': `hunter2-hunter2 <img>\x1b[2J${'x'.repeat(300)}` })).evidence!
+    .stateTable!;
   expect(JSON.stringify(table)).not.toContain('hunter2');
   expect(stateTableOf(table).text).toContain('&#60;img');
   expect(stateTableOf(table).text).not.toMatch(/<img|<b>/);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { colorsAt } from '../../../src/report/format.ts';
 import { annotations, jobSummary, junitText, reportJson, searchSummary } from '../../../src/report/index.ts';
 import { summaryText } from '../../../src/report/text.ts';
-import type { FailureReport } from '../../../src/run/index.ts';
+import type { Evidence } from '../../../src/run/index.ts';
 import type { ScenarioReport } from '../../../src/search/report.ts';
 import { findingOf, reportOf, searchOf, suiteWith } from '../../support/exploration-results.ts';
 import { violationOf } from '../../support/results.ts';
@@ -13,10 +13,10 @@ const inRepository = {
   pathInRepository: (file: string) => (file.startsWith('..') ? undefined : `app/${file}`),
 };
 
-function failingWith(given: Partial<FailureReport> = {}): ScenarioReport {
-  const explanation = { text: 'stopped at db', fix: 'Sync it' };
-  const search = searchOf([{}, { findings: [{ ...findingOf('lost', 'crashes'), explanation, notes: ['try this'] }] }]);
-  for (const entry of search.entries) entry.report = { ...entry.report, ...given };
+function failingWith(given: Partial<Evidence> = {}): ScenarioReport {
+  const evidence = { sentences: ['stopped at db'], steps: [], custody: [], connections: [], fix: 'Sync it', ...given };
+  const search = searchOf([{}, { findings: [{ ...findingOf('lost', 'crashes'), notes: ['try this'] }] }]);
+  for (const entry of search.entries) entry.report = { ...entry.report, evidence };
   return search;
 }
 
@@ -35,13 +35,20 @@ describe('each format', () => {
 
   it('has all parts of a block', () => {
     const source = { file: 'server.mjs', line: 21 };
-    const shortTimeline = [{ atUs: 1, event: 1, actor: 'db', text: 'HTTP 401', mark: undefined, source }];
-    const search = failingWith({ shortTimeline, source, codeFrame: [{ line: 21, text: 'append(log)' }] });
+    const step = { atUs: 1, event: 1, actor: 'db', source, rank: 0 };
+    const search = failingWith({
+      paths: { columns: ['1st copy', '2nd copy'], rows: [{ ...step, text: 'PUBLISH', cells: ['1s', 'never'] }] },
+      steps: [{ ...step, text: 'HTTP 401', mark: 'fault', fault: 'a crash' }],
+      custody: [{ node: 'db', text: 'had it in a file', rank: 0 }],
+      connections: [{ text: 'db wrote this', requests: [{ ...step, text: 'WATCH' }], rank: 0 }],
+      codeFrame: { source, lines: [{ line: 21, text: 'append(log)' }] },
+      missing: 'source lines',
+    });
     const parts = [
       'lost after a crash',
       'stopped at db',
       'try this',
-      'HTTP 401',
+      ...['2nd copy', 'PUBLISH', 'never', 'HTTP 401', 'had it in a file', 'db wrote this', 'WATCH', 'source lines'],
       'server.mjs',
       'append(log)',
       'Sync it',
@@ -59,8 +66,8 @@ describe('each format', () => {
 
 describe('JUnit', () => {
   it('escapes what XML must not hold', () => {
-    const report = reportOf([searchOf([{ findings: [violationOf('ordered/gap', 'a < b & "c" \uffff')] }])]);
-    expect(junitText(report, [], files)).toContain('a &lt; b &amp; &quot;c&quot; \uFFFD');
+    const report = reportOf([searchOf([{ findings: [violationOf('ordered/gap', 'x < b & "c" \uffff')] }])]);
+    expect(junitText(report, [], files)).toContain('x &lt; b &amp; &quot;c&quot; \uFFFD');
   });
 
   it('reports lost seeds and wrong files as errors, not as failures', () => {
@@ -76,9 +83,7 @@ describe('GitHub', () => {
   it('gets an annotation for each problem, escaped as the runner unescapes it', () => {
     const [wrong, failure, lost] = annotations(strange, errors, inRepository);
     expect(wrong).toBe('::error file=app/a%2Cb%3Ac.yaml,line=3,col=7,title=tutti::100%25%0Awrong');
-    expect(failure).toMatch(
-      /title=leader-crash%3A A message is lost after a crash::.*%0A.*stopped at db.*tutti replay/,
-    );
+    expect(failure).toMatch(/title=leader-crash%3A A message is lost::.*%0A.*stopped at db.*tutti replay/);
     expect(lost).toContain('seed 2 has no result%3A out of memory');
     expect(annotations(fine, [], inRepository)).toEqual([]);
   });
@@ -88,7 +93,11 @@ describe('GitHub', () => {
     [{ file: '../../outside.mjs', line: 21 }, 'file=app/scenarios/leader-crash.yaml'],
     [undefined, 'file=app/scenarios/leader-crash.yaml'],
   ])('shows a finding with the source %j at %s', (source, location) => {
-    const [annotation] = annotations(reportOf([failingWith({ source })]), [], inRepository);
+    const [annotation] = annotations(
+      reportOf([failingWith({ codeFrame: source && { source, lines: [] } })]),
+      [],
+      inRepository,
+    );
     expect(annotation).toContain(`::error ${location},title=`);
   });
 

@@ -16,7 +16,7 @@ it('a failed run names each finding without a block once, but not the consequenc
   const consequence = { ...violationOf('persisted/overwritten'), causedBy: { key: twice.key, isCertain: false } };
   const run = resultWith({ findings: [twice, gap, { ...gap, test: 'crashes/db' }, consequence] });
   const summary = runSummary(run, { shown: [{ report: failureReportOf(run, twice) }] });
-  expect(summary.findings).toMatchObject([{ guarantee: 'exactly-once', cause: [twice.description] }]);
+  expect(summary.findings).toMatchObject([{ guarantee: 'exactly-once', sentences: [twice.description] }]);
   expect(factsOf(summary)).toEqual({ Also: [expect.stringContaining('ordered/gap')] });
 });
 

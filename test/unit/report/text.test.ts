@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { safeOutput, withTokens } from '../../../src/api/safe-output.ts';
 import { colorsAt } from '../../../src/report/format.ts';
 import type { Summary } from '../../../src/report/summary.ts';
-import { stepLines, summaryText } from '../../../src/report/text.ts';
+import { blockText, summaryText } from '../../../src/report/text.ts';
 import { maxColumns, padEnd, truncate, widestOf, wrap } from '../../../src/report/width.ts';
 import { lastLineOf } from '../../support/summary.ts';
 
@@ -16,23 +16,30 @@ function summaryWith(text: string): Summary {
   const row = {
     atUs: 1,
     event: 1,
+    rank: 0,
+    rankOfCells: 0,
+    change: '',
     text,
     cells: [
       { isDown: false, values: [text] },
       { isDown: true, values: [text] },
     ],
   };
+  const step = { atUs: 1, event: 1, actor: text, text, source };
   const block = {
     title: text,
     guarantee: 'persisted',
-    cause: [text],
+    sentences: [text],
+    paths: { columns: ['c1-1', 'c1-2'], rows: [{ ...step, cells: ['0.101s [1]', 'only later'] }] },
     steps: [
-      { atUs: 1, actor: text, text, mark: 'fault' as const, source },
+      { ...step, mark: 'fault' as const },
       { atUs: 12e6, actor: 'c1', text, mark: 'violation' as const },
     ],
     stateTable: { messages: ['c1-1', 'c2-1'], nodes: [text, 's2'], fields: [text], rows: [row] },
-    source,
-    codeFrame: [{ line: 9, text }],
+    omitted: 2,
+    custody: [{ node: text, text }],
+    connections: [{ text, requests: [step] }],
+    codeFrame: { source, lines: [{ line: 9, text }] },
     facts,
   };
   return {
@@ -89,7 +96,11 @@ it('lets no text forge a line or a colour', () => {
 it('aligns source lines, whatever characters precede them', () => {
   const source = { file: 'a.ts', line: 1 };
   const steps = ['plain', '你好', '🎉'].map((text) => ({ atUs: 1, actor: text, text, mark: undefined, source }));
-  expect(stepLines(steps, noColors).map((line) => widestOf([line]))).toEqual([100, 100, 100]);
+  const block = { ...summaryWith('a').findings[0]!, steps };
+  const rows = blockText(block, noColors)
+    .split('\n')
+    .filter((line) => line.endsWith('a.ts:1'));
+  expect(rows.map((line) => widestOf([line]))).toEqual([100, 100, 100]);
 });
 
 it('never wraps a command', () => {

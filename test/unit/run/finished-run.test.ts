@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { withExplanations } from '../../../src/explain/index.ts';
-import { type FinishedRun, runWithDetails } from '../../../src/run/index.ts';
+import { explainFinding } from '../../../src/explain/index.ts';
+import { type FinishedRun, runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { factsOf } from '../../support/block.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { statedOptions } from '../../support/run-options.ts';
 import { runAlone } from '../../support/single-program.ts';
@@ -53,12 +54,11 @@ describe('a finished run of programs', () => {
     heal: { within: '2s' },
   };
 
-  it('is plain data, from which an explanation gets its facts', () => {
+  it('is plain data, from which the evidence gets its facts', () => {
     const finished = runWithDetails(runAlone(temporaryFolder(files), '', { scenario }).runOptions, everything);
     expectPlain(finished);
-    expect(finished.result.findings[0]?.explanation).toBeUndefined();
-    expect(withExplanations(structuredClone(finished)).result.findings[0]?.explanation?.text).toMatch(
-      /^server read c1-1/,
-    );
+    const { result, details } = structuredClone(finished);
+    const { evidence } = explainFinding(traceOf(details), result, result.findings[0]!);
+    expect(factsOf(evidence)).toMatch(/^server had c1-1 as bytes in log/m);
   });
 });

@@ -4,6 +4,8 @@
 export interface Decoded {
   /** Empty for a message that should not be shown. */
   readonly text: string;
+  /** Set if `text` leaves out the end of a statement, so that its parameters fit into one line of a trace. */
+  readonly wholeText?: string;
   /** The message's length in bytes. It may extend into later segments. */
   readonly length: number;
   readonly isHeartbeat?: boolean;

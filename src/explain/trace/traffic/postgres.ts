@@ -25,7 +25,7 @@ const noticeOf = (body: string) =>
 
 const messages: Readonly<Record<string, (body: string) => string>> = {
   Q: (body) => `Query ${stringsOf(body)[0]}`,
-  P: (body) => `Parse ${shorten(stringsOf(body)[1] ?? '', maxStatementCharacters)}`,
+  P: (body) => `Parse ${stringsOf(body)[1] ?? ''}`,
   B: (body) => `Bind ${parametersOf(body)}`,
   D: (body) => (/^[SP]/.test(body) ? '' : `DataRow ${valuesOf(body)}`),
   C: (body) => (/^[A-Z]{2}/.test(body) ? defined(stringsOf(body)[0], 'the command tag') : 'Close'),
@@ -48,7 +48,9 @@ export const decodePostgres: Decoder = (bytes) => {
   const length = 1 + integerAt(bytes, 1, 4);
   if (!(length > 4 && length <= maxMessageBytes)) return undefined;
   const text = omittedTypes.test(bytes) ? '' : messages[bytes.charAt(0)]?.(bytes.slice(5, length));
-  return text === undefined ? undefined : { text, length };
+  if (text === undefined) return undefined;
+  if (!bytes.startsWith('P')) return { text, length };
+  return { text: shorten(text, 'Parse '.length + maxStatementCharacters), wholeText: text, length };
 };
 
 /**

@@ -37,7 +37,9 @@ export function TimeBar({ diagram, selected, select, clock }: RowSelection & { r
     if (buttons !== 1) return;
     const { left, width } = (currentTarget as HTMLElement).getBoundingClientRect();
     const distanceOf = (index: number) => Math.abs(percentOf(index) - (100 * (clientX - left)) / width);
-    const dot = timeline.findLast(({ row }) => (distanceOf(row) / 100) * width <= dotRadiusPx);
+    const dots = timeline.filter(({ row }) => (distanceOf(row) / 100) * width <= dotRadiusPx);
+    // The dot of the violation is drawn above the others.
+    const dot = dots.find(({ row }) => rows[row]?.kind === 'violation') ?? dots.at(-1);
     if (clock && !dot) return clock.seek(usAt((100 * (clientX - left)) / width));
     select(dot?.row ?? stops.reduce((best, index) => (distanceOf(index) < distanceOf(best) ? index : best), selected));
   };

@@ -114,7 +114,7 @@ function Findings({ frame, onSeek }: PartProps) {
   return (
     <div class="findings">
       {findings.map((finding, index) => {
-        const { atUs, description, explanation, where, property } = finding;
+        const { atUs, description, where, property } = finding;
         const isError = property === 'contract';
         return (
           <p
@@ -126,7 +126,7 @@ function Findings({ frame, onSeek }: PartProps) {
               {formatTime(atUs)}
             </button>{' '}
             <b>{description}</b>
-            {where && ` (${where})`}. {explanation && `${explanation.text}.`}
+            {where && ` (${where})`}.
           </p>
         );
       })}

@@ -1,7 +1,7 @@
 /** Executes an edited run with the ordinary engine, and turns its trace into a scene. */
 import { defined } from '../../../base/assert.ts';
 import type { Protocol } from '../../../contract/index.ts';
-import { explainRun, withExplanations } from '../../../explain/index.ts';
+import { explainRun } from '../../../explain/index.ts';
 import { RunLog } from '../../../explain/trace/run-log.ts';
 import {
   type FinishedRun,
@@ -33,7 +33,7 @@ const maxEvents = 2 * drawingLimits.events;
 
 /**
  * Executes the edited run, and reports its results up to and including the `picture` reply. Returns a function for the
- * slower second step, which builds and reports the diagram and the explanations.
+ * slower second step, which builds and reports the diagram.
  * @throws Error with a message for the user.
  */
 export function playRun(
@@ -76,7 +76,7 @@ function reportExplanations(options: RunOptions, judged: FinishedRun, report: (r
   const details = withDescribingTrace(options, judged.details);
   report({ kind: 'explaining' });
   const trace = traceOf(details);
-  const { result } = withExplanations({ ...judged, details });
+  const { result } = judged;
   const explained = explainRun(trace, result, findingToShow(result));
   const nodes = nodesOf(details).map(({ id }) => id);
   const diagram = diagramOf(

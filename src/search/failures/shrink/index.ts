@@ -4,7 +4,7 @@
  */
 
 import { assert } from '../../../base/assert.ts';
-import { explainFinding, withExplanations } from '../../../explain/index.ts';
+import { explainFinding } from '../../../explain/index.ts';
 import { endsAtRealLimit, type System, traceOf } from '../../../run/index.ts';
 import type { Case } from '../../../scenario/index.ts';
 import type { PreparedScenario } from '../../load/prepare.ts';
@@ -52,8 +52,8 @@ export function shrinkAndExplain(
   const shrunk = shrinkRun(system, given, settings);
   if (shrunk?.run === undefined) return shrunk;
   const { failure } = shrunk;
-  const { result, details, violation } = withExplanations(shrunk.run);
-  return { failure, report: explainFinding(traceOf(details), result, violation, failure.counterexample?.isMinimal) };
+  const { result, details, violation } = shrunk.run;
+  return { failure, report: explainFinding(traceOf(details), result, violation) };
 }
 
 function shrinkRun(system: PreparedScenario, given: Failure, settings: ShrinkSettings) {

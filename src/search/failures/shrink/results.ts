@@ -1,7 +1,6 @@
 /** Turns the shrinker's runs into failures, as long as their cases fit into a file. */
 
 import { defined } from '../../../base/assert.ts';
-import { withExplanation } from '../../../explain/index.ts';
 import type { Case } from '../../../scenario/index.ts';
 import type { PreparedScenario } from '../../load/prepare.ts';
 import { changesSinceRecording } from '../changes.ts';
@@ -137,9 +136,8 @@ interface Effort extends Pick<Counterexample, 'sizeBeforeShrinking' | 'runs' | '
 function shrunkFailureOf(system: PreparedScenario, saved: SavableRun, original: Failure, effort: Effort): Failure {
   const { run } = saved;
   const { toolVersion, attack, sharedRunDigest } = original;
-  const finding = withExplanation(run.trace, run.violation);
   // Keep `checkpoints` as the last key in the failure file.
-  const { checkpoints, ...fields } = failureOfRun(system, saved.case, toolVersion, run, finding);
+  const { checkpoints, ...fields } = failureOfRun(system, saved.case, toolVersion, run, run.violation);
   // Keep the original run's file hashes, because it may have read more files. Drop them if the code has changed since.
   const isSameCode = !changesSinceRecording(original, system).isCodeChanged;
   const files = isSameCode && original.files ? { ...original.files, ...fields.files } : fields.files;

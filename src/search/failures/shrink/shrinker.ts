@@ -12,7 +12,7 @@ import { type FailedRemoval, nextRemoval } from './next-removal.ts';
 import type { Pass } from './pass.ts';
 import { removal, removeChoices, removeElements } from './removals.ts';
 import { simplifyDetails } from './simpler-details.ts';
-import { reduceCluster } from './smaller-cluster.ts';
+import { reduceCluster, resetSettings } from './smaller-cluster.ts';
 import type { Candidate, FailingRun, Trials } from './trials.ts';
 
 /** A pass ends after this many trials in a row that remove nothing. */
@@ -60,7 +60,7 @@ export class Shrinker {
       const before = this.#best;
       this.#reduce(removeElements);
       this.#lowerValues();
-      for (const pass of [removeChoices, reduceCluster]) this.#reduce(pass);
+      for (const pass of [resetSettings, removeChoices, reduceCluster]) this.#reduce(pass);
       const isSmall = this.#best.elements.length <= fewElements;
       if (isSmall) this.#reduce(simplifyDetails);
       mayGainMore = isSmall ? this.#removeOneElement() || this.#lowerValues() : this.#best !== before;

@@ -26,6 +26,10 @@ export const reduceCluster: Pass = (run) => [
   ...(needsWholeCluster(run.case) ? [] : [...fewerServers(run), ...smallerTiers(run)]),
 ];
 
+/** The block of a finding names each setting that remains, so this pass comes before those that may use up the time. */
+export const resetSettings: Pass = (run) =>
+  defaultValues(run).filter(({ parts }) => parts.some(({ name }) => name.startsWith('settings.')));
+
 /** A size of the case stays if the system's is larger. */
 function defaultValues({ system, case: given }: FailingRun): readonly Proposal[] {
   return resetsOf(given)

@@ -4,8 +4,6 @@
  */
 
 import { assert } from '../../../base/assert.ts';
-import { differenceOf, isOtherDifference } from '../../../explain/groups.ts';
-import { explanationOf, withExplanation } from '../../../explain/index.ts';
 import type { Finding } from '../../../judge/index.ts';
 import type { PreparedScenario } from '../../load/prepare.ts';
 import { type Failure, failureOfRun } from '../failure.ts';
@@ -25,16 +23,13 @@ export function withTestAlone(
   const own = tests.find(({ name }) => name === violation.test) ?? first;
   // A finding may need the first test too, because that one begins with a message of each sender.
   const selections = own === first ? [[own]] : [[own], [first, own]];
-  const failsInSamePlace = ({ trace }: RecordedRun, finding: Finding) => {
-    if (finding.test !== violation.test) return false;
-    return !isOtherDifference(explanationOf(trace, finding)?.difference, differenceOf(violation));
-  };
+  const failsInSameTest = (_: RecordedRun, finding: Finding) => finding.test === violation.test;
   for (const selected of selections.filter(({ length }) => length < tests.length)) {
     const alone = { ...given, tests: selected };
     assert(isSimpler(prepared, alone, given), 'a case with fewer tests is simpler');
-    const run = trials.reproduceAsGiven({ case: alone }, failsInSamePlace);
+    const run = trials.reproduceAsGiven({ case: alone }, failsInSameTest);
     if (run === undefined) continue;
-    const failure = failureOfRun(prepared, alone, toolVersion, run, withExplanation(run.trace, run.violation));
+    const failure = failureOfRun(prepared, alone, toolVersion, run, run.violation);
     const origin = sharedRunDigest !== undefined && { sharedRunDigest };
     return { run, failure: { ...failure, ...origin } };
   }

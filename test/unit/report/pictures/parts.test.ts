@@ -22,13 +22,17 @@ it('shows every text of a summary, and escapes it', () => {
     { label: hostile(), lines: [hostile()] },
     { label: hostile(), lines: [hostile()], kind: 'command' },
   ];
+  const step = () => ({ atUs: 1, event: 1, actor: hostile(), text: hostile(), source: { file: hostile(), line: 1 } });
   const block: FindingBlock = {
     title: hostile(),
     guarantee: hostile(),
-    cause: [hostile(), hostile()],
-    steps: [{ actor: hostile(), text: hostile(), mark: 'fault', source: { file: hostile(), line: 1 } }],
-    source: { file: hostile(), line: 2 },
-    codeFrame: [1, 2].map((line) => ({ line, text: hostile() })),
+    sentences: [hostile(), hostile()],
+    paths: { columns: [hostile()], rows: [{ ...step(), cells: [hostile()] }] },
+    steps: [{ ...step(), mark: 'fault' }],
+    omitted: 1,
+    custody: [{ node: hostile(), text: hostile() }],
+    connections: [{ text: hostile(), requests: [step()] }],
+    codeFrame: { source: { file: hostile(), line: 2 }, lines: [1, 2].map((line) => ({ line, text: hostile() })) },
     facts: facts(),
   };
   const row = { name: hostile(), cells: [{ text: hostile(), mark: 'bad', files: [] }] } as const;

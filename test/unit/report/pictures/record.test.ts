@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
+import { blockOf } from '../../../../src/report/block.ts';
 import { payloadOf } from '../../../../src/report/pictures/payloads.ts';
 import { recordDiagram } from '../../../../src/report/pictures/record.ts';
+import { stepsOf } from '../../../../src/report/summary.ts';
 import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
 import { statedOptions } from '../../../support/run-options.ts';
 
@@ -79,9 +81,10 @@ it('the diagram of a failure has its timeline, also beyond the limit of rows', (
 it('each step of the block has its row among the main ones, with an arrow for a transfer', () => {
   const { diagram, result } = recordDiagram(statedOptions(inlineScenario(forgetfulServer)), limits);
   const main = diagram.mainRows.map((row) => diagram.rows[row]);
-  expect(main).toMatchObject(result.shortTimeline.map(({ event }) => ({ event, level: 'main' })));
+  const steps = stepsOf(blockOf({ ...result, finding: result.finding! }));
+  expect(main).toMatchObject(steps.map(({ event }) => ({ event, level: 'main' })));
   const arrows = diagram.rows.filter(({ level, to }) => level === 'main' && to !== undefined);
-  expect(arrows.flatMap(({ messageIds }) => messageIds)).toContain(result.finding?.explanation?.messageId);
+  expect(arrows.flatMap(({ messageIds }) => messageIds)).toContain(result.finding?.messageId);
 });
 
 it('with virtual users, each arrow has both ends, and a shared process has its own column', () => {

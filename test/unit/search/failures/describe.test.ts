@@ -51,11 +51,11 @@ function describedWith({ tag = '0', state = '0' }: Variant) {
   return { ...failures[0]!, check, events };
 }
 
-it('the describing run ends soon after the finding, and gives it a timeline', () => {
+it('the describing run goes to the end, and gives the finding its evidence', () => {
   const { failure, report, check, events } = describedWith({});
   expect(check).toEqual({ divergence: undefined });
-  expect(events).toBeGreaterThan(failure.finding.event);
-  expect(events).toBeLessThan(lastEventOf(failure) / 2);
+  expect(events).toBeGreaterThan(0.9 * lastEventOf(failure));
+  expect(report.evidence).toMatchObject({ missing: undefined });
   expect(report.timeline.at(-1)?.mark).toBe('violation');
 });
 

@@ -74,7 +74,7 @@ describe('an invalid failure file', () => {
     ['breaks off', text.slice(0, 400), 'the file is incomplete'],
     ['is something else', '{ "a": 1 }', 'this is not a failure file'],
     ['is no JSON', 'name: x', 'the file is not valid JSON'],
-    ['is newer', changed({ format: 99 }), 'the file has format 99, but this version of tutti reads format 10'],
+    ['is newer', changed({ format: 99 }), 'the file has format 99, but this version of tutti reads format 9'],
     ['was edited: a case', changed({ case: { pins: 1 } }), 'case.pins: '],
     ['has programs', changed({ case: { programs: { main: { exec: 'true' } } } }), 'programs'],
     ['was edited: an unknown key', changed({ more: 1 }), 'unknown key "more"'],

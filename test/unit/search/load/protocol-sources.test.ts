@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineProtocol, type Message } from '../../../../src/contract/index.ts';
-import { failureReportOf, run, runUnjudged, traceOf } from '../../../../src/run/index.ts';
-import { withCodeFrame } from '../../../../src/run/trace.ts';
+import { runUnjudged, traceOf } from '../../../../src/run/index.ts';
+import { codeFrameOf } from '../../../../src/run/trace.ts';
 import { type ChosenProtocol, chooseProtocol, prepare } from '../../../../src/search/load/prepare.ts';
 import { statedOptions } from '../../../support/run-options.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -84,9 +84,9 @@ it('a code frame has one line before and after, without secrets', () => {
   const trace = traceOf(runUnjudged(options, { keepsTrace: true }));
   const text = "one\r\nconst url = 'redis://app:hunter2@db';\r\nconnect(url);\r\n";
   const secrets = { values: [], messageIds: new Set<string>() };
-  const result = run(options);
-  const report = { ...failureReportOf(result, result.findings[0]!), source: { file: 'app.js', line: 3 } };
-  expect(withCodeFrame({ ...trace, secrets, sources: { textOf: () => text } }, report).codeFrame).toEqual([
+  expect(
+    codeFrameOf({ ...trace, secrets, sources: { textOf: () => text } }, { file: 'app.js', line: 3 })?.lines,
+  ).toEqual([
     { line: 2, text: "const url = 'redis://app:*******@db';" },
     { line: 3, text: 'connect(url);' },
   ]);

@@ -5,6 +5,7 @@ import {
   describeThrown,
   displayPath,
   isCalledByUser,
+  originOf,
   translatePositions,
 } from '../../../../src/simulator/sandbox/stack-trace.ts';
 
@@ -139,4 +140,12 @@ describe('describeThrown', () => {
     expect(describeThrown(proxy)).toBe('something that cannot be shown');
     expect(callSite(proxy)).toBeUndefined();
   });
+});
+
+it.each([
+  ['async Log.parse [as load]', 'parse'],
+  ['main.(*Store).save', 'save'],
+  ['Socket.<anonymous>', undefined],
+])('the origin of an error in %s has no class and no folder', (functionName, name) => {
+  expect(originOf({ file: '/app/src/log.js', functionName })).toEqual({ function: name, file: 'log.js' });
 });

@@ -28,7 +28,14 @@ function attack(stated: Case): Case {
   );
   const operation = { kind: 'broadcast', room: 'general', message: makeMessage('c2-1', '') } as const;
   const operations = [{ isRecorded: true, atUs: 1_000, node: 'c2', operation }] as const;
-  return { ...stated, workload: { ...stated.workload, broadcasts: 0 }, faults, operations, healAtUs: 7_000_000 };
+  return {
+    ...stated,
+    workload: { ...stated.workload, broadcasts: 0 },
+    faults,
+    operations,
+    lastMessageNumber: 1,
+    healAtUs: 7_000_000,
+  };
 }
 
 function shrunk(longestClog: string) {

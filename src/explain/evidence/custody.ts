@@ -1,0 +1,131 @@
+/**
+ * Says when a message entered and left the files and the `state()` of each node. Bytes in a file are only bytes in a
+ * file, because a database may have rolled them back.
+ */
+import { itemAt, lastOf } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { Custody } from '../../run/evidence.ts';
+import { type Copy, copiesOf, dataLossOf, diskWritesOf } from '../graph/copies.ts';
+import { type HopGraph, isRead, type ReadHop } from '../graph/hop-graph.ts';
+import { endsOf } from '../graph/routes.ts';
+import { type Stay, staysOf } from '../graph/states.ts';
+import { type Line, linesAt } from '../rows/lines.ts';
+import type { MessageSubject } from '../subject.ts';
+import { fileNameOf, formatTime } from '../trace/describe.ts';
+
+export interface NodeCustody extends Custody {
+  /** Whether the message has left this node, or the node belongs to the finding. */
+  readonly isNotable: boolean;
+}
+
+/** One period in which a file or a field has the message. */
+interface Period {
+  readonly text: string;
+  readonly hasEnded: boolean;
+}
+
+const maxStays = 3;
+
+export function custodyOf(subject: MessageSubject, nodes: readonly NodeId[]): readonly NodeCustody[] {
+  const { graph, finding, path, endIndex } = subject;
+  const lines = graph.trace.nodes.flatMap((_, node) => {
+    if (graph.isOnlyClient(node) && !nodes.includes(node)) return [];
+    const copies = copiesOf(graph, path, node, endIndex);
+    // The rows of the write and of the power loss say all about a single lost copy.
+    const isInRows = copies.length === 1 && copies.every((copy) => dataLossOf(graph, copy) !== undefined);
+    const stays = [
+      ...staysOf(graph, path, node, endIndex).map((stay) => describeStay(graph, stay)),
+      ...(isInRows ? [] : periodsOf(graph, copies)),
+    ];
+    if (stays.length === 0) return [];
+    const shown = stays.length > maxStays ? [...stays.slice(0, maxStays - 1), lastOf(stays)] : stays;
+    const isNotable = nodes.includes(node) || stays.some(({ hasEnded }) => hasEnded);
+    return { node: graph.nameOf(node), text: `had ${path.id} ${shown.map(({ text }) => text).join('; ')}`, isNotable };
+  });
+  const isUnwritten = graph.trace.firstEvent === 0 && diskWritesOf(graph, path.id).every((index) => index >= endIndex);
+  const isAboutStorage = finding.property === 'persisted' || finding.kind === 'not-durable' || needsFile(subject);
+  const absence = { node: '', text: `No write to a file had the id ${path.id}.`, isNotable: true };
+  return isUnwritten && isAboutStorage ? [...lines, absence] : lines;
+}
+
+/**
+ * Describes the first and the last copy. If each copy replaces the one before, as in a rewritten file, and all are
+ * synced or none is, they count as one.
+ */
+function periodsOf(graph: HopGraph, copies: readonly Copy[]): readonly Period[] {
+  const [first, last] = endsOf(copies);
+  if (first === undefined || last === undefined) return copies.map((copy) => describeCopy(graph, copy));
+  const isReplaced = (copy: Copy, nth: number) =>
+    copy === last || (copy.file === last.file && (copy.endIndex ?? 0) > itemAt(copies, nth + 1).writeIndex);
+  const isSyncedAlike = (first.syncIndex === undefined) === (last.syncIndex === undefined);
+  const { writeIndex, syncIndex } = first;
+  if (copies.every(isReplaced) && isSyncedAlike)
+    return [describeCopy(graph, { ...last, writeIndex, ...(syncIndex !== undefined && { syncIndex }) })];
+  const others = copies.length > 2 ? [{ text: 'in further copies', hasEnded: false }] : [];
+  return [describeCopy(graph, first), ...others, describeCopy(graph, last)];
+}
+
+/** Whether a server that has read the missing message has stopped since, or has other messages in its files. */
+function needsFile({ graph, path, isMissing, endIndex }: MessageSubject): boolean {
+  const readers = path.hops.filter(isRead).filter(({ to }) => !graph.isOnlyClient(to));
+  const writes = [...graph.paths.keys()].flatMap((id) => diskWritesOf(graph, id));
+  const writers = new Set(writes.map((index) => graph.at(index).node));
+  const hasStopped = ({ to, readIndex }: ReadHop) => graph.endOfProcess(to, readIndex, endIndex) !== undefined;
+  return isMissing && readers.some((hop) => writers.has(hop.to) || hasStopped(hop));
+}
+
+const endings: Readonly<Record<string, string>> = {
+  remove: 'when the file was deleted',
+  truncate: 'when the file was truncated',
+  rename: 'when the file was replaced',
+  write: 'when they were overwritten',
+  wipe: 'when the disk was wiped',
+  retire: 'when the node was retired',
+};
+
+function describeCopy(graph: HopGraph, copy: Copy): Period {
+  const { writeIndex, syncIndex, endIndex } = copy;
+  const time = (index: number) => formatTime(graph.timeOf(index));
+  const file = fileNameOf(copy.file);
+  if (endIndex === writeIndex)
+    return { text: `in a write to ${file} that failed at ${time(writeIndex)}`, hasEnded: true };
+  const start = `as bytes in ${file} from ${time(writeIndex)}`;
+  const outcome = graph.entries[syncIndex ?? -1]?.detail === undefined ? 'synced' : 'a sync failed';
+  const sync = syncIndex === undefined ? 'not synced' : `${outcome} at ${time(syncIndex)}`;
+  const lossIndex = dataLossOf(graph, copy);
+  if (lossIndex !== undefined) {
+    const effect = lossIndex === endIndex ? 'took them' : 'damaged the file';
+    const before = syncIndex !== undefined && syncIndex < lossIndex ? sync : 'not synced';
+    return { text: `${start} (${before}), and a power loss ${effect} at ${time(lossIndex)}`, hasEnded: true };
+  }
+  if (endIndex === undefined) return { text: `${start} (${sync})`, hasEnded: false };
+  const { what, name } = graph.at(endIndex);
+  return { text: `${start} (${sync}) to ${time(endIndex)}, ${endings[what === 'disk' ? name : what]}`, hasEnded: true };
+}
+
+function describeStay(graph: HopGraph, { field, fromIndex, twiceIndex, endIndex }: Stay): Period {
+  const time = (index: number) => formatTime(graph.timeOf(index));
+  const twice = twiceIndex === undefined ? '' : ` (twice from ${time(twiceIndex)})`;
+  const start = `in \`${field}\` from ${time(fromIndex)}${twice}`;
+  if (endIndex === undefined) return { text: start, hasEnded: false };
+  const until = graph.at(endIndex).what === 'state' ? 'to' : 'until its process ended at';
+  return { text: `${start} ${until} ${time(endIndex)}`, hasEnded: true };
+}
+
+/** The writes of the message that a power loss has taken, with that power loss. */
+export function storageLinesOf({ graph, path, endIndex }: MessageSubject): readonly Line[] {
+  const writers = new Set(diskWritesOf(graph, path.id).map((index) => graph.at(index).node));
+  return [...writers].flatMap((node) => {
+    const copies = copiesOf(graph, path, node, endIndex);
+    const isGone = copies.every((copy) => (copy.endIndex ?? dataLossOf(graph, copy)) !== undefined);
+    return (isGone ? endsOf(copies) : []).flatMap((copy): Line[] => {
+      const { writeIndex, syncIndex = endIndex, renames } = copy;
+      const lossIndex = dataLossOf(graph, copy);
+      if (lossIndex === undefined) return [];
+      const isSynced = syncIndex < lossIndex;
+      const calls = [...(isSynced ? [syncIndex] : []), ...endsOf(renames)].map((index) => ({ index }));
+      const powerLoss = graph.indicesOf(node, 0, lossIndex).findLast((each) => graph.at(each).what === 'power-loss');
+      return [{ index: writeIndex, remark: isSynced ? undefined : 'without a sync' }, ...calls, ...linesAt(powerLoss)];
+    });
+  });
+}

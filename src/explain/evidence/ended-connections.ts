@@ -1,0 +1,104 @@
+/** Lists what is special about ended connections: the requests that no later one has, and an end that was never seen. */
+import { groupBy, lastOf } from '../../base/lists.ts';
+import type { ConnectionNote, TimelineStep } from '../../run/evidence.ts';
+import { type Connection, connectionsOf, endOf, isHttp, isRoutine } from '../graph/connections.ts';
+import { carriesMessage } from '../graph/routes.ts';
+import { stepOf } from '../rows/lines.ts';
+import { contrast, shapeOf } from '../trace/contrast.ts';
+import { formatTime } from '../trace/describe.ts';
+import { commandsOf } from '../trace/transfer-text.ts';
+import { type Scope, Tier } from './scope.ts';
+import { tierOfLink } from './traffic.ts';
+
+interface Command {
+  readonly index: number;
+  readonly text: string;
+}
+
+export interface EndedConnection extends Connection {
+  readonly endIndex: number;
+  readonly isUnseen: boolean;
+  /** Its requests, without those that upload a message. */
+  readonly commands: readonly Command[];
+}
+
+const maxRequests = 4;
+const maxRequestLength = 140;
+
+/** The connections that were in use when they ended, on the links at which the message has stopped. */
+export function endedConnectionsOf(scope: Scope): readonly EndedConnection[] {
+  const { graph, endIndex } = scope;
+  return [...connectionsOf(graph).values()].flatMap((connection) => {
+    const { opener, acceptor, openIndex } = connection;
+    const tier = tierOfLink(scope, opener, acceptor, Math.max(openIndex, scope.path?.sentIndex ?? 0));
+    if (tier === undefined || graph.isFreshClient(opener) || isRoutine(graph, connection)) return [];
+    const end = endOf(graph, connection, endIndex);
+    if (end === undefined || (tier !== Tier.near && !end.isUnseen && graph.isClient(opener))) return [];
+    return { ...connection, endIndex: end.index, isUnseen: end.isUnseen, commands: commandsOn(scope, connection) };
+  });
+}
+
+function commandsOn({ graph, endIndex }: Scope, connection: Connection): readonly Command[] {
+  const requests = connection.writes.filter(({ isRequest, index }) => isRequest && index < endIndex);
+  // The earlier requests of HTTP have ended with their responses.
+  const lastHttp = isHttp(graph, connection) ? requests.findLastIndex((write) => commandsOf(graph, write)[0]?.http) : 0;
+  return requests.slice(lastHttp).flatMap((write) => {
+    const isUpload = (text: string) => write.ids.some((id) => text.includes(id)) && carriesMessage(graph, write);
+    return commandsOf(graph, write).flatMap(({ text }) =>
+      text === '' || isUpload(text) ? [] : { index: write.index, text },
+    );
+  });
+}
+
+export function connectionNotesOf(scope: Scope, ended: readonly EndedConnection[]): readonly ConnectionNote[] {
+  const { graph } = scope;
+  const links = groupBy(ended, ({ opener, acceptor }) => `${opener} ${graph.programOf(acceptor)}`);
+  return links.flatMap((same) => {
+    const unseen = same.findLast(({ isUnseen, commands }) => isUnseen && commands.length > 0);
+    if (unseen !== undefined) return unseenEndNote(scope, unseen);
+    return scope.isMissing ? unrepeatedNote(scope, same) : [];
+  });
+}
+
+function unseenEndNote(scope: Scope, { opener, acceptor, endIndex, commands }: EndedConnection): ConnectionNote {
+  const { nameOf } = scope.graph;
+  const ending = `ended there at ${formatTime(scope.graph.timeOf(endIndex))}`;
+  const text = `${nameOf(opener)}'s connection to ${nameOf(acceptor)} ${ending}, but no FIN or RST reached ${nameOf(opener)}. Its last request:`;
+  return { text, requests: [stepOfCommand(scope, lastOf(commands))] };
+}
+
+/** Of the last connection that has such requests, returns those that the opener has written on no other one since. */
+function unrepeatedNote(scope: Scope, ended: readonly EndedConnection[]): readonly ConnectionNote[] {
+  const { graph, focusIndex, endIndex } = scope;
+  const { opener, acceptor } = lastOf(ended);
+  const requests = graph.transfers
+    .filter(({ from, to, index }) => from === opener && graph.areAlike(to, acceptor) && index < endIndex)
+    .flatMap((write) => commandsOf(graph, write).map(({ text }) => ({ write, shape: shapeOf(text) })));
+  for (const connection of ended.toSorted((one, other) => other.endIndex - one.endIndex)) {
+    // A message has arrived since then, so the requests that are missing now were not needed.
+    if (scope.hasWorked && connection.endIndex < scope.startIndex) break;
+    const id = connection.writes[0]?.connection;
+    const others = requests.filter(({ write }) => write.index > connection.openIndex && write.connection !== id);
+    const later = [...new Set(others.map(({ shape }) => shape))].map((shape) => new Set(wordsOf(shape)));
+    // A request may gain a cursor after a reconnect, so a later one may have further words.
+    const isRepeated = ({ text }: Command) =>
+      later.some((words) => wordsOf(shapeOf(text)).every((word) => words.has(word)));
+    const shapes = groupBy(connection.commands, ({ text }) => shapeOf(text)).map(([first]) => first);
+    const unrepeated = shapes.filter((command) => command.index < focusIndex && !isRepeated(command));
+    if (unrepeated.length === 0) continue;
+    const ending = `the connection to ${graph.nameOf(connection.acceptor)} that ended at ${formatTime(graph.timeOf(connection.endIndex))}`;
+    const count = unrepeated.length > maxRequests ? ` (the last ${maxRequests} of ${unrepeated.length} requests)` : '';
+    const text = `${graph.nameOf(opener)} wrote this on ${ending}, and on no later one${count}:`;
+    return [{ text, requests: unrepeated.slice(-maxRequests).map((command) => stepOfCommand(scope, command)) }];
+  }
+  return [];
+}
+
+function wordsOf(shape: string): readonly string[] {
+  return shape.match(/\w+/g) ?? [];
+}
+
+function stepOfCommand({ graph, followed }: Scope, { index, text }: Command): TimelineStep {
+  const line = { index, text: contrast(text, { keep: followed, maxLength: maxRequestLength }) };
+  return { ...stepOf(graph, line, followed), actor: '' };
+}

@@ -1,0 +1,203 @@
+/** Collects the evidence for a finding from the parts in this folder, and ranks its rows. `../README.md` has the rules. */
+import { groupBy, itemAt } from '../../base/lists.ts';
+import type { Evidence, RankedStep, StateRow, TimelineStep } from '../../run/evidence.ts';
+import { codeFrameOf } from '../../run/trace.ts';
+import { deliveredId, type SourceLine } from '../../simulator/index.ts';
+import { type Conflict, conflictOf, disputeOf, hasTable } from '../conflict/conflict.ts';
+import { connectionsOf, isRoutine } from '../graph/connections.ts';
+import { endOfFault, nounOfFault } from '../rows/faults.ts';
+import { type Line, linesAt, stepOf } from '../rows/lines.ts';
+import { tableOf } from '../state-table.ts';
+import { type Subject, violatingIndexOf } from '../subject.ts';
+import { alterationLines } from './alteration.ts';
+import { custodyOf, storageLinesOf } from './custody.ts';
+import { connectionNotesOf, endedConnectionsOf } from './ended-connections.ts';
+import { faultsOf, printedLinesOf, rareEventsOf, requestsOf, stateDropsIn, triggersOf } from './events.ts';
+import { recordedCauseOf } from './fix.ts';
+import { pathTableOf } from './path-table.ts';
+import { forkPaths, isAboutChange, type Paths, pathsOf } from './paths.ts';
+import { type Candidate, type Scope, scopeOf, Tier } from './scope.ts';
+import { sentencesOf } from './sentences.ts';
+import { connectionEventsOf, exchangesOf, mentionsAfterFocus, mentionsOf } from './traffic.ts';
+
+/** No block has room for more, even with `--verbose`. */
+const maxCandidates = 80;
+
+/** The places of each tier in the order of ranks. */
+function rankOf(tier: Tier, nth = 0): number {
+  return tier === Tier.path ? 0 : tier * maxCandidates + nth;
+}
+
+/** The first rows of a state table show the conflict, and the others show how it came about. */
+const mainTableRows = 8;
+
+export function evidenceOf(subject: Subject): {
+  readonly evidence: Evidence;
+  readonly timeline: readonly TimelineStep[];
+} {
+  const { graph, finding, path } = subject;
+  const conflict = conflictOf(subject);
+  const dispute = disputeOf(subject);
+  const rivals = conflict?.rivals.map((rival) => rival.path.id) ?? [];
+  const related = finding.kind === 'out-of-order' ? finding.related : undefined;
+  const followed = [...new Set([path?.id ?? [], related ?? [], rivals].flat())];
+  const hasStates = conflict !== undefined && hasTable(conflict);
+  const paths = hasStates ? { columns: undefined, rows: [] } : pathsToShow(subject, dispute);
+  // The symptom of a conflict may come much later than the conflict itself.
+  const endIndex = hasStates ? graph.endOf(graph.at(conflict.lastIndex).event) : subject.endIndex;
+  const scope = scopeOf({ ...subject, endIndex }, paths, followed, hasStates ? focusOf(conflict) : undefined);
+  const ofMessage = path && { ...subject, endIndex, path };
+
+  const steps = rankedSteps(scope, candidatesOf(scope, paths, hasStates));
+  const tagOf = connectionTagsOf(scope, [...steps.flatMap(({ index }) => index ?? []), ...scope.shown]);
+  const violatingIndex = violatingIndexOf(subject);
+  const marked = <Step extends TimelineStep>(step: Step): Step =>
+    step.index === violatingIndex ? { ...step, mark: 'violation' } : step;
+  const table = pathTableOf(subject, paths, tagOf);
+  const ended = endedConnectionsOf(scope);
+  const cause = ofMessage && recordedCauseOf(ofMessage, ended);
+  const source = cause?.source ?? lineOfException(subject);
+  const hasCustody =
+    ofMessage !== undefined &&
+    (hasStates || !(isAboutChange(ofMessage) || ['out-of-order', 'altered'].includes(finding.kind ?? '')));
+  // A state table with two rivals shows where they enter and leave.
+  const tierOfCustody = hasStates && dispute !== undefined ? Tier.near : Tier.faultOrError;
+  const evidence: Evidence = {
+    sentences: sentencesOf(scope, dispute, paths),
+    paths: table && { ...table, rows: table.rows.map(marked) },
+    steps: steps.map((step) => marked({ ...step, actor: step.actor + tagOf(step.index ?? -1) })),
+    custody: (hasCustody ? custodyOf(ofMessage, scope.nodes) : []).map(({ isNotable, ...line }, nth) => {
+      return { ...line, rank: rankOf(isNotable ? tierOfCustody : Tier.far, nth) };
+    }),
+    connections: connectionNotesOf(scope, ended).map((note, nth) => ({ ...note, rank: rankOf(Tier.message, nth) })),
+    stateTable: conflict && tableOf(graph, conflict, ranksOfTableRow),
+    codeFrame: source && codeFrameOf(graph.trace, source),
+    fix: cause?.fix,
+    between: programsAtFocus(scope, paths),
+  };
+  const ofPaths = Array.from(scope.shown, (index) => marked(stepOf(graph, { index }, followed)));
+  return { evidence, timeline: timelineOf(scope, [...evidence.steps, ...ofPaths], evidence) };
+}
+
+/** The first loss of a rival from a state, or else the end of the conflict. */
+function focusOf({ rivals, lastIndex }: Conflict): number {
+  return Math.min(lastIndex, ...rivals.flatMap(({ losses }) => losses.map(({ index }) => index)));
+}
+
+/** The row of the violation has the whole state, and the next most important row is the one that it contradicts. */
+function ranksOfTableRow(nth: number): Pick<StateRow, 'rank' | 'rankOfCells'> {
+  if (nth === 0) return { rank: rankOf(Tier.path), rankOfCells: rankOf(Tier.path) };
+  const rank = nth < mainTableRows ? rankOf(Tier.message) - mainTableRows + nth : rankOf(Tier.message, nth);
+  return { rank, rankOfCells: nth === 1 ? rank : rankOf(Tier.near, nth) };
+}
+
+function pathsToShow(subject: Subject, dispute: ReturnType<typeof disputeOf>): Paths {
+  const { graph, path } = subject;
+  if (dispute !== undefined) return forkPaths(graph, dispute);
+  return path === undefined ? { columns: undefined, rows: [] } : pathsOf({ ...subject, path });
+}
+
+/** A state table shows the packets that matter, so it replaces the paths and the traffic. */
+function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly Candidate[] {
+  const { path, shown, isMissing } = scope;
+  const violatingIndex = violatingIndexOf(scope);
+  const isViolationShown = violatingIndex === undefined || hasStates || shown.has(violatingIndex);
+  const ofPath = paths.columns === undefined ? [...shown] : [];
+  const storage = path && isMissing ? storageLinesOf({ ...scope, path }) : [];
+  const always = [
+    ...linesAt(...ofPath),
+    ...alterationLines(scope, paths),
+    ...(isViolationShown ? [] : [violationLine(scope, violatingIndex)]),
+  ];
+  const traffic = hasStates ? [] : [triggersOf, stateDropsIn, rareEventsOf, connectionEventsOf, exchangesOf];
+  const candidates: Candidate[] = [
+    { tier: Tier.path, lines: always },
+    { tier: hasStates ? Tier.near : Tier.faultOrError, lines: storage },
+    ...[faultsOf, printedLinesOf, requestsOf, ...traffic].flatMap((select) => select(scope)),
+    ...(hasStates ? mentionsAfterFocus(scope) : mentionsOf(scope)),
+  ];
+  const isInTable = ({ index }: Line) => paths.columns !== undefined && shown.has(index);
+  return candidates.map(({ tier, lines }) => ({ tier, lines: lines.filter((line) => !isInTable(line) || line.text) }));
+}
+
+function violationLine({ graph, path, isMissing }: Scope, index: number): Line {
+  const isSkip = isMissing && path !== undefined && ![undefined, path.id].includes(deliveredId(graph.at(index)));
+  return { index, remark: isSkip ? `without ${path.id} before it` : undefined };
+}
+
+/** Returns the rows in order of time. If several candidates select one entry, the most important one decides its rank. */
+function rankedSteps(scope: Scope, candidates: readonly Candidate[]): readonly RankedStep[] {
+  const { graph, followed, focusIndex, shown } = scope;
+  const indices = candidates.flatMap(({ tier, lines }) => (tier === Tier.faultOrError ? lines : []));
+  const anchors = [focusIndex, ...[...shown].filter((index) => index > focusIndex)];
+  const recoveries = indices.map(({ index }) => endOfFault(graph, index) ?? index);
+  const distanceOf = ({ tier, lines }: Candidate) => {
+    const times = [...anchors, ...(tier === Tier.faultOrError ? [] : recoveries)].map((index) => graph.timeOf(index));
+    return Math.min(...lines.flatMap(({ index }) => times.map((atUs) => Math.abs(graph.timeOf(index) - atUs))));
+  };
+  const sorted = candidates
+    .filter(({ lines }) => lines.length > 0)
+    .map((candidate) => ({ ...candidate, distanceUs: distanceOf(candidate) }))
+    .sort((one, other) => one.tier - other.tier || one.distanceUs - other.distanceUs)
+    .slice(0, maxCandidates);
+  const lines = sorted.flatMap(({ tier, lines }, nth) => lines.map((line) => ({ ...line, rank: rankOf(tier, nth) })));
+  // One write to the output can have several errors.
+  const keyOf = ({ index, text }: Line) =>
+    graph.writtenAt(index) || graph.at(index).name !== 'printed' ? index : `${index} ${text}`;
+  return groupBy(lines, keyOf)
+    .map((same) => {
+      const [{ index, rank }] = same;
+      const line = same.find(({ text, remark }) => text ?? remark) ?? same[0];
+      const step = stepOf(graph, line, followed);
+      return { ...step, index, rank, ...(step.mark === 'fault' && { fault: nounOfFault(graph.at(index)) }) };
+    })
+    .sort((one, other) => one.index - other.index);
+}
+
+/** Numbers the lasting connections between two nodes if the rows have more than one: ` [2]`. */
+function connectionTagsOf({ graph }: Scope, indices: readonly number[]): (index: number) => string {
+  const calls = indices
+    .toSorted((one, other) => one - other)
+    .flatMap((index) => {
+      const { what, node, other, detail } = graph.at(index);
+      const connection = what === 'socket' ? connectionsOf(graph).get(detail.connection) : undefined;
+      const isLasting = connection !== undefined && !isRoutine(graph, connection);
+      return isLasting ? { index, pair: [node, other].sort().join(), connection } : [];
+    });
+  const tags = groupBy(calls, ({ pair }) => pair).flatMap((ofPair) => {
+    const connections = groupBy(ofPair, ({ connection }) => connection);
+    if (connections.length === 1) return [];
+    return connections.flatMap((own, nth) => own.map(({ index }) => [index, ` [${nth + 1}]`] as const));
+  });
+  const byIndex = new Map(tags);
+  return (index) => byIndex.get(index) ?? '';
+}
+
+/** The line at which an uncaught exception has ended a process. */
+function lineOfException({ graph, finding, target, endIndex }: Subject): SourceLine | undefined {
+  if (finding.kind !== undefined && finding.check !== 'crash-loop') return undefined;
+  const entries = graph.indicesOf(graph.processOf(target), 0, endIndex).map((index) => graph.at(index));
+  const location = finding.where ?? entries.findLast((entry) => entry.what === 'exit-reason')?.frame ?? '';
+  const [, file, line] = /^(.+?):(\d+)/.exec(location) ?? [];
+  return file === undefined ? undefined : { file, line: Number(line) };
+}
+
+/** The first link that the message lacks, or else the step at the focus. */
+function programsAtFocus({ graph, target, focusIndex, isMissing }: Scope, { rows }: Paths): readonly string[] {
+  const lacking = rows.find(({ absence }) => absence !== undefined)?.left;
+  const last = rows.find(({ right }) => right?.index === focusIndex)?.right;
+  const ends = lacking ? [lacking.from, lacking.to] : last && (isMissing ? [last.to, target] : [last.from, last.to]);
+  return (ends ?? [target]).map((node) => graph.programOf(node));
+}
+
+/** A picture needs a violation, even if the finding is that nothing has happened. */
+function timelineOf({ finding }: Scope, steps: readonly TimelineStep[], { connections }: Evidence): TimelineStep[] {
+  const all = [...steps, ...connections.flatMap(({ requests }) => requests)];
+  const timeline = groupBy(all, ({ index }) => index)
+    .map((same) => itemAt(same, 0))
+    .sort((one, other) => (one.index ?? 0) - (other.index ?? 0));
+  if (timeline.some(({ mark }) => mark === 'violation')) return timeline;
+  const { atUs, event, description: text } = finding;
+  const place = timeline.findLastIndex((step) => step.event <= event) + 1;
+  return timeline.toSpliced(place, 0, { atUs, event, actor: '', text, mark: 'violation' });
+}

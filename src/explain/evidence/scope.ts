@@ -1,0 +1,99 @@
+/** The part of a run in which the evidence looks for events, and the order in which a full block keeps them. */
+import { lastOf } from '../../base/lists.ts';
+import type { MessageId, NodeId } from '../../contract/index.ts';
+import type { Line } from '../rows/lines.ts';
+import { isAcknowledged, type Subject } from '../subject.ts';
+import { type PathStep, type Paths, stepsIn } from './paths.ts';
+
+/** A full block keeps the lower tiers. Within a tier, it keeps the rows that are nearest in time to the paths. */
+export const Tier = {
+  /** The paths and the violation. These always stay. */
+  path: 0,
+  faultOrError: 1,
+  /** The other events that name the message. */
+  message: 2,
+  /** The events at the place where the message has stopped. */
+  near: 3,
+  far: 4,
+} as const;
+
+export type Tier = (typeof Tier)[keyof typeof Tier];
+
+/** Rows that stay or go together, such as a request and its answer. */
+export interface Candidate {
+  readonly tier: Tier;
+  readonly lines: readonly Line[];
+}
+
+export interface Scope extends Subject {
+  /** The messages of the finding. */
+  readonly followed: readonly MessageId[];
+  /** The entries that the paths show. */
+  readonly shown: ReadonlySet<number>;
+  /** The last step of a missing message, or else the first step in which the two paths are apart. */
+  readonly focusIndex: number;
+  /** The first step of the paths. */
+  readonly startIndex: number;
+  /** Whether an earlier message has reached the target, so that the system worked until the start. */
+  readonly hasWorked: boolean;
+  /** The nodes on the paths, and those of the finding. */
+  readonly nodes: readonly NodeId[];
+  /** The links of the paths. A `near` one is at or after the focus. */
+  readonly links: readonly { readonly ends: readonly [NodeId, NodeId]; readonly isNear: boolean }[];
+  /** From this entry on, the sender has no more part in the finding, unless it is the target. */
+  readonly acknowledgedIndex: number;
+}
+
+/** A finding without paths has its focus at `defaultFocus`. */
+export function scopeOf(
+  subject: Subject,
+  paths: Paths,
+  followed: readonly MessageId[],
+  defaultFocus = Math.max(0, subject.endIndex - 1),
+): Scope {
+  const { graph, finding, path, target, isMissing, endIndex } = subject;
+  const steps = stepsIn(paths);
+  const own = paths.rows.flatMap(({ right }) => right ?? []);
+  const hasStopped = isMissing && own.at(-1)?.kind !== 'report';
+  const apart = paths.rows.find(({ left, right }) => right && left?.index !== right.index)?.right;
+  const focus = isMissing ? own.findLast(({ kind }) => kind !== 'report') : (apart ?? own.at(-1));
+  const isUnread = ({ hop }: PathStep) => hop !== undefined && hop.readIndex === undefined;
+  const links = paths.rows.flatMap(({ left, right }) => {
+    const isNear = !hasStopped || right === undefined || paths.columns === undefined || isUnread(right);
+    return [left, right].flatMap((step) =>
+      step?.kind === 'write' ? { ends: [step.from, step.to] as const, isNear } : [],
+    );
+  });
+  const ends = [target, ...finding.nodes.slice(0, 2), ...steps.flatMap(({ from, to }) => [from, to])];
+  const focusIndex = focus?.index ?? defaultFocus;
+  const outcomeIndex = path && isAcknowledged(graph, path) ? graph.outcomes.get(path.id) : undefined;
+  return {
+    ...subject,
+    followed,
+    shown: new Set(steps.map(({ index }) => index)),
+    focusIndex,
+    startIndex: Math.min(focusIndex, path?.sentIndex ?? 0, ...steps.map(({ index }) => index)),
+    hasWorked: paths.columns !== undefined,
+    nodes: [...new Set(ends.flatMap((node) => [node, graph.processOf(node)]))],
+    links,
+    acknowledgedIndex: outcomeIndex ?? endIndex,
+  };
+}
+
+/** Of several events of one kind, returns the last one before the focus, and the first one after it. */
+export function aroundFocus<Item extends Pick<Line, 'index'>>({ focusIndex }: Scope, items: readonly Item[]): Item[] {
+  const before = items.findLast(({ index }) => index <= focusIndex);
+  const after = items.find(({ index }) => index > focusIndex);
+  return [before, after].filter((item) => item !== undefined);
+}
+
+/** Of several events of one kind, returns the one that is nearest in time to the focus. */
+export function nearestOf<Item extends Pick<Line, 'index'>>(scope: Scope, items: readonly Item[]): Item {
+  const { graph, focusIndex } = scope;
+  const distanceOf = ({ index }: Item) => Math.abs(graph.timeOf(index) - graph.timeOf(focusIndex));
+  return lastOf(aroundFocus(scope, items).sort((one, other) => distanceOf(other) - distanceOf(one)));
+}
+
+export function withCount(scope: Scope, same: readonly Line[]): Line {
+  return { ...nearestOf(scope, same), count: same.length };
+}

@@ -1,0 +1,295 @@
+/**
+ * Selects the writes and the connections around the paths. Writes are grouped by their shape, so that a poll or a
+ * heartbeat takes one row. No rule depends on the name of a command.
+ */
+import { groupBy, lastOf } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
+import { triggerOf } from '../graph/acts.ts';
+import { answerTo, type Connection, connectionsOf, isHttp, isRoutine } from '../graph/connections.ts';
+import { endsProcess } from '../graph/hop-graph.ts';
+import { carriesMessage, endsOf } from '../graph/routes.ts';
+import { type Line, linesAt } from '../rows/lines.ts';
+import { describeWrites, joinedTextOf } from '../rows/writes.ts';
+import { shapeOf } from '../trace/contrast.ts';
+import { commandsOf, promptUs } from '../trace/transfer-text.ts';
+import type { Transfer } from '../trace/transfers.ts';
+import { aroundFocus, type Candidate, nearestOf, type Scope, Tier } from './scope.ts';
+
+/** Returns undefined if the traffic between these nodes does not belong to the evidence at this entry. */
+export function tierOfLink(scope: Scope, one: NodeId, other: NodeId, index: number): Tier | undefined {
+  const { graph, path, target, links, nodes, startIndex, endIndex, acknowledgedIndex, hasWorked } = scope;
+  const ends = [one, other];
+  const has = (node: NodeId | undefined) => node !== undefined && ends.some((end) => graph.isAt(end, node));
+  const own = links.filter((link) => link.ends.every((node) => ends.some((end) => graph.areAlike(end, node))));
+  const isNear = has(target) || own.some((link) => link.isNear);
+  if (index >= endIndex) return undefined;
+  if (has(path?.sender) && !has(target)) {
+    const isUnderWay = (path?.sentIndex ?? 0) <= index && index <= acknowledgedIndex;
+    return isUnderWay ? tierOf(isNear) : undefined;
+  }
+  // Without an earlier message, the subscriptions at the start of the run may be wrong already.
+  if (index < startIndex) return isNear && !hasWorked ? Tier.far : undefined;
+  const isAmongServers = ends.every((end) => !graph.isOnlyClient(end)) && ends.some((end) => nodes.includes(end));
+  return isNear || own.length > 0 || isAmongServers ? tierOf(isNear) : undefined;
+}
+
+function tierOf(isNear: boolean): Tier {
+  return isNear ? Tier.near : Tier.far;
+}
+
+/** The writes that name the finding's messages: retries, acknowledgements, and the hops to other nodes. */
+export function mentionsOf(scope: Scope): readonly Candidate[] {
+  const { graph, path, target, followed, shown, nodes, endIndex } = scope;
+  const hops = [...new Set(followed.flatMap((id) => graph.paths.get(id)?.hops ?? []))];
+  const answers = answersIn(scope, hops);
+  const others = hops.filter((hop) => hop.index < endIndex && !shown.has(hop.index) && !answers.has(hop));
+  // The echo to the sender of a program is just one more write of the fan-out.
+  const isBystander = (node: NodeId, { from, connection }: Transfer) =>
+    !nodes.includes(node) || (node === path?.sender && node !== from && node !== target && connection !== undefined);
+  const roleOf = (node: NodeId, hop: Transfer) => (isBystander(node, hop) ? graph.programOf(node) : node);
+  const kindOf = (hop: Transfer) => `${roleOf(hop.from, hop)} ${roleOf(hop.to, hop)} ${shapeOfWrite(scope, hop)}`;
+  const kinds = groupBy(
+    others.sort((one, other) => one.index - other.index),
+    kindOf,
+  );
+  const ofOthers = kinds.flatMap((same) => {
+    const [first] = same;
+    const isAside = isBystander(first.from, first) || isBystander(first.to, first);
+    // The sentences say which clients have the message.
+    const isFanOut = isAside && graph.isOnlyClient(first.to);
+    const chosen = isAside ? same.filter((hop) => !isFanOut || !isReadAtOnce(scope, hop)).slice(0, 1) : endsOf(same);
+    return chosen.map((hop, nth) => ({
+      tier: isAside ? Tier.far : Tier.message,
+      lines: exchangeOf(scope, hop, {
+        earlier: chosen[nth - 1],
+        count: nth === 1 && same.length > 2 ? same.length : 1,
+      }),
+    }));
+  });
+  const ofPaths = hops
+    .filter(({ index }) => shown.has(index))
+    .map((hop) => answerLines(scope, hop).map((line) => withRequest(scope, line, hop)));
+  const causes = hops.filter(({ index }) => shown.has(index)).map((hop) => requestLines(scope, hop));
+  return [...[...ofPaths, ...causes].map((lines) => ({ tier: Tier.message, lines })), ...ofOthers];
+}
+
+/** A table of two paths has the request, so the row of its answer would lack its context. */
+function withRequest({ followed, hasWorked }: Scope, answer: Line, { ids }: Transfer): Line {
+  const id = ids.find((each) => followed.includes(each));
+  return hasWorked && !answer.text?.includes(`${id}`) ? { ...answer, text: `${answer.text} (after ${id})` } : answer;
+}
+
+function isReadAtOnce({ graph }: Scope, { index, readIndex }: Transfer): boolean {
+  return readIndex !== undefined && graph.timeOf(readIndex) - graph.timeOf(index) <= promptUs;
+}
+
+/** The request that a write of the paths answers, unless it precedes the paths. */
+function requestLines(scope: Scope, hop: Transfer): readonly Line[] {
+  const { graph, followed, shown, startIndex } = scope;
+  const writes = connectionsOf(graph).get(hop.connection)?.writes ?? [];
+  const request = hop.isRequest ? undefined : writes.find((write) => answerTo(graph, write).includes(hop));
+  if (request === undefined || request.index < startIndex || shown.has(request.index)) return [];
+  const shape = shapeOfWrite(scope, request);
+  const isAlike = (write: Transfer) => write.from === request.from && shapeOfWrite(scope, write) === shape;
+  const earlier = graph.transfers.findLast((write) => write.index < request.index && isAlike(write));
+  return [{ index: request.index, text: describeWrites(graph, [request], followed, earlier) }];
+}
+
+/** Beside a state table: the kinds of packets that name a message only after the focus, such as a late answer. */
+export function mentionsAfterFocus(scope: Scope): readonly Candidate[] {
+  const { graph, followed, focusIndex, endIndex } = scope;
+  const hops = followed.flatMap((id) => graph.paths.get(id)?.hops ?? []).sort((one, other) => one.index - other.index);
+  const kinds = groupBy(hops, (hop) => shapeOfWrite(scope, hop));
+  const later = kinds.map(([first]) => first).filter(({ index }) => focusIndex < index && index < endIndex);
+  // Without a rival, the first of these packets shows what a node believed after the loss.
+  const tierOfFirst = followed.length === 1 ? Tier.faultOrError : Tier.message;
+  return later.map(({ index }, nth) => ({ tier: nth === 0 ? tierOfFirst : Tier.message, lines: [{ index }] }));
+}
+
+/** The other requests with their answers, and the writes that no request has caused. */
+export function exchangesOf(scope: Scope): readonly Candidate[] {
+  const { graph, followed, shown } = scope;
+  const tierAt = ({ from, to, index }: Transfer) => tierOfLink(scope, from, to, index);
+  const linkOf = ({ from, to }: Transfer) => `${from} ${to}`;
+  const links = new Set(graph.transfers.filter((write) => tierAt(write) !== undefined).map(linkOf));
+  const onLinks = graph.transfers.filter((write) => links.has(linkOf(write)));
+  const answers = answersIn(scope, onLinks);
+  const isOwn = ({ index, ids }: Transfer) => shown.has(index) || ids.some((id) => followed.includes(id));
+  const writes = onLinks.filter((write) => !answers.has(write));
+  const kindOf = (write: Transfer) =>
+    `${write.from} ${graph.isClient(write.to) ? write.to : graph.programOf(write.to)} ${shapeOfWrite(scope, write)}`;
+  return groupBy(writes, kindOf).flatMap((same) => {
+    const eligible = same.filter((write) => tierAt(write) !== undefined && !isOwn(write));
+    if (same[0].connection === undefined) return packetsOf(scope, eligible, same);
+    // An unusual answer, such as an error, gets a row of its own.
+    const chosen = carriesMessage(graph, same[0])
+      ? otherMessagesOf(scope, eligible)
+      : groupBy(eligible, (request) => shapeOfAnswer(scope, request)).flatMap((alike) => occurrencesOf(scope, alike));
+    return chosen.map(({ write, count, isExtra }) => {
+      const earlier = carriesMessage(graph, write) ? undefined : same[same.indexOf(write) - 1];
+      return {
+        tier: (isExtra ? undefined : tierAt(write)) ?? Tier.far,
+        lines: exchangeOf(scope, write, { earlier, count }),
+      };
+    });
+  });
+}
+
+/**
+ * The states of a protocol say more than its packets. So only the packets of the target count, and of each kind only
+ * the first one after the focus that differs from its predecessor. One with messages comes with the packet that
+ * brought them.
+ */
+function packetsOf(scope: Scope, eligible: readonly Transfer[], same: readonly Transfer[]): readonly Candidate[] {
+  const { graph, target, focusIndex } = scope;
+  const later = eligible.filter(
+    ({ from, to, index }) => index > focusIndex && from !== to && [from, to].includes(target),
+  );
+  for (const write of later.slice(0, maxComparedPackets)) {
+    const earlier = same.findLast(({ index, to }) => index < write.index && to === write.to);
+    if (earlier !== undefined && joinedTextOf(graph, [earlier]) === joinedTextOf(graph, [write])) continue;
+    if (write.ids.length === 0) return [{ tier: Tier.far, lines: exchangeOf(scope, write, { earlier }) }];
+    const [input] = graph.readAt(triggerOf(graph, graph.at(write.index).event) ?? -1);
+    return [{ tier: Tier.near, lines: linesAt(input?.ids.length ? input.index : undefined, write.index) }];
+  }
+  return [];
+}
+
+const maxComparedPackets = 100;
+
+interface Occurrence {
+  readonly write: Transfer;
+  readonly count?: number;
+  /** Whether another row of this shape says more. */
+  readonly isExtra?: boolean;
+}
+
+/**
+ * Of the writes with other messages, returns the next one to the target, which shows whether its link still works.
+ * Elsewhere, only a write that is concurrent with the focus matters, or one that begins a lasting connection.
+ */
+function otherMessagesOf(scope: Scope, writes: readonly Transfer[]): readonly Occurrence[] {
+  const { graph, target, focusIndex } = scope;
+  const isTelling = ({ to, index, connection: id }: Transfer) => {
+    if (graph.isAt(to, target)) return index > focusIndex;
+    const connection = connectionsOf(graph).get(id);
+    const isFirst =
+      connection?.writes[0]?.index === index && !isHttp(graph, connection) && !isRoutine(graph, connection);
+    return isFirst || Math.abs(graph.timeOf(index) - graph.timeOf(focusIndex)) <= concurrentUs;
+  };
+  const telling = writes.filter(isTelling);
+  return telling.length === 0 ? [] : [{ write: nearestOf(scope, telling) }];
+}
+
+/** About the time that a server needs for a request. */
+const concurrentUs = 20_000;
+
+/**
+ * A request that stays the same is shown once. One that changes, such as a poll with a cursor, is shown before the
+ * focus, after it, and when it next changes.
+ */
+function occurrencesOf(scope: Scope, alike: readonly Transfer[]): readonly Occurrence[] {
+  const textOf = (write: Transfer) => joinedTextOf(scope.graph, [write]);
+  const around = aroundFocus(scope, alike);
+  const last = lastOf(around);
+  const changed = alike.find((write) => write.index > last.index && textOf(write) !== textOf(last));
+  const isSameAsLast = (write: Transfer) => textOf(write) === textOf(last) && write.connection === last.connection;
+  const chosen = [...around.filter((write) => write === last || !isSameAsLast(write)), ...(changed ? [changed] : [])];
+  return chosen.map((write) => {
+    const count = write === last && alike.length > chosen.length ? alike.length : 1;
+    return { write, count, isExtra: write !== last && write.connection === last.connection };
+  });
+}
+
+interface Repetition {
+  readonly earlier?: Transfer | undefined;
+  readonly count?: number | undefined;
+}
+
+function exchangeOf(scope: Scope, write: Transfer, { earlier, count }: Repetition): Line[] {
+  const text = describeWrites(scope.graph, [write], scope.followed, earlier);
+  return [{ index: write.index, text, count }, ...answerLines(scope, write)];
+}
+
+function answerLines({ graph, followed, shown, endIndex }: Scope, request: Transfer): Line[] {
+  const whole = answerTo(graph, request);
+  const answer = whole.filter(({ index }) => !shown.has(index));
+  const [first] = answer;
+  if (first === undefined || first.index >= endIndex || joinedTextOf(graph, answer) === '') return [];
+  return [{ index: first.index, text: describeWrites(graph, answer, answer.length < whole.length ? [] : followed) }];
+}
+
+function answersIn({ graph }: Scope, writes: readonly Transfer[]): ReadonlySet<Transfer> {
+  return new Set(writes.flatMap((write) => answerTo(graph, write)));
+}
+
+/** So many characters of a command with a message name that command. The rest varies with the number of messages. */
+const commandLength = 24;
+
+function shapeOfWrite({ graph }: Scope, write: Transfer): string {
+  if (!(write.content instanceof Uint8Array)) return `${write.content.kind} ${write.ids.length > 0}`;
+  const shapes = commandsOf(graph, write).map(({ text }) => {
+    const hasMessage = write.ids.some((id) => text.includes(id));
+    return shapeOf(text).slice(0, hasMessage ? commandLength : undefined);
+  });
+  return [...new Set(shapes)].join();
+}
+
+function shapeOfAnswer(scope: Scope, request: Transfer): string {
+  const answer = answerTo(scope.graph, request);
+  const [first] = answer;
+  if (first === undefined) return 'none';
+  return answer.some(({ ids }) => ids.length > 0) ? 'messages' : shapeOfWrite(scope, first).slice(0, commandLength);
+}
+
+/** The reconnects, the errors of sockets, and the ends of connections that were in use. */
+export function connectionEventsOf(scope: Scope): readonly Candidate[] {
+  const { graph } = scope;
+  const links = groupBy(
+    [...connectionsOf(graph).values()],
+    (each) => `${each.opener} ${graph.programOf(each.acceptor)}`,
+  );
+  // An HTTP request implies its connection.
+  const reconnects = links.flatMap((same) =>
+    same.slice(1).filter((each) => !isHttp(graph, each) && !isRoutine(graph, each)),
+  );
+  // The side that notices an error second adds nothing.
+  const isError = (index: number) => graph.at(index).name === 'error';
+  const errors = links.flat().flatMap(({ indices }) => indices.find(isError) ?? []);
+  const refusals = graph.entries.flatMap(({ what, name, detail }, index) =>
+    what === 'socket' && name === 'error' && !connectionsOf(graph).has(detail.connection) ? index : [],
+  );
+  const ends = links.flat().flatMap((each) => (isRoutine(graph, each) ? [] : (firstCloseOf(scope, each) ?? [])));
+  const indices = [...new Set([...reconnects.map(({ openIndex }) => openIndex), ...ends, ...errors, ...refusals])];
+  const events = indices
+    .sort((one, other) => one - other)
+    .flatMap((index) => {
+      const { node, other } = graph.at(index);
+      const tier = tierOfLink(scope, node, other, index);
+      return tier === undefined ? [] : { index, tier };
+    });
+  const kindOf = ({ index }: Line) => {
+    const entry = graph.at(index);
+    const errno = entry.what === 'socket' && entry.name === 'error' ? entry.detail.errno : '';
+    return `${entry.node} ${entry.other} ${entry.name} ${errno}`;
+  };
+  return groupBy(events, kindOf).map((same) => {
+    const { index, tier } = nearestOf(scope, same);
+    // The count includes the routine connections.
+    const calls = same.length === 1 ? [index] : graph.indicesOf(graph.at(index).node, 0, scope.endIndex);
+    const alike = calls.filter(
+      (each) => graph.at(each).what === 'socket' && kindOf({ index: each }) === kindOf({ index }),
+    );
+    return { tier, lines: [{ index, count: alike.length }] };
+  });
+}
+
+/** The first call that closes the connection or notices its end. The closes of a process that ends do not count. */
+function firstCloseOf({ graph }: Scope, { indices }: Connection): number | undefined {
+  return indices.find((index) => {
+    const { name = '', node, event } = graph.at(index);
+    if (!['close', 'eof', 'error'].includes(name)) return false;
+    const inEvent = graph.indicesOf(graph.processOf(node), graph.endOf(event - 1), graph.endOf(event));
+    return !inEvent.some((each) => endsProcess(graph.at(each)));
+  });
+}

@@ -1,0 +1,98 @@
+/** Describes socket writes and packets. The text of each message is replaced by its id. */
+import { itemAt, lastOf } from '../../base/lists.ts';
+import type { MessageId } from '../../contract/index.ts';
+import type { EntryOf } from '../../simulator/index.ts';
+import type { HopGraph } from '../graph/hop-graph.ts';
+import { textCountIn } from '../graph/routes.ts';
+import { contrast } from '../trace/contrast.ts';
+import { countBytes } from '../trace/describe.ts';
+import { textOf } from '../trace/transfer-text.ts';
+import type { Transfer } from '../trace/transfers.ts';
+
+import { packetTextOf } from './packets.ts';
+
+/** Two or three lines of a row. */
+export const maxTextLength = 140;
+/** A write with more messages gets their count, and less of its text. */
+const maxListedIds = 3;
+
+export const lossPhrases: Readonly<Record<EntryOf<'lost'>['name'], string>> = {
+  drop: 'dropped by the network',
+  cut: 'lost to a partition',
+  down: 'lost, because the receiver is down',
+  'sender-down': "lost in the sender's crash",
+  'grey-drop': 'dropped by a grey link',
+  'tail-drop': 'dropped by a full buffer',
+};
+
+/**
+ * Describes consecutive writes as one, such as `PUBLISH general c1-2`. Each value that differs in the `earlier` write
+ * shows both values. The text names a followed message even if the decoder cuts that off.
+ */
+export function describeWrites(
+  graph: HopGraph,
+  writes: readonly Transfer[],
+  followed: readonly MessageId[],
+  earlier?: Transfer,
+  owner?: MessageId,
+): string {
+  const first = itemAt(writes, 0);
+  const whole = joinedTextOf(graph, writes);
+  if (whole === '') return describeEmpty(first);
+  const ids = [...new Set(writes.flatMap((write) => write.ids))];
+  const isLong = ids.length > maxListedIds;
+  const text = contrast(whole, {
+    earlier: earlier && !isLong ? textOfWrite(graph, earlier) : undefined,
+    owner,
+    keep: isLong ? followed : [...followed, ...ids],
+    maxLength: isLong ? maxTextLength / 2 : maxTextLength,
+  });
+  // An acknowledgement in the same write may have the id of a followed message, and not its text.
+  const isCarried = (id: MessageId) => {
+    const path = isLong && followed.includes(id) ? graph.paths.get(id) : undefined;
+    return path === undefined || writes.some((write) => textCountIn(graph, path, write) > 0);
+  };
+  const isComplete = !isLong && ids.every((id) => text.includes(id));
+  return `${isComplete ? text : `${text} (${listIds(ids.filter(isCarried), followed)})`}${describeLoss(graph, first)}`;
+}
+
+/** The decoders read this many writes of a long answer. */
+const maxDecodedWrites = 20;
+
+export function joinedTextOf(graph: HopGraph, writes: readonly Transfer[]): string {
+  return writes
+    .slice(0, maxDecodedWrites)
+    .flatMap((write) => textOfWrite(graph, write) || [])
+    .join('; ');
+}
+
+function textOfWrite(graph: HopGraph, write: Transfer): string {
+  const { content } = write;
+  // The packet of a program is a UDP datagram, which has a decoder.
+  return content instanceof Uint8Array || graph.trace.runsPrograms
+    ? textOf(graph, write)
+    : packetTextOf(graph, content);
+}
+
+function describeEmpty({ content }: Transfer): string {
+  if (!(content instanceof Uint8Array)) return content.kind;
+  return Buffer.from(content).toString() === '0\r\n\r\n' ? 'ends the response' : countBytes(content.length);
+}
+
+function describeLoss(graph: HopGraph, { faults, reads, readIndex }: Transfer): string {
+  if (readIndex !== undefined) return '';
+  const loss = faults.map((index) => graph.at(index)).find((entry) => entry.what === 'lost');
+  if (loss !== undefined) return `, ${lossPhrases[loss.name]}`;
+  if (reads.length > 0) return ', read only in part';
+  return graph.trace.endsEarly ? ', not read yet' : ', never read';
+}
+
+/** Such as `c1-1, c1-2`, or `16 messages from c1-2 to c2-9, without c1-1`. */
+export function listIds(ids: readonly MessageId[], followed: readonly MessageId[]): string {
+  const distinct = [...new Set(ids)];
+  if (distinct.length <= maxListedIds) return distinct.join(', ');
+  const all = `${distinct.length} messages from ${distinct[0]} to ${lastOf(distinct)}`;
+  const named = distinct.filter((id) => followed.includes(id));
+  if (named.length > 0) return `${all}, with ${named.join(' before ')}`;
+  return followed.length === 1 ? `${all}, without ${followed[0]}` : all;
+}

@@ -1,0 +1,63 @@
+/** The evidence for a finding as JSON, in the report of a shard. `run/evidence.ts` documents the fields. */
+
+import { z } from 'zod';
+import { countSchema, textsSchema } from './totals/schemas.ts';
+
+const sourceLineSchema = z.object({ file: z.string(), line: countSchema });
+
+export const stepSchema = z.object({
+  atUs: countSchema,
+  event: countSchema,
+  actor: z.string().describe('such as `server`, or `c1 → server`'),
+  text: z.string(),
+  source: sourceLineSchema.optional().describe('the line of the project that made the call'),
+  mark: z.enum(['fault', 'violation']).optional(),
+  nodes: z.array(countSchema).optional(),
+  index: z.int().optional(),
+});
+
+const ranked = { rank: countSchema.describe('a full block leaves out the highest rank first') };
+
+export const custodySchema = z.object({ node: z.string(), text: z.string() });
+
+export const codeFrameSchema = z.object({
+  source: sourceLineSchema,
+  lines: z.array(z.object({ line: countSchema, text: z.string() })),
+});
+
+const stateRowSchema = z.strictObject({
+  atUs: countSchema,
+  event: countSchema,
+  text: z.string(),
+  change: z.string(),
+  rankOfCells: countSchema,
+  cells: z
+    .array(z.strictObject({ isDown: z.boolean(), values: textsSchema }))
+    .describe('one cell for each node, with one shortened value for each field'),
+  ...ranked,
+});
+
+export const stateTableSchema = z.strictObject({
+  nodes: textsSchema,
+  messages: textsSchema.describe('the ids of two messages that compete, or of one that is lost'),
+  fields: textsSchema.describe('the paths of the fields of `state()`'),
+  rows: z.array(stateRowSchema),
+});
+
+export const evidenceSchema = z.object({
+  sentences: textsSchema,
+  paths: z
+    .object({
+      columns: textsSchema,
+      rows: z.array(stepSchema.extend({ cells: textsSchema, fault: z.string().optional() })),
+    })
+    .optional(),
+  steps: z.array(stepSchema.extend({ ...ranked, fault: z.string().optional() })),
+  custody: z.array(custodySchema.extend(ranked)),
+  connections: z.array(z.object({ text: z.string(), requests: z.array(stepSchema), ...ranked })),
+  stateTable: stateTableSchema.optional(),
+  codeFrame: codeFrameSchema.optional(),
+  fix: z.string().optional(),
+  missing: z.string().optional(),
+  between: textsSchema.optional(),
+});

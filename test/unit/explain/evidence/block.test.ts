@@ -1,0 +1,123 @@
+import { describe, expect, it } from 'vitest';
+import { blockOf } from '../../../../src/report/block.ts';
+import { findingJson } from '../../../../src/report/json.ts';
+import { widestOf } from '../../../../src/report/width.ts';
+import { failureReportOf } from '../../../../src/run/index.ts';
+import { expectInOrder, factsOf, printedBlockOf } from '../../../support/block.ts';
+import { lost, missed, reportOf, type Steps } from '../../../support/chat-evidence.ts';
+import {
+  asked,
+  c2,
+  c3,
+  db,
+  first,
+  losesWrite,
+  message,
+  outage,
+  passed,
+  powerCycle,
+  prints,
+  restart,
+  server,
+  text,
+  uploaded,
+  writes,
+} from '../../../support/chat-trace.ts';
+import { linesOf } from '../../../support/summary.ts';
+import type { PartialEntry as Entry } from '../../../support/trace.ts';
+
+describe('a block with too many rows', () => {
+  const words = [...'abcdefghijklmnopqrst'].map((letter) => letter.repeat(5));
+  const chatter = words.flatMap((word) => [...first.asks(`get ${word}`), ...first.answers(`has ${word} `.repeat(12))]);
+  const error = `Error: ${'the pool has no connection left, '.repeat(4)}so the row is dropped`;
+  const late = [...outage(c3), prints(`${error}\n`, db)];
+  const full = reportOf([passed('c1-1'), uploaded('c1-2'), chatter, late], missed);
+  const block = blockOf(full);
+
+  it('has at most 40 lines and 100 columns, and leaves two lines for its command', () => {
+    const lines = printedBlockOf(full).split('\n');
+    expect(lines.length).toBeLessThanOrEqual(38);
+    expect(widestOf(lines)).toBeLessThanOrEqual(100);
+  });
+
+  it('keeps its paths, its faults and its whole errors, and counts the other rows', () => {
+    expectInOrder(factsOf(block), /^server → c2 .* never$/, /^! c3 goes offline/, new RegExp(error));
+    expect(block.omitted).toBe(full.evidence!.steps.length - block.steps.length);
+    expect(printedBlockOf(full)).toContain(`${block.omitted} more rows`);
+  });
+
+  it('keeps all rows if it is verbose', () => {
+    for (const word of words) expect(printedBlockOf(full, true)).toContain(`get ${word}`);
+    expect(blockOf(full, [], true).omitted).toBe(0);
+  });
+
+  it('counts the repetitions of a fault', () => {
+    const crashes = Array.from({ length: 40 }, () => restart(server)).flat();
+    const facts = factsOf(blockOf(reportOf([crashes, asked('c1-2'), outage(c2), crashes], missed)));
+    expectInOrder(facts, /^! server crashes/, /^! c2 goes offline/, /^! server crashes.* of 80/);
+    expect(facts.match(/^!/gm)).toHaveLength(3);
+  });
+});
+
+it.each<[string, Steps]>([
+  ['a message', []],
+  ['after a pause', [{ what: 'pause' }]],
+  ['after a slow handler', [{ what: 'degrade', name: 'slow-handler', node: c2, detail: {} }]],
+  ['after a crash and a disconnect', [restart(server), outage(c2), restart(server)]],
+  [
+    'a message',
+    [
+      { what: 'exit-reason', detail: 'code 1' },
+      { what: 'crash', name: 'exit' },
+    ],
+  ],
+])('the title names only the faults that happened: %s', (end, faults) => {
+  expect(blockOf(reportOf([uploaded('c1-2'), ...faults], missed)).title).toMatch(new RegExp(` ${end}$`));
+});
+
+it('the title names a fault that only the paths show', () => {
+  const drop: Entry = { what: 'lost', name: 'drop', other: c2, detail: { kind: 'show', message: message('c1-2') } };
+  const block = blockOf(reportOf([passed('c1-1'), uploaded('c1-2'), drop], missed));
+  expect(block.paths?.rows).toContainEqual(expect.objectContaining({ mark: 'fault' }));
+  expect(block.title).toMatch(/after packet loss$/);
+});
+
+it('of many power losses, shows the one that took the message', () => {
+  const later = [1, 2, 3].map(() => powerCycle(server));
+  const steps = [uploaded('c1-2'), powerCycle(server), writes(text('c1-2')), losesWrite('c1-2'), ...later];
+  expect(factsOf(blockOf(reportOf(steps, lost)))).toMatch(/^! server loses power.* c1-2/m);
+});
+
+it('names each changed setting with both values', () => {
+  const changedSettings = [{ name: 'tries', value: 1, ofSystem: 50 }];
+  expect(factsOf(blockOf(reportOf([uploaded('c1-2')], missed, { changedSettings })))).toMatch(
+    /changed .*tries\D+50\D+1$/m,
+  );
+});
+
+describe('`Missing`', () => {
+  const steps = [uploaded('c1-2'), restart(server)];
+  const complete = reportOf(steps, missed);
+
+  it('is absent if the trace is complete', () => {
+    expect(linesOf(blockOf(complete), 'Missing')).toEqual([]);
+  });
+
+  it.each([
+    [{ lacksRecords: true }, /^source lines, .* interrupted/],
+    [{ lacksRecords: true, runsPrograms: false }, /^source lines and states/],
+    [{ firstEvent: 3 }, /before event 3/],
+  ])('says what a trace with %j lacks, below the other facts', (ofTrace, missing) => {
+    const block = blockOf(reportOf(steps, missed, ofTrace));
+    expect(linesOf(block, 'Missing')).toEqual([expect.stringMatching(missing)]);
+    expect(factsOf(block)).toContain('server crashes');
+  });
+
+  it.each([
+    ['the trace ends before the finding', reportOf(steps, missed, { lastEvent: 2 }), /^all events.* too long/],
+    ['an interrupt has prevented the trace', failureReportOf(complete, complete.finding), /^all events.* interrupted/],
+  ])('names all events if %s, also in JSON', (_, report, missing) => {
+    expect(linesOf(blockOf(report), 'Missing')).toEqual([expect.stringMatching(missing)]);
+    expect(findingJson(report, undefined).missing).toMatch(missing);
+  });
+});

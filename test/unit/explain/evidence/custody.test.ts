@@ -1,0 +1,84 @@
+import { expect, it } from 'vitest';
+import { expectInOrder } from '../../../support/block.ts';
+import { evidenceOf, factsAfter, lost, type Steps } from '../../../support/chat-evidence.ts';
+import {
+  acknowledged,
+  disk,
+  idle,
+  losesWrite,
+  restart,
+  server,
+  text,
+  uploaded,
+  writes,
+} from '../../../support/chat-trace.ts';
+import type { PartialEntry as Entry } from '../../../support/trace.ts';
+
+const stored = writes(text('c1-2'));
+const synced = disk('sync', 'log');
+const state = (...log: string[]): Entry => ({ what: 'state', detail: { log } });
+
+/** The lines of custody, in which each time is `T`. */
+function custodyAfter(...steps: Steps): readonly string[] {
+  const { custody } = evidenceOf([uploaded('c1-2'), acknowledged('c1-2'), ...steps, idle], lost);
+  return custody.map(({ node, text }) => `${node} ${text}`.trim().replace(/[\d.]+s\b/g, 'T'));
+}
+
+it.each<[string, Steps, RegExp]>([
+  ['is not synced', [stored, restart(server)], /bytes in log from T \(not synced\)$/],
+  [
+    'has its id split between two writes',
+    [writes('c1'), disk('write', 'log', 102, Buffer.from('-2 some words'))],
+    /bytes in log/,
+  ],
+  ['is synced', [stored, synced], /\(synced at T\)$/],
+  ['is written after the sync was issued', [stored, { ...synced, cause: 1 }], /\(not synced\)$/],
+  ['fails to sync', [stored, { ...synced, detail: 'io' }], /sync failed/],
+  ['fails to be written', [{ ...stored, detail: 'full' }], /write to log that failed/],
+  ['is truncated', [stored, disk('truncate', 'log', 100)], /to T, .* truncated$/],
+  ['is spared by a truncation', [stored, disk('truncate', 'log', 200)], /\(not synced\)$/],
+  ['is deleted under a new name', [stored, disk('rename', 'log', 'old'), disk('remove', 'old')], /deleted$/],
+  ['is overwritten', [stored, writes('other')], /overwritten$/],
+  ['is on a disk that is wiped', [stored, { what: 'wipe' }], /wiped$/],
+  ['is in two files', [stored, writes(text('c1-2'), 'wal'), losesWrite('c1-2')], /log .* power loss .*; .* wal [^,]*$/],
+  ['enters a state', [state(), state('c1-2'), state('c1-2', 'c1-3')], /in `log` from T$/],
+  ['leaves a state', [state('c1-2'), state()], /in `log` from T to T$/],
+  ['enters a state again', [state('c1-2'), state(), state('c1-2')], /from T to T; in `log` from T$/],
+  ['is in a state twice', [state('c1-2'), state('c1-2', 'c1-2')], /twice from T/],
+  ['is in the state of a process that crashes', [state('c1-2'), restart(server)], /until its process ended at T$/],
+  ['may be in the omitted part of a state', [state('c1-2'), state('‹40 more›', 'c1-3')], /in `log` from T$/],
+])('has one line for a server at which the message %s', (_, steps, line) => {
+  expect(custodyAfter(...steps).filter((each) => each.startsWith('server had c1-2 '))).toEqual([
+    expect.stringMatching(line),
+  ]);
+});
+
+it('has the times at which the message entered and left', () => {
+  const steps = [uploaded('c1-2'), { ...state('c1-2'), atUs: 2e6 }, { ...state(), atUs: 3e6 }];
+  expectInOrder(factsAfter(steps, lost), /^server .*log loses c1-2/, /^server had c1-2 .* from 2.000s to 3.000s/);
+});
+
+it('counts the snapshots of a file as one period', () => {
+  const snapshot = [writes(text('c1-2'), 'new'), disk('sync', 'new'), disk('rename', 'new', 'state')];
+  expect(custodyAfter(snapshot, snapshot, snapshot)).toEqual([
+    expect.stringMatching(/in state from T \(synced at T\)$/),
+  ]);
+});
+
+it('says that no write had the id, which also holds for an encoded message', () => {
+  const absence = expect.stringMatching(/^No write .* the id c1-2/);
+  expect(custodyAfter(restart(server))).toEqual([absence]);
+  expect(custodyAfter(writes('3f9a1c'), restart(server))).toEqual([absence]);
+  expect(custodyAfter(stored)).not.toContainEqual(absence);
+});
+
+it('does not say so if the trace lacks the first events', () => {
+  expect(evidenceOf([uploaded('c1-2'), restart(server)], lost, { firstEvent: 1 }).custody).toEqual([]);
+});
+
+it('does not say that a power loss took a message that another file still has', () => {
+  const lossAfter = (...steps: Steps) =>
+    /^! .*/m.exec(factsAfter([uploaded('c1-2'), ...steps, losesWrite('c1-2')], lost));
+  expect(lossAfter(stored)?.[0]).toContain('c1-2');
+  expect(lossAfter(stored, writes(text('c1-2'), 'wal'))?.[0]).not.toContain('c1-2');
+});

@@ -1,0 +1,169 @@
+import { describe, expect, it } from 'vitest';
+import { makeMessage } from '../../../../src/contract/index.ts';
+import { expectInOrder } from '../../../support/block.ts';
+import { evidenceOf, factsAfter, lost, missed, type Steps, stuck } from '../../../support/chat-evidence.ts';
+import {
+  asked,
+  c1,
+  c2,
+  db,
+  delivers,
+  first,
+  idle,
+  operation,
+  outage,
+  passed,
+  reader,
+  reconnect,
+  report,
+  restart,
+  second,
+  sender,
+  server,
+  socket,
+  text,
+  uploaded,
+} from '../../../support/chat-trace.ts';
+import type { PartialEntry as Entry } from '../../../support/trace.ts';
+
+const backend = socket(server, db);
+const pings = (on: typeof first) => Array.from({ length: 5 }, () => [...on.asks('ping'), ...on.answers('pong')]).flat();
+
+describe('what else happened', () => {
+  it('has the cursor of a reconnect with its earlier value, its answer, and one row for all heartbeats', () => {
+    const back = [...reconnect, ...second.answers('nothing new')];
+    const facts = factsAfter([passed('c1-1'), outage(c2), uploaded('c1-2'), back, pings(second)], missed);
+    expectInOrder(facts, /^! c2 goes offline, until/, /^c2 → server subscribe general after 2.*was 0/, /nothing new/);
+    expect(facts.match(/ping.*/g)).toEqual([expect.stringContaining('of 5')]);
+  });
+
+  it('has the answer to a message that goes no further', () => {
+    const rejected = [backend.connect, ...backend.asks(text('c1-2')), ...backend.answers('-ERR out of memory\r\n')];
+    expectInOrder(factsAfter([uploaded('c1-2'), rejected], lost), /^server → db c1-2/, /^db → server .*out of memory/);
+  });
+
+  it('has the final read, and the query behind it', () => {
+    const history = socket(reader, server);
+    const stored = [backend.connect, ...uploaded('c1-2'), ...backend.asks(`RPUSH ${text('c1-2')}`), ...restart(db)];
+    const again = socket(server, db, 2);
+    const query = [again.connect, ...again.asks('LRANGE log'), ...again.answers('empty')];
+    const facts = factsAfter([stored, history.connect, history.asks('history'), query, history.answers('none')], lost);
+    expectInOrder(facts, /^! db crashes/, /^reader → server history/, /LRANGE log/, /^db → server empty/, /none/);
+  });
+
+  it('has the request with which a worker takes a job, and its crash', () => {
+    const steps = [first.asks('BRPOP jobs'), uploaded('c1-2'), first.answers(text('c1-2')), restart(c2)];
+    const facts = factsAfter(steps, { ...lost, nodes: [c1] });
+    expectInOrder(facts, /^c2 → server BRPOP/, /^server → c2 c1-2/, /^! c2 crashes/);
+  });
+
+  it('has the end of the connection on which a write was never read', () => {
+    const steps = [sender.call(server, 'close'), asked('c1-2'), sender.write(c1, text('c1-2'))];
+    const facts = factsAfter(steps, { ...lost, nodes: [c1] });
+    expectInOrder(facts, /^server closes its connection to c1/, /^c1 → server c1-2, never read/);
+  });
+
+  it('has the last leave and join', () => {
+    const changes = ['leave', 'join'].map((kind) => operation(c1, { kind, room: 'general', request: kind }));
+    expectInOrder(factsAfter([changes, asked('c1-2')], missed), /^c1 .*leave general/, /^c1 .*join general/, /c1-2/);
+  });
+
+  it('has the edit that a list has shown before it steps back', () => {
+    const shows = (words: string) => {
+      const entries = [{ message: makeMessage('c1-1', words) }];
+      return report(c2, 'listed', 'general', { keptAbove: 0, keptBelow: 0, entries });
+    };
+    const edits = Array.from({ length: 10 }, (_, nth) => {
+      const request = `c1-edit-${nth}`;
+      const edit = { kind: 'edit', room: 'general', messageId: 'c1-1', request, text: `c1-1 ${request}` };
+      return [operation(c1, edit), ...sender.asks(edit.text), ...first.answers(edit.text), shows(request)];
+    });
+    const reverted = {
+      kind: 'reverted',
+      messageId: 'c1-1',
+      related: 'c1-edit-9',
+      room: 'general',
+      nodes: [c2],
+    } as const;
+    const facts = factsAfter([passed('c1-1'), ...edits, shows('some words')], reverted);
+    expectInOrder(facts, /^c2 shows \[the edit c1-edit-9/, /^✗ c2 shows \[the original of c1-1/);
+  });
+
+  it('has the causes of an event, if the finding has no message', () => {
+    const vote: Entry = { what: 'receive', other: c1, detail: { kind: 'vote' } };
+    const inOneEvent = [vote, report(server, 'becameLeader', 1, 2)].map((entry) => ({ ...entry, event: 100 }));
+    const facts = factsAfter([inOneEvent], { nodes: [server] });
+    expectInOrder(facts, /^server receives vote/, /^✗ server becomes the leader/);
+  });
+
+  it('has one row for a crash loop, and the input before its first exit', () => {
+    const exit: Entry[] = [
+      { what: 'exit-reason', detail: 'bad JSON' },
+      { what: 'crash', name: 'exit' },
+      { what: 'boot' },
+    ];
+    const facts = factsAfter([sender.asks('{"say":'), exit, exit, exit], stuck);
+    expectInOrder(facts, /^c1 → server \{"say":/, /^! server ends with bad JSON.*of 3/);
+    expect(facts.match(/^!/gm)).toHaveLength(1);
+  });
+
+  it('has a successful exit only if it comes after the first message', () => {
+    const exit: Entry = { what: 'exit-reason', node: db, detail: 'exit code 0' };
+    expect(factsAfter([passed('c1-1'), exit, idle], stuck)).toContain('db ends with exit code 0');
+    expect(factsAfter([exit, passed('c1-1'), idle], stuck)).not.toContain('exit code 0');
+  });
+});
+
+describe('the requests of an ended connection', () => {
+  const notesAfter = (...steps: Steps) =>
+    evidenceOf([passed('c1-1'), idle, ...steps, uploaded('c1-2'), idle], stuck).connections.map(
+      ({ text, requests }) => ({
+        text,
+        requests: requests.map((request) => request.text),
+      }),
+    );
+  const unrepeated = {
+    text: expect.stringMatching(/^c2 wrote .* no later one/),
+    requests: ['subscribe general after 0'],
+  };
+
+  it('are listed if no connection follows', () => {
+    expect(notesAfter(first.call(c2, 'close'))).toEqual([unrepeated]);
+  });
+
+  it('are listed if the next connection has only heartbeats', () => {
+    expect(notesAfter(first.call(c2, 'error', { errno: 'ECONNRESET' }), second.connect, pings(second))).toEqual([
+      unrepeated,
+    ]);
+  });
+
+  it('are not listed if the next connection has them with another cursor', () => {
+    expect(notesAfter(reconnect)).toEqual([]);
+  });
+
+  it('are not listed if the next connection has them with a further word', () => {
+    const again = second.asks('subscribe general after 0 with token');
+    expect(notesAfter(first.call(c2, 'close'), second.connect, again)).toEqual([]);
+  });
+
+  it('are not listed if a message has arrived without them', () => {
+    expect(notesAfter(first.call(c2, 'close'), second.connect, second.asks('resume'), passed('c1-0', second))).toEqual(
+      [],
+    );
+  });
+
+  it('are listed between servers too', () => {
+    const listener = socket(server, db, 2);
+    const stored = (id: string) => [...uploaded(id), ...backend.asks(text(id))];
+    const relayed = [...listener.answers(text('c1-1')), ...first.answers(text('c1-1')), delivers(c2, 'c1-1')];
+    const healthy = [
+      backend.connect,
+      listener.connect,
+      ...listener.asks('listen general'),
+      ...stored('c1-1'),
+      ...relayed,
+    ];
+    const facts = factsAfter([healthy, idle, listener.call(server, 'close'), stored('c1-2'), idle], stuck);
+    expectInOrder(facts, /^db → server .* never$/, /^server wrote .* to db .*listen general/);
+  });
+});
