@@ -272,7 +272,7 @@ export class ProgramDiagnosis implements Diagnosis {
         const peer = defined(this.#nodes[connection.peer - 1], 'the peer');
         const ids = getOrCreate(idsByNode, peer.id, () => new Set(peer.status.connections().map((each) => each.id)));
         if (ids.has(connection.id)) continue;
-        const reason = `${name} waits on a dead connection that ${peer.name} no longer has`;
+        const reason = `${name} has a half-open connection to ${peer.name}`;
         return { cause: 'dead-connection', nodes: [id, peer.id], reason };
       }
     }

@@ -61,9 +61,10 @@ export function connectionNotesOf(scope: Scope, ended: readonly EndedConnection[
 }
 
 function unseenEndNote(scope: Scope, { opener, acceptor, endIndex, commands }: EndedConnection): ConnectionNote {
-  const { nameOf } = scope.graph;
-  const ending = `ended there at ${formatTime(scope.graph.timeOf(endIndex))}`;
-  const text = `${nameOf(opener)}'s connection to ${nameOf(acceptor)} ${ending}, but no FIN or RST reached ${nameOf(opener)}. Its last request:`;
+  const { graph } = scope;
+  const lastTime = formatTime(graph.timeOf(scope.endIndex - 1));
+  const ending = `A connection to ${graph.nameOf(acceptor)} ended there at ${formatTime(graph.timeOf(endIndex))}`;
+  const text = `${ending}, but no FIN or RST reached ${graph.nameOf(opener)} on it by ${lastTime}. Its last request:`;
   return { text, requests: [stepOfCommand(scope, lastOf(commands))] };
 }
 

@@ -225,7 +225,9 @@ export function triggersOf(scope: Scope): readonly Candidate[] {
     const readIndex = graph.indicesOf(node, since, index).findLast((each) => graph.readAt(each).length > 0);
     return linesAt(graph.readAt(readIndex ?? -1).at(-1)?.index);
   });
-  const isInNode = finding.kind !== 'stuck' && (path === undefined || !graph.isClient(target));
+  // At a client, the message's path leads to a delivery, but not to an acknowledgement.
+  const isOffPath = path === undefined || !graph.isClient(target) || finding.kind === 'not-durable';
+  const isInNode = finding.kind !== 'stuck' && isOffPath;
   const chain = isInNode && endIndex > 0 ? causesOf(scope, finding.event, path === undefined ? maxReports : 1) : [];
   return candidates(Tier.message, [...inputs, ...chain]);
 }

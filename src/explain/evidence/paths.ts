@@ -106,7 +106,11 @@ function twoCopies(subject: MessageSubject): Paths | undefined {
   const taken = right.flatMap(({ hop }) => hop ?? []);
   // The two copies share each write that has both.
   const single = taken.filter((hop) => textCountIn(graph, path, hop) < 2 || first.index !== second.index);
-  return { columns: ['1st copy', '2nd copy'], rows: align(stepsTo(graph, path, first, single), right) };
+  const left = stepsTo(graph, path, first, single);
+  // Both copies have one request, so its distance from a retry says nothing.
+  const hasRequest = left.some(({ kind }) => kind === 'request');
+  const ofSecond = right.filter(({ kind }) => hasRequest || kind !== 'request');
+  return { columns: ['1st copy', '2nd copy'], rows: align(left, ofSecond) };
 }
 
 function twoMessages(subject: MessageSubject, other: MessagePath): Paths | undefined {

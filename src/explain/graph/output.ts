@@ -22,7 +22,7 @@ const errorName = /[a-z](Error|Exception)\b/;
 
 /** The lines of a traceback that are neither a frame nor its error. Go prints a function before its frame. */
 const tracebackFiller =
-  /^\W*$|^goroutine \d|^created by |^(panic|[\w/]+\.\S+)\(.*\)$|^stack ?(back)?trace:$|^#\d+ \{main}$|^note: .*_BACKTRACE=/i;
+  /^\W*$|^goroutine \d|^created by |^(panic|[\w/]+\.\S+)\(.*\)$|^stack ?(back)?trace:$|^#\d+ \{main}$|^note: .*_BACKTRACE=|^(During handling of )?the above exception\b.*:$/i;
 
 /** An indented line usually continues the previous one. These lines name a further error. */
 const nestedError = /^[\s|]+(\[cause\]: |[\w.$]*(Error|Exception)( \[\w+\])?: )/;

@@ -264,7 +264,7 @@ describe('a stuck run', () => {
 
   it('names the workers of a queue, and not its producer', () => {
     const run = runChat('queue roles', { ...powerLoss, guarantees: { to: 'one' } });
-    expect(reasonOf(run)).toMatch(/^c2(, c3)? received no new message.*; c2 waits on a dead connection /);
+    expect(reasonOf(run)).toMatch(/^c2(, c3)? received no new message.*; c2 has a half-open connection /);
   });
 
   it('has a message that waits until a probe wakes the server', () => {

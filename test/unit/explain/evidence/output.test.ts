@@ -74,6 +74,10 @@ it('errors of one shape stay apart if their codes differ', () => {
   expect(printedBy(prints('error: status 401\nerror: status 503\n'))).toHaveLength(2);
 });
 
+it('the line between two chained exceptions of Python is no error', () => {
+  expect(printedBy(prints('During handling of the above exception, another exception occurred:\n'))).toEqual([]);
+});
+
 it('an error keeps its indented body', () => {
   expect(printedBy(prints('error: bad request\n  the room is full\n'))).toEqual([
     'server prints: error: bad request the room is full',

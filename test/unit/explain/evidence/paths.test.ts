@@ -144,6 +144,11 @@ describe('a duplicate has its two copies', () => {
     expect(progressOf([passed('c1-1'), ...steps], duplicated)).toEqual(expected);
   });
 
+  it('without a request for the second copy alone', () => {
+    const steps = [passed('c1-1'), idle, sender.asks(text('c1-1')), again()];
+    expect(factsAfter(steps, duplicated)).not.toContain('is asked to send');
+  });
+
   it('in two rows if two lines of code have written them', () => {
     const from = (line: number, entries: readonly Entry[]) =>
       entries.map((entry) => ({ ...entry, source: { file: 'server.js', line } }));

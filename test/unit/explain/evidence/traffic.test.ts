@@ -3,6 +3,7 @@ import { makeMessage } from '../../../../src/contract/index.ts';
 import { expectInOrder } from '../../../support/block.ts';
 import { evidenceOf, factsAfter, lost, missed, type Steps, stuck } from '../../../support/chat-evidence.ts';
 import {
+  acknowledged,
   asked,
   c1,
   c2,
@@ -94,6 +95,13 @@ describe('what else happened', () => {
     const inOneEvent = [vote, report(server, 'becameLeader', 1, 2)].map((entry) => ({ ...entry, event: 100 }));
     const facts = factsAfter([inOneEvent], { nodes: [server] });
     expectInOrder(facts, /^server receives vote/, /^✗ server becomes the leader/);
+  });
+
+  it('has the packet after which a client acknowledges too early', () => {
+    const progress: Entry = { what: 'receive', node: c1, other: server, detail: { kind: 'progress' } };
+    const inOneEvent = [progress, acknowledged('c1-2')].flat().map((entry) => ({ ...entry, event: 100 }));
+    const finding = { kind: 'not-durable', messageId: 'c1-2', nodes: [c1] } as const;
+    expect(factsAfter([uploaded('c1-2'), inOneEvent], finding)).toMatch(/^c1 receives progress/m);
   });
 
   it('has one row for a crash loop, and the input before its first exit', () => {
