@@ -26,7 +26,7 @@ describeLinux('preemption', ['gcc'], () => {
     });
     const replayed = replay(failure, { scenario });
     expect(replayed.result.digest).toBe(failure.digest);
-    expect(JSON.stringify(replayed)).toMatch(/main: thread \d+ \(teller\) is preempted .*? in (un)?lock\+0x/);
+    expect(JSON.stringify(replayed)).toMatch(/"thread \d+ \(teller\) is preempted .*? in (un)?lock\+0x/);
   });
 
   it('finds nothing under one lock, although other threads poll for that lock', () => {
