@@ -40,7 +40,7 @@ export interface RunOptions {
    * checks of messages report at the end of the run, and so stop nothing.
    */
   readonly stopsAt?: Pick<Violation, 'key' | 'check'> | undefined;
-  /** Repeats a run that wall time or memory has cut off: the run ends after this event, and makes no control run. */
+  /** Repeats a run that wall time or memory has cut off: the run ends after this event. */
   readonly cutOffEvent?: number | undefined;
   /** Offers `Progress.cutOff`, because the caller can use the result of an unfinished run. */
   readonly mayBeCutOff?: boolean | undefined;
@@ -60,6 +60,8 @@ export interface RunOptions {
   readonly onMilestone?: ((milestone: Milestone) => void) | undefined;
   /** If false, the checker stores each delivery separately. This does not change the result. */
   readonly compressesDeliveries?: boolean;
+  /** For tests. If false, no wait ends early (`recovery/README.md`). The findings must stay the same. */
+  readonly takesShortcuts?: boolean;
 }
 
 /** Options for recording an execution. They do not change its events. */

@@ -67,10 +67,7 @@ export function runUnjudged(options: RunOptions, executionOptions: ExecutionOpti
   return detailsOf(execute(options, executionOptions), executionOptions);
 }
 
-/**
- * Executes the run exactly once and returns its digest. There is no retry and no control run, because a debugger must
- * see each event once.
- */
+/** Executes the run exactly once and returns its digest. There is no retry, because a debugger must see each event once. */
 export function runUnderDebugger(options: RunOptions): string {
   return executeOnce(options, {}).simulator.digest.hex();
 }

@@ -24,7 +24,6 @@ export interface TestsOptions extends AfterTestOptions, Pick<ScriptContext, 'sce
 interface Begun extends TestPlan {
   readonly script: ScriptRun;
   readonly startUs: number;
-  readonly startEvent: number;
   readonly faultsBefore: ReadonlyMap<string, number>;
   readonly failedCommandsBefore: number;
   slowestDeliveryUs: number;
@@ -143,7 +142,6 @@ export class Tests {
       ...planned,
       script: new ScriptRun(this.#context, planned),
       startUs,
-      startEvent: simulator.events,
       faultsBefore,
       failedCommandsBefore: diagnosis.failedCommandCount(),
       slowestDeliveryUs: 0,
@@ -161,19 +159,17 @@ export class Tests {
 
   #recover(begun: Begun): void {
     const options = this.#options;
-    const { simulator, tests, stalledMessages } = options;
+    const { simulator, tests } = options;
     if (this.#begun.length === tests.length) {
       runSteps(simulator, awaitTimeToHeal(options), this.#onEnd);
       return;
     }
     const requests = { perform: this.#perform };
     const createProbes = () => new Probes({ ...options, requests });
-    const steps = recoverBetweenTests(options, { startEvent: begun.startEvent, createProbes });
-    runSteps(simulator, steps, (outcome) => {
-      begun.hasRecovered = outcome !== 'given-up';
-      if (outcome !== 'recovered') this.#onEnd();
-      else if (stalledMessages.isControlling) simulator.stop();
-      else this.#beginNext();
+    runSteps(simulator, recoverBetweenTests(options, createProbes), (hasRecovered) => {
+      begun.hasRecovered = hasRecovered;
+      if (hasRecovered) this.#beginNext();
+      else this.#onEnd();
     });
   }
 }

@@ -9,9 +9,6 @@ import type { MessageNumbers } from '../workload/message-numbers.ts';
 import type { Requests } from '../workload/requests.ts';
 import { describeVoters } from './describe-voters.ts';
 
-/** The polling interval of recoveries and final reads. */
-export const pollIntervalUs = 50_000;
-
 export interface RecoveryContext {
   readonly simulator: Simulator;
   readonly checker: Checker;

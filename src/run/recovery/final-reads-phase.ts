@@ -12,18 +12,20 @@
  */
 import { defined } from '../../base/assert.ts';
 import type { Read } from '../../checker/index.ts';
-import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
+import type { NodeId, RoomId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
-import type { Diagnosis, FinalReader, ReadBack, SimNode } from '../../simulator/index.ts';
+import type { FinalReader, ReadBack, SimNode } from '../../simulator/index.ts';
 import type { FinalReads } from '../result.ts';
 import type { Steps } from '../steps.ts';
 import type { Symptom } from '../stuck.ts';
-import { pollIntervalUs, type RecoveryContext } from './context.ts';
+import { awaitUnlessDown } from './await-recovery.ts';
+import type { RecoveryContext } from './context.ts';
 import type { FinalRead } from './final-read.ts';
-import { FreshClient, type Patience, type ReaderContext } from './fresh-client.ts';
+import { awaitReaders, FreshClient, type ReaderContext } from './fresh-client.ts';
 import { InstanceReaders } from './instance-readers.ts';
 import { awaitQuietTime } from './quiet-time.ts';
 import { compareStates } from './states.ts';
+import type { Wait } from './wait.ts';
 
 const downtimeUs = 100_000;
 
@@ -35,7 +37,7 @@ const leakWaitUs = 1_000_000;
 
 export interface FinalReadsOptions extends RecoveryContext {
   readonly readBack: ReadBack;
-  readonly diagnosis: Diagnosis;
+  readonly wait: Wait;
   /** The scenario's `final-reads.crash`. */
   readonly hasFinalCrash: boolean;
   readonly maxVirtualUs: number;
@@ -59,10 +61,9 @@ export class FinalReadsPhase {
   readonly #context: FinalReadsOptions & ReaderContext;
   readonly #readRooms = new Set<RoomId>();
   #unusedReaders: FinalReader[] = [];
-  #awaitsMessages = true;
 
   constructor(options: FinalReadsOptions, finalRead: FinalRead) {
-    this.#context = { ...options, finalRead, awaitedHistory: (room) => this.#awaitedHistory(room) };
+    this.#context = { ...options, finalRead };
   }
 
   /** The rooms that fresh clients have read, so that no member needs to read them. */
@@ -70,20 +71,16 @@ export class FinalReadsPhase {
     return this.#readRooms;
   }
 
-  /**
-   * Runs the end-of-run history checks. `awaitsMessages` is false if the run no longer expects missing messages to
-   * arrive. Returns a symptom if the system does not recover from the crash of all servers.
-   */
-  *run(awaitsMessages: boolean, recover: Recover): Steps<Symptom | undefined> {
-    const { checker, hasFinalCrash, readBack } = this.#context;
+  /** Runs the final reads. Returns a symptom if the system does not recover from the crash of all servers. */
+  *run(recover: Recover): Steps<Symptom | undefined> {
+    const { checker, hasFinalCrash, readBack, wait } = this.#context;
     this.#unusedReaders = [...readBack.finalReaders()];
-    this.#awaitsMessages = awaitsMessages;
     this.hasBegun = this.#unusedReaders.length > 0;
     if (!this.hasBegun) return undefined;
     this.states = yield* compareStates(this.#context);
     const canReadAgain = yield* this.#readHistory();
     if (!hasFinalCrash || this.#crashableServers.length === 0) return undefined;
-    const checksRemovals = awaitsMessages && checker.messages.hasAcknowledgedRemoval;
+    const checksRemovals = !wait.hasGivenUp && checker.messages.hasAcknowledgedRemoval;
     const notReady = checksRemovals ? yield* this.#crashAndProbe(recover) : undefined;
     return notReady ?? (canReadAgain ? yield* this.#crashAndRead() : undefined);
   }
@@ -117,10 +114,10 @@ export class FinalReadsPhase {
       return new InstanceReaders(this.#context, instances, readers, rooms);
     });
     for (const instance of sets.flat()) this.instances.set(instance, false);
-    while (!groups.every(({ isDone }) => isDone)) {
-      yield pollIntervalUs;
-      for (const group of groups) group.poll();
-    }
+    const clients = groups.flatMap((group) => group.clients);
+    yield* awaitReaders(this.#context.wait, clients, () => {
+      for (const group of groups) group.finishUnconnected();
+    });
     for (const read of groups.flatMap((group) => rooms.flatMap((room) => group.readsOf(room)))) {
       this.instances.set(defined(read.source, 'the source of a read').instance, true);
       this.#record(read);
@@ -133,7 +130,7 @@ export class FinalReadsPhase {
    * probe messages.
    */
   *#readUnrestricted(rooms: readonly RoomId[]): Steps {
-    const reader = yield* this.#read(this.#takeReader(), rooms, 'once-begun');
+    const reader = yield* this.#read(this.#takeReader(), rooms);
     for (const read of rooms.flatMap((room) => reader.readOf(room) ?? [])) {
       if (read.items.length > 0) this.#record(read);
     }
@@ -142,12 +139,9 @@ export class FinalReadsPhase {
     this.#recordFailure(reader.node, rooms.filter(isLeftUnread));
   }
 
-  *#read(finalReader: FinalReader, rooms: readonly RoomId[], patience: Patience): Steps<FreshClient> {
+  *#read(finalReader: FinalReader, rooms: readonly RoomId[]): Steps<FreshClient> {
     const reader = new FreshClient(this.#context, finalReader, rooms);
-    while (!reader.isDone) {
-      yield pollIntervalUs;
-      reader.poll(patience);
-    }
+    yield* awaitReaders(this.#context.wait, [reader]);
     return reader;
   }
 
@@ -159,22 +153,20 @@ export class FinalReadsPhase {
     const { simulator, maxVirtualUs } = this.#context;
     const notReady = yield* this.#restartServers();
     if (notReady !== undefined) return notReady;
-    this.#awaitsMessages = yield* recover();
-    if (!this.#awaitsMessages) return undefined;
+    if (!(yield* recover())) return undefined;
     // Give the member that was removed from the room time to reconnect. No event shows when it has, and its backoff may
     // be longer than that of the other clients.
     yield* awaitQuietTime(simulator, maxVirtualUs);
-    this.#awaitsMessages = yield* recover();
+    yield* recover();
     yield leakWaitUs;
     return undefined;
   }
 
   *#crashAndRead(): Steps<Symptom | undefined> {
-    const { simulator, checker, heal } = this.#context;
+    const { checker, wait } = this.#context;
     // First wait for pending deliveries. A probe message may have been acknowledged during the reads, and members
     // receive nothing after the crash.
-    const deadlineUs = simulator.nowUs + (this.#awaitsMessages ? heal.withinUs : 0);
-    while (simulator.nowUs < deadlineUs && checker.pending() !== undefined) yield pollIntervalUs;
+    if (!(yield* wait.until(() => !wait.isPending))) wait.giveUp();
     this.crash = 'unread';
     this.#freezeClients();
     checker.history.finalCrashBegins();
@@ -196,28 +188,21 @@ export class FinalReadsPhase {
   }
 
   *#restartServers(): Steps<Symptom | undefined> {
-    const { simulator, diagnosis, heal } = this.#context;
-    const crashUs = simulator.nowUs;
-    this.firstCrashUs = Math.min(this.firstCrashUs, crashUs);
+    const { simulator, heal, wait } = this.#context;
+    this.firstCrashUs = Math.min(this.firstCrashUs, simulator.nowUs);
     const servers = this.#crashableServers;
     const serving = servers.filter(({ spec }) => spec.program?.isReady);
     simulator.counters.close();
-    diagnosis.onProgress();
     for (const { id } of servers) simulator.nodeControl.crash(id);
-    while (simulator.nowUs < crashUs + downtimeUs) yield pollIntervalUs;
+    yield downtimeUs;
     for (const { id } of servers) simulator.nodeControl.restart(id);
-    for (;;) {
-      yield pollIntervalUs;
-      const unready = serving.filter(({ spec }) => !spec.program?.isReady);
-      const awaited = unready.find(({ state }) => state === 'up') ?? unready[0];
-      if (awaited === undefined) return undefined;
-      const waitedUs = simulator.nowUs - crashUs;
-      const crashLoop = diagnosis.findCrashLoop(waitedUs);
-      if (crashLoop !== undefined) return { ...crashLoop, reason: `${crashLoop.reason}, ${afterCrash}` };
-      if (waitedUs < heal.withinUs) continue;
-      const reason = `${awaited.name} is not ready ${formatDuration(heal.withinUs)} ${afterCrash}`;
-      return { cause: 'not-ready', nodes: [awaited.id], reason };
-    }
+    const unready = () => serving.filter(({ spec }) => !spec.program?.isReady);
+    const startup = yield* awaitUnlessDown(wait, () => unready().length === 0);
+    if (startup.outcome === 'down') return { ...startup.symptom, reason: `${startup.symptom.reason}, ${afterCrash}` };
+    const awaited = unready().find(({ state }) => state === 'up') ?? unready()[0];
+    if (awaited === undefined) return undefined;
+    const reason = `${awaited.name} is not ready ${formatDuration(heal.withinUs)} ${afterCrash}`;
+    return { cause: 'not-ready', nodes: [awaited.id], reason };
   }
 
   /**
@@ -228,7 +213,7 @@ export class FinalReadsPhase {
     const { simulator, checker, heal } = this.#context;
     const rooms = [...this.#readRooms];
     const finalReader = this.#takeReader();
-    const reader = yield* this.#read(finalReader, rooms, 'always');
+    const reader = yield* this.#read(finalReader, rooms);
     const isFailing = reader.failedUs !== undefined && simulator.nowUs - reader.failedUs < heal.withinUs / 2;
     const isServed = finalReader.status.hasLoggedIn && !isFailing;
     const reads = rooms.flatMap((room) => reader.readOf(room) ?? []);
@@ -268,20 +253,6 @@ export class FinalReadsPhase {
     const { contacts } = checker.messages.faults;
     const clients = simulator.participants.filter(({ spec }) => spec.role === 'client');
     return clients.some(({ id }) => instances.some((instance) => contacts.arePeers(id, instance)));
-  }
-
-  /**
-   * Returns the committed messages that a new client should find in the room's history. A message is left out if nobody
-   * ever received it and the run no longer expects it. The room's newest message is always included.
-   */
-  #awaitedHistory(room: RoomId): readonly MessageId[] {
-    const { messages } = this.#context.checker;
-    const history = messages.queries.committed(room);
-    return history.filter((id) => {
-      const { firstReceiver, declaredLostSeq } = defined(messages.messages.get(id), 'a committed message');
-      const isGivenUp = !this.#awaitsMessages || Number.isFinite(declaredLostSeq);
-      return !isGivenUp || firstReceiver !== undefined || id === history.at(-1);
-    });
   }
 }
 

@@ -11,7 +11,7 @@ import type { Model, NodeId } from '../../contract/index.ts';
 import { mayFail } from '../../scenario/faults/faulty-nodes.ts';
 import type { SimNode } from '../../simulator/index.ts';
 import type { Steps } from '../steps.ts';
-import { awaitPending, type RecoveryOptions } from './await-recovery.ts';
+import type { RecoveryOptions } from './await-recovery.ts';
 import type { Recover } from './final-reads-phase.ts';
 
 interface FinalReplayOptions extends RecoveryOptions {
@@ -62,15 +62,13 @@ function replayOf(node: NodeId, room: Readonly<Room>, startedSeq: number): Read 
   return { type: 'read', node, room: room.name, extent: 'final', startedSeq, items, isReplay: true };
 }
 
-/** Waits until the replays are complete, or have made no progress for `heal.within`. */
-function* awaitReplays(replays: () => readonly Read[], options: FinalReplayOptions): Steps {
-  const { checker, stall } = options;
+/** Waits until the replays are complete. A shorter list of missing messages counts as progress. */
+function* awaitReplays(replays: () => readonly Read[], { checker, wait }: FinalReplayOptions): Steps {
   let fewestMissing = Number.POSITIVE_INFINITY;
-  const isPending = () => {
+  yield* wait.until(() => {
     const missing = replays().reduce((sum, replay) => sum + checker.history.gapsOf(replay).expected.size, 0);
-    if (missing < fewestMissing) stall.restart();
+    if (missing < fewestMissing) wait.onProgress();
     fewestMissing = Math.min(fewestMissing, missing);
-    return missing > 0;
-  };
-  yield* awaitPending(options, { isPending, hasFailed: () => false });
+    return missing === 0;
+  });
 }

@@ -1,44 +1,41 @@
 /**
- * A client that starts at the end of a run to read the history. It runs until it has all messages, or times out. A
+ * A client that starts at the end of a run to read the history. It runs until it has all messages, or the wait ends. A
  * program that handles `read` gets that request, which is repeated while the answer is incomplete. For any other
  * program, the messages that it delivers count as its read.
  */
 import type { Read } from '../../checker/index.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import type { FinalReader } from '../../simulator/index.ts';
+import type { Steps } from '../steps.ts';
 import type { RecoveryContext } from './context.ts';
 import type { FinalRead } from './final-read.ts';
+import type { Wait } from './wait.ts';
 
-/**
- * How long the client keeps waiting after the last new message. `duplicatesWaitUs` applies if it has the whole history
- * and does not handle `read`. `gapsWaitUs` applies if messages are missing, unless `Patience` allows a longer wait.
- */
+/** How long a client that does not handle `read` listens for duplicates, once it has the whole history. */
 const duplicatesWaitUs = 2_000_000;
-const gapsWaitUs = 30_000_000;
 
 /**
- * How long to wait before repeating a `read` request whose answer was incomplete. The first `read` is delayed by the
- * same time, because the program may not have connected yet.
+ * The delay of the first `read`, because the program may not have connected yet. A `read` whose answer was incomplete
+ * is repeated after the same time, or after a share of the stall so far if that is longer.
  */
-const askGapUs = 1_000_000;
+const askGap = { minUs: 1_000_000, share: 1 / 8 };
 
 /** An unanswered `read` is repeated after this timeout, which doubles each time. */
 const firstTimeoutUs = 4_000_000;
 
-/**
- * How long the client waits for an incomplete history:
- *
- * - `none`: it gives up after `gapsWaitUs`.
- * - `once-begun`: it waits for `heal.within` if some messages have arrived but not the newest, since loading may be
- *   slow.
- * - `always`: it also waits for `heal.within` if no message has arrived.
- */
-export type Patience = 'none' | 'once-begun' | 'always';
-
 export interface ReaderContext extends RecoveryContext {
   readonly finalRead: FinalRead;
-  /** The messages to wait for, oldest first. */
-  awaitedHistory(room: RoomId): readonly MessageId[];
+  readonly wait: Wait;
+}
+
+/** Waits until all readers are done, or none of them makes progress. `onPoll` may finish some of them early. */
+export function* awaitReaders(wait: Wait, readers: readonly FreshClient[], onPoll = () => {}): Steps {
+  yield* wait.until(() => {
+    onPoll();
+    for (const reader of readers) reader.poll();
+    return readers.every(({ isDone }) => isDone);
+  });
+  for (const reader of readers) reader.finish();
 }
 
 /** The state of the `read` requests for one room. */
@@ -69,10 +66,7 @@ export class FreshClient {
   #advancedUs: number;
   #isDone = false;
 
-  /**
-   * Boots the client. `isContent` is an extra condition for finishing: while it returns false, the client keeps
-   * waiting, up to the recovery timeout `heal.within`.
-   */
+  /** Boots the client. `isContent` is an extra condition for finishing. */
   constructor(context: ReaderContext, { node, status }: FinalReader, rooms: readonly RoomId[], isContent = () => true) {
     this.#isContent = isContent;
     this.node = node;
@@ -95,10 +89,6 @@ export class FreshClient {
     return this.#receivedIn(room).size > 0;
   }
 
-  get hasWholeRoom(): boolean {
-    return this.#rooms.some((room) => this.#hasAll(room));
-  }
-
   get answersReads(): boolean {
     return this.#status.handledRequests.has('read');
   }
@@ -115,16 +105,16 @@ export class FreshClient {
     return this.#context.checker.history.finalReadOf(this.node, room);
   }
 
-  poll(patience: Patience): void {
+  poll(): void {
     const { nowUs } = this.#context.simulator;
     if (this.#isDone) return;
     if (this.answersReads) for (const room of this.#rooms) this.#ask(room);
     if (this.#status.failureCount > this.#failureCount) this.failedUs = nowUs;
     this.#failureCount = this.#status.failureCount;
     const receivedCount = this.#rooms.reduce((sum, room) => sum + this.#receivedIn(room).size, 0);
-    if (receivedCount > this.#receivedCount) this.#advancedUs = nowUs;
+    if (receivedCount > this.#receivedCount) this.#onProgress();
     this.#receivedCount = Math.max(this.#receivedCount, receivedCount);
-    if (nowUs - this.#advancedUs >= this.#waitUs(patience)) this.finish();
+    if (this.#isComplete || this.#mayMissExpiry) this.finish();
   }
 
   finish(): void {
@@ -135,28 +125,35 @@ export class FreshClient {
     simulator.nodeControl.freeze(this.node);
   }
 
-  #waitUs(patience: Patience): number {
-    const { withinUs } = this.#context.heal;
-    if (!this.#isContent()) return withinUs;
-    const short = this.#rooms.filter((room) => !this.#hasAll(room));
-    if (short.length === 0) return this.answersReads ? 0 : Math.min(duplicatesWaitUs, withinUs);
-    const isUnderWay = short.some((room) => this.#isUnderWay(room, patience));
-    return isUnderWay ? withinUs : Math.min(gapsWaitUs, withinUs);
+  get #idleUs(): number {
+    return this.#context.simulator.nowUs - this.#advancedUs;
+  }
+
+  get #isComplete(): boolean {
+    const awaitsDuplicates = !this.answersReads && this.#idleUs < duplicatesWaitUs;
+    return !awaitsDuplicates && this.#isContent() && this.#rooms.every((room) => this.#hasAll(room));
+  }
+
+  /** A history that is limited by age may drop the missing messages in a longer wait, which would hide their loss. */
+  get #mayMissExpiry(): boolean {
+    const { history } = this.#context.guarantees;
+    return typeof history === 'object' && this.#idleUs >= history.ageUs / 2;
+  }
+
+  #onProgress(): void {
+    this.#advancedUs = this.#context.simulator.nowUs;
+    this.#context.wait.onProgress();
   }
 
   #hasAll(room: RoomId): boolean {
     if (this.answersReads) return this.#asking.get(room)?.isWhole === true;
-    const received = this.#receivedIn(room);
-    const hasMessages = this.#context.awaitedHistory(room).every((id) => received.has(id));
-    return hasMessages && !this.#context.checker.messages.queries.isOutdated(this.node, room);
-  }
-
-  #isUnderWay(room: RoomId, patience: Patience): boolean {
-    const received = this.#receivedIn(room);
-    if (received.size === 0) return patience === 'always';
-    const newest = this.#context.awaitedHistory(room).at(-1);
-    const lacksNewest = newest !== undefined && !received.has(newest);
-    return lacksNewest && patience !== 'none';
+    const { history, messages } = this.#context.checker;
+    const items = Array.from(this.#receivedIn(room), (message) => ({ message }));
+    const startedSeq = history.eventTimes.nextSeq;
+    const gaps = history.gapsOf({ type: 'read', node: this.node, room, extent: 'final', startedSeq, items });
+    // Even if the history may be empty, only a message shows that the client has read it.
+    const hasRead = items.length > 0 || gaps.missing.length === 0;
+    return hasRead && gaps.isWhole && !messages.queries.isOutdated(this.node, room);
   }
 
   #receivedIn(room: RoomId): ReadonlySet<MessageId> {
@@ -166,7 +163,7 @@ export class FreshClient {
   #ask(room: RoomId): void {
     const { simulator, finalRead } = this.#context;
     const { nowUs } = simulator;
-    const asking = this.#asking.get(room) ?? firstAsking(nowUs + askGapUs);
+    const asking = this.#asking.get(room) ?? firstAsking(nowUs + askGap.minUs);
     this.#asking.set(room, asking);
     const from = finalRead.pendingPageOf(this.node, room);
     const hasAnswered = from !== asking.from;
@@ -183,14 +180,14 @@ export class FreshClient {
   #onPage(nextFrom: number, asking: Asking): void {
     const { nowUs } = this.#context.simulator;
     asking.dueUs = nowUs + asking.timeoutUs;
-    if (nextFrom > asking.farthest) this.#advancedUs = nowUs;
+    if (nextFrom > asking.farthest) this.#onProgress();
     asking.farthest = Math.max(asking.farthest, nextFrom);
   }
 
   #onLastPage(room: RoomId, asking: Asking): void {
     const { simulator, checker } = this.#context;
     const read = this.readOf(room);
-    asking.dueUs = simulator.nowUs + askGapUs;
+    asking.dueUs = simulator.nowUs + Math.max(askGap.minUs, Math.floor(this.#idleUs * askGap.share));
     asking.ids = new Set(read?.items.map(({ message }) => message));
     asking.isWhole = read !== undefined && asking.ids.size > 0 && checker.history.gapsOf(read).isWhole;
   }

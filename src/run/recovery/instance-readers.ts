@@ -28,7 +28,6 @@ interface Answer extends ConfinedReader {
 export class InstanceReaders {
   readonly #context: ReaderContext;
   readonly #readers: readonly ConfinedReader[];
-  readonly #rooms: readonly RoomId[];
   /** The instances that no reader has connected to. */
   readonly #free: Set<NodeId>;
 
@@ -43,7 +42,6 @@ export class InstanceReaders {
     rooms: readonly RoomId[],
   ) {
     this.#context = context;
-    this.#rooms = rooms;
     this.#free = new Set(instances.filter((instance) => !context.simulator.node(instance).retired));
     this.#readers = readers.map((reader) => ({
       confinement: context.readBack.confine(reader.node, instances, this.#free),
@@ -51,23 +49,17 @@ export class InstanceReaders {
     }));
   }
 
-  get isDone(): boolean {
-    return this.#readers.every(({ reader }) => reader.isDone);
+  get clients(): readonly FreshClient[] {
+    return this.#readers.map(({ reader }) => reader);
   }
 
-  poll(): void {
+  /** Finishes the clients that have no instance to read from. */
+  finishUnconnected(): void {
     const maxRefusals = refusalsPerInstance * this.#readers.length;
-    // If a room is sharded across the instances, every read is incomplete, and waiting longer would not help.
-    const areAllShort = this.#readers.every(({ reader }) => !reader.hasWholeRoom);
-    const mayBeDivided = areAllShort && this.#context.guarantees.history === 'all';
-    for (const confined of this.#readers) {
-      const { reader, confinement } = confined;
-      const { instance, refusalCount } = confinement;
-      const isLeftOver = instance === undefined && this.#free.size === 0;
-      const isLockedOut = refusalCount >= maxRefusals && !reader.hasReceived;
+    for (const { reader, confinement } of this.#readers) {
+      const isLeftOver = confinement.instance === undefined && this.#free.size === 0;
+      const isLockedOut = confinement.refusalCount >= maxRefusals && !reader.hasReceived;
       if (isLeftOver || isLockedOut) reader.finish();
-      else if (this.#rooms.some((room) => this.#isWithheld(room, confined))) reader.poll('always');
-      else reader.poll(refusalCount > 0 && mayBeDivided ? 'none' : 'once-begun');
     }
   }
 

@@ -69,8 +69,9 @@ export class ProgressWatch implements Property {
     this.#countOnce(`answered ${request}`);
   }
 
-  readReturned(_node: NodeId, read: number): void {
-    this.#countOnce(`read ${read}`);
+  /** A fresh client repeats its read while the answer is incomplete, so it reports its own progress. */
+  readReturned(node: NodeId, read: number): void {
+    if (!this.#context.simulator.standbyNodes.some(({ id }) => id === node)) this.#countOnce(`read ${read}`);
   }
 
   connected(node: NodeId): void {

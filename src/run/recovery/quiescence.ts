@@ -6,10 +6,21 @@
  * Not checked: disks of clients, and periodic work with an interval longer than the quiet period.
  */
 import type { NodeId } from '../../contract/index.ts';
-import type { Simulator } from '../../simulator/index.ts';
+import { formatDuration } from '../../scenario/index.ts';
+import type { Simulator, SystemUnderTest } from '../../simulator/index.ts';
+import type { Steps } from '../steps.ts';
+import type { RecoveryOptions } from './await-recovery.ts';
+
+const pollIntervalUs = 10_000;
+
+/**
+ * The minimum time that a system gets to become quiescent, as a multiple of the required idle period. One period is not
+ * enough, because a late timer may still have work to do.
+ */
+const minQuietPeriods = 4;
 
 /** A disk write or a packet which shows that the system is not quiescent. */
-export interface Activity {
+interface Activity {
   readonly node: NodeId;
   readonly description: string;
 }
@@ -35,7 +46,48 @@ const finalSilenceUs = 100_000;
  */
 const minHops = 250;
 
-export interface QuiescenceOptions {
+/**
+ * Reports a system that does not become quiescent. A repeated probe or an operator's command may still be under way,
+ * and make a delivery due at any time. `awaitPending` waits for that, and returns whether it has arrived.
+ */
+export function* awaitQuiescence(
+  options: RecoveryOptions,
+  { heartbeats, heartbeatsNeedTimers }: NonNullable<SystemUnderTest['quiescence']>,
+  awaitPending: () => Steps<boolean>,
+): Steps {
+  const { simulator, checker, replicas, damage, heal, wait } = options;
+  const startUs = simulator.nowUs;
+  const watch = new QuiescenceWatch({
+    simulator,
+    // A request to a room that does not exist may cause packets for ever, so any kind of packet is allowed.
+    heartbeats: replicas?.isAbsentRoomRequested ? undefined : heartbeats,
+    timerlessHeartbeats: heartbeatsNeedTimers ? [] : (heartbeats ?? []),
+    maxQuietPeriodUs: heal.withinUs,
+    logLengthOf: (node) => replicas?.logLengthOf(node) ?? 0,
+  });
+  const limitUs = Math.max(heal.withinUs, minQuietPeriods * watch.quietPeriodUs);
+  wait.onProgress();
+  for (;;) {
+    yield wait.nextPollUs(startUs, pollIntervalUs);
+    const activity = watch.poll();
+    const needsTimers = watch.areTimersStopped && wait.isPending;
+    if (watch.isQuiescent || needsTimers || damage?.isExceeded) break;
+    wait.poll();
+    if (activity !== undefined && wait.stalledUs >= limitUs) {
+      const notes = [`nothing was requested or broken for ${formatDuration(limitUs)}`];
+      checker.contractBroken(activity.node, { check: 'not-quiescent', description: activity.description, notes });
+      break;
+    }
+    if (watch.areTimersStopped || !watch.hasBeenIdleForOnePeriod) continue;
+    if (wait.isPending && !(yield* awaitPending())) return;
+    watch.stopTimers();
+    wait.onProgress();
+  }
+  simulator.resumeTimers();
+  yield* awaitPending();
+}
+
+interface QuiescenceOptions {
   readonly simulator: Simulator;
   /** The packet kinds that count as heartbeats. If undefined, every kind does. */
   readonly heartbeats: readonly string[] | undefined;
@@ -46,7 +98,7 @@ export interface QuiescenceOptions {
   logLengthOf(node: NodeId): number;
 }
 
-export class QuiescenceWatch {
+class QuiescenceWatch {
   /**
    * How long the system must stay idle. This is long enough for every pending timer to fire, even if its delay varies,
    * but at most `maxQuietPeriodUs`.

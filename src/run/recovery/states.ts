@@ -8,8 +8,7 @@ import type { NodeId, RoomId } from '../../contract/index.ts';
 import type { NewDevice, ReadBack } from '../../simulator/index.ts';
 import type { FinalReads } from '../result.ts';
 import type { Steps } from '../steps.ts';
-import { pollIntervalUs } from './context.ts';
-import { FreshClient, type ReaderContext } from './fresh-client.ts';
+import { awaitReaders, FreshClient, type ReaderContext } from './fresh-client.ts';
 
 type Context = ReaderContext & { readonly readBack: ReadBack };
 
@@ -21,7 +20,7 @@ interface Pair {
 }
 
 export function* compareStates(context: Context): Steps<FinalReads['states']> {
-  const { checker, simulator, guarantees, heal, readBack } = context;
+  const { checker, guarantees, wait, readBack } = context;
   const { messages } = checker;
   const users = readBack.newDevices().filter((user) => pairsOf(user, user.node, context).length > 0);
   if (users.length === 0) return 'none';
@@ -36,13 +35,7 @@ export function* compareStates(context: Context): Steps<FinalReads['states']> {
     return new FreshClient(context, user, [...new Set(pairs.map(({ room }) => room))], () => agree(pairs));
   });
   const pairs = pairsByUser.flat();
-  const deadlineUs = simulator.nowUs + heal.withinUs;
-  const isWaiting = () =>
-    hasHistory ? readers.some(({ isDone }) => !isDone) : !agree(pairs) && simulator.nowUs < deadlineUs;
-  while (isWaiting()) {
-    yield pollIntervalUs;
-    for (const reader of readers) reader.poll('once-begun');
-  }
+  yield* hasHistory ? awaitReaders(wait, readers) : wait.until(() => agree(pairs));
   const answered = pairs.filter(({ peer, room }) => messages.queries.stateOf(peer, room) !== undefined);
   for (const pair of answered) checker.history.add({ type: 'compared', ...pair });
   if (answered.length < pairs.length) return 'unanswered';

@@ -32,9 +32,9 @@ export function runClientSetup(simulator: Simulator, diagnosis: Diagnosis, setup
   const poll = () => {
     const { state } = setup;
     if (state.name !== 'running' && state.name !== 'failed') return done();
-    const isOverdue = simulator.nowUs >= beginUs + limitUs;
-    if (state.name === 'running' && !isOverdue) return simulator.schedule(simulator.nowUs + pollIntervalUs, poll);
-    if (followsFault() && !isOverdue) return simulator.schedule(simulator.nowUs + afterFault.retryUs, retry);
+    const hasTimedOut = simulator.nowUs >= beginUs + limitUs;
+    if (state.name === 'running' && !hasTimedOut) return simulator.schedule(simulator.nowUs + pollIntervalUs, poll);
+    if (followsFault() && !hasTimedOut) return simulator.schedule(simulator.nowUs + afterFault.retryUs, retry);
     const problem =
       state.name === 'failed' ? `failed: ${state.error}` : `has not ended within ${formatDuration(limitUs)}`;
     const text = `the setup of the program ${state.program} ${problem}`;

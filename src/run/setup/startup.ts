@@ -79,29 +79,38 @@ export function awaitLogins(
 }
 
 /**
- * Waits until all waiting nodes have started and all `ready` checks have passed. Returns a symptom if that takes longer
- * than `limitUs`, or if a program is in a crash loop.
+ * Waits for the first start of all programs. Returns a symptom if that takes longer than `limitUs`, or if a program is
+ * in a crash loop.
  */
 export function* awaitStartup(simulator: Simulator, diagnosis: Diagnosis, limitUs: number): Steps<Symptom | undefined> {
   const startUs = simulator.nowUs;
-  const restarting = simulator.participants.filter(({ id }) => simulator.nodeControl.startsBy(id, startUs + limitUs));
-  const waiting = [...waitingNodes(simulator), ...restarting].map((node) => ({ node, incarnation: node.incarnation }));
+  const haveStarted = watchStartup(simulator, limitUs);
   // Reset the crash-loop detection, so that earlier exits of a program do not count.
   diagnosis.onProgress();
-  for (;;) {
+  while (!haveStarted()) {
     const waitedUs = simulator.nowUs - startUs;
     const symptom = waitedUs < limitUs ? diagnosis.findCrashLoop(waitedUs) : findNotReady(simulator, limitUs);
-    const haveStarted = waiting.every(
-      ({ node, incarnation }) => node.incarnation > incarnation || waitsOnlyForClients(simulator, node),
-    );
-    if (haveStarted && uncheckedNodes(simulator).length === 0) return undefined;
     if (symptom !== undefined) return symptom;
     yield pollIntervalUs;
   }
+  return undefined;
+}
+
+/**
+ * Returns a test of whether all `ready` checks have passed, and the nodes have started that now wait for a dependency,
+ * or that restart within `limitUs`.
+ */
+export function watchStartup(simulator: Simulator, limitUs: number): () => boolean {
+  const { participants, nodeControl, nowUs } = simulator;
+  const restarting = participants.filter(({ id }) => nodeControl.startsBy(id, nowUs + limitUs));
+  const waiting = [...waitingNodes(simulator), ...restarting].map((node) => ({ node, incarnation: node.incarnation }));
+  return () =>
+    waiting.every(({ node, incarnation }) => node.incarnation > incarnation || waitsOnlyForClients(simulator, node)) &&
+    uncheckedNodes(simulator).length === 0;
 }
 
 /** Finds the program that blocks the startup: one that is awaited, but does not itself wait for another program. */
-function findNotReady(simulator: Simulator, limitUs: number): Symptom | undefined {
+export function findNotReady(simulator: Simulator, limitUs: number): Symptom | undefined {
   const waiting = waitingNodes(simulator);
   const awaited = [
     ...waiting.flatMap(({ id, name }) =>

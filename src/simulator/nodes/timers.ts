@@ -41,8 +41,8 @@ function doNothing(): void {}
 
 /** The timers of all nodes, by slot. */
 export class Timers {
-  /** Once set, no timer fires. */
-  areStopped = false;
+  /** The timers that have come due since `stop`. Undefined while timers fire. */
+  #held: Timer[] | undefined;
   readonly #timers: (Timer | undefined)[] = [];
   readonly #free: number[] = [];
   readonly #queue: EventQueue;
@@ -60,6 +60,18 @@ export class Timers {
   /** The longest delay of all armed timers; 0 without one. */
   get longestDelayUs(): number {
     return this.#timers.reduce((us, timer) => (timer?.isArmed ? Math.max(us, timer.delayUs) : us), 0);
+  }
+
+  /** No timer fires until `resume`. */
+  stop(): void {
+    this.#held ??= [];
+  }
+
+  /** The timers that have come due meanwhile fire now. */
+  resume(): void {
+    const held = this.#held ?? [];
+    this.#held = undefined;
+    for (const timer of held) if (timer.isArmed) this.#setFireTime(timer, Math.max(timer.fireAtUs, this.#queue.nowUs));
   }
 
   create(node: NodeId, name: string): Timer {
@@ -107,7 +119,11 @@ export class Timers {
     timer.queuedEntries--;
     if (timer.queuedUs === -1 || timer.queuedUs > nowUs) return false;
     timer.queuedUs = -1;
-    if (!timer.isArmed || this.areStopped) return false;
+    if (!timer.isArmed) return false;
+    if (this.#held !== undefined) {
+      this.#held.push(timer);
+      return false;
+    }
     if (timer.fireAtUs > nowUs) {
       this.#enqueueAtDeadline(timer);
       return false;

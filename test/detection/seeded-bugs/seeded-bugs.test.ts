@@ -2,7 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import { getOrCreate } from '../../../src/base/maps.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
-import { testsMeant } from '../../../src/search/load/generated.ts';
 import { changes } from '../../../src/search/plan/generators/changes.ts';
 import { causes, kindAt } from '../../../src/search/plan/generators/combine.ts';
 import { injectionPoints } from '../../../src/search/plan/generators/injection-points.ts';
@@ -121,7 +120,7 @@ function exposureOf(generator: string): readonly string[] {
   const system = systemOf(shape);
   return getOrCreate(exposures, generator, () => {
     for (let seed = 1; seed <= maxSeeds; seed++)
-      for (const test of testsMeant([prefix], system.plan)) {
+      for (const test of system.testsOf(prefix)) {
         const { verdict, findings } = system.run([test], { mistake: generator, seed, hasFinalCrash: needsFinalCrash });
         if (verdict === 'failed' && findings.some(({ kind }) => kind === finds)) return [test];
       }
@@ -146,7 +145,7 @@ it('each generator has a seeded bug', () => {
 
 it('the smoke tests cut the fan-out of a server', () => {
   const system = systemOf('plain');
-  const smoke = testsMeant(['smoke'], system.plan);
+  const smoke = system.testsOf('smoke');
   const cuts = smoke.filter((name) => name.startsWith('crashes-at-each-step/front/sent-'));
   const isExposedBy = (seed: number) =>
     system.run(cuts, { mistake: 'in-a-fan-out', seed, hasFinalCrash: false }).findings[0]?.kind === 'not-delivered';

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import type { RunResult } from '../../../src/run/index.ts';
 import { executeCase } from '../../../src/search/load/execute.ts';
-import { chaosOf, planOf, profileOf } from '../../../src/search/load/generated.ts';
+import { chaosOf, planOf, profileOf, testsMeant } from '../../../src/search/load/generated.ts';
 
 const fileOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
@@ -74,9 +74,19 @@ export class ReferenceSystem {
     return groups.filter((group) => group.some((name) => tests.includes(name)));
   }
 
-  run(tests: readonly string[], { mistake, seed = 1, hasFinalCrash = true }: RunOptions = {}): RunResult {
+  /** The tests with this name or prefix, as for `--test`. */
+  testsOf(prefix: string): readonly string[] {
+    return testsMeant([prefix], this.plan);
+  }
+
+  optionsOf(tests: readonly string[], { mistake, seed = 1, hasFinalCrash = true }: RunOptions = {}) {
     const planned = this.plan.caseOf(tests, `${seed}`);
     const given = hasFinalCrash ? planned : { ...planned, finalReads: { crash: false } };
-    return executeCase(prepare(this.#shape, mistake), given).result;
+    return { system: prepare(this.#shape, mistake), case: given };
+  }
+
+  run(tests: readonly string[], options: RunOptions = {}): RunResult {
+    const { system, case: given } = this.optionsOf(tests, options);
+    return executeCase(system, given).result;
   }
 }

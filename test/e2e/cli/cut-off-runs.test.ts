@@ -1,7 +1,7 @@
 /** A run that wall time or memory cuts off keeps its findings, and their failures replay. */
 
 import { readdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defined } from '../../../src/base/assert.ts';
@@ -98,29 +98,6 @@ describe('at the timeout', () => {
     const limit = new TimeLimit({ deadline: new Deadline(), timeoutMs: 0 }, () => {});
     expect(unlessAborted(() => caseOfSeed(preparedOf('everything'), '1', limit))).toBeUndefined();
   });
-});
-
-it('a control run that is cut off adds no finding, and loses none', () => {
-  const feed = (name: string) => resolve(`test/support/fixtures/programs/feed/${name}.mjs`);
-  const env = { MISTAKES: JSON.stringify({ '^c1-1 ': 'repeats', '^c1-2 ': 'holds' }) };
-  const scenario = {
-    programs: {
-      server: { run: feed('server'), env },
-      client: { run: feed('client'), role: 'client', count: 2, after: ['server'] },
-    },
-    topology: { rooms: ['general'] },
-    guarantees: { to: 'connected' },
-    workload: { broadcasts: 2, every: '1s', senders: ['c1'] },
-  };
-  const prepared = preparedOf(join(temporaryFolder({ 'feed.yaml': JSON.stringify(scenario) }), 'feed.yaml'));
-  let mostEvents = 0;
-  const { result, failure } = cutOffRun(prepared, ({ events, cutOff }) => {
-    if (events < mostEvents) cutOff?.();
-    mostEvents = Math.max(mostEvents, events);
-  });
-  const expected = { limit: { key: 'cut-off' }, findings: [{ kind: 'duplicated' }] };
-  expect(result).toMatchObject(expected);
-  expect(replay(failure, prepared)).toMatchObject({ answer: 'occurs', result: expected });
 });
 
 describe('with a small heap', () => {

@@ -9,17 +9,10 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 /** The bugs of the chat hit the third message. */
 const threeMessages = { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] }, heal: { within: '3m' } };
 
-it('proves the loss of the last message within seconds', () => {
-  const [violation] = runChat('skip', threeMessages).findings;
-  expect(violation?.kind).toBe('not-delivered');
-  expect(violation?.atUs).toBeLessThan(10e6);
-});
-
-it('tells a slow message from one that an early probe has released', () => {
+it('tells a slow message from one that a probe has released', () => {
   expect(outcomeOf(runChat('slow', threeMessages))).toBe('passed');
   const { stuck } = runChat('lost-wake-up', threeMessages);
   expect(stuck?.stalledMessage?.messageId).toBe('c1-3');
-  expect(stuck?.stalledMessage?.atUs).toBeLessThan(10e6);
 });
 
 it('waits only once for a lost message that no probe can overtake', () => {
@@ -38,6 +31,14 @@ it('reads the history without a restart', () => {
 it('lets a fresh client wait for a slow history, and for duplicates in it', () => {
   expect(outcomeOf(runChat('slow-history', threeMessages))).toBe('passed');
   expect(outcomeOf(runChat('history-twice no-dedupe', threeMessages))).toBe('duplicated');
+});
+
+it('lets a fresh client that has the newest message wait for the older ones', () => {
+  expect(outcomeOf(runChat('newest-first', { ...threeMessages, guarantees: { order: 'none' } }))).toBe('passed');
+});
+
+it('ends a read before its missing messages expire', () => {
+  expect(outcomeOf(runChat('window', { heal: { within: '3m' }, guarantees: { history: '1m' } }))).toBe('lost');
 });
 
 it('passes if a bounded history has dropped all messages from before the restart', () => {

@@ -58,7 +58,7 @@ describe('after a duplicate', () => {
   });
 
   it('a message that only a probe releases is stalled', () => {
-    expect(withDuplicate({ '^c1-4 ': 'holds' })).toMatchObject({ kinds: ['duplicated'], stuck: 'stalled' });
+    expect(withDuplicate({ '^c1-4 ': 'holds' })).toMatchObject({ kinds: ['duplicated', 'late'], stuck: 'stalled' });
   });
 });
 

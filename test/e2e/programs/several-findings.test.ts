@@ -109,11 +109,10 @@ describe('a run goes on', () => {
     expect(result.tests.map(({ hasRecovered }) => hasRecovered)).toEqual([true, false]);
   });
 
-  it('and a control run decides whether early probes have released a message of a busy system', () => {
-    const result = runFeed({ '^c1-3 ': 'drops', '^c1-6 ': 'holds' }, {}, { TICK_MS: '3' });
+  it('and finds a stalled message after a loss', () => {
+    const result = runFeed({ '^c1-3 ': 'drops', '^c1-6 ': 'holds' });
     expect(findingsOf(result)).toEqual(['a: lost', 'b: late']);
     expect(result.stuck?.stalledMessage?.messageId).toBe('c1-6');
-    expect(result.virtualUs).toBeLessThan(60_000_000);
   });
 });
 

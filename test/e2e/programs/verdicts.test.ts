@@ -218,12 +218,11 @@ describe('a program that exits by itself', () => {
   });
 });
 
-describe('a run whose verdict is certain', () => {
+describe('a run with a finding', () => {
   const heal = { within: '3m' };
 
-  it('does not wait for the limit after heal to name a skipped message', () => {
-    const run = runChat('drop', { ...oneSender, heal });
-    expect([outcomeOf(run), run.virtualUs < 30e6]).toEqual(['not-delivered', true]);
+  it('waits for a message that its receiver has skipped, because it may only be out of order', () => {
+    expect(outcomeOf(runChat('late-swap', { ...oneSender, heal }))).toBe('out-of-order');
   });
 
   it('still gives the other messages all their time', () => {
@@ -273,7 +272,6 @@ describe('a stuck run', () => {
       'liveness/stalled',
       expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages; the wait ended only/),
     ]);
-    expect(reasonOf(run)).toContain('that wait was measured in a rerun');
     expect(run.timeline.find(({ mark }) => mark === 'violation')?.text).toContain('c1-3');
   });
 
@@ -307,12 +305,6 @@ describe('a stuck run', () => {
     expect(reasonOf(run)).toMatch(/crash loop.*unreadable log: \\0\\0/);
     expect(run.faults.get('restart')).toBeLessThan(20);
   });
-});
-
-it('a run stops waiting for a message that was skipped, but not for one that may still come in order', () => {
-  const lengthOf = (guarantees: object) => runChat('skip', { guarantees, heal: { within: '3m' } }).virtualUs;
-  expect(lengthOf({ order: ['total', 'causal', 'real-time'] })).toBeLessThan(60_000_000);
-  expect(lengthOf({ order: 'none' })).toBeGreaterThan(180_000_000);
 });
 
 it('a pass warns of a host name that no program has', () => {

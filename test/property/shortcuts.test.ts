@@ -1,0 +1,78 @@
+/** The shortcuts of the wait change no finding (`src/run/recovery/README.md`). */
+
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { prepareScenario } from '../../src/api/inputs.ts';
+import { type RunOptions, type RunResult, run } from '../../src/run/index.ts';
+import { caseOfSeed } from '../../src/search/load/generated.ts';
+import { ReferenceSystem } from '../detection/seeded-bugs/systems.ts';
+import { chatFile, lateCrash } from '../support/fixture-chat.ts';
+import { mutants } from '../support/mutants.ts';
+import { statedOptions } from '../support/run-options.ts';
+import { runs } from './runs.ts';
+
+/** Leaves out times and descriptions, which depend on the length of the waits. */
+function findingsOf({ verdict, findings }: RunResult) {
+  const identities = findings.map(({ key, test, faults, messageId }) => ({ key, test, faults, messageId }));
+  return { verdict, identities };
+}
+
+/** Returns the result with the shortcuts, and whether they have made the run shorter. */
+function expectEqualFindings(options: RunOptions) {
+  const result = run(options);
+  const patient = run({ ...options, takesShortcuts: false });
+  expect(findingsOf(result)).toEqual(findingsOf(patient));
+  return { verdict: result.verdict, isShorter: result.virtualUs < patient.virtualUs };
+}
+
+it('protocols have the same findings without shortcuts', () => {
+  // Without replicas, a protocol has no invariant that waits. Only then can it take a shortcut.
+  const ofPeers = ['best-effort', 'eager-reliable', 'uniform-reliable', 'causal', 'fixed-sequencer', 'skeen'];
+  const systems = fc.oneof(
+    fc.constantFrom(...ofPeers.map((protocol) => ({ protocol, mutant: undefined }))),
+    fc.constantFrom(...mutants.map(({ protocol, name }) => ({ protocol: protocol.name, mutant: name }))),
+  );
+  let shorterCount = 0;
+  const law = fc.property(systems, fc.integer({ min: 1, max: 10_000 }), ({ protocol, mutant }, seed) => {
+    // The harsher model makes correct protocols fail too.
+    const model = { links: 'fair-loss', failures: 'crash-recovery', detector: 'none' } as const;
+    const prepared = prepareScenario({ protocol, chaos: 'everything', ...(mutant === undefined && { model }) }, {});
+    const options = { system: { ...prepared, mutant }, case: caseOfSeed(prepared, String(seed)) };
+    if (expectEqualFindings(options).isShorter) shorterCount++;
+  });
+  fc.assert(law, { numRuns: runs(600, 24), seed: 1 });
+  expect(shorterCount).toBeGreaterThan(0);
+});
+
+describe('programs have the same findings without shortcuts', () => {
+  const reference = new ReferenceSystem('plain');
+  const seededBugs = [
+    ['single-messages', 'single-messages'],
+    ['pipelined-sends', 'pipelined-sends'],
+    ['is-down', 'is-down/store'],
+    ['is-away', 'is-away/client'],
+    ['loses-power', 'loses-power/store'],
+    ['link-is-cut', 'link-is-cut'],
+    ['reconnects', 'reconnects/client'],
+    ['restarts', 'restarts/client'],
+    ['is-deployed', 'is-deployed/store'],
+  ];
+
+  it.each(seededBugs.slice(0, runs(seededBugs.length, 3)))('with the seeded bug %s', (mistake, prefix) => {
+    const verdicts = reference
+      .testsOf(prefix)
+      .slice(0, 2)
+      .map((test) => expectEqualFindings(reference.optionsOf([test], { mistake })).verdict);
+    expect(verdicts).toContain('failed');
+  });
+
+  const threeMessages = { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] }, heal: { within: '20s' } };
+
+  it.each([
+    ['the last message is lost', 'skip', {}],
+    ['the server is in a crash loop', 'reboot-error', lateCrash],
+  ])('if %s', (_, traits, keys) => {
+    const options = statedOptions(prepareScenario(chatFile(traits, { ...threeMessages, ...keys }), {}));
+    expect(expectEqualFindings(options)).toEqual({ verdict: 'failed', isShorter: true });
+  });
+});
