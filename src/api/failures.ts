@@ -1,14 +1,12 @@
 /** The API to load, replay, shrink and save failures. */
 
 import { join } from 'node:path';
-import { markOutputPath } from '../base/files/output-marker.ts';
-import { createFolder, writeAtomically } from '../base/files/write.ts';
 import { describeKey } from '../checker/index.ts';
 import type { Failure } from '../search/failures/failure.ts';
 import { type FailureFile, prepareFailure, withErrorsInFile } from '../search/failures/file.ts';
-import { holdsAnotherRun, keepPreviousRun, previousPathOf } from '../search/failures/file-names.ts';
-import { failureText, readFailure } from '../search/failures/file-text.ts';
+import { readFailure } from '../search/failures/file-text.ts';
 import { type Replay, replay as replayOf } from '../search/failures/replay.ts';
+import { saveFailure } from '../search/failures/save.ts';
 import { type ShrinkOptions, shrink as shrinkFailure } from '../search/failures/shrink/index.ts';
 import type { PreparedScenario } from '../search/load/prepare.ts';
 import {
@@ -95,13 +93,7 @@ export function writeFailureFile(failure: Failure, folder: string, name: string)
   // `failure.files` is set only for failures of real programs. Their project is taken to be the test runner's working
   // directory.
   const projects = failure.files === undefined ? [] : [process.cwd()];
-  markOutputPath(file, projects);
-  createFolder(folder);
-  if (holdsAnotherRun(file, failure)) {
-    markOutputPath(previousPathOf(file), projects);
-    keepPreviousRun(file);
-  }
-  writeAtomically(file, [failureText(failure, file)]);
+  saveFailure(file, failure, projects);
   return file.replaceAll('\\', '/');
 }
 

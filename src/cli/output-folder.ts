@@ -4,29 +4,24 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { InputError } from '../api/inputs.ts';
 import { FileError } from '../base/files/file-error.ts';
 import { markOutputPath } from '../base/files/output-marker.ts';
-import { createFolder, removeIfPossible, requireWritableFolder, writeAtomically } from '../base/files/write.ts';
+import { createFolder, requireWritableFolder, writeAtomically } from '../base/files/write.ts';
 import { pathInFolder } from '../report/index.ts';
 import { printCase } from '../scenario/case-data.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import type { Failure } from '../search/failures/failure.ts';
-import { holdsAnotherRun, keepPreviousRun, previousPathOf, restorePreviousRun } from '../search/failures/file-names.ts';
 import { failureText, readFailure, tryReadFailure } from '../search/failures/file-text.ts';
+import { saveFailure } from '../search/failures/save.ts';
 import { fileProblem, usageError } from './errors.ts';
 
 /** File names are relative to the folder. */
 export class OutputFolder {
   readonly path: string;
   readonly failedFiles = new Set<string>();
-  /** The failure files that this command has written, with their texts. */
-  readonly #failures = new Map<string, string>();
-  /** The names of those that have not replaced a file of the same run. */
-  readonly #created = new Set<string>();
-  /** The names of those whose earlier file has moved to `previous/`. */
-  readonly #displaced = new Set<string>();
+  /** For each failure file whose run only this command has saved, the version that it has written. */
+  readonly #ownVersions = new Map<string, string | undefined>();
   readonly #problems = new Map<string, ScenarioError>();
   readonly #onProblem: (problem: ScenarioError) => void;
   readonly #projects: readonly string[];
@@ -69,36 +64,11 @@ export class OutputFolder {
     this.#attempt(name, (path) => writeAtomically(path, [bytes]));
   }
 
-  /**
-   * Writes a failure file. An earlier command's file of another run moves to `previous/` first. Its file of the same run
-   * stays if it is of the same code, and shrunk further.
-   */
+  /** Writes a failure file. Another command's file of another run moves to `previous/` first. */
   saveFailure(name: string, failure: Failure): void {
-    const text = failureText(failure, join(this.path, name));
-    if (this.#failures.get(name) === text) return;
     this.#attempt(name, (path) => {
-      const existing = this.#created.has(name) ? undefined : tryReadFailure(path);
-      const isAnotherRun = !this.#created.has(name) && holdsAnotherRun(path, failure);
-      if (isAnotherRun) {
-        markOutputPath(previousPathOf(path), this.#projects);
-        keepPreviousRun(path);
-        this.#displaced.add(name);
-      } else if (existing !== undefined && isSmaller(existing, failure)) return;
-      writeAtomically(path, [text]);
-      this.#failures.set(name, text);
-      if (isAnotherRun || existing === undefined) this.#created.add(name);
+      this.#ownVersions.set(name, saveFailure(path, failure, this.#projects, this.#ownVersions.get(name)));
     });
-  }
-
-  /** Removes the failure files that this command has created, except those in `names`. Earlier files return. */
-  removeFailuresExcept(names: ReadonlySet<string>): void {
-    for (const name of this.#created) {
-      if (names.has(name)) continue;
-      if (this.#displaced.delete(name)) this.#attempt(name, restorePreviousRun);
-      else removeIfPossible(join(this.path, name));
-      this.#created.delete(name);
-      this.#failures.delete(name);
-    }
   }
 
   /** Calls `write` with the file's path, and handles a FileError. */
@@ -142,18 +112,6 @@ export function fileWithSameFailure(given: Failure, file: string): string | unde
     if (hasSameFailure(each, shrunk)) return each;
   }
   return undefined;
-}
-
-/**
- * Whether `existing`, which has the run of `failure`, is shrunk further. Only a shrunk failure has a `counterexample`.
- */
-function isSmaller(existing: Failure, failure: Failure): boolean {
-  const { counterexample, fingerprint, files = {} } = failure;
-  if (Object.entries(files).some(([path, hash]) => (existing.files?.[path] ?? hash) !== hash)) return false;
-  if (existing.fingerprint !== fingerprint || !isDeepStrictEqual(existing.parts, failure.parts)) return false;
-  if (counterexample === undefined) return existing.counterexample !== undefined;
-  if (existing.counterexample === undefined || counterexample.isMinimal) return false;
-  return existing.counterexample.isMinimal || existing.counterexample.elements.length < counterexample.elements.length;
 }
 
 function* possibleFileNames(file: string): Generator<string> {

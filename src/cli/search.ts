@@ -1,6 +1,6 @@
 /** The search of `tutti run` and `tutti explore`, with its failure files and its announcements. */
 
-import { isOpen, locationOf, weakerClaimLines } from '../report/entries.ts';
+import { entriesOf, isOpen, locationOf, weakerClaimLines } from '../report/entries.ts';
 import { type Colors, colorsAt } from '../report/index.ts';
 import { announcementText, prefaceLines } from '../report/text.ts';
 import { formatError, type InvalidScenario } from '../scenario/index.ts';
@@ -37,6 +37,8 @@ export class SearchOutput implements ReportRequest {
   readonly #systems: ReadonlyMap<string, PreparedScenario>;
   /** The weaker claims and the entries that have been printed. */
   readonly #announced = new Set<string>();
+  /** The entries whose files have been written, by file name. */
+  readonly #saved = new Map<string, JudgedEntry>();
   readonly hasAnnounced = () => this.#announced.size > 0;
 
   /** The entry of another command may come from a stranger, so its system is loaded like that of a failure file. */
@@ -90,18 +92,22 @@ export class SearchOutput implements ReportRequest {
     for (const line of weakerClaimLines(scenarios)) this.#announce(line, prefaceLines([line], this.#colors).join('\n'));
   }
 
-  /** Writes the files of the final entries, and removes those of entries that were superseded or turned out to be old. */
-  save(searched: Report): JudgedReport {
+  /**
+   * Writes the files of the final entries. The report also lists each other file that this search has saved.
+   * `ofShards` are the entries that other commands have announced.
+   */
+  save(searched: Report, ofShards: readonly JudgedEntry[] = []): JudgedReport {
     const errors = searched.errors.map((error) => withSavedScreenshot(error, this.output));
-    const report = judgeReport({ ...searched, errors });
-    const entries = report.scenarios.flatMap((scenario) => scenario.entries);
-    for (const entry of entries) this.#saveEntry(entry);
-    this.output.removeFailuresExcept(new Set(entries.flatMap(({ file }) => file ?? [])));
+    const report = judgeReport({ ...searched, errors }, [...this.#saved.values(), ...ofShards]);
+    const entries = entriesOf(report);
+    for (const entry of [...entries, ...entries.flatMap(({ also }) => also)]) this.#saveEntry(entry);
     return report;
   }
 
-  #saveEntry({ file, failure }: JudgedEntry): void {
-    if (file !== null) this.output.saveFailure(file, failure);
+  #saveEntry(entry: JudgedEntry): void {
+    if (entry.file === null) return;
+    this.output.saveFailure(entry.file, entry.failure);
+    this.#saved.set(entry.file, entry);
   }
 
   #announceEntry(entry: JudgedEntry): void {

@@ -115,6 +115,11 @@ export function waivedFacts({ suite, entries, known }: JudgedScenario, files: Fa
       exits.map((exit) => commandOf(exit, files)),
       'command',
     ),
+    ...alsoFact(
+      entries.filter((entry) => !isOpen(entry)).flatMap(({ also }) => also),
+      ({ name }) => name,
+      files,
+    ),
   ];
 }
 
@@ -146,12 +151,17 @@ export function entryBlock([entry, ...others]: NumberedEntries['entries'], optio
     ...fact('Replay', [commandOf(entry, options)], 'command'),
     ...fact('Screens', screensLines(entry, options), 'command'),
     ...fact('Accept', accept, 'command'),
-    ...fact(
-      'Also',
-      others.map((other) => `${describeFaults(other.faults)}: ${locationOf(other, options)}`),
-      'command',
+    ...alsoFact(
+      [...others, ...[entry, ...others].flatMap(({ also }) => also)],
+      ({ faults }) => describeFaults(faults),
+      options,
     ),
   ]);
+}
+
+function alsoFact(entries: readonly JudgedEntry[], labelOf: (entry: JudgedEntry) => string, files: FailureFiles) {
+  const lines = entries.map((entry) => `${labelOf(entry)}: ${locationOf(entry, files)}`);
+  return fact('Also', lines, 'command');
 }
 
 /** The entry's file, or else the command that repeats it. */

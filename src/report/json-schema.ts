@@ -46,6 +46,9 @@ const judgedEntrySchema = entrySchema.extend({
   name: z.string().describe('such as `lost after power-loss`'),
   status: z.enum(entryStatuses).describe('`failed`, `new` and `worse` fail the search'),
   file: z.string().nullable().describe('the path of the failure file, if one was written'),
+  also: z
+    .array(z.object({ name: z.string(), file: z.string().nullable() }))
+    .describe('other announced files, whose findings this entry covers; depends on workers and shards'),
   ...extentFields,
   damage: z
     .object({ change: countSchema, base: countSchema })

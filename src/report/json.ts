@@ -56,12 +56,13 @@ function scenarioJson(scenario: JudgedScenario, options: JsonOptions): ReportJso
 }
 
 function entryJson(entry: JudgedEntry, options: JsonOptions) {
-  const { name, status, suite: _, failure, report, ...rest } = entry;
+  const { name, status, suite: _, failure, report, also, ...rest } = entry;
   return {
     name,
     status,
     ...rest,
     file: pathOf(entry, options) ?? null,
+    also: also.map((other) => ({ name: other.name, file: pathOf(other, options) ?? null })),
     ...findingJson(report, commandOf(entry, options)),
     counterexample: failure.counterexample ?? null,
     ...(options.isSaved && { report, failure: failureData(failure) }),

@@ -58,6 +58,11 @@ export interface JudgedEntry extends Entry, Extent {
   readonly damage?: Damage;
   /** The name of the failure file. Null for a known, expected or old entry, and for that of a regression test. */
   readonly file: string | null;
+  /**
+   * The saved entries that this one covers, and whose files no entry of the report has. They affect no verdict. Unlike
+   * the rest of a report, they depend on the order in which runs end.
+   */
+  readonly also: readonly JudgedEntry[];
 }
 
 export interface JudgedTest extends PlanEntry, Omit<TestOutcome, 'hasFindings'>, Judgement {
@@ -72,8 +77,9 @@ export interface KnownLine extends KnownFinding, Extent {
   readonly isStale: boolean;
 }
 
-export function judgeReport(report: Report): JudgedReport {
-  const scenarios = report.scenarios.map((scenario) => judgeScenario(scenario, report));
+/** `saved` are the entries as they were during the search, when their files were written. */
+export function judgeReport(report: Report, saved: readonly JudgedEntry[] = []): JudgedReport {
+  const scenarios = report.scenarios.map((scenario) => judgeScenario(scenario, report, saved));
   const { findings, questions } = mergeAll([...scenarios, { questions: isIncomplete(report) ? [incomplete] : [] }]);
   return { ...report, ...mergeAll([{ findings, questions: [...new Set(questions)] }]), scenarios };
 }
@@ -89,12 +95,23 @@ export function judgedEntryOf(entry: Entry, scenario: ScenarioReport): JudgedEnt
     suite,
     name: nameOfEntry(entry),
     file: hasFile && !suite.isRegression ? failureFileName(suite.fileStem, entry) : null,
+    also: [],
   };
 }
 
-function judgeScenario(scenario: ScenarioReport, report: Report): JudgedScenario {
+/** Lists each saved file that none of the entries has with the first entry that covers it. */
+function withAlso(entries: readonly JudgedEntry[], saved: readonly JudgedEntry[]): readonly JudgedEntry[] {
+  const others = saved.filter(({ file }) => file !== null && entries.every((entry) => entry.file !== file));
+  const listed = groupBy(others.toSorted(worstFirst), ({ file }) => `${file}`).map(([first]) => first);
+  const coverOf = (other: JudgedEntry) =>
+    entries.find((entry) => entry.suite.fileStem === other.suite.fileStem && includes(entry, other));
+  return entries.map((entry) => ({ ...entry, also: listed.filter((other) => coverOf(other) === entry) }));
+}
+
+function judgeScenario(scenario: ScenarioReport, report: Report, saved: readonly JudgedEntry[]): JudgedScenario {
   const { counters, findingCounts, plan } = scenario;
-  const entries = scenario.entries.toSorted(worstFirst).map((entry) => judgedEntryOf(entry, scenario));
+  const sorted = scenario.entries.toSorted(worstFirst).map((entry) => judgedEntryOf(entry, scenario));
+  const entries = withAlso(sorted, saved);
   const hasEntry = findingCounts.every((count) => entries.some((entry) => includes(entry, count)));
   assert(hasEntry, 'each finding has an entry');
   assert(!counters.verdicts.failed || entries.some(({ waiver }) => waiver === null), 'a failed run has an entry');

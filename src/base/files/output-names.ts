@@ -4,5 +4,5 @@
 export const markerName = '.tutti-output';
 export const wholeFolder = '.';
 
-/** A file that `writeAtomically` has not renamed yet. */
-export const tempName = /\.[0-9a-f]{8}\.part$/;
+/** A file that `writeAtomically` has not renamed yet, or the lock for saving a failure file. */
+export const tempName = /\.[0-9a-f]{8}\.part$|^\.previous\.lock-\d+$/;

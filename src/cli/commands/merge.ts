@@ -4,6 +4,7 @@ import { FileError } from '../../base/files/file-error.ts';
 import { readText } from '../../base/files/read.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
+import { entriesOf } from '../../report/entries.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { mergeReports, type ReportFile } from '../../search/merge.ts';
 import type { Report } from '../../search/report.ts';
@@ -40,7 +41,9 @@ export async function mergeShards(
   if (shards.length === 0) throw new InputError(errors);
   const merged = mergeReports(shards, folder);
   output.announceWeakerClaims(merged.scenarios);
-  return writeReports(output.save({ ...merged, errors: [...errors, ...merged.errors] }), output);
+  const used = shards.filter(({ file }) => merged.errors.every((error) => error.file !== file));
+  const announced = used.flatMap(({ report }) => entriesOf(judgeReport(report)));
+  return writeReports(output.save({ ...merged, errors: [...errors, ...merged.errors] }, announced), output);
 }
 
 /** @throws InputError if the folder has no report of a shard. */

@@ -1,11 +1,11 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { OutputFolder } from '../../../src/cli/output-folder.ts';
 import type { Failure } from '../../../src/search/failures/failure.ts';
 import { availableFileName } from '../../../src/search/failures/file-names.ts';
-import { failureText } from '../../../src/search/failures/file-text.ts';
+import { failureText, tryReadFailure } from '../../../src/search/failures/file-text.ts';
 import { failureWith, findingOf, shrunkTo } from '../../support/exploration-results.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -61,12 +61,26 @@ describe('the failure file of an earlier command', () => {
   });
 });
 
-it('a command removes only the failure files that it has created', () => {
-  const output = outputWith({ 'old.json': '', 'same.json': textOf(fresh) });
-  for (const name of ['a.json', 'b.json', 'old.json', 'same.json']) output.saveFailure(name, fresh);
-  output.removeFailuresExcept(new Set(['b.json']));
-  expect(readdirSync(output.path).sort()).toEqual(['b.json', 'old.json', 'previous', 'same.json']);
-  expect(readFileSync(join(output.path, 'old.json'), 'utf8')).toBe('');
+describe('commands that share a folder', () => {
+  const runs = ['a', 'b', 'c'].map((digit) => ({ ...fresh, digest: digit.repeat(16) }));
+
+  /** Each step is a command and a run. Returns the runs in the file and in `previous`, in the order of their names. */
+  function runsAfter(...steps: readonly (readonly [command: number, run: number])[]): string[] {
+    const folder = temporaryFolder();
+    const outputs = runs.map(() => new OutputFolder(folder, () => undefined));
+    for (const [command, run] of steps) outputs[command]!.saveFailure('f.json', runs[run]!);
+    const names = ['f.json', 'previous/f.json', 'previous/f-2.json', 'previous/f-3.json', 'previous/f-4.json'];
+    return names.flatMap((name) => tryReadFailure(join(folder, name))?.digest?.[0] ?? []);
+  }
+
+  it('keep each run once in previous/, however often they take turns', () => {
+    expect(runsAfter([0, 0], [1, 1], [2, 2], [0, 0], [1, 1], [0, 0])).toEqual(['a', 'a', 'b', 'c']);
+  });
+
+  it('drop their own run only if no other command has saved it too', () => {
+    expect(runsAfter([0, 0], [0, 1])).toEqual(['b']);
+    expect(runsAfter([0, 0], [1, 0], [0, 1])).toEqual(['b', 'a']);
+  });
 });
 
 it('a regression keeps its numbered file, and replaces no other', () => {
