@@ -13,6 +13,7 @@ import { asFound, failureOfRun, type SavedRun } from '../search/failures/failure
 import { type FailureFile, prepareFailure, type RunFile, withErrorsInFile } from '../search/failures/file.ts';
 import { failureFileName, fileStemOf } from '../search/failures/file-names.ts';
 import { failureText, isFailureText, readRunFile } from '../search/failures/file-text.ts';
+import { untrustedFolderRemedy, untrustedPlaceOf } from '../search/failures/folders.ts';
 import {
   loadRegression,
   type Regression,
@@ -304,6 +305,9 @@ export function prepareSeed(
   { protocol, set }: FileChoice,
 ): { readonly prepared: PreparedScenario; readonly seed: string } {
   const { file = given, mutant, seed } = parseScenarioAndSeed(given) ?? {};
+  // A pattern such as `failures/*` may have put a stranger's file on the command line.
+  const place = kindOf(file) === 'file' ? untrustedPlaceOf(file) : undefined;
+  if (place !== undefined) throw InputError.of(file, `this file is ${place}`, untrustedFolderRemedy);
   const request = { ...(mutant !== undefined && { mutant }), ...(protocol !== undefined && { protocol }) };
   const [planned] = planScenarios([file], { ...request, ...(set && { set }) }).scenarios;
   if (planned === undefined) throw InputError.of(given, 'this file is not a scenario');

@@ -8,10 +8,9 @@ import { comparisonJson, comparisonText } from '../../report/comparison.ts';
 import { pluralize } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { type ComparisonRow, compare, isInDoubt } from '../../search/compare/index.ts';
-import { type Candidate, systemText } from '../../search/compare/scenarios.ts';
+import { type Candidate, systemFile } from '../../search/compare/scenarios.ts';
 import { defaultOptions } from '../../search/explore.ts';
 import type { Failure } from '../../search/failures/failure.ts';
-import { failureText } from '../../search/failures/file-text.ts';
 import { registry } from '../../search/load/built-in-protocols.ts';
 import { chooseProtocol } from '../../search/load/prepare.ts';
 import { isOfSystem } from '../../search/load/system-parts.ts';
@@ -101,12 +100,10 @@ async function compareProtocols(
   }
 }
 
-/** A failure file needs a scenario for its system, so one is saved beside it. Returns the path of the failure file. */
+/** Returns the path of the failure file. */
 function saveFailure(output: OutputFolder, name: string, failure: Failure): string {
-  const scenarioName = 'system.yaml';
   const parts = Object.fromEntries(Object.entries(failure.parts).filter(([key]) => isOfSystem(key)));
-  output.write(scenarioName, systemText);
-  output.write(name, failureText({ ...failure, scenario: output.pathOf(scenarioName), parts }, output.pathOf(name)));
+  output.saveFailure(name, { ...failure, scenario: systemFile, parts });
   return output.pathOf(name);
 }
 

@@ -6,6 +6,8 @@ import { itemAt } from '../../base/lists.ts';
 import type { ExitCode } from '../../judge/exit-codes.ts';
 import { entriesOf } from '../../report/entries.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
+import { isShardFile, untrustedFolderRemedy, untrustedPlaceOf } from '../../search/failures/folders.ts';
+import { isProtocolFile } from '../../search/load/prepare.ts';
 import { mergeReports, type ReportFile } from '../../search/merge.ts';
 import type { Report } from '../../search/report.ts';
 import { savedReportSchema } from '../../search/report-schema.ts';
@@ -35,7 +37,7 @@ export async function mergeShards(
   environment: Environment = process.env,
 ): Promise<ExitCode> {
   const output = new SearchOutput(request, terminal, environment);
-  const read = findShards(folder).map(readShard);
+  const read = findShards(folder).map((file) => readShard(file, folder));
   const shards = read.filter((each) => 'report' in each);
   const errors = read.filter((each) => 'message' in each);
   if (shards.length === 0) throw new InputError(errors);
@@ -48,13 +50,13 @@ export async function mergeShards(
 
 /** @throws InputError if the folder has no report of a shard. */
 function findShards(folder: string): readonly string[] {
-  const found = filesIn(folder).filter((path) => /(^|[/\\])report-\d+-of-\d+\.json$/.test(path));
+  const found = filesIn(folder).filter(isShardFile);
   if (found.length > 0) return found.sort();
   const remedy = 'tutti explore --shard 1/4 writes report-1-of-4.json';
   throw InputError.of(folder, 'this folder has no file report-I-of-N.json', remedy);
 }
 
-function readShard(file: string): ReportFile | ScenarioError {
+function readShard(file: string, folder: string): ReportFile | ScenarioError {
   const errorOf = (message: string) => usageError(file, message, 'run this shard again');
   try {
     const data = JSON.parse(readText(file));
@@ -69,7 +71,7 @@ function readShard(file: string): ReportFile | ScenarioError {
     const report = parsed.data as unknown as Report;
     // The judge asserts that the entries fit the counters.
     judgeReport(report);
-    return { file, report };
+    return untrustedCodeError(file, report, folder) ?? { file, report };
   } catch (error) {
     if (error instanceof FileError) return fileProblem(error);
     // A syntax error would quote the file, which may be a link to any other.
@@ -77,4 +79,15 @@ function readShard(file: string): ReportFile | ScenarioError {
       `is incomplete or damaged: ${error instanceof SyntaxError ? 'invalid JSON' : toError(error).message}`,
     );
   }
+}
+
+/** The failure files of the merged report would name that code too, but no longer lie beside it. */
+function untrustedCodeError(file: string, { scenarios }: Report, folder: string): ScenarioError | undefined {
+  const failures = scenarios.flatMap(({ entries }) => entries.map(({ failure }) => failure));
+  const paths = failures.flatMap(({ scenario = '', protocol = '' }) => [scenario, protocol]).filter(isProtocolFile);
+  for (const path of new Set(paths)) {
+    const place = untrustedPlaceOf(path, folder);
+    if (place !== undefined) return usageError(file, `names ${path}, which is ${place}`, untrustedFolderRemedy);
+  }
+  return undefined;
 }

@@ -2,6 +2,8 @@
  * The scenarios of a comparison. All protocols get the same nodes, workload, models and claims, whatever they declare.
  * Only a failure detector is the protocol's own: it keeps that under crash-stop, the one model that can have it.
  */
+import { readText } from '../../base/files/read.ts';
+import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { guaranteeValues, type Model, type StatedGuarantees } from '../../contract/index.ts';
 import type { Claim } from '../../judge/claims.ts';
 import { InputError } from '../../scenario/errors.ts';
@@ -25,10 +27,10 @@ export const comparedModels = [
 
 export type ComparedModel = (typeof comparedModels)[number];
 
-const topology = { shards: 1, replicas: 3, gateways: 3, clients: 5, rooms: 1, members: 'all', retention: 'all' };
+/** The scenario that a comparison's failure files name. It has only a topology, and they name their protocol themselves. */
+export const systemFile = shippedPath('scenarios/protocols/compared-system.json');
 
-/** The scenario that a comparison's failure files name. They name their protocol themselves. */
-export const systemText = `${JSON.stringify({ topology }, undefined, 2)}\n`;
+const { topology }: { readonly topology: object } = JSON.parse(readText(systemFile));
 
 /** The weakest guarantees with these claims. They always include `reliable`. */
 function guaranteesOf(claims: readonly Claim[]): StatedGuarantees {

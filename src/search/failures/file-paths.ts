@@ -33,7 +33,7 @@ export function withDownloadPaths<Run extends RunSource>(run: Run, folder: strin
 
 function storedFrom<Run extends RunSource>(folder: string, run: Run, usesPrefix: boolean): Run {
   return mapPaths(run, (path) => {
-    const target = join(realPathOf(dirname(path)), basename(path));
+    const target = inRealFolder(path);
     const isInPackage = usesPrefix && isShipped(target);
     return isInPackage ? shippedPrefix + relative(packageFolder(), target) : relative(folder, target);
   });
@@ -48,10 +48,22 @@ export function withUsablePaths<Run extends RunSource>(run: Run, file: string): 
   });
 }
 
+/** Resolves each `..`, and each link to a folder, so that the path means the same to tutti and to the operating system. */
+export function normalizedPath(path: string): string {
+  return asPath(relative('.', inRealFolder(path)));
+}
+
+function inRealFolder(path: string): string {
+  return join(realPathOf(dirname(path)), basename(path));
+}
+
+/** A path without a dot or a slash would be read as the name of a protocol. */
+function asPath(path: string): string {
+  return withForwardSlashes(isProtocolFile(path) ? path : `./${path}`);
+}
+
 function mapPaths<Run extends RunSource>(run: Run, convert: (path: string) => string): Run {
   const { scenario, protocol = '' } = run;
-  // A path without a dot or a slash would be read as the name of a protocol.
-  const asPath = (path: string) => withForwardSlashes(isProtocolFile(path) ? path : `./${path}`);
   return {
     ...run,
     ...(scenario !== undefined && { scenario: asPath(convert(scenario)) }),

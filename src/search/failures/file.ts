@@ -1,6 +1,7 @@
 /**
  * Loads the current system of a failure file. The file may come from a stranger, so it only selects: a scenario and a
- * protocol that lie in the project, or come with tutti. All else that decides which code runs comes from the user.
+ * protocol that lie in the project, or come with tutti, and in no folder of failure files. All else that decides which
+ * code runs comes from the user.
  */
 
 import { dirname } from 'node:path';
@@ -24,8 +25,9 @@ import {
 } from '../load/prepare.ts';
 import { isOfSystem, keyOfSetting, systemSections } from '../load/system-parts.ts';
 import type { Failure, SavedRun } from './failure.ts';
-import { isShipped } from './file-paths.ts';
+import { isShipped, normalizedPath } from './file-paths.ts';
 import { isFailureText } from './file-text.ts';
+import { untrustedFolderRemedy, untrustedPlaceOf } from './folders.ts';
 import { type JsonPath, locationOfValue } from './json-position.ts';
 
 /** A failure, or a run that was saved from `tutti play`. The text of the file gives errors their line numbers. */
@@ -84,8 +86,7 @@ function errorIn({ file, text }: RunFile, path: JsonPath, message: string, remed
 
 /** Returns the path of the file's scenario. @throws InputError if the file has none that it may use. */
 export function scenarioFileOf(runFile: RunFile): string {
-  const { scenario } = runFile.failure;
-  if (scenario === undefined) {
+  if (runFile.failure.scenario === undefined) {
     const remedy = 'replay it in that test, with `replay(FILE, { scenario })`, or move the scenario into a file';
     throw errorIn(
       runFile,
@@ -94,7 +95,7 @@ export function scenarioFileOf(runFile: RunFile): string {
       remedy,
     );
   }
-  requireUsableFile(runFile, 'scenario', scenario);
+  const scenario = usablePathOf(runFile, 'scenario', runFile.failure.scenario);
   // The errors of a scenario quote its text, so `.env` must not pass for one.
   const isScenario = /\.(ya?ml|json)$/.test(scenario) || isProtocolModule(scenario);
   if (isScenario && !isFailureText(readText(scenario))) return scenario;
@@ -113,24 +114,35 @@ function protocolOf(runFile: RunFile): ChosenProtocol | undefined {
     const message = `the protocol ${protocol} was an object when this failure was found, so its file is unknown`;
     throw errorIn(runFile, ['protocol'], message, 'name it with --protocol FILE, or with { protocol } in a test');
   }
-  if (isProtocolFile(protocol)) requireUsableFile(runFile, 'protocol', protocol);
-  const isUnknown = !isProtocolFile(protocol) && !registry.has(protocol);
-  if (isUnknown) throw errorIn(runFile, ['protocol'], `there is no protocol "${protocol}"`, 'name one with --protocol');
-  return chooseProtocol(protocol);
+  if (isProtocolFile(protocol)) return chooseProtocol(usablePathOf(runFile, 'protocol', protocol));
+  if (registry.has(protocol)) return chooseProtocol(protocol);
+  throw errorIn(runFile, ['protocol'], `there is no protocol "${protocol}"`, 'name one with --protocol');
 }
 
-function requireUsableFile(runFile: RunFile, key: 'scenario' | 'protocol', path: string): void {
+/** Load only the returned path, because it is the one that was checked. */
+function usablePathOf(runFile: RunFile, key: 'scenario' | 'protocol', named: string): string {
+  const path = normalizedPath(named);
   const project = projectOf(dirname(runFile.file));
   const ofPaths = 'the path is relative to this file';
   // Loading a module runs it, and installed packages have many modules that are commands.
-  if (!isOwnFile(project, path) && !isShipped(path)) {
+  const isAllowed = (each: string) => isOwnFile(project, each) || isShipped(each);
+  if (!isAllowed(path) || !isAllowed(dirname(path))) {
     const place = project === undefined ? 'in no project' : `outside the project ${project}, or in its node_modules`;
     const remedy = `if you trust this file, keep it in one project with its ${key}, and run tutti there; ${ofPaths}`;
     throw errorIn(runFile, [key], `the ${key} ${path} is ${place}`, remedy);
   }
   if (kindOf(path) !== 'file')
     throw errorIn(runFile, [key], `there is no ${key} ${path}`, `${ofPaths}: correct it, or move this file back`);
+  const place = untrustedPlaceOf(path, dirname(runFile.file));
+  if (place !== undefined) throw errorIn(runFile, [key], `the ${key} ${path} is ${place}`, untrustedFolderRemedy);
+  // The loader would find no protocol in a script either, but only after running it.
+  const isModule = key === 'protocol' || isProtocolModule(path);
+  if (isModule && !defaultExport.test(readText(path)))
+    throw errorIn(runFile, [key], `${path} is not a protocol, because it has no default export`, 'correct the path');
+  return path;
 }
+
+const defaultExport = /\bexport\s*(default\b|=|\{[^}]*\bdefault\b)|\bexports\b/;
 
 function rejectSettingsOfCase(set: readonly string[]): void {
   const ofCase = set.find((setting) => !isOfSystem(setting));

@@ -15,7 +15,8 @@ import type { PreparedScenario } from '../load/prepare.ts';
 import { asFound, isSameOriginalRun } from './failure.ts';
 import { type FailureFile, prepareFailure, scenarioFileOf, withErrorsInFile } from './file.ts';
 import { isOtherJson, readFailure, tryReadFailure } from './file-text.ts';
-import { folderToKeepIn, jsonFilesIn } from './regressions.ts';
+import { jsonFilesIn } from './folders.ts';
+import { folderToKeepIn } from './regressions.ts';
 import { type Replay, replay } from './replay.ts';
 
 export interface RecheckChoices {

@@ -5,7 +5,7 @@
 
 import { basename, dirname, join } from 'node:path';
 import { realPathOf } from '../../base/files/project.ts';
-import { kindOf, readFolder, readText } from '../../base/files/read.ts';
+import { kindOf, readText } from '../../base/files/read.ts';
 import { errorAt } from '../../scenario/errors.ts';
 import type { Expectation, InvalidScenario, ScenarioError } from '../../scenario/index.ts';
 import type { ChosenProtocol, PreparedScenario } from '../load/prepare.ts';
@@ -14,6 +14,7 @@ import { type Failure, sourceOf } from './failure.ts';
 import { type FailureFile, prepareFailure } from './file.ts';
 import { isShipped } from './file-paths.ts';
 import { isOtherJson, readFailure } from './file-text.ts';
+import { jsonFilesIn } from './folders.ts';
 
 export interface Regression {
   /** The name of its file without `.json`. */
@@ -45,14 +46,6 @@ export function regressionFilesOf(scenarioFile: string): readonly string[] {
     const { scenario } = failure;
     return scenario === undefined || kindOf(scenario) !== 'file' || realPathOf(scenario) === realPathOf(scenarioFile);
   });
-}
-
-/** Skips hidden files. A missing folder has no files. @throws FileError */
-export function jsonFilesIn(folder: string): readonly string[] {
-  if (kindOf(folder) !== 'folder') return [];
-  return readFolder(folder)
-    .map(({ name }) => join(folder, name))
-    .filter((file) => file.endsWith('.json') && !basename(file).startsWith('.') && kindOf(file) === 'file');
 }
 
 /** The folder in which `tutti keep` saves a regression. Inside the installed package, the file would be lost. */

@@ -84,14 +84,15 @@ describe('a failure file', () => {
     expect(await command(['replay', 'edited.json'], {}, '.')).toMatchObject({ code: 2, err });
   });
 
-  it('is not its own scenario, and gives a command no variable', async () => {
+  it('is no scenario, and gives a command no variable', async () => {
     const { home, write, command, record } = projects();
     const { failure } = await record();
     const operations = [{ at: '1s', node: 'main', command: 'end', arguments: { BASH_ENV: '$(id)' } }];
     const recorded = { kind: 'command', name: 'end', arguments: { LD_PRELOAD: 'x' } };
     const found = { finding: failure.finding, case: { operations: [{ at: '1s', node: 'main', recorded }] } };
+    write('mine/other.json', JSON.stringify(failure));
     for (const [edit, message] of [
-      [{ scenario: 'edited.json' }, 'is not a scenario'],
+      [{ scenario: '../other.json' }, 'is not a scenario'],
       [{ case: { ...failure.case, operations } }, 'has arguments that'],
       [{ found }, 'has arguments that'],
     ] as const) {

@@ -19,7 +19,7 @@ function project(...changes: readonly Partial<Failure>[]) {
     '.git/HEAD': '',
     'package.json': '{}',
     'chat.yaml': scenario,
-    'chat.ts': '',
+    'chat.ts': 'export default {};',
     'node_modules/other/chat.yaml': scenario,
     ...Object.fromEntries(failures),
   });
