@@ -41,6 +41,12 @@ export interface InjectedFault {
   readonly until: number;
 }
 
+/**
+ * A written rule can wait for these events, so the simulator expects a crash before their handlers. A shrunk fault may
+ * follow any other event too, such as a timer or a boot, and then waits until that handler has returned.
+ */
+const awaitableKinds = new Set<TriggerEvent['what']>(['receive', 'corrupt', 'disk', 'send', 'socket', 'observe']);
+
 /** The event that triggered a fault. */
 interface Trigger {
   readonly name: string;
@@ -368,7 +374,7 @@ export class Nemesis {
       this.#inject(rule, nth, { after: name, delayUs }, this.#injectionOf(draw, entry));
     };
     const endsProcessOf = (node: NodeId) => this.#endsProcessOf(node, rule, this.#injectionOf(draw, entry));
-    if (delayUs === 0 && !isInHandler) inject();
+    if (delayUs === 0 && !isInHandler && awaitableKinds.has(entry.what)) inject();
     else this.#simulator.schedule(nowUs + delayUs, inject);
     if (delayUs === 0 && isInHandler) crashPoints.offer({ endsProcessOf, inject });
   }
