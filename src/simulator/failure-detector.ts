@@ -3,6 +3,7 @@
  * handler learns of each crash once, after its own random delay. The detector is an oracle and sends no packets, so link
  * faults do not affect it. Its events wait for a paused or slow process, as timers do.
  */
+import { assert } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import type { EventLog } from './engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent } from './engine/event-queue.ts';
@@ -41,6 +42,7 @@ export class FailureDetector {
 
   /** Only the first call for a node counts: a node that is down may still lose its power or its disk. */
   onCrash(crashed: SimNode): void {
+    assert(crashed.state === 'down', 'the detector learns only of a node that is down');
     if (this.#crashEvents.has(crashed)) return;
     this.#crashEvents.set(crashed, this.#parts.log.event);
     this.#listeners.delete(crashed);
@@ -50,6 +52,7 @@ export class FailureDetector {
 
   /** Handles a detection that is due. */
   notify(listener: SimNode, crashed: SimNode): void {
+    assert(crashed.state === 'down', 'the detector never reports a node that lives');
     if (listener.state === 'down') return;
     const { log, runner } = this.#parts;
     const cause = this.#crashEvents.get(crashed);

@@ -4,7 +4,7 @@
  * are decided elsewhere.
  */
 
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
@@ -264,6 +264,7 @@ export class Nemesis {
 
   #startRule(rule: number, period: Period): void {
     const { timing } = itemAt(this.#rules, rule);
+    assert(!this.#periods.has(rule), 'a rule starts once');
     this.#periods.set(rule, period);
     const timeOf = (us: number) => Math.max(period.startUs + us + this.#tripsUsOf(rule), this.#simulator.nowUs);
     if (timing.kind === 'at') this.#simulator.schedule(timeOf(timing.atUs), () => this.#injectIfDecided(rule, 1));
@@ -407,6 +408,7 @@ export class Nemesis {
     injection = this.#injectionOf(this.#decisionsOf(rule, nth)),
   ): void {
     if (!this.#mayInject) return;
+    assert(this.#simulator.runningHost === undefined, 'a fault is injected between two handlers');
     const eventCountBefore = this.#simulator.events;
     const faultRule = itemAt(this.#rules, rule);
     const refusalCountBefore = this.#context.refusalCount;

@@ -57,6 +57,7 @@ export class ScriptRun {
    * passed.
    */
   start(onEnd: () => void): void {
+    assert(this.#phases.length === 0, 'a script starts once');
     const { simulator, watch, nemesis } = this.#context;
     // Poll in the next microsecond, because the notification may come from inside an event handler.
     const wake = () => this.#pollBy(simulator.nowUs + 1);
@@ -72,7 +73,9 @@ export class ScriptRun {
 
   #beginNext(): void {
     assert(this.#current === undefined, 'one phase runs at a time');
+    assert(this.#timeout === undefined, 'no phase follows a timeout');
     const { simulator } = this.#context;
+    assert(simulator.nowUs > (this.#phases.at(-1)?.earliestEndUs ?? -1), 'the phases of a script only advance');
     const plan = this.#nextPlan;
     if (plan === undefined) {
       assert(this.#faults.length === 0, 'no fault lasts through a phase that does not exist');
@@ -106,8 +109,10 @@ export class ScriptRun {
     });
   }
 
-  #endPhase({ traffic }: Phase): void {
+  #endPhase(phase: Phase): void {
+    assert(phase === this.#phases.at(-1), 'only the latest phase ends');
     const { simulator } = this.#context;
+    const { traffic } = phase;
     this.#current = undefined;
     traffic.stopRetries();
     const isOver = ({ lastPhase }: ScriptFault) => lastPhase === this.#phases.length;

@@ -3,7 +3,7 @@
  * fails although the phase needs it to succeed, the system may be rate-limiting. The remaining requests are then sent
  * one at a time, with an adaptive backoff.
  */
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 import {
   type ChangeKind,
   changeKinds,
@@ -208,6 +208,7 @@ export class Traffic {
     const change = changeKinds.find((kind) => kind === planned.operation.kind);
     if (change === undefined) this.#acknowledged.add(planned);
     else this.#options.record.acknowledgedChanges.add(change);
+    assert(this.acknowledgedCount <= this.messageCount, 'a phase counts each of its messages once');
     this.hasAcknowledgement = true;
     if (++this.#successStreak % 2 === 0 && this.gapUs > backoff.firstUs) this.gapUs /= backoff.factor;
     this.progressUs = this.#context.simulator.nowUs;

@@ -6,6 +6,8 @@
  * 3. The messages that only the run creates: the retries of a script, and probe messages.
  */
 
+import { assert } from '../../base/assert.ts';
+
 /** The parts of a case that reserve numbers. */
 interface Reservations {
   readonly lastMessageNumber: number;
@@ -15,11 +17,13 @@ interface Reservations {
 
 export class MessageNumbers {
   readonly #lastOfSteps: number;
+  readonly #lastGenerated: number;
   #last: number;
 
   constructor({ lastMessageNumber, workload, adversary }: Reservations) {
     this.#lastOfSteps = lastMessageNumber;
-    this.#last = lastMessageNumber + workload.broadcasts + adversary.broadcasts;
+    this.#lastGenerated = lastMessageNumber + workload.broadcasts + adversary.broadcasts;
+    this.#last = this.#lastGenerated;
   }
 
   /** The last number that is reserved so far. */
@@ -29,7 +33,9 @@ export class MessageNumbers {
 
   /** `nth` counts from 1, and the broadcasts of the adversary continue the count. */
   ofGenerated(nth: number): number {
-    return this.#lastOfSteps + nth;
+    const number = this.#lastOfSteps + nth;
+    assert(nth >= 1 && number <= this.#lastGenerated, 'a generated message has one of the numbers reserved for it');
+    return number;
   }
 
   /** Reserves the next `count` numbers, and returns the first. */

@@ -5,7 +5,7 @@
  * read, non-members join, and the last member of a room stays.
  */
 
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 import { makeMessage, type NodeId, type RoomId, type RoomSpec } from '../../contract/index.ts';
 import {
   isRecordedOperation,
@@ -145,6 +145,7 @@ function broadcastIntent(
   return (soFar) => {
     const found = nearestMember(soFar.membership, rooms, wantedRoom, wantedSender, allowedSenders);
     if (found === undefined) return undefined;
+    assert(soFar.membership.isMember(found.room, found.client), 'a generated message comes from a member');
     const message = makeMessage(
       `${options.nameOf(nodeOf(options, found.client))}-${options.numbers.ofGenerated(nth)}`,
       messageBody(nth, sizeBytes, plan.alphabet),

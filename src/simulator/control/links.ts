@@ -1,3 +1,4 @@
+import { assert } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { LinkOutage, NodeId } from '../../contract/index.ts';
 import type { EventLog } from '../engine/event-log.ts';
@@ -67,6 +68,9 @@ export class LinkControl {
       }
       this.#endFault(fault);
     }
+    const isOfRetired = ({ from, to }: LinkFault) =>
+      [from, to].some((ends) => [...ends].every((id) => retired.has(id)));
+    assert(this.#network.linkFaults.all.every(isOfRetired), 'the heal leaves only the link faults of retired nodes');
     // A link of limited bandwidth also counts as an outage while its queue is full and drops packets.
     this.#network.endFullBufferOutages();
   }

@@ -1,3 +1,4 @@
+import { assert } from '../../base/assert.ts';
 import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import type { NodeId, NodeSpec, Observer } from '../../contract/index.ts';
 import { missingDetector } from '../../contract/model.ts';
@@ -76,7 +77,7 @@ export class NodeControl {
     if (node.state !== 'down' || node.retired) return;
     const { detector } = this.#services;
     // A perfect detector never reports a node that runs again. So a process that has ended by itself stays down too.
-    if (detector !== undefined && node.incarnation > 0) {
+    if (detector !== undefined && (node.incarnation > 0 || this.#downByFault.has(id))) {
       this.retire(id);
       detector.onCrash(node);
       return;
@@ -85,11 +86,14 @@ export class NodeControl {
       this.#restartAfter(id, readinessPollUs);
       return;
     }
+    assert(!node.disk.isWiped, 'a wiped node never boots');
+    assert(node.work === undefined && node.inbox === undefined, 'no waiting event outlives its process');
     this.#startsUs.delete(id);
     this.#downByFault.delete(id);
     node.incarnation++;
     node.state = 'up';
     this.#log.recordEvent({ what: 'boot' }, id, node.incarnation, 0);
+    node.bootEvent = this.#log.event;
     if (node.incarnation > 1) this.#log.counters.count('restart');
     this.#log.observer.booted(id, node.incarnation);
     if (node.spec.program === undefined) this.#bootProtocol(node, node.spec);
@@ -170,6 +174,8 @@ export class NodeControl {
   }
 
   #bootProtocol(node: SimNode, spec: NodeSpec): void {
+    const isBlank = node.process === undefined && node.timers === undefined;
+    assert(isBlank, 'a process boots without the state of the last one');
     const host = new ProcessHost(node, this.#services);
     node.host = host;
     node.awaitsRecoveryReport = node.incarnation > 1 && this.#services.validator.isAllowed(node.id, 'recoveryEnded');
@@ -246,6 +252,7 @@ export class NodeControl {
       this.#startsUs.delete(id);
       this.#markDownByFault(node);
       const traceLoss = (detail: LostData) => this.#log.trace({ what: 'data-loss', detail }, id);
+      assert(node.isOff, 'no process or kernel outlives the power');
       node.disk.losePower(model, loses, this.#log.tracer && traceLoss);
       this.#log.observer.lostPower(id);
       this.#services.detector?.onCrash(node);
@@ -379,6 +386,8 @@ export class NodeControl {
       if (node.retired) continue;
       for (const slowdown of slowdowns) this.endSlowdown(node.id, slowdown);
       this.resume(node.id);
+      const isDelayed = node.state === 'paused' || slowdowns.some((slowdown) => isSlowed(node, slowdown));
+      assert(!isDelayed, 'the heal ends each pause and slowdown');
       if (node.hasStopped) this.#crash(node);
       if (node.spec.program === undefined || this.#downByFault.has(node.id)) this.restart(node.id);
     }
@@ -417,6 +426,7 @@ export class NodeControl {
   }
 
   #crash(node: SimNode, how?: ProgramEnding): void {
+    assert(node.state !== 'down', 'a process crashes once');
     this.#services.transport.onFailure(node, 'crash');
     this.#log.recordEvent({ what: 'crash', name: how, interruption: node.interruption }, node.id, node.incarnation, 0);
     this.#runner.endProcess(node, how === 'exit' && !this.#downByFault.has(node.id));

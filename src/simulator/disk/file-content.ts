@@ -3,7 +3,7 @@
  * keeps a change without the earlier truncations, because Linux journals those.
  */
 
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 import { diskDecision, type OperationId } from '../random/index.ts';
 import type { PowerLoss } from './context.ts';
 import { SparseBytes } from './sparse-bytes.ts';
@@ -64,12 +64,17 @@ export class FileContent {
   #truncations: Change[] = [];
   #nth = 0;
   #durableNth = 0;
+  /** The size at the last sync, or of a later truncation if that is smaller. Only assertions read it. */
+  #syncedSize: number;
+  /** Whether a failed sync or bit rot may have left a clean sector that differs from the disk. */
+  #isDamaged = false;
 
   /** The `initial` bytes are durable. Keeps references to them, and to the bytes of each write. */
   constructor(sectorBytes: number, initial: Uint8Array) {
     this.#sectorBytes = sectorBytes;
     this.#durable = SparseBytes.of(sectorBytes, initial);
     this.#cache = this.#durable.clone();
+    this.#syncedSize = initial.length;
   }
 
   get size(): number {
@@ -145,6 +150,7 @@ export class FileContent {
     this.mirror?.clearFrom(Math.min(size, this.size));
     this.#cache.resize(size);
     this.#truncations.push({ nth, operationId, size });
+    this.#syncedSize = Math.min(this.#syncedSize, size);
     for (const [sector, write] of this.#dirty) {
       if (sector * this.#sectorBytes >= size) this.#dirty.delete(sector);
       else if ((sector + 1) * this.#sectorBytes > size) this.#dirty.set(sector, { ...write, nth, size });
@@ -166,6 +172,9 @@ export class FileContent {
       this.#durable.sectors.set(sector, bytes);
       if (this.#dirty.get(sector) === write) this.#dirty.delete(sector);
     }
+    this.#syncedSize = this.#truncations.reduce((least, { size }) => Math.min(least, size), snapshot.size);
+    const isClean = this.#dirty.size === 0 && this.#truncations.length === 0 && this.#durable.size === this.size;
+    assert(isClean || snapshot.nth < this.#nth, 'a sync leaves only later changes unsynced');
     if (snapshot.sectors.length > 0) this.lastBatch = snapshot.sectors.map(({ sector }) => sector);
     return { truncatedTo, size: snapshot.size, sectors: snapshot.sectors };
   }
@@ -177,6 +186,7 @@ export class FileContent {
 
   /** Linux marks the pages of a failed sync as clean (fsyncgate). If they are evicted, reads show the disk again. */
   failSync({ sectors }: Snapshot, isEvicted: boolean): void {
+    this.#isDamaged = true;
     const validBytes = this.#truncations.reduce((least, { size }) => Math.min(least, size), this.size);
     for (const { sector, write } of sectors) {
       if (this.#dirty.get(sector) !== write) continue;
@@ -189,6 +199,7 @@ export class FileContent {
 
   /** Keeps or loses each unsynced change. Afterwards the cache equals the durable bytes. */
   losePower(loss: PowerLoss, constraints?: Constraints): DurableUpdate {
+    const before = this.#durable.clone();
     const firstLost =
       this.#truncations.find(({ operationId }) => !loss.isKept(diskDecision(operationId, 'kept')))?.nth ?? Infinity;
     const truncatedTo = this.#makeTruncationsDurable(firstLost - 1);
@@ -201,6 +212,9 @@ export class FileContent {
       this.#durable.sectors.set(sector, bytes);
     }
     if (constraints !== undefined) this.#durable.resize(constraints.size);
+    this.#assertSyncedBytes(before);
+    this.#syncedSize = this.#durable.size;
+    this.#isDamaged = false;
     this.#dirty.clear();
     this.#truncations = [];
     this.#durableNth = this.#nth;
@@ -227,6 +241,7 @@ export class FileContent {
 
   /** Bit rot: XORs one durable byte with `bits`. Processes see the damage at once, unless the cache holds a newer sector. */
   rot(offset: number, bits: number): void {
+    this.#isDamaged = true;
     const sector = Math.floor(offset / this.#sectorBytes);
     const isClean = !this.#dirty.has(sector) && this.#truncations.every(({ size }) => offset < size);
     for (const bytes of isClean ? [this.#durable, this.#cache] : [this.#durable]) {
@@ -234,6 +249,24 @@ export class FileContent {
       bytes.write(offset, flipped);
     }
     if (isClean) this.mirror?.write(offset, this.read(offset, 1));
+  }
+
+  /**
+   * Compares the disk after a power loss with the cache before it. A byte may differ only if the disk lacked it `before`
+   * too, in a sector with an unsynced write. So the synced start of a sector survives an unsynced append to it.
+   */
+  #assertSyncedBytes(before: SparseBytes): void {
+    const after = this.#durable;
+    assert(after.size >= this.#syncedSize, 'a synced size survives a power loss');
+    for (const sector of this.#cache.sectors.keys()) {
+      if (this.#cache.sectors.shares(after.sectors, sector)) continue;
+      const cached = this.#cache.sector(sector);
+      const old = this.#isDamaged || this.#dirty.has(sector) ? before.sector(sector) : cached;
+      const surviving = after.sector(sector);
+      const length = Math.min(this.#sectorBytes, this.#syncedSize - sector * this.#sectorBytes);
+      for (let at = 0; at < length; at++)
+        assert(surviving[at] === cached[at] || old[at] !== cached[at], 'a synced byte survives a power loss');
+    }
   }
 
   /** Up to and including change `nth`. Returns the smallest of their sizes. */

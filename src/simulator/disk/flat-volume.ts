@@ -4,7 +4,7 @@
  * write-back is left out: it looks like a change that a power loss kept.
  */
 
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 import { copyOf } from '../../contract/bytes/index.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { OperationId } from '../random/index.ts';
@@ -108,6 +108,7 @@ export class FlatVolume implements Volume {
   syncDirectory(sequence: number): void {
     const before = new Map(this.#durable);
     this.journal.commit(sequence);
+    assert(sequence < this.journal.lastSequence || this.#hasDurableNames, 'a sync of the directory covers each name');
     this.#reportNames(before);
   }
 
@@ -120,6 +121,11 @@ export class FlatVolume implements Volume {
       this.#reportUpdate(file, file.losePower(loss), name === file.durableName ? name : undefined);
     }
     this.#reportNames(before);
+  }
+
+  get #hasDurableNames(): boolean {
+    const cached = [...this.#cached];
+    return cached.length === this.#durable.size && cached.every(([name, file]) => this.#durable.get(name) === file);
   }
 
   /** Applies `edit` to the cached entries now, and to the durable ones at the commit. */

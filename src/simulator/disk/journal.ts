@@ -3,7 +3,7 @@
  * of that directory and those that they depend on, and no others: fsync(2) guarantees no more. A power loss keeps the
  * remaining changes up to some point, in order, like the journals of ext4 and XFS.
  */
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 import { type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
 import type { PowerLoss } from './context.ts';
 
@@ -34,6 +34,7 @@ export class Journal<Directory = never> {
 
   /** Commits the changes up to `lastSequence`: those of one directory, or all. */
   commit(lastSequence: number, directory?: Directory): void {
+    assert(lastSequence <= this.#lastSequence, 'a commit covers only changes that exist');
     const needed = new Set([directory]);
     const chosen = new Set<Transaction<Directory>>();
     let needsAll = directory === undefined;
@@ -53,6 +54,7 @@ export class Journal<Directory = never> {
     const kept = keptPrefix(decisions, loss);
     for (const _ of this.#open.splice(kept)) loss.count('lost-directory-entry');
     this.commit(this.#lastSequence);
+    assert(this.#open.length === 0, 'a power loss decides each change of a directory');
   }
 }
 

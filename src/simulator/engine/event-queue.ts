@@ -2,6 +2,7 @@
  * The event queue of a run: the only place where virtual time passes. Events are ordered by time, then by insertion. An
  * event cannot be removed: the event of a cancelled timer is still popped, and then ignored.
  */
+import { assert } from '../../base/assert.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { type Decision, type Decisions, uniformBelow } from '../random/index.ts';
 
@@ -100,7 +101,9 @@ export class TimingWheel {
       if (rest === 0) this.#summary[0] = summary & (summary - 1);
     }
     this.#low = events[record + 1] as number;
-    this.nowUs = this.#baseUs + this.#low;
+    const nowUs = this.#baseUs + this.#low;
+    assert(nowUs >= this.nowUs, 'time only advances');
+    this.nowUs = nowUs;
     this.a = events[record + 2] as number;
     this.b = events[record + 3] as number;
     events[record] = this.#free;
@@ -254,7 +257,8 @@ export class SlotMap<Value> {
   }
 
   take(slot: number): Value {
-    const value = this.#values[slot] as Value;
+    const value = this.#values[slot];
+    assert(value !== undefined, 'a slot is taken once');
     this.#values[slot] = undefined;
     this.#free.push(slot);
     return value;

@@ -1,5 +1,5 @@
 /** Keeps the packets of each directed link in order, under `links: fifo`. */
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 
@@ -39,8 +39,10 @@ export class FifoLinks {
     const { slots } = this.#linkOf(slot, to);
     const oldest = defined(slots.shift(), 'a packet of the link');
     if (oldest === slot) return;
+    const index = slots.indexOf(slot);
+    assert(index >= 0, 'a packet arrives on the link on which it was sent');
     this.#inFlight.swap(oldest, slot);
-    slots[slots.indexOf(slot)] = oldest;
+    slots[index] = oldest;
   }
 
   #linkOf(slot: number, to: NodeId): Link {

@@ -1,5 +1,6 @@
 // The kinds of link faults, and the set of those that are active.
 
+import { assert } from '../../base/assert.ts';
 import type { LinkOutage, NodeId } from '../../contract/index.ts';
 
 export interface AffectedTraffic extends LinkOutage {
@@ -55,6 +56,7 @@ export class LinkFaults {
   }
 
   add(fault: LinkFault): void {
+    assert(!this.#all.includes(fault), 'a link fault begins once');
     this.#all = [...this.#all, fault];
     this.hasAny = true;
   }

@@ -13,6 +13,7 @@
  * | dispatcher.ts | `handleNext`: takes the packet from the queue and records the event |
  * | nodes/handler-runner.ts | `receive`: runs the handler of the receiving process |
  */
+import { assert } from '../../base/assert.ts';
 import type { AnyPacket, Codec, NodeId } from '../../contract/index.ts';
 import { Sealer } from '../digest/seal.ts';
 import type { EventLog } from '../engine/event-log.ts';
@@ -90,6 +91,7 @@ export class InFlightPackets {
     this.#records[offset + 3] = this.#free;
     this.#free = slot;
     const left = (this.#copies[index] as number) - 1;
+    assert(left >= 0, 'each copy of a packet arrives once');
     this.#copies[index] = left;
     if (left > 0) return;
     this.#packets[index] = undefined;
@@ -199,6 +201,7 @@ export class Transport {
     this.#log.addBacklog(clog.held.length);
     for (const held of clog.held) {
       const next = this.#network.linkFaults.clogOn(held.from, held.to, this.inFlight.packet(held.slot).kind);
+      assert(next !== clog, 'a clog releases its packets only after its end');
       if (next === undefined) this.#enqueue(Math.max(nowUs, held.arrivalUs), held.to, held.slot, held.deferrals);
       else next.held.push(held);
     }

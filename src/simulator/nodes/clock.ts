@@ -1,3 +1,4 @@
+import { assert } from '../../base/assert.ts';
 import type { ClockName } from '../engine/trace.ts';
 import { type Decision, type Decisions, uniformBelow } from '../random/index.ts';
 
@@ -86,6 +87,7 @@ class LinearClock {
   }
 
   setRate(nowUs: number, ratePpm: number): void {
+    assert(nowUs >= this.#sinceUs, 'a clock changes its rate only in the present');
     this.#readingUs = this.read(nowUs);
     this.#sinceUs = nowUs;
     this.ratePpm = ratePpm;

@@ -3,6 +3,7 @@
  * its host. Afterwards every contract violation is reported, even if the process caught the exception, and a process
  * that threw is ended. A program's kernel runs unguarded.
  */
+import { assert } from '../../base/assert.ts';
 import type { AnyPacket, ContractViolation, Host, NodeId, Operation } from '../../contract/index.ts';
 import { SealError } from '../digest/seal.ts';
 import type { EventLog } from '../engine/event-log.ts';
@@ -36,6 +37,8 @@ export class HandlerRunner {
 
   /** As `run`, without a closure: the hot path. */
   receive(node: SimNode, from: NodeId, packet: AnyPacket): void {
+    assert(!node.isOff, 'a dead process gets no packet');
+    assert(this.runningHost === undefined, 'one handler runs at a time');
     this.#node = node;
     this.#handled = packet;
     this.runningHost = node.host;
@@ -47,12 +50,12 @@ export class HandlerRunner {
     } catch (thrown) {
       this.#recordThrown(node, thrown);
     }
-    this.#endHandler(node, returned)?.inject();
+    injectCrash(node, this.#endHandler(node, returned));
   }
 
   /** Runs any other handler. Error messages identify it by `what` and `name`: "timer election". */
   run(node: SimNode, what: string, name: string, handler: () => unknown): void {
-    this.#call(node, what, name, handler)?.inject();
+    injectCrash(node, this.#call(node, what, name, handler));
   }
 
   #call(node: SimNode, what: string, name: string, handler: () => unknown): DueFault | undefined {
@@ -171,6 +174,7 @@ export class HandlerRunner {
 
   /** Starts the kernel of a node. */
   powerOn(node: SimNode, runQueue: RunQueue, createKernel: () => Machine): void {
+    assert(node.machine === undefined && node.process === undefined, 'a machine has one kernel');
     this.runningHost = node.host;
     node.machine = { kernel: createKernel(), runQueue };
     node.process = node.machine.kernel;
@@ -236,6 +240,12 @@ export class HandlerRunner {
       ? `${this.#handled} ${this.#name}`.trimEnd()
       : `packet ${this.#handled.kind}`;
   }
+}
+
+function injectCrash(node: SimNode, crash: DueFault | undefined): void {
+  if (crash === undefined) return;
+  crash.inject();
+  assert(node.interruption === undefined, 'a process does not outlive its crash point');
 }
 
 function endMachineEvent({ kernel, runQueue }: NonNullable<SimNode['machine']>): void {

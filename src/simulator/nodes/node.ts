@@ -51,6 +51,8 @@ export class SimNode {
   /** Defined from the crash point at which its process has stopped until that crash is recorded. */
   interruption: Interruption | undefined;
   incarnation = 0;
+  /** The number of the event in which its latest process has booted. */
+  bootEvent = 0;
   retired = false;
   /** Packets that its application has not read yet. Defined only while it does not read. */
   inbox: ServiceQueue | undefined;

@@ -1,3 +1,4 @@
+import { assert } from '../../base/assert.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
 
 /** A FIFO of events that a paused or slow node cannot handle yet. It is stopped, or serves one event at a time. */
@@ -36,6 +37,7 @@ export class ServiceQueue {
   }
 
   takeFirst(serve: (kindAndNode: number, slot: number) => void): void {
+    assert(!this.isEmpty && !this.isStopped, 'only a running queue with events serves one');
     const offset = this.#next;
     this.#next += 2;
     const kindAndNode = this.#waiting[offset] as number;

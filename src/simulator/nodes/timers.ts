@@ -2,6 +2,7 @@
  * Timers of processes. A timer that is armed again keeps its event in the queue and moves its deadline, because
  * protocols re-arm far more often than they let a timer fire. Only an earlier deadline needs a new event.
  */
+import { assert } from '../../base/assert.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent } from '../engine/event-queue.ts';
@@ -116,6 +117,7 @@ export class Timers {
   /** Whether a popped timer is due; after a pause it may be overdue. If its deadline has moved, it is queued again. */
   takeIfDue(timer: Timer): boolean {
     const { nowUs } = this.#queue;
+    assert(timer.queuedEntries > 0, 'a timer counts its events in the queue');
     timer.queuedEntries--;
     if (timer.queuedUs === -1 || timer.queuedUs > nowUs) return false;
     timer.queuedUs = -1;
@@ -176,6 +178,10 @@ export class ProcessTimers {
   constructor(node: TimerOwner, timers: Timers) {
     this.#node = node;
     this.#timers = timers;
+  }
+
+  has(timer: Timer): boolean {
+    return this.#byName.get(timer.name) === timer;
   }
 
   set(name: string, delayUs: number, fire: () => void): void {

@@ -1,9 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ScenarioData } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { execute } from '../../../src/run/execution.ts';
 import { recordedCaseOf } from '../../../src/run/recorded-case.ts';
 import { runWithDetails } from '../../../src/run/run.ts';
+import { Phase } from '../../../src/run/script/phase.ts';
 import { caseOf } from '../../../src/scenario/index.ts';
 import { type WrittenPhase, withTests } from '../../support/cases.ts';
 
@@ -144,4 +145,11 @@ it.each([
   [{ phases: [{ until: { reconnected: ['nobody'] } }] }, 'nobody'],
 ])('%j is an error', (keys, message) => {
   expect(() => run({ phases: [{}], ...keys })).toThrow(message);
+});
+
+it('a phase that ends before its operations are due is a bug of tutti', () => {
+  const poll = vi.spyOn(Phase.prototype, 'poll').mockReturnValue({ name: 'ended' });
+  onTestFinished(() => poll.mockRestore());
+  const script = { phases: [{}], operations: [{}, { at: '5s' }] };
+  expect(() => run(script)).toThrow('the phases of a script only advance');
 });

@@ -73,6 +73,7 @@ describe('a fault that waits for an event', () => {
     happens('observe', 4, { name: 'delivered' });
     happens('observe', 2, { name: 'applied' });
     expect(world.log).toEqual([]);
+    world.runningHost = undefined;
     expect(world.runUntil(0)).toEqual(['0 crash s2']);
   });
 
