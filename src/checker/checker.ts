@@ -158,7 +158,8 @@ export class Checker implements Events {
       if (kind === undefined || affectedMessageIds === undefined) continue;
       violated[kind] = Math.max(violated[kind] ?? 0, affectedMessageIds.length);
     }
-    const isTested = persistence !== 'not-claimed' && this.#invariantsTestPersistence;
+    const hadMessages = counts.acknowledged > 0 || others.hasDelivered;
+    const isTested = persistence !== 'not-claimed' && hadMessages && this.#invariantsTestPersistence;
     return { ...others, violations, counts: { ...counts, violated }, persistence: isTested ? 'tested' : persistence };
   }
 

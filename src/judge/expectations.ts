@@ -103,6 +103,13 @@ export const nothingDelivered: OpenQuestion = {
   remedy: 'check that clients send messages, and report those that they get',
 };
 
+/** The clients work, because probes or final reads got through. */
+export const workloadUndelivered: OpenQuestion = {
+  kind: 'no-delivery',
+  reason: 'no message of the workload was delivered',
+  remedy: 'send more messages, also between the faults',
+};
+
 export const untestedAgreement = unmet(
   'agreement was not tested: no room has two correct receivers',
   'raise `topology.clients`, or let fewer clients crash permanently',

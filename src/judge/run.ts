@@ -12,6 +12,7 @@ import {
   onlyEchoes,
   questionOfUnmet,
   type UnmetExpectation,
+  workloadUndelivered,
 } from './expectations.ts';
 import { knownWaiver } from './known.ts';
 import { questionsOfScript, type TestFacts } from './test.ts';
@@ -127,7 +128,10 @@ function gapsOfScripts(run: RunFacts): readonly OpenQuestion[] {
 
 function coverageGapsOf(run: RunFacts): readonly OpenQuestion[] {
   if (isCutShort(run)) return [];
-  const gaps = run.unmet.filter(({ ofPpm }) => ofPpm === allRunsPpm).map(questionOfUnmet);
+  const hasOtherDeliveries = run.counts.ledger.delivered > 0;
+  const gaps = run.unmet
+    .filter(({ ofPpm }) => ofPpm === allRunsPpm)
+    .map((each) => (each.kind === 'deliveries' && hasOtherDeliveries ? workloadUndelivered : questionOfUnmet(each)));
   const untested = run.unchecked.filter(({ mayHideFinding }) => !mayHideFinding);
   return [...untested.map(questionOfUnchecked), ...gaps];
 }

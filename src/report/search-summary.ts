@@ -159,7 +159,7 @@ function openFacts(report: JudgedReport, isVerbose: boolean): Fact[] {
     const facts = [
       ...questionFacts({ verdict, questions }),
       ...(verdict !== 'failed' || isVerbose ? inconclusiveTestFacts(scenario) : []),
-      ...fact('Open', verdict === 'passed' ? inconclusiveRunLines(scenario) : [], 'warning'),
+      ...fact('Open', verdict !== 'failed' || isVerbose ? inconclusiveRunLines(scenario) : [], 'warning'),
       ...fact(
         'Cut off',
         cutOff.flatMap((run) => cutOffLines(run, verdict === 'inconclusive')),
@@ -171,12 +171,20 @@ function openFacts(report: JudgedReport, isVerbose: boolean): Fact[] {
   });
 }
 
-/** Gives the reasons of the first few inconclusive runs. They need no remedy, because other runs have closed the gaps. */
-function inconclusiveRunLines({ counters }: JudgedScenario): string[] {
+/**
+ * Gives the reason for each inconclusive run, unless the scenario has that open question too. These runs need no remedy,
+ * because other runs have closed their gaps.
+ */
+function inconclusiveRunLines({ counters, questions }: JudgedScenario): string[] {
   const { count, examples } = counters.randomRuns.inconclusive;
-  const reasonOf = ({ questions }: (typeof examples)[number]) => itemAt(questions, 0).reason;
-  const lines = groupBy(examples, reasonOf).map((runs) => `${runs.map(nameOfRun).join(', ')}: ${reasonOf(runs[0])}`);
-  return count > examples.length ? [...lines, `and ${pluralize(count - examples.length, 'more run')}`] : lines;
+  const questionOf = (run: (typeof examples)[number]) => itemAt(run.questions, 0);
+  const unexplained = examples.filter((run) => !questions.some(({ kind }) => kind === questionOf(run).kind));
+  const lines = groupBy(unexplained, (run) => questionOf(run).reason).map((runs) => {
+    const seeds = runs.map(({ seed }) => seed).join(', ');
+    return `${runs.length === 1 ? 'seed' : 'seeds'} ${seeds}: ${questionOf(runs[0]).reason}`;
+  });
+  const isCut = lines.length > 0 && count > examples.length;
+  return isCut ? [...lines, `and ${pluralize(count - examples.length, 'more run')}`] : lines;
 }
 
 /** With `hasQuestion`, an open question has already named a run without a result. */

@@ -23,9 +23,12 @@ export type RunId = Readonly<z.output<typeof runSchema>>;
 const byJob = (one: RunId, other: RunId) => one.job - other.job;
 
 /** A number of runs, and the first five of them. */
-function someRuns<Run extends RunId>(schema: z.ZodType<Run>) {
-  return fields({ count: sum, examples: firstFew(5, schema, byJob) });
+function someRuns<Run extends RunId>(schema: z.ZodType<Run>, maxExamples = 5) {
+  return fields({ count: sum, examples: firstFew(maxExamples, schema, byJob) });
 }
+
+/** The report gives the reason for each of these. */
+const maxInconclusiveRuns = 200;
 
 const runsWithQuestion = someRuns(runSchema.extend({ question: questionSchema }));
 
@@ -105,7 +108,10 @@ const counters = fields({
   verdicts: byName(sum),
   runsWithoutFindings: sum,
   /** The runs that are not part of the test plan. */
-  randomRuns: fields({ count: sum, inconclusive: someRuns(runSchema.extend({ questions: questionsSchema })) }),
+  randomRuns: fields({
+    count: sum,
+    inconclusive: someRuns(runSchema.extend({ questions: questionsSchema }), maxInconclusiveRuns),
+  }),
   firstRun: first(runSchema.extend({ questions: questionsSchema }), byJob),
   /** The sum of the runs' digests. So for one run, it is that run's digest. */
   digest: checksum,

@@ -68,7 +68,7 @@ describe('a pass', () => {
     expect(summary.verdict).toMatchObject({ verdict: 'passed', outcome: '4,800 deliveries, 2 seeds, 1 inconclusive' });
     expect(linesOf(summary, 'Open')).toEqual(['seed 2: nothing was delivered']);
     const many = summaryOf(searchOf([{}, ...Array(7).fill(withoutDeliveries)]));
-    expect(linesOf(many, 'Open')).toEqual([expect.stringMatching(/^seed 2, .* seed 6: nothing/), 'and 2 more runs']);
+    expect(linesOf(many, 'Open')).toEqual(['seeds 2, 3, 4, 5, 6, 7, 8: nothing was delivered']);
   });
 
   it('shows the worst expected finding, and names the others', () => {
