@@ -47,7 +47,7 @@ export function loadFailure(file: string | URL): Failure {
 
 /**
  * Runs the case of a failure on the current system. `answer` is `occurs` if the run has the recorded finding. One
- * passing run proves little, because any edit can hide a race. The command `tutti keep` proves a fix.
+ * passing run proves little, because any edit can hide a race. The command `tutti keep` tests a fix with many runs.
  *
  * @throws InputError if the scenario or the protocol is missing, or if the case cannot run on the system.
  * @example

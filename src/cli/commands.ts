@@ -58,7 +58,7 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'keep',
     group: 'Simulate:',
-    summary: 'verify a fix, and save the failure as a regression test',
+    summary: 'test a fix, and save the failure as a regression test',
     load: async () => (await import('./commands/keep.ts')).keepCommand,
   },
   {

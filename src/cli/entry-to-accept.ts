@@ -20,7 +20,7 @@ export function entryToAccept(file: string, set: readonly string[] | undefined):
     throw InputError.of(
       file,
       'the finding in this file no longer occurs',
-      'nothing was accepted: leave this file out, and prove a fix with `tutti keep`, or else explore again',
+      'nothing was accepted: leave this file out, and test a fix with `tutti keep`, or else explore again',
     );
   return shown;
 }

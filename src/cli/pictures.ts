@@ -198,7 +198,7 @@ function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
 
 export function failureToDraw(failure: Failure, prepared: PreparedScenario, command: string): RunToDraw {
   const { counterexample, expect } = failure;
-  // A regression file has `expect: passed`, because its bug is fixed. Its run should have no finding.
+  // A regression file has `expect: passed`, so its run should have no finding.
   const finding = expect === 'passed' ? undefined : failure.finding;
   return {
     options: replayOptionsOf(failure, prepared),

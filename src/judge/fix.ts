@@ -1,6 +1,6 @@
 /**
- * Decides whether a bug is fixed. The inputs are the replay of its failure file with the current code, and variations
- * of that replay with other seeds. Regression tests are judged in the same way.
+ * Judges the test of a fix. The inputs are the replay of its failure file with the current code, and variations of that
+ * replay with other seeds. Regression tests are judged in the same way.
  */
 import { type FindingKey, includesKey } from '../contract/finding-key.ts';
 import type { KnownFinding } from '../scenario/index.ts';
@@ -110,7 +110,7 @@ const haltedByOther: OpenQuestion = {
  * then still there.
  */
 export function withOnlyEnvironmentChanged(judged: Judgement): Judgement {
-  const reason = 'the finding does not occur, but only the environment has changed, so the bug is not fixed';
+  const reason = 'the finding does not occur, but only the environment has changed, and that is no fix';
   const remedy =
     'restore the recorded environment, or explore the unfixed code on this machine to record the failure again';
   return withQuestions(judged, [{ kind: 'undecided', reason, remedy }]);
@@ -125,7 +125,7 @@ export function isInDoubt({ questions }: Judgement): boolean {
 }
 
 /**
- * Selects the runs that decide whether a bug is fixed. `runs` has the replay first, and then its variations with other
+ * Selects the runs that decide the verdict of a fix. `runs` has the replay first, and then its variations with other
  * seeds. An inconclusive variation has not tested the fix, and is dropped. So is the replay, if it is inconclusive only
  * because of coverage gaps. If no run remains, the replay is returned, because it has the reason for the inconclusive
  * verdict.
@@ -144,7 +144,7 @@ interface FixFacts {
   readonly isInterrupted: boolean;
 }
 
-/** A bug is fixed if no run fails, and at least one variation has tested the fix. */
+/** A fix passes if no run fails, and at least one variation has tested it. */
 export function judgeFix(facts: FixFacts): Judgement {
   const { recorded, replayed, variations, harder, isInterrupted } = facts;
   const judgement = merge(...conclusiveRuns([replayed, ...variations, ...harder]));

@@ -16,7 +16,7 @@ import type { FailureReport } from '../run/index.ts';
 import type { Changes } from '../search/failures/changes.ts';
 import type { Counterexample, ExplainedFailure } from '../search/failures/failure.ts';
 import type { Replay } from '../search/failures/replay.ts';
-import type { TriedVariation } from '../search/failures/variations.ts';
+import { boundsOf, type PassedBounds, type TriedVariation } from '../search/failures/variations.ts';
 import { sumOfCounters } from '../search/totals/counters.ts';
 import { countersOf } from '../search/totals/of-run.ts';
 import { blockOf } from './block.ts';
@@ -30,7 +30,7 @@ interface ReplayParts {
   readonly shown: readonly ShownFinding[];
   /** The command of this replay. */
   readonly command?: string | undefined;
-  /** The command that proves a fix. */
+  /** The command that tests a fix. */
   readonly keep?: string | undefined;
   readonly isVerbose?: boolean | undefined;
 }
@@ -141,7 +141,7 @@ export function keepSummary(replay: Replay, parts: KeepParts): Summary {
     ...fact('Commit', kept === null ? [] : [kept], 'command'),
   ];
   const next = kept === null ? undefined : explore;
-  const outcome = outcomeOfKeep(judgement, replay);
+  const outcome = outcomeOfKeep(judgement, replay, boundsOf([...variations, ...harder]));
   const results = [replay, ...variations, ...harder].map(({ result }) => result);
   const counters = sumOfCounters(results.map((result) => countersOf(result)));
   return runSummary({ ...replay.result, ...judgement }, { shown, counts, counters, facts, next, outcome });
@@ -152,11 +152,16 @@ function resultOfVariation(run: Judgement, recorded: EntryId): string {
   return run.verdict === 'failed' ? 'with another finding' : run.verdict;
 }
 
-function outcomeOfKeep(judgement: Judgement, { answer, failure }: Replay): string {
-  if (judgement.verdict === 'passed') return 'fixed, and kept as a regression';
+function outcomeOfKeep(judgement: Judgement, { answer, failure }: Replay, bounds: PassedBounds): string {
+  if (judgement.verdict === 'passed') return `the change passes ${boundsText(bounds)}`;
   if (judgement.verdict === 'inconclusive') return 'the runs do not show that the bug is gone';
-  if (answer === 'occurs') return 'not fixed';
-  return occursIn(judgement, failure.finding) ? 'not fixed, as a variation shows' : onlyAnotherFinding;
+  if (answer === 'occurs') return 'the recorded finding still occurs';
+  return occursIn(judgement, failure.finding) ? 'a variation still has the recorded finding' : onlyAnotherFinding;
+}
+
+function boundsText({ variations, messages, factor }: PassedBounds): string {
+  const most = factor > 1 ? `${formatCount(factor)} times the messages` : pluralize(messages, 'message');
+  return `${pluralize(variations, 'variation')}${messages > 0 ? `, with up to ${most}` : ''}`;
 }
 
 /** Such as `7 passed, 1 failed`. */

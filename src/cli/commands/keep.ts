@@ -1,4 +1,4 @@
-/** `tutti keep`: proves a fix with the current scenario, and saves the failure as a regression test. */
+/** `tutti keep`: tests a fix with the current scenario, and saves the failure as a regression test. */
 import { basename, dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { createFolder, writeAtomically } from '../../base/files/write.ts';
@@ -17,7 +17,7 @@ import { availableFileName } from '../../search/failures/file-names.ts';
 import { failureText } from '../../search/failures/file-text.ts';
 import { asRegression, folderToKeepIn, isInstalled, regressionFolderName } from '../../search/failures/regressions.ts';
 import { replay } from '../../search/failures/replay.ts';
-import { type TriedVariation, tryVariations } from '../../search/failures/variations.ts';
+import { boundsOf, type PassedBounds, type TriedVariation, tryVariations } from '../../search/failures/variations.ts';
 import type { PreparedScenario } from '../../search/load/prepare.ts';
 import { keyOfSetting, partHashesOf } from '../../search/load/system-parts.ts';
 import { describeSeed } from '../../simulator/random/index.ts';
@@ -36,13 +36,15 @@ const keepOptions = {
 type KeepRequest = OptionValues<typeof keepOptions>;
 
 export const keepCommand = defineCommand({
-  arguments: [{ syntax: '<files...>', help: 'failure files of fixed bugs' }],
+  arguments: [{ syntax: '<files...>', help: 'failure files, after your fix' }],
   options: keepOptions,
   example: 'tutti keep failures/FILE.json',
   details: `Replays the failure, and then runs eight variations: the same faults with other timing.
-Harder cases then move the fault to each step of a message's path, and raise counts, lengths and sizes.
+Harder cases then move the fault to each step of a message's path and to its acknowledgement,
+and raise counts, lengths and sizes. A moved power loss takes all unsynced data.
 If the adversary has found the bug, it also attacks again.
 If all pass, it saves the failure in regressions/ beside the scenario, where tutti explore picks it up.
+A pass is no proof: the verdict says how far the runs went.
 
 Exit codes:
   0    passed, and kept
@@ -79,6 +81,7 @@ interface KeepResult extends Pick<Judgement, 'verdict' | 'questions'> {
   readonly kept: string | null;
   /** `change` describes a harder case or a new attack. */
   readonly variations: readonly Pick<TriedVariation, 'change' | 'verdict'>[];
+  readonly bounds: PassedBounds;
   readonly failures: readonly object[];
 }
 
@@ -119,6 +122,7 @@ async function keepFailure(given: string, request: KeepRequest, terminal: Termin
     hasRecordedFinding: occursIn(judgement, recorded),
     kept,
     variations: tried.map(({ change, verdict }) => ({ change, verdict })),
+    bounds: boundsOf(tried),
     failures: shown.map((each) => findingJson(each.report, each.command)),
   };
 }

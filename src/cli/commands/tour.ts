@@ -129,7 +129,7 @@ async function showReplay(folder: string, file: string, terminal: Terminal): Pro
   await showTitle('4. A replay repeats the failure exactly.', terminal);
   terminal.print(`${verdictText(replaySummary(replay(file), { shown: [] }).verdict, terminal.colors)}\n`);
   terminal.print(`  To try a fix, pass { flush: true } to appendFileSync in ${join(folder, 'server.mjs')}.`);
-  terminal.print('  Then run the first replay command. If it passes, it names the command that proves the fix.\n');
+  terminal.print('  Then run the first replay command. If it passes, it names the command that tests the fix.\n');
 }
 
 async function showLargeRoom(terminal: Terminal): Promise<void> {

@@ -1,7 +1,8 @@
 /**
  * An incomplete fix may only narrow the time window of a bug, or raise the threshold at which it occurs. Other seeds
  * rarely reveal that, so these variations change the failure's case. They move its faults to each step on a message's
- * path, and raise its message counts, durations and message sizes. Every failure gets the same ones.
+ * path and to its acknowledgement, and raise its message counts, durations and message sizes. Every failure gets the
+ * same ones.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -15,9 +16,10 @@ import {
   nameOfStep,
   type ParsedScenario,
 } from '../../scenario/index.ts';
-import { isObservation, type TraceEntry } from '../../simulator/index.ts';
+import { isObservation } from '../../simulator/index.ts';
 import { ruleName } from '../../simulator/random/index.ts';
 import {
+  afterAnswer,
   atEachStep,
   isSamePlace,
   type PlacedFault,
@@ -56,15 +58,24 @@ export function* harderCasesOf(found: RecordedRun, shrunk: Case, bounds: Bounds,
   yield* withLargerMessages(found.case, bounds);
 }
 
-/** Moves the last few faults before the finding, one at a time. */
+/**
+ * Moves the last few faults before the finding, one at a time. A crash also follows the answer to a neighbouring
+ * message, because a system that syncs every nth message may happen to protect the first one.
+ */
 export function* withMovedFaults(found: RecordedRun, shrunk: Case, trace: Trace): Iterable<HarderCase> {
   for (const fault of decidingFaultsOf(found, shrunk)) {
     // With the same seed, the runs with and without the fault are identical up to the time of the fault.
     const rest = withoutFault(found.case, fault);
-    const message = tracedMessageOf(trace(rest), fault, found);
-    if (message === undefined) continue;
-    const change = `${nameOfStep(fault.step)} during the delivery of ${message.id}`;
-    for (const moved of atEachStep(rest, fault, message)) yield { change, case: moved };
+    const messages = tracedMessagesOf(trace(rest), fault, found);
+    const name = nameOfStep(fault.step);
+    for (const message of messages.slice(0, 1)) {
+      const change = `${name} during the delivery of ${message.id}`;
+      for (const moved of atEachStep(rest, fault, message)) yield { change, case: moved };
+    }
+    for (const message of messages) {
+      const change = `${name} right after ${message.id}`;
+      for (const moved of afterAnswer(rest, fault, message)) yield { change, case: moved };
+    }
   }
 }
 
@@ -108,36 +119,47 @@ function decidingFaultsOf({ case: given, finding, injectedRules = [] }: Recorded
   return (needed.length > 0 ? needed : injected).slice(-maxMovedFaults);
 }
 
-function tracedMessageOf(details: RunDetails, fault: PlacedFault, found: RecordedRun): TracedMessage | undefined {
+/** The message at which the fault aims, and then the next or the previous message of the same test. */
+function tracedMessagesOf(details: RunDetails, fault: PlacedFault, found: RecordedRun): readonly TracedMessage[] {
   const { workloadStartUs = 0, phaseStarts } = details.times;
   // Build the graph without masking secrets, because a mask could hide a message and so change the chosen faults.
   const graph = HopGraph.of({ ...traceOf(details), secrets: undefined });
   const workload = { place: undefined, startUs: workloadStartUs };
   const ofFault = phaseStarts.find(({ place }) => isSamePlace(place, fault.place)) ?? workload;
-  const path = messageNear(ofFault.startUs + startOf(fault.step), found, graph);
-  if (path === undefined) return undefined;
-  const atUs = graph.timeOf(path.sentIndex);
-  const { place, startUs } = phaseStarts.findLast((start) => start.startUs <= atUs) ?? workload;
-  const nodes = participantsOf(details);
-  return { id: path.message.id, place, sentUs: atUs - startUs, path: pathOf(path, graph), nodes };
-}
-
-/**
- * Returns the finding's message, or else the message sent closest to `atUs`. Probe messages are skipped because they
- * are sent after all faults have ended.
- */
-function messageNear(atUs: number, { finding }: RecordedRun, graph: HopGraph): MessagePath | undefined {
-  const distanceOf = ({ sentIndex }: MessagePath) => Math.abs(graph.timeOf(sentIndex) - atUs);
+  // Probe messages are sent after all faults have ended.
   const ordinary = [...graph.paths.values()].filter(({ isProbe, isEdit }) => !isProbe && !isEdit);
-  const own = ordinary.find(({ message }) => message.id === finding.messageId);
-  return own ?? ordinary.sort((one, other) => distanceOf(one) - distanceOf(other))[0];
+  const aim = messageNear(ofFault.startUs + startOf(fault.step), found, ordinary, graph);
+  if (aim === undefined) return [];
+  const phaseOf = ({ sentIndex }: MessagePath) =>
+    phaseStarts.findLast(({ startUs }) => startUs <= graph.timeOf(sentIndex)) ?? workload;
+  const index = ordinary.indexOf(aim);
+  const neighbour = [ordinary[index + 1], ordinary[index - 1]].find(
+    (other) => other !== undefined && phaseOf(other).place?.test === phaseOf(aim).place?.test,
+  );
+  const nodes = participantsOf(details);
+  return (neighbour ? [aim, neighbour] : [aim]).map((path) => {
+    const { place, startUs } = phaseOf(path);
+    const sentUs = graph.timeOf(path.sentIndex) - startUs;
+    return { id: path.message.id, place, sentUs, nodes, ...eventsOf(path, graph) };
+  });
 }
 
-/** All events from the sending of the message until it is acknowledged and each receiver has delivered it once. */
-function pathOf({ message, sentIndex, deliveries: reports }: MessagePath, graph: HopGraph): readonly TraceEntry[] {
+/** Returns the finding's message, or else the message sent closest to `atUs`. */
+function messageNear(atUs: number, { finding }: RecordedRun, paths: readonly MessagePath[], graph: HopGraph) {
+  const distanceOf = ({ sentIndex }: MessagePath) => Math.abs(graph.timeOf(sentIndex) - atUs);
+  const own = paths.find(({ message }) => message.id === finding.messageId);
+  return own ?? paths.toSorted((one, other) => distanceOf(one) - distanceOf(other))[0];
+}
+
+/** The `path` ends when the message is acknowledged and each receiver has delivered it once. */
+function eventsOf(
+  { message, sentIndex, deliveries: reports }: MessagePath,
+  graph: HopGraph,
+): Pick<TracedMessage, 'path' | 'untilAnswer'> {
   const firstReports = new Map(reports.toReversed().map(({ node, index }) => [node, index]));
   const deliveries = [...firstReports].flatMap(([node, index]) => (graph.isFreshClient(node) ? [] : index));
   const answer = graph.entries.findIndex((entry) => isObservation(entry, 'outcome') && entry.detail[1] === message.id);
-  const endIndex = deliveries.reduce((last, index) => Math.max(last, index), answer);
-  return graph.entries.slice(sentIndex, endIndex + 1);
+  const endIndex = deliveries.reduce((last, index) => Math.max(last, index), Math.max(sentIndex, answer));
+  const path = graph.entries.slice(sentIndex, endIndex + 1);
+  return { path, untilAnswer: answer < sentIndex ? path : graph.entries.slice(sentIndex, answer + 1) };
 }

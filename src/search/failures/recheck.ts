@@ -59,14 +59,14 @@ function recheckFile(file: string, choices: RecheckChoices, onProgress: () => vo
   // A regression test is replayed, because the user has named its folder.
   if (failure.expect === 'passed') return replayFile(open(failureFile, choices), onProgress);
   const regression = regressionOf(failureFile);
-  if (regression && isStillFixed(replayFile(open(regression, choices), onProgress))) return { state: 'kept' };
+  if (regression && stillPasses(replayFile(open(regression, choices), onProgress))) return { state: 'kept' };
   const opened = open(failureFile, choices);
   const isAccepted = regression === undefined && knownWaiver(opened.prepared.scenario.known, failure.finding) !== null;
   return isAccepted ? { state: 'accepted' } : replayFile(opened, onProgress);
 }
 
 /** A coverage gap does not count, because the fix may have removed the event that a fault needs. */
-function isStillFixed(replayed: Judgement): boolean {
+function stillPasses(replayed: Judgement): boolean {
   return replayed.verdict !== 'failed' && !isInDoubt(replayed);
 }
 

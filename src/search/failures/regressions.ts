@@ -1,6 +1,6 @@
 /**
- * A regression test is the failure file of a fixed bug, stored in a folder `regressions` beside its scenario. It runs its
- * own case on the system that the search tests.
+ * A regression test is a failure file that `tutti keep` has saved in a folder `regressions` beside its scenario. It
+ * runs its own case on the system that the search tests.
  */
 
 import { basename, dirname, join } from 'node:path';
@@ -72,7 +72,7 @@ export function loadRegression(
 ): Regression | InvalidScenario | undefined {
   const failure = readFailure(text, file);
   if (!('case' in failure)) return { errors: [failure] };
-  if (failure.expect !== 'passed') return { errors: [notFixedError(file)] };
+  if (failure.expect !== 'passed') return { errors: [notKeptError(file)] };
   if (mutant !== undefined) return undefined;
   const failureFile = { file, text, failure };
   const prepared = prepareFailure(failureFile, { set: set?.filter(isOfSystem) });
@@ -81,16 +81,16 @@ export function loadRegression(
   return { name: basename(file, '.json'), failureFile, prepared };
 }
 
-function notFixedError(file: string): ScenarioError {
+function notKeptError(file: string): ScenarioError {
   return errorAt(
     { file, line: 1, column: 1 },
-    'this failure file is not a regression test, because its bug is not marked as fixed',
-    `once the bug is fixed: tutti keep ${file}`,
+    'this failure file is not a regression test, because `tutti keep` has not saved it',
+    `after your fix: tutti keep ${file}`,
   );
 }
 
 /**
- * Converts a failure to a regression test of the fixed `system`. Drops the checkpoints and the records of files,
+ * Converts a failure to a regression test of the changed `system`. Drops the checkpoints and the records of files,
  * binaries and machine, which describe the code with the bug. Also drops `set`, so that each search can run the test.
  */
 export function asRegression(failure: Failure, system: PreparedScenario): Failure {

@@ -34,7 +34,7 @@ import { asRecordedRun } from './variations.ts';
 
 /**
  * The result of a replay. The verdict is `passed` if the answer is `gone`, and `known` covers all other findings. A
- * replay is one run, so it proves no fix: `tutti keep` does.
+ * replay is one run, so it says little about a fix: `tutti keep` makes many.
  */
 export interface Replay extends Judgement {
   readonly answer: ReplayAnswer;

@@ -1,7 +1,7 @@
 /**
- * Variations test whether a bug is fixed. One replay is not enough, because any code change can shift the timing so
- * that the recorded run misses the race. A variation is the failure's case with another seed: the same faults, but
- * other latencies and thread orders. Harder cases run after these, and then new attacks.
+ * Variations test a fix. One replay is not enough, because any code change can shift the timing so that the recorded
+ * run misses the race. A variation is the failure's case with another seed: the same faults, but other latencies and
+ * thread orders. Harder cases run after these, and then new attacks.
  *
  * Variations start from the original run, not the shrunk one. A shrunk run has only the one message that hit the race,
  * so it easily misses the race after a code change. They have its claims and its network, whatever the scenario says now.
@@ -32,7 +32,7 @@ import { harderCasesOf, withHigherCounts } from './harder-variations.ts';
 export const variationCount = 8;
 
 /**
- * Judges a run of the failure as a test of whether the bug is fixed. If the run is a variation, `varied` is the run
+ * Judges a run of the failure as a test of a fix. If the run is a variation, `varied` is the run
  * from which it was derived.
  */
 export function asRecordedRun(
@@ -138,6 +138,23 @@ export function* tryVariations(failure: Failure, system: PreparedScenario): Gene
     yield { ...judgementOf(result), change, found, result };
     if (occursIn(result, failure.finding)) return;
   }
+}
+
+/** How far the variations that have passed went. No number of runs proves a fix, so the verdict states these. */
+export interface PassedBounds {
+  readonly variations: number;
+  /** The most messages in one run. */
+  readonly messages: number;
+  /** `messages`, as a multiple of the most messages in a variation that changes only the seed. Rounded down. */
+  readonly factor: number;
+}
+
+export function boundsOf(tried: readonly TriedVariation[]): PassedBounds {
+  const mostOf = (runs: readonly TriedVariation[]) => Math.max(0, ...runs.map(({ result }) => result.broadcasts));
+  const passed = tried.filter(({ verdict }) => verdict === 'passed');
+  const messages = mostOf(passed);
+  const usual = mostOf(tried.filter(({ change }) => change === undefined));
+  return { variations: passed.length, messages, factor: usual === 0 ? 1 : Math.floor(messages / usual) };
 }
 
 function* allRuns(failure: Failure, system: PreparedScenario): Iterable<readonly [ExecutedRun, change?: string]> {

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { chatCheckout, chatSource, syncs } from '../../support/gate.ts';
 import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -116,6 +117,35 @@ it('a protocol that no longer reports its leaders is not fixed', async () => {
   expect(await keep()).toMatchObject({ exitCode: 3, questions });
 });
 
+describe('a server that has never synced', () => {
+  async function keepWith(sync: string, ...options: string[]) {
+    const folder = chatCheckout(syncs.never);
+    await tuttiIn(folder, ['explore', '-n', '10', '-w', '0', '--stop-on-first', '--no-shrink']);
+    writeFileSync(join(folder, 'chat.mjs'), chatSource(sync));
+    return tuttiIn(folder, ['keep', 'failures/chat-lost-power-loss.json', ...options]);
+  }
+
+  // The recorded power loss comes when each of these has synced all six messages.
+  it.each([
+    syncs.after(500_000),
+    syncs.after(100),
+    syncs.every(2),
+    syncs.every(3),
+    // The message of the finding is the first one, so only its neighbour is at risk.
+    'if (count === 1 || count === 6) sync(done); else done();',
+  ])('fails with %s', async (sync) => {
+    const [result] = JSON.parse((await keepWith(sync, '--json')).out).files;
+    expect(result).toMatchObject(notFixed);
+    expect(result.variations.at(-1).change).toMatch(/^power-loss-chat1 /);
+  });
+
+  it('passes if it syncs first, and the verdict says how far the runs went', async () => {
+    const { code, out } = await keepWith(syncs.first);
+    expect([code, out]).toEqual([0, expect.stringMatching(/passes \d+ variations, with up to 6 messages\n$/)]);
+    expect(out).not.toContain('fixed');
+  });
+});
+
 describe('a bug that the adversary has found', () => {
   /** A master numbers the messages. A peer drops those that are too far ahead. */
   const master = `
@@ -152,8 +182,8 @@ faults: [{ when: adversary, grey: chosen, loss: 0%, delay: 0s..3s, for: 3s }]`;
     expect(raised.variations.at(-1).change).toBe('10 times the message counts and durations');
 
     edit('protocol.mjs', 'if (number - next <= 8)', '');
-    const { exitCode, variations } = await keep();
-    expect(exitCode).toBe(0);
+    const { exitCode, variations, bounds } = await keep();
+    expect([exitCode, bounds.factor]).toEqual([0, 10]);
     for (const change of [/during the delivery/, /^a new attack of/, /^a new attack with 10 times/])
       expect(variations).toContainEqual({ change: expect.stringMatching(change), verdict: 'passed' });
   });

@@ -152,7 +152,7 @@ describe('tutti replay', () => {
     expect(record.failures[0].key).toEqual(failure.finding.key);
   });
 
-  it('exits with 0 if the code has changed, and names the command that proves the fix', async () => {
+  it('exits with 0 if the code has changed, and names the command that tests the fix', async () => {
     expect(await replayed(repaired)).toEqual({ code: 0, printed: expect.stringContaining('npx tutti keep ') });
   });
 

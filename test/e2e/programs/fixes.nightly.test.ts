@@ -1,4 +1,4 @@
-/** From a finding to a proven fix and a regression, with the built command. */
+/** From a finding to a tested fix and a regression, with the built command. */
 
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

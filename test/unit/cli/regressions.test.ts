@@ -66,9 +66,9 @@ describe('a regression', () => {
     }
   });
 
-  it('of a bug that is not marked as fixed is refused, and nothing runs', async () => {
+  it('that `tutti keep` has not saved is refused, and nothing runs', async () => {
     const { expect: _, ...failure } = mended();
     const refused = runScenarios([folderWith(failure)], {}, fakeTerminal().terminal);
-    await expect(refused).rejects.toThrow('is not a regression test, because its bug is not marked as fixed');
+    await expect(refused).rejects.toThrow('is not a regression test, because `tutti keep` has not saved it');
   });
 });

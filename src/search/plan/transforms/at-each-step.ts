@@ -1,18 +1,27 @@
 /**
- * Moves one fault of a case to each step (a send, receive or disk call) of a message's delivery. The steps are sampled
- * in the same way as for the test plan.
+ * Moves one fault of a case to each step (a send, receive or disk call) of a message's delivery, or to the moment after
+ * its acknowledgement. The steps are sampled in the same way as for the test plan.
  */
 
 import { assert } from '../../../base/assert.ts';
-import { itemAt } from '../../../base/lists.ts';
+import { itemAt, lastOf } from '../../../base/lists.ts';
 import { groupOf } from '../../../contract/groups.ts';
 import type { RunNode } from '../../../run/index.ts';
 import type { ScriptPlace } from '../../../run/workload/scripted.ts';
-import { type Case, type FaultStep, isRecordedFault, isRepeated, targetsOf } from '../../../scenario/index.ts';
-import { placeOfEvent } from '../../../scenario/values/targets.ts';
+import {
+  type Case,
+  type FaultStep,
+  isRecordedFault,
+  isRepeated,
+  type RecordedFault,
+  targetsOf,
+} from '../../../scenario/index.ts';
+import { placeOfEvent, targetOf } from '../../../scenario/values/targets.ts';
 import type { TraceEntry } from '../../../simulator/index.ts';
+import { crashVerbs } from '../script.ts';
 import { timingAfter } from '../script-steps.ts';
 import { messageStepsOf, sampleOf } from '../steps.ts';
+import { startOf } from './scale.ts';
 
 const maxSteps = 8;
 
@@ -35,6 +44,8 @@ export interface TracedMessage {
   readonly sentUs: number;
   /** All events from its sending until its arrival. */
   readonly path: readonly TraceEntry[];
+  /** The start of `path`, up to the answer to the sender. The whole path if there is no answer. */
+  readonly untilAnswer: readonly TraceEntry[];
   readonly nodes: readonly RunNode[];
 }
 
@@ -64,34 +75,74 @@ export function withoutFault(given: Case, { step, place }: PlacedFault): Case {
 /** Returns one case for each step. `rest` is the case without the fault. */
 export function atEachStep(rest: Case, fault: PlacedFault, message: TracedMessage): readonly Case[] {
   const moved = isRepeated(fault.step.timing) ? atEachTime(fault.step, message) : afterEachStep(rest, fault, message);
-  return moved.map((step) => changeFaultsAt(rest, message.place, (faults) => [...faults, step]));
+  return moved.map((step) => withStep(rest, step, message));
+}
+
+/**
+ * Ends the process just after the sender has its answer. At the step that sends the answer, the fault may take the
+ * answer with it, and then nothing was promised. Empty for a fault that ends no process.
+ */
+export function afterAnswer(rest: Case, fault: PlacedFault, message: TracedMessage): readonly Case[] {
+  const { step } = fault;
+  if (!crashVerbs.includes(step.verb)) return [];
+  const { sentUs, untilAnswer, nodes } = message;
+  const atUs = sentUs + lastOf(untilAnswer).atUs - itemAt(untilAnswer, 0).atUs + 1;
+  if (isRecordedFault(step)) return [withStep(rest, atTime(step, atUs), message)];
+  const action = { ...actionOf(rest, fault, message), timing: { kind: 'at', atUs } as const };
+  if (!('target' in action && action.target.kind === 'it')) return [withStep(rest, action, message)];
+  // No event triggers the fault any more, so it needs the name of its victim.
+  const victims = victimsOf(step) ?? nodes.filter(({ role }) => role !== 'client').map(({ name }) => name);
+  const onPath = untilAnswer.map(({ node }) => nodes.find(({ id }) => id === node)?.name ?? '');
+  const victim = onPath.findLast((name) => victims.includes(name));
+  return victim === undefined ? [] : [withStep(rest, { ...action, target: targetOf([victim]) }, message)];
+}
+
+/** A moved power loss takes all unsynced data, because a random part may spare the one message at which it aims. */
+function withStep(rest: Case, step: FaultStep, { place }: TracedMessage): Case {
+  const moved: FaultStep = step.verb === 'power-loss' ? { ...step, loses: 'all' } : step;
+  // A recorded case ends its faults with its last step, which may be the sending of this message.
+  const { healAtUs } = rest;
+  const longer = healAtUs === undefined ? rest : { ...rest, healAtUs: Math.max(healAtUs, startOf(step) + 1) };
+  return changeFaultsAt(longer, place, (faults) => [...faults, moved]);
 }
 
 /** A random fault has its nodes in its recorded choices, so it keeps them, and only its time changes. */
 function atEachTime(step: FaultStep, { sentUs, path }: TracedMessage): readonly FaultStep[] {
   assert(isRecordedFault(step), 'only single faults are moved');
   const timesUs = new Set(path.map(({ atUs }) => sentUs + atUs - itemAt(path, 0).atUs));
-  return sampleOf([...timesUs], maxSteps).map((atUs) => ({ ...step, timing: { ...step.timing, when: { atUs } } }));
+  return sampleOf([...timesUs], maxSteps).map((atUs) => atTime(step, atUs));
+}
+
+function atTime(step: RecordedFault, atUs: number): FaultStep {
+  return { ...step, timing: { ...step.timing, when: { atUs } } };
 }
 
 function afterEachStep(rest: Case, fault: PlacedFault, message: TracedMessage): readonly FaultStep[] {
-  const { id, place, sentUs, path, nodes } = message;
+  const { id, sentUs, path, nodes } = message;
   const victims = victimsOf(fault.step);
   const programs = nodes.filter(({ name }) => victims?.includes(name) ?? true).map(groupOf);
   const sample = messageStepsOf({ id, entries: path }, [], nodes);
   const steps = sample.steps.filter(({ program }) => programs.includes(program));
   const lengthUs = (path.at(-1)?.atUs ?? 0) - (path[0]?.atUs ?? 0);
+  const action = actionOf(rest, fault, message);
+  return sampleOf(steps, maxSteps).map((step) => ({
+    ...action,
+    timing: timingAfter(step, sentUs, lengthUs + slackUs),
+  }));
+}
+
+/** The fault without the keys that tie it to its old time. */
+function actionOf(rest: Case, fault: PlacedFault, { place }: TracedMessage): FaultStep {
   const { trips, through, isInStartup, ...action } = fault.step;
   const lastPhase = lastPhaseOf(fault, place, rest);
   // If the fault picks one of several nodes, the moved fault hits the node of the step.
-  const hitsNodeOfStep = victims !== undefined && 'target' in action && action.target.kind !== 'named';
-  return sampleOf(steps, maxSteps).map((step) => ({
+  const hitsNodeOfStep = victimsOf(fault.step) !== undefined && 'target' in action && action.target.kind !== 'named';
+  return {
     ...action,
     ...(lastPhase && { through: lastPhase }),
     ...(hitsNodeOfStep && { target: { kind: 'it' } }),
-    timing: timingAfter(step, sentUs, lengthUs + slackUs),
     atLeast: undefined,
-  }));
+  };
 }
 
 function changeFaultsAt(
