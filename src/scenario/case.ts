@@ -1,7 +1,7 @@
 /**
  * A run is a system and a case. The system is the code under test, with its settings and topology. The case is all
- * else: the seed, the claims, the environment, the steps, and each size or setting that was drawn or shrunk. A case is
- * plain data, and names no file, command or variable.
+ * else: the seed, the claims, the rooms with their members, the environment, the steps, and each size or setting that
+ * was drawn or shrunk. A case is plain data, and names no file, command or variable.
  */
 import { assert } from '../base/assert.ts';
 import type { Override } from '../simulator/random/index.ts';
@@ -32,7 +32,10 @@ export interface Case
     Pick<NumberedSteps, 'lastMessageNumber'> {
   /** Fixed decisions about packets, disks, clocks and threads. A recorded fault has its own, in `choices`. */
   readonly pins: readonly Override[];
-  /** Only the sizes that were drawn or shrunk. They replace those of the system key by key, and tier by tier. */
+  /**
+   * The rooms and their members, and the sizes that were drawn or shrunk. They replace the values of the scenario key
+   * by key, and tier by tier.
+   */
   readonly topology: Partial<StatedTopology>;
   /** Only the settings that were drawn or shrunk. */
   readonly settings: Scenario['settings'];
@@ -45,11 +48,21 @@ export interface Case {
   readonly seed: string | undefined;
 }
 
-/** The case that the scenario states. It leaves the topology and the settings to the system. */
+/** The case that the scenario states. It leaves the numbers of nodes and the settings to the system. */
 export function caseOf(scenario: Scenario, seed = scenario.seed): Case {
   const { name, summary, todo, large, compose, programs, protocol, mutant, ...others } = scenario;
   const { statedTopology, chaos, known, expect, ...stated } = others;
-  return withMessageNumbers({ ...stated, seed, pins: [], topology: {}, settings: {}, lastMessageNumber: 0 });
+  const topology = roomsAndMembersOf(statedTopology);
+  return withMessageNumbers({ ...stated, seed, pins: [], topology, settings: {}, lastMessageNumber: 0 });
+}
+
+/** The members of a room say who must get a message. That is a claim, so a case always has these keys of `topology`. */
+export function roomsAndMembersOf({ rooms, members }: StatedTopology): Pick<StatedTopology, 'rooms' | 'members'> {
+  return { rooms: rooms.map(({ name, members }) => ({ name, members })), members };
+}
+
+export function isKeyOfRooms(key: string): boolean {
+  return key === 'rooms' || key === 'members';
 }
 
 /** The topology of the system, with the sizes of the case. */
@@ -65,8 +78,7 @@ export function withCase(scenario: Scenario, given: Case, tiers: readonly string
   const { seed, pins, lastMessageNumber, ...stated } = given;
   const { programs } = scenario;
   const statedTopology = statedTopologyOf(scenario, given);
-  const hasOwnSizes = Object.keys(given.topology).length > 0;
-  const topology = hasOwnSizes ? resolveMembers(statedTopology, programs) : scenario.topology;
+  const topology = resolveMembers(statedTopology, programs);
   const { senders } = given.workload;
   const groups = programs ?? tiers.map((name) => ({ name, nodes: [] }));
   return {

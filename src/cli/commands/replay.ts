@@ -94,7 +94,7 @@ export const replayCommand = defineCommand({
   ],
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
-  details: `A replay is one run, with the current code, programs, settings and topology. All else comes from the file.
+  details: `A replay is one run, with the current code, programs, settings and node counts. All else comes from the file.
 If it passes after a change, test the fix with tutti keep.
 For a folder, replay prints one line for each open failure: each one that is neither kept nor accepted.
 A kept failure is open again if it no longer passes.

@@ -150,7 +150,7 @@ function rejectSettingsOfCase(set: readonly string[]): void {
   throw InputError.of(
     `--set ${keyOfSetting(ofCase)}`,
     'a replay takes this key from the failure file, so that a weaker claim or a kinder network is never a fix',
-    `set only keys of ${systemSections.join(', ')}, or try the value with tutti explore`,
+    `set only keys of ${systemSections.join(', ')} (but no rooms or members), or try the value with tutti explore`,
   );
 }
 

@@ -5,14 +5,16 @@ import type { Case, Scenario } from '../../scenario/index.ts';
 
 /**
  * A drawn size or setting yields to the base's own if the two sides state different values, because that difference is
- * part of the change. A setting that the base lacks is left out.
+ * part of the change. A setting that the base lacks is left out. The rooms and their members stay those of the case.
  */
 export function caseOnBase(given: Case, change: Scenario, { scenario: base, code }: System): Case {
-  const { tiers = {}, ...sizes } = given.topology;
+  const { tiers = {}, rooms, members, ...sizes } = given.topology;
   const settings = Object.entries(whereEqual(given.settings, change.settings, base.settings));
   return {
     ...given,
     topology: {
+      ...(rooms && { rooms }),
+      ...(members !== undefined && { members }),
       ...whereEqual(sizes, change.statedTopology, base.statedTopology),
       tiers: whereEqual(tiers, change.statedTopology.tiers, base.statedTopology.tiers),
     },

@@ -3,7 +3,7 @@
  * hashes in place of the values, so that a replay can name what was edited.
  */
 import { lazySecrets, masked } from '../../base/secrets.ts';
-import { type Case, caseOf } from '../../scenario/index.ts';
+import { type Case, caseOf, isKeyOfRooms } from '../../scenario/index.ts';
 import { credentialsOf } from './credentials.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import type { PreparedScenario } from './prepare.ts';
@@ -20,8 +20,10 @@ export function isOfSystem(key: string): boolean {
   return systemSections.includes(sectionOf(key));
 }
 
+/** `topology.rooms` and `topology.members` belong to the case, so each is a section of its own. */
 function sectionOf(key: string): string {
-  return key.split(/[.=]/, 1).join();
+  const [first = '', second = ''] = keyOfSetting(key).split('.');
+  return first === 'topology' && isKeyOfRooms(second) ? `${first}.${second}` : first;
 }
 
 /**
@@ -35,10 +37,11 @@ export function partHashesOf(prepared: PreparedScenario): Record<string, string>
   // A hash of a password would let anyone test guesses.
   const secrets = lazySecrets(() => (folder === undefined ? [] : credentialsOf({ scenario, services }, folder, [])));
   const programs = (scenario.programs ?? []).map((plan) => [`programs.${plan.name}`, masked(secrets, plan)] as const);
+  const sizes = sizesOf({ topology: { ...scenario.statedTopology, ...topology }, settings: scenario.settings });
+  const isSet = (key: string) => !isOfSystem(key) && sets.map(sectionOf).includes(keyAsWritten(key));
   const parts = [
     ...(folder === undefined ? [['protocol', code.name] as const, ['mutant', mutant] as const] : programs),
-    ...sizesOf({ topology: scenario.statedTopology, settings: scenario.settings }),
-    ...Object.entries(ofCase).filter(([key]) => !sets.map(sectionOf).includes(keyAsWritten(key))),
+    ...[...sizes, ...Object.entries(ofCase)].filter(([key]) => !isSet(key)),
   ];
   const present = parts.filter(([, value]) => value !== undefined);
   return Object.fromEntries(present.map(([key, value]) => [keyAsWritten(key), hashOf(value)]));

@@ -55,6 +55,18 @@ describe('the recorded case still fails', () => {
     expect(await keep()).toMatchObject(notFixed);
   });
 
+  it.each(['rooms: { general: { members: [c1] } }', 'rooms: 1, members: 1', 'rooms: [other]'])(
+    'after the edit %s',
+    async (rooms) => {
+      const skipsC3 = flood(lossy, 'host.others.every((other) => other < host.id) || host.deliver(message)');
+      const { edit, folder, file, keep } = await failureOf(skipsC3, burst);
+      edit('tutti.yaml', 'rooms: 1', rooms);
+      expect(await keep()).toMatchObject(notFixed);
+      expect((await tuttiIn(folder, ['replay', file])).out).toMatch(/Not used +the edit of topology\.(rooms|members)/);
+      expect((await tuttiIn(folder, ['replay', file, '--set', 'topology.members=1'])).code).toBe(2);
+    },
+  );
+
   it('so another protocol that passes is not kept', async () => {
     const { folder, file } = await failureOf(flood(ordered), burst);
     const result = await tuttiIn(folder, ['keep', file, '--protocol', 'rooms']);

@@ -104,12 +104,14 @@ describe('a shrunk failure', () => {
     expect(small.counterexample?.isMinimal).toBe(true);
   });
 
-  it('has only the sizes that were shrunk', () => {
+  it('has its rooms and members, and only the sizes that were shrunk', () => {
     const { prepared, failure } = failing(resends, '1');
     const { topology, settings } = (shrink(prepared, failure) as Failure).case;
     expect(settings).toEqual({});
-    expect(topology).not.toEqual({});
-    for (const size of Object.entries(topology))
+    const { rooms, members, ...sizes } = topology;
+    expect([rooms?.length, members]).toEqual([1, 'all']);
+    expect(sizes).not.toEqual({});
+    for (const size of Object.entries(sizes))
       expect(Object.entries(prepared.scenario.statedTopology)).not.toContainEqual(size);
   });
 

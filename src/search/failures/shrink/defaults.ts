@@ -1,11 +1,11 @@
 /**
  * Edits that take values out of a case, so that its file shows what matters. The network, disks and clocks get their
- * defaults. A size or a setting gets the value of the system. Claims stay as they are.
+ * defaults. A size or a setting gets the value of the system. Claims and rooms stay as they are.
  */
 
 import { isDeepStrictEqual } from 'node:util';
 import { defaultEnvironment } from '../../../scenario/environment.ts';
-import { type Case, type LinkPlan, type RecordedFault, rolePairs } from '../../../scenario/index.ts';
+import { type Case, isKeyOfRooms, type LinkPlan, type RecordedFault, rolePairs } from '../../../scenario/index.ts';
 import { changeFaults, type Edit } from './edit.ts';
 
 export interface Reset {
@@ -36,7 +36,8 @@ export const withoutPacketFaults = changeLinks({ lossPpm: 0, duplicatePpm: 0, st
 function removalsFrom(given: Case, section: 'topology' | 'settings' | 'atLeast'): readonly Reset[] {
   const without = (values: object, removed: string) =>
     Object.fromEntries(Object.entries(values).filter(([key]) => key !== removed));
-  return Object.keys(given[section]).map((key) => ({
+  const keys = Object.keys(given[section]).filter((key) => section !== 'topology' || !isKeyOfRooms(key));
+  return keys.map((key) => ({
     name: `${section}.${key}`,
     edit: (each) => ({ ...each, [section]: without(each[section], key) }),
   }));

@@ -1,12 +1,18 @@
 /**
  * Edits of the topology. A case gets a size only if it differs from the system's, because it would hide the user's
- * later change of that size.
+ * later change of that size. It always keeps its rooms and their members.
  */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { RoomSpec } from '../../../contract/index.ts';
 import type { System } from '../../../run/index.ts';
-import { type Case, clientName, type StatedTopology, statedTopologyOf } from '../../../scenario/index.ts';
+import {
+  type Case,
+  clientName,
+  roomsAndMembersOf,
+  type StatedTopology,
+  statedTopologyOf,
+} from '../../../scenario/index.ts';
 import { type MembersInput, resolveMembers } from '../../../scenario/topology.ts';
 import type { Edit } from './edit.ts';
 
@@ -55,10 +61,9 @@ function roomsOf(system: System, given: Pick<Case, 'topology'>): readonly RoomSp
 /** A room with more members than this is written as a count, provided that its members are clients 1 to n. */
 const maxListedMembers = 12;
 
-/** Lists the rooms only if the system's own notation gives other rooms or members. */
+/** Lists the members only if the scenario's own notation gives other rooms or members. */
 function withMembers(system: System, given: Case, clients: number, rooms: readonly RoomSpec[]): Case {
-  const { rooms: _rooms, members: _members, ...counts } = given.topology;
-  const topology = { ...counts, clients };
+  const topology = { ...given.topology, ...roomsAndMembersOf(system.scenario.statedTopology), clients };
   if (isDeepStrictEqual(roomsOf(system, { topology }), rooms)) return withTopology(system, given, topology);
   const notationOf = (members: RoomSpec['members']): MembersInput => {
     const areFirst = members.every((client, index) => client === index + 1);
@@ -70,11 +75,13 @@ function withMembers(system: System, given: Case, clients: number, rooms: readon
   return withTopology(system, given, { ...topology, rooms: listed });
 }
 
-function withTopology(system: System, given: Case, { tiers = {}, ...sizes }: Case['topology']): Case {
+function withTopology(system: System, given: Case, topology: Case['topology']): Case {
+  const { tiers = {}, rooms, members, ...sizes } = topology;
+  const ofRooms = roomsAndMembersOf(sizesOf(system, { topology }));
   const ofSystem = sizesOf(system, { topology: {} });
   const ownTiers = differing(tiers, ofSystem.tiers);
   const hasOwnTiers = Object.keys(ownTiers).length > 0;
-  return { ...given, topology: { ...differing(sizes, ofSystem), ...(hasOwnTiers && { tiers: ownTiers }) } };
+  return { ...given, topology: { ...ofRooms, ...differing(sizes, ofSystem), ...(hasOwnTiers && { tiers: ownTiers }) } };
 }
 
 /** Leaves out the values that the system has too. */
