@@ -3,14 +3,15 @@ import { formatOrder } from '../contract/guarantees.ts';
 import { type Guarantees, guaranteeValues } from '../contract/index.ts';
 import { modelValues } from '../contract/model.ts';
 import { allowedClasses } from './chaos.ts';
+import { randomFaultRates } from './fault-catalogue.ts';
+import { hasWrongClocks } from './fault-classes.ts';
 import type { ModelPlan } from './model.ts';
+import { nameOfStep } from './steps.ts';
 import type { Scenario } from './types.ts';
 import { formatHistory } from './values/history.ts';
 
-type Claims = Pick<Scenario, 'guarantees' | 'model' | 'chaos'>;
-
 /** Returns phrases such as `the guarantees: exactly-once to at-least-once`. */
-export function weakerClaims(old: Claims, now: Claims): readonly string[] {
+export function weakerClaims(old: Scenario, now: Scenario): readonly string[] {
   const classes = allowedClasses(now.chaos ?? []);
   const dropped = allowedClasses(old.chaos ?? []).filter((name) => !classes.includes(name));
   const phrase = (subject: string, parts: readonly string[]) =>
@@ -22,7 +23,33 @@ export function weakerClaims(old: Claims, now: Claims): readonly string[] {
       'chaos',
       dropped.map((name) => `no ${name}`),
     ),
+    ...phrase(
+      'the faults',
+      faultNamesOf(old).flatMap((name) => (faultNamesOf(now).includes(name) ? [] : `no ${name}`)),
+    ),
+    ...phrase(
+      'the verdict',
+      expectedBy(now).flatMap((name) => (expectedBy(old).includes(name) ? [] : `it now expects ${name}`)),
+    ),
   ];
+}
+
+/** The faults that a scenario states: its rules, its operations that count as faults, and its random faults. */
+function faultNamesOf(scenario: Scenario): readonly string[] {
+  const ofOperations = scenario.operations.flatMap(({ operation, node }) => {
+    if (operation.kind === 'command') return `command ${operation.name}`;
+    return operation.kind === 'disconnect' ? `disconnect of ${node}` : [];
+  });
+  return [
+    ...scenario.faults.map(nameOfStep),
+    ...new Set(ofOperations),
+    ...randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm > 0 ? `random ${name}` : [])),
+    ...(hasWrongClocks(scenario) ? ['wrong clocks'] : []),
+  ];
+}
+
+function expectedBy({ expect }: Scenario): readonly string[] {
+  return expect.kind === 'violated' ? expect.names : [];
 }
 
 function weakerGuarantees(old: Guarantees, now: Guarantees): readonly string[] {

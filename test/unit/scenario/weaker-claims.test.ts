@@ -31,6 +31,14 @@ describe('weaker claims', () => {
     ['', 'model: { faulty: minority }', 'the fault model: faulty all to minority'],
     ['model: { lost: { of: [web] } }', '', 'the fault model: fewer servers may be lost'],
     ['chaos: [network, power-loss]', 'chaos: [network]', 'chaos: no power-loss'],
+    ['', 'expect: lost', 'the verdict: it now expects lost'],
+    ['expect: lost', 'expect: { violated: [lost, duplicated] }', 'the verdict: it now expects duplicated'],
+    [
+      'faults: [{ at: 1s, crash: web1 }, { at: 2s, power-loss: web2 }]',
+      'faults: [{ at: 3s, crash: web1 }]',
+      'the faults: no power-loss-web2',
+    ],
+    ['network: { loss: 1% }\nclocks: { skew: 1s }', '', 'the faults: no random drop, no wrong clocks'],
   ])('are found from "%s" to "%s", but not in reverse', (strong, weak, text) => {
     expect(weakerClaims(claiming(strong), claiming(weak))).toEqual([text]);
     expect(weakerClaims(claiming(weak), claiming(strong))).toEqual([]);
