@@ -3,11 +3,15 @@
  *
  * 1. An entry is old if the base's report covers it.
  * 2. It is worse, even if it is known, if it affects far more messages than in the base.
- * 3. The base tries the failure of any other entry. The entry is old if that shows it, and otherwise new.
+ * 3. Both sides try any other entry, with the same variations. It is old if the base fails at least one of them, and at
+ *    least a third as many as the change. Otherwise it is new.
+ * 4. A known entry is never new. It is worse if the base's scenario knows it too, and the change fails at least half of
+ *    the variations, and three times as many as the base.
  */
 
+import { defined } from '../base/assert.ts';
 import type { FindingKey } from '../contract/finding-key.ts';
-import type { FaultSet } from '../scenario/known.ts';
+import type { FaultSet, KnownFinding } from '../scenario/known.ts';
 import { covers, nameOfEntry } from './entry.ts';
 import { type Finding, type Judgement, merge, type OpenQuestion } from './verdict.ts';
 
@@ -40,12 +44,27 @@ export interface SearchedFindings {
   readonly unfinishedSeeds: readonly string[];
 }
 
-export const trialOutcomes = ['shown', 'not-shown', 'cannot-run', 'unfinished'] as const;
+export interface BaseFindings extends SearchedFindings {
+  /** The lines of `known` in the base's scenario. */
+  readonly known: readonly KnownFinding[];
+}
 
-/** The result of running the failure of an entry, and variations of it, on the base revision. */
-export interface Trial {
-  readonly outcome: (typeof trialOutcomes)[number];
-  readonly reason?: string | undefined;
+/** The result of running the failure of an entry, and variations of it, on both sides. */
+export type Trial = TrialCounts | NoCount;
+
+interface TrialCounts {
+  readonly outcome: 'counted';
+  readonly variations: number;
+  /** The number of variations that fail on the base. */
+  readonly base: number;
+  /** The same for the change. Null if the base's number has decided. */
+  readonly change: number | null;
+}
+
+export interface NoCount {
+  /** `cannot-run`: the case does not fit the base's system. */
+  readonly outcome: 'cannot-run' | 'unfinished';
+  readonly reason: string;
 }
 
 interface TriedEntry extends WaivableEntry {
@@ -57,8 +76,6 @@ export const entryStatuses = ['failed', 'new', 'worse', 'undecided', 'old', ...e
 
 export type EntryStatus = (typeof entryStatuses)[number];
 
-const statusAfterTrial = { shown: 'old', 'not-shown': 'new', 'cannot-run': 'new', unfinished: 'undecided' } as const;
-
 /** The number of affected messages, in the jobs that both sides have finished. */
 export interface Damage {
   readonly change: number;
@@ -69,28 +86,65 @@ export interface Damage {
 const worseFactor = 3;
 const worseMargin = 20;
 
-/** `damage` is set if the base's report covers the entry. */
+/** `damage` is set if the base's report covers the entry, or if the entry is worse. */
 export function judgeEntry(
   entry: TriedEntry,
   change: SearchedFindings,
   base: SearchedFindings | null,
-): { readonly status: EntryStatus; readonly damage?: Damage } {
-  const { waiver, trial } = entry;
+): { readonly status: EntryStatus; readonly damage?: Damage; readonly trial?: undefined } {
+  const { waiver } = entry;
   if (base === null || waiver === 'expected' || waiver === 'allowed') return { status: waiver ?? 'failed' };
   const entriesOfBase = base.findingCounts.filter((old) => covers(old, entry));
-  if (entriesOfBase.length === 0) return { status: waiver ?? statusAfterTrial[trial?.outcome ?? 'unfinished'] };
   const damage = {
     change: messagesOf([entry], change, base),
     base: messagesOf(entriesOfBase, base, change),
   };
+  if (entriesOfBase.length === 0) {
+    const status = waiver === 'known' ? statusOfKnown(entry) : statusOfUnwaived(entry);
+    return status === 'worse' ? { status, damage } : { status };
+  }
   const isWorse = damage.change >= worseFactor * damage.base && damage.change >= damage.base + worseMargin;
-  return { status: isWorse ? 'worse' : (waiver ?? 'old'), damage };
+  // In a merged report, the base of another shard may cover an entry that has a trial. The trial then decides nothing.
+  return { status: isWorse ? 'worse' : (waiver ?? 'old'), damage, trial: undefined };
+}
+
+function statusOfUnwaived({ trial }: TriedEntry): EntryStatus {
+  if (trial === undefined || trial.outcome === 'unfinished') return 'undecided';
+  if (trial.outcome !== 'counted' || trial.base === 0) return 'new';
+  return worseFactor * trial.base >= changeCountOf(trial) ? 'old' : 'new';
+}
+
+function statusOfKnown({ trial }: TriedEntry): EntryStatus {
+  if (trial?.outcome === 'unfinished') return 'undecided';
+  if (trial?.outcome !== 'counted') return 'known';
+  const change = changeCountOf(trial);
+  return 2 * change >= trial.variations && change >= worseFactor * trial.base ? 'worse' : 'known';
+}
+
+function changeCountOf({ change }: TrialCounts): number {
+  return defined(change ?? undefined, "the change's count of a trial that needs it");
+}
+
+function isCovered(entry: WaivableEntry, base: SearchedFindings): boolean {
+  return base.findingCounts.some((old) => covers(old, entry));
+}
+
+/** A change that adds a line to `known` accepts the entry as it is, so that entry needs no trial. */
+export function needsTrial(entry: WaivableEntry, base: BaseFindings | null): boolean {
+  if (base === null || isCovered(entry, base)) return false;
+  return entry.waiver === null || (entry.waiver === 'known' && base.known.some((line) => covers(line, entry)));
+}
+
+/** An entry without a waiver is new if the base fails no variation, however many the change fails. */
+export function needsChangeCount({ waiver }: WaivableEntry, failedOnBase: number): boolean {
+  return waiver !== null || failedOnBase > 0;
 }
 
 /** Whether an entry may fail the search, whatever its damage turns out to be. */
 export function isUncovered(entry: TriedEntry, base: SearchedFindings | null): boolean {
-  if (entry.waiver !== null || entry.trial?.outcome === 'shown') return false;
-  return !base?.findingCounts.some((old) => covers(old, entry));
+  if (base === null) return entry.waiver === null;
+  if (isCovered(entry, base)) return false;
+  return entry.waiver === null ? statusOfUnwaived(entry) !== 'old' : statusOfKnown(entry) === 'worse';
 }
 
 export function failsSearch({ status }: { readonly status: EntryStatus }): boolean {
@@ -113,11 +167,12 @@ export function judgeEntries(entries: readonly EntryWithStatus[]): Judgement {
   return merge({ findings, questions: entries.filter(({ status }) => status === 'undecided').map(notCompared) });
 }
 
-function notCompared({ key, faults, trial }: TriedEntry): OpenQuestion {
+function notCompared({ key, faults, waiver, trial }: TriedEntry): OpenQuestion {
+  const why = trial?.outcome === 'unfinished' ? `: ${trial.reason}` : '';
   return {
     kind: 'base',
-    reason: `the base has not finished trying "${nameOfEntry({ key, faults })}"${trial?.reason ? `: ${trial.reason}` : ''}`,
-    remedy: 'raise --timeout, or fix or accept the finding',
+    reason: `the comparison of "${nameOfEntry({ key, faults })}" with the base has not finished${why}`,
+    remedy: `raise --timeout, or fix ${waiver === 'known' ? '' : 'or accept '}the finding`,
   };
 }
 

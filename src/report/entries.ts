@@ -3,7 +3,7 @@
 import { shellQuoted } from '../base/shell.ts';
 import { isSameKey } from '../contract/finding-key.ts';
 import { describeFaults } from '../judge/entry.ts';
-import { failsSearch } from '../judge/gate.ts';
+import { failsSearch, type Trial } from '../judge/gate.ts';
 import { type Finding, nameOfEntry } from '../judge/index.ts';
 import type { RunIdentity } from '../run/index.ts';
 import type { Extent } from '../search/entries.ts';
@@ -101,7 +101,7 @@ export function weakerClaimLines(scenarios: readonly ScenarioReport[]): string[]
 export function waivedFacts({ suite, entries, known }: JudgedScenario, files: FailureFiles): Fact[] {
   const withStatus = (wanted: JudgedEntry['status']) => entries.filter(({ status }) => status === wanted);
   const exits = joinedByPlace(withStatus('allowed')).map(([exit]) => exit);
-  const old = withStatus('old').map((entry) => `${entry.name}: ${comparisonText(entry)}`);
+  const old = withStatus('old').map((entry) => `${entry.name}: ${comparisonLines(entry).join('; ')}`);
   return [
     ...fact('Known', suite.isRegression ? [] : known.flatMap(knownLines), 'warning'),
     ...fact('Old', old, 'warning'),
@@ -145,7 +145,7 @@ export function entryBlock([entry, ...others]: NumberedEntries['entries'], optio
       ? [`${commandLine({ command: 'accept', file, options: { set: entry.failure.set } })} --reason TEXT`]
       : [];
   return blockOf(entry.report, [
-    ...fact(statusLabels[status] ?? 'Base', [comparisonText(entry)].filter(Boolean), 'warning'),
+    ...fact(statusLabels[status] ?? 'Base', comparisonLines(entry), 'warning'),
     ...fact('Note', hasNamesake ? ['`known` accepts it only after other faults'] : []),
     ...fact('Occurs', options.isVerbose ? [extentText(entry)] : []),
     ...fact('Replay', [commandOf(entry, options)], 'command'),
@@ -179,17 +179,23 @@ function screensLines(entry: JudgedEntry, options: EntryOptions): string[] {
   return [commandLine({ command: 'replay', file, options: { set: entry.failure.set, screens: picture } })];
 }
 
-const trialTexts = {
-  shown: 'the base shows it too, with this case or a variation of it',
-  'not-shown': 'the base shows it neither in its search, nor with this case and its variations',
-  'cannot-run': 'the base does not show it in its search, and cannot run this case',
-  unfinished: 'the base has not finished trying this case',
-};
-
 /** Says how the entry compares with the base revision. Empty without a base. */
-function comparisonText({ damage, trial }: JudgedEntry): string {
-  if (damage) return `affects ${pluralize(damage.change, 'message')}, and ${formatCount(damage.base)} in the base`;
-  return trial ? [trialTexts[trial.outcome], trial.reason ?? []].flat().join(': ') : '';
+function comparisonLines({ damage, trial }: JudgedEntry): string[] {
+  const ofDamage =
+    damage && `affects ${pluralize(damage.change, 'message')}, and ${formatCount(damage.base)} in the base`;
+  return [ofDamage ?? [], trial ? trialText(trial) : []].flat();
+}
+
+function trialText(trial: Trial): string {
+  if (trial.outcome === 'counted') {
+    const { variations, base, change } = trial;
+    const all = pluralize(variations, 'variation');
+    if (change === null) return `the base shows it neither in its search, nor in ${all} of this case`;
+    return `fails ${formatCount(change)} of ${all}, and ${formatCount(base)} in the base`;
+  }
+  return trial.outcome === 'cannot-run'
+    ? `the base does not show it in its search, and cannot run this case: ${trial.reason}`
+    : `the comparison with the base has not finished: ${trial.reason}`;
 }
 
 /** Says where an entry has occurred, such as `in 12 tests (a, b, …) and 1 seed (7)`. */

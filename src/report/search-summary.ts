@@ -134,6 +134,7 @@ function mergedFacts(scenarios: readonly JudgedScenario[], factsOf: (scenario: J
 
 function baseLines({ base, verdict }: JudgedScenario): string[] {
   if (base === null || verdict === 'failed') return [];
+  if (!base.hasScenario) return ['the base lacks this scenario'];
   return [`compared with ${pluralize(base.runs, base.isCached ? 'cached run' : 'run')} of the base`];
 }
 

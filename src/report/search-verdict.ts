@@ -82,7 +82,13 @@ function waiversOf(scenarios: readonly JudgedScenario[]): (string | false)[] {
     const { length } = entries.filter(({ status }) => status === wanted);
     return length > 0 && pluralize(length, `${wanted} finding`);
   });
-  return [scenarios.some(({ base }) => base?.weakerClaims.length) && 'a weaker claim', ...waived];
+  const bases = scenarios.flatMap(({ base }) => base ?? []);
+  const { length: alone } = bases.filter(({ hasScenario }) => !hasScenario);
+  return [
+    bases.some(({ weakerClaims }) => weakerClaims.length > 0) && 'a weaker claim',
+    alone > 0 && (scenarios.length === 1 ? 'not compared' : `${formatCount(alone)} not compared`),
+    ...waived,
+  ];
 }
 
 function runsText(scenario: JudgedScenario): string {

@@ -1,7 +1,8 @@
 /** The questions that a search with `--base` asks of the base revision. `gate/` answers them. */
 
-import type { Trial } from '../judge/gate.ts';
+import type { NoCount } from '../judge/gate.ts';
 import type { Failure } from './failures/failure.ts';
+import type { FailureCount } from './failures/trial.ts';
 import type { JobOptions } from './jobs.ts';
 import type { Deadline } from './load/deadline.ts';
 import type { BaseResults, Shard } from './report.ts';
@@ -14,11 +15,11 @@ export interface Base {
    */
   search(options: BaseSearchOptions): Promise<readonly BaseResults[]>;
   /**
-   * Looks for the failure's finding in the base, with the `workers` and `timeoutMs` of the last search.
+   * Counts the variations of the failure that fail in the base, with the `workers` and `timeoutMs` of the last search.
    *
    * @throws InputError like `search`.
    */
-  tryFailure(scenario: number, failure: Failure, deadline: Deadline): Promise<Trial>;
+  tryFailure(scenario: number, failure: Failure, deadline: Deadline): Promise<FailureCount | NoCount>;
   /** Ends all processes of the base. */
   close(): Promise<void>;
 }

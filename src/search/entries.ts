@@ -19,7 +19,7 @@ export interface Entry extends WaivableEntry {
   /** Shrinking replaces the failure and its report, and keeps the entry's fault classes. */
   failure: Failure;
   report: FailureReport;
-  /** Set once the base revision has tried the failure. */
+  /** Set once the gate has tried the failure. */
   trial?: Trial | undefined;
 }
 

@@ -1,10 +1,10 @@
 /**
  * The driver of `tutti run`, `tutti explore` and `explore()`: runs scenarios with many seeds on all workers.
  *
- * A base revision makes its search first, and then the regression tests run. Then every scenario runs its first job, then
- * its second, and so on. Afterwards, the base tries the entries that its report does not cover. The remaining entries are
- * shrunk. Last, one run of each entry describes it, and checks that it is deterministic. With a fixed number of jobs, the
- * report does not depend on the number of workers.
+ * A base revision makes its search first, and then the regression tests run. Then every scenario runs its first job,
+ * then its second, and so on. Afterwards, both sides try the entries that the base's report does not cover. The
+ * remaining entries are shrunk. Last, one run of each entry describes it, and checks that it is deterministic. With a
+ * fixed number of jobs, the report does not depend on the number of workers.
  */
 
 import { toolVersion } from '../base/installation/version.ts';
@@ -25,6 +25,7 @@ import { emptyReportOf, type Report, type Suite, unsharded } from './report.ts';
 import { type SeedListener, SeedLoop, type SeedLoopOptions, type SuiteSearch } from './seed-loop.ts';
 import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
 import { testedCodeOf } from './tested-code.ts';
+import { tryEntries } from './try-entries.ts';
 import { openPool, type PoolOptions } from './workers/pool.ts';
 import type { SuiteSource } from './workers/tasks.ts';
 
@@ -47,7 +48,7 @@ interface GateListener {
   onBaseProgress?(runs: number): void;
   /** Called when the search of the base has ended, before the first run of the change. */
   onBaseSearched?(scenarios: Report['scenarios']): void;
-  onBaseTrials?(count: number): void;
+  onTrials?(count: number): void;
 }
 
 export interface ExplorationOptions extends PoolOptions, SeedLoopOptions, JobOptions {
@@ -112,11 +113,11 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     const searchStartMs = nowMs();
     const options = { ...given, deadline: given.deadline.within(given.forMs) };
     const loop = new SeedLoop(searches, pool, options);
-    // The time budget `forMs` applies neither to regression tests nor to the trials of the base.
+    // The time budget `forMs` applies neither to regression tests nor to the trials of the gate.
     if ((given.shard ?? unsharded).index === 1) await loop.run(regressionJobs(regressions, given.deadline).values());
     await loop.run(jobsOf(jobs, loop, options));
     const budgetMs = Math.max(minShrinkMs, shrinkShare * (nowMs() - searchStartMs));
-    if (base !== undefined) await tryOnBase(base, loop, regressions.length, given);
+    if (base !== undefined) await tryEntries(base, loop, pool, regressions.length, given);
     if (options.shrinkRuns > 0) {
       const deadline = options.deadline.within(options.deadline.leftMs - reportingMs(loop, options));
       await shrinkFailures(loop, pool, { ...options, deadline: deadline.within(budgetMs) });
@@ -190,15 +191,6 @@ async function searchBase(base: Base, searches: readonly SuiteSearch[], options:
   const results = await base.search({ ...options, onProgress: (runs) => listener.onBaseProgress?.(runs) });
   for (const [index, { report }] of searches.entries()) report.base = itemAt(results, index);
   listener.onBaseSearched?.(searches.map(({ report }) => report));
-}
-
-async function tryOnBase(base: Base, loop: SeedLoop, firstSuite: number, options: ExplorationOptions): Promise<void> {
-  const { openEntries } = loop;
-  options.listener.onBaseTrials?.(openEntries.length);
-  const trials = openEntries.map(async ({ suite, entry }) => {
-    entry.trial = await base.tryFailure(suite - firstSuite, entry.failure, options.deadline);
-  });
-  await Promise.all(trials);
 }
 
 /** The jobs of each regression test: its recorded run, and then its variations. */

@@ -17,7 +17,7 @@ export interface ReportFile {
  * Returns the union of the shards in `folder`. A missing shard is an error in the report. So is a duplicate, or a shard
  * of another search, which is left out.
  *
- * @throws InputError if two shards ran different code, because there is no way to know which is current.
+ * @throws InputError if two shards ran different code or had different bases, because either may be the current one.
  */
 export function mergeReports(files: readonly ReportFile[], folder: string): Report {
   const searches = groupBy(files, searchIdOf).toSorted((one, other) => other.length - one.length);
@@ -57,7 +57,7 @@ function requireSameCode(files: readonly ReportFile[]): void {
       const more =
         differences.length > maxNamedDifferences ? `, and ${differences.length - maxNamedDifferences} more` : '';
       const message = `this shard and ${earlier.file} ran different code: ${named}${more}`;
-      throw InputError.of(one.file, message, 'run all shards with the same commit, packages and binaries');
+      throw InputError.of(one.file, message, 'run all shards with the same commit, base, packages and binaries');
     }
   }
 }
@@ -67,9 +67,16 @@ function differencesInCode(one: Report, other: Report): readonly string[] {
     const { code: otherCode, base: otherBase } = itemAt(other.scenarios, index);
     const ofChange = code && otherCode ? differencesBetween(code, otherCode) : [];
     const ofBase = base?.code && otherBase?.code ? differencesBetween(base.code, otherBase.code) : [];
-    return [...ofChange, ...ofBase.map((text) => `${text} in the base`)];
+    const ofScenario =
+      base && otherBase && hasOtherScenario(base, otherBase) ? ['the scenario differs in the base'] : [];
+    return [...ofChange, ...ofScenario, ...ofBase.map((text) => `${text} in the base`)];
   });
   return [...new Set(differences)];
+}
+
+function hasOtherScenario(one: BaseResults, other: BaseResults): boolean {
+  const areBothSearched = one.scenarioHash !== null && other.scenarioHash !== null;
+  return one.hasScenario !== other.hasScenario || (areBothSearched && one.scenarioHash !== other.scenarioHash);
 }
 
 function unionOf(shards: readonly Report[]): Report {

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { guaranteeValues } from '../contract/index.ts';
-import { entryWaivers, trialOutcomes } from '../judge/gate.ts';
+import { entryWaivers } from '../judge/gate.ts';
 import { faultClasses } from '../scenario/index.ts';
 import { evidenceSchema, stepSchema } from './evidence-schema.ts';
 import { failureSchema } from './failures/file-schema.ts';
@@ -44,11 +44,21 @@ const failureReportSchema = z.object({
   guarantees: guaranteesSchema,
 });
 
+const trialSchema = z.union([
+  z.object({
+    outcome: z.literal('counted'),
+    variations: countSchema,
+    base: countSchema.describe('the number of variations that fail on the base'),
+    change: countSchema.nullable().describe("the same for the change; null if the base's number has decided"),
+  }),
+  z.object({ outcome: z.enum(['cannot-run', 'unfinished']), reason: z.string() }),
+]);
+
 export const entrySchema = idSchema.extend({
   run: runSchema.describe('the first run with this entry'),
   failure: failureSchema,
   report: failureReportSchema,
-  trial: z.object({ outcome: z.enum(trialOutcomes), reason: z.string().optional() }).optional(),
+  trial: trialSchema.optional().describe("with --base: the runs of an entry that the base's search lacks"),
 });
 
 const findingCountsSchema = z.array(
@@ -141,7 +151,10 @@ export const baseSchema = z.object({
   unfinishedSeeds: textsSchema,
   runs: countSchema,
   isCached: z.boolean(),
+  known: z.array(knownSchema),
   weakerClaims: textsSchema,
+  hasScenario: z.boolean(),
+  scenarioHash: z.string().nullable(),
   code: codeSchema.nullable(),
 });
 

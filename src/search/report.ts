@@ -4,7 +4,7 @@
  */
 
 import type { Guarantees } from '../contract/index.ts';
-import type { FindingCount, SearchedFindings } from '../judge/gate.ts';
+import type { BaseFindings, FindingCount, SearchedFindings } from '../judge/gate.ts';
 import type { OpenQuestion } from '../judge/index.ts';
 import type { RunUsage, Stuck } from '../run/index.ts';
 import type { Expectation, KnownFinding, ScenarioError } from '../scenario/index.ts';
@@ -147,11 +147,14 @@ export interface TestOutcome {
 }
 
 /** The part of the base revision's report that the gate needs. */
-export interface BaseResults extends SearchedFindings {
+export interface BaseResults extends BaseFindings {
   readonly runs: number;
   readonly isCached: boolean;
   /** Describes each kind of claim that the change weakens. */
   readonly weakerClaims: readonly string[];
+  readonly hasScenario: boolean;
+  /** A hash of the base's scenario. Null if it was not searched, like `code`. */
+  readonly scenarioHash: string | null;
   readonly code: TestedCode | null;
 }
 

@@ -157,7 +157,7 @@ function watchProgress({ scenarios }: Plan, settings: Omit<ExploreSettings, 'sha
   const listener: ExplorationOptions['listener'] = {
     onBaseProgress: (runs) => progress.setBase(`has made ${pluralize(runs, 'run')}`),
     onBaseSearched: () => progress.startAfterBase(),
-    onBaseTrials: (count) => progress.setBase(`tries ${pluralize(count, 'failure')}`),
+    onTrials: (count) => progress.setBase(`tries ${pluralize(count, 'failure')}`),
     onPlan: (suite, { entries, outcomes, jobCount }) => {
       // With only a time limit, the number of runs is open, so the progress bar counts only the smoke tests.
       const due = entries.filter(({ job, stage }) => (jobCount === undefined ? stage === 'smoke' : job < jobCount));

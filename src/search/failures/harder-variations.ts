@@ -53,30 +53,27 @@ const maxUnstatedBytes = 5_000_000;
 
 /** `found` is the run before shrinking, and `shrunk` shows which of its faults the finding needs. */
 export function* harderCasesOf(found: RecordedRun, shrunk: Case, bounds: Bounds, trace: Trace): Iterable<HarderCase> {
-  yield* withMovedFaults(found, shrunk, trace);
+  for (const fault of decidingFaultsOf(found, shrunk)) yield* withMovedFault(found, fault, trace);
   yield* withHigherCounts(found, bounds);
   yield* withLargerMessages(found.case, bounds);
 }
 
 /**
- * Moves the last few faults before the finding, one at a time. A crash also follows the answer to a neighbouring
- * message, because a system that syncs every nth message may happen to protect the first one.
+ * Moves the fault to each step of one message. A crash also follows the answer to that message and to its neighbour,
+ * because a system that syncs every nth message may happen to protect one of the two.
  */
-export function* withMovedFaults(found: RecordedRun, shrunk: Case, trace: Trace): Iterable<HarderCase> {
-  for (const fault of decidingFaultsOf(found, shrunk)) {
-    // With the same seed, the runs with and without the fault are identical up to the time of the fault.
-    const rest = withoutFault(found.case, fault);
-    const messages = tracedMessagesOf(trace(rest), fault, found);
-    const name = nameOfStep(fault.step);
-    for (const message of messages.slice(0, 1)) {
-      const change = `${name} during the delivery of ${message.id}`;
-      for (const moved of atEachStep(rest, fault, message)) yield { change, case: moved };
-    }
-    for (const message of messages) {
-      const change = `${name} right after ${message.id}`;
-      for (const moved of afterAnswer(rest, fault, message)) yield { change, case: moved };
-    }
-  }
+export function* withMovedFault(found: RecordedRun, fault: PlacedFault, trace: Trace): Iterable<HarderCase> {
+  // With the same seed, the runs with and without the fault are identical up to the time of the fault.
+  const rest = withoutFault(found.case, fault);
+  const messages = tracedMessagesOf(trace(rest), fault, found);
+  const [aim] = messages;
+  if (aim === undefined) return;
+  const name = nameOfStep(fault.step);
+  for (const moved of atEachStep(rest, fault, aim))
+    yield { change: `${name} during the delivery of ${aim.id}`, case: moved };
+  for (const message of messages)
+    for (const moved of afterAnswer(rest, fault, message))
+      yield { change: `${name} right after ${message.id}`, case: moved };
 }
 
 /** Empty if the case has nothing to scale, or the bounds allow no growth. */
@@ -105,7 +102,10 @@ function withLargerMessages(given: Case, { scenario, statedKeys }: Bounds): read
  * The last few single faults that were injected in the finding's test. A rule that repeats at random times needs no
  * moving. If shrinking has kept some of these faults, only those count.
  */
-function decidingFaultsOf({ case: given, finding, injectedRules = [] }: RecordedRun, shrunk: Case): PlacedFault[] {
+export function decidingFaultsOf(
+  { case: given, finding, injectedRules = [] }: RecordedRun,
+  shrunk: Case,
+): PlacedFault[] {
   if (finding.faults.length === 0) return [];
   const injected = placedFaultsOf(given)
     .filter(({ step }) => isRecordedFault(step) || injectedRules.includes(ruleName(step.id)))

@@ -1,8 +1,9 @@
 /** A process of the base. It answers one request, and then its parent ends it. */
 
 import { FileError } from '../../base/files/file-error.ts';
-import type { Trial } from '../../judge/gate.ts';
+import type { NoCount } from '../../judge/gate.ts';
 import { InputError, type ScenarioError } from '../../scenario/errors.ts';
+import type { FailureCount } from '../failures/trial.ts';
 import { ignoreSandboxRejections } from '../load/rejections.ts';
 import type { BaseResults } from '../report.ts';
 import { type SearchRequest, searchBase } from './search.ts';
@@ -12,7 +13,7 @@ export type Request = SearchRequest | TrialRequest;
 
 export type Reply =
   | { readonly kind: 'searched'; readonly search: readonly BaseResults[] }
-  | { readonly kind: 'tried'; readonly trial: Trial }
+  | { readonly kind: 'tried'; readonly count: FailureCount | NoCount }
   | { readonly kind: 'invalid'; readonly errors: readonly ScenarioError[] }
   | { readonly kind: 'bug'; readonly error: unknown };
 
@@ -37,7 +38,7 @@ function send(message: Message): void {
 
 async function answer(request: Request): Promise<Reply> {
   try {
-    if (request.kind === 'trial') return { kind: 'tried', trial: tryOnBase(request, exitIfOrphaned) };
+    if (request.kind === 'trial') return { kind: 'tried', count: tryOnBase(request, exitIfOrphaned) };
     return { kind: 'searched', search: await searchBase(request, () => send('ran')) };
   } catch (thrown) {
     const error = thrown instanceof FileError ? InputError.of(thrown.path, thrown.description) : thrown;

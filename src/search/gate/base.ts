@@ -10,10 +10,11 @@ import { assert } from '../../base/assert.ts';
 import { kindOf, readFolder } from '../../base/files/read.ts';
 import { shippedPath } from '../../base/installation/shipped-files.ts';
 import { itemAt } from '../../base/lists.ts';
-import type { Trial } from '../../judge/gate.ts';
+import type { NoCount } from '../../judge/gate.ts';
 import { InputError } from '../../scenario/errors.ts';
 import type { Base, BaseSearchOptions } from '../base-revision.ts';
 import type { Failure } from '../failures/failure.ts';
+import type { FailureCount } from '../failures/trial.ts';
 import type { Deadline } from '../load/deadline.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import type { BaseResults } from '../report.ts';
@@ -53,9 +54,14 @@ const notSearched: BaseResults = {
   unfinishedSeeds: [],
   runs: 0,
   isCached: false,
+  known: [],
   weakerClaims: [],
+  hasScenario: true,
+  scenarioHash: null,
   code: null,
 };
+
+const withoutScenario: BaseResults = { ...notSearched, hasScenario: false };
 
 class BaseCheckout implements Base {
   readonly #folder: string;
@@ -86,16 +92,16 @@ class BaseCheckout implements Base {
       given.onProgress?.(++runs),
     );
     if (answer.kind === 'died') throw InputError.of('--base', answer.why, `run tutti explore in ${this.#folder}`);
-    if (answer.kind === 'stopped') return this.#pairs.map(() => notSearched);
+    if (answer.kind === 'stopped') return this.#pairs.map((pair) => (pair ? notSearched : withoutScenario));
     assert(answer.kind === 'searched', 'the base answers a search with its report');
-    return this.#pairs.map((pair) => (pair ? itemAt(answer.search, pairs.indexOf(pair)) : notSearched));
+    return this.#pairs.map((pair) => (pair ? itemAt(answer.search, pairs.indexOf(pair)) : withoutScenario));
   }
 
-  async tryFailure(scenario: number, failure: Failure, deadline: Deadline): Promise<Trial> {
+  async tryFailure(scenario: number, failure: Failure, deadline: Deadline): Promise<FailureCount | NoCount> {
     const pair = this.#pairs[scenario];
     if (pair === undefined) return { outcome: 'cannot-run', reason: 'the base lacks this scenario' };
     const answer = await this.#ask({ kind: 'trial', pair, failure, timeoutMs: this.#timeoutMs }, deadline);
-    if (answer.kind === 'tried') return answer.trial;
+    if (answer.kind === 'tried') return answer.count;
     const reason = answer.kind === 'died' ? answer.why : 'an interrupt or a time limit has ended the runs of the base';
     return { outcome: 'unfinished', reason };
   }

@@ -8,6 +8,8 @@ import { weakerClaims } from '../../scenario/weaker-claims.ts';
 import type { SharedOptions } from '../base-revision.ts';
 import { defaultOptions, type ExploredScenario, explore } from '../explore.ts';
 import { Deadline } from '../load/deadline.ts';
+import { fingerprintOf } from '../load/fingerprint.ts';
+import { partHashesOf } from '../load/system-parts.ts';
 import type { BaseResults, ScenarioReport } from '../report.ts';
 import { type Report, searchedFindingsOf } from '../report.ts';
 import { setV8Flags } from '../workers/engine-options.ts';
@@ -29,11 +31,18 @@ export async function searchBase(request: SearchRequest, onRun: () => void): Pro
   const loaded = request.pairs.map(loadBase);
   const prepared = loaded.map((each) => each.prepared);
   const cache = new ReportCache(prepared, request.options);
-  const checked = (results: BaseResults, index: number): BaseResults => {
+  const checked = (results: SearchResults, index: number): BaseResults => {
     const { checkouts, change } = itemAt(request.pairs, index);
-    const base = itemAt(prepared, index);
+    const { input, prepared: base } = itemAt(loaded, index);
     checkIsolation(pathsOfCode(defined(results.code ?? undefined, 'the tested code'), base), checkouts);
-    return { ...results, weakerClaims: weakerClaims(base.scenario, change.scenario) };
+    return {
+      ...results,
+      known: base.scenario.known,
+      weakerClaims: weakerClaims(base.scenario, change.scenario),
+      hasScenario: true,
+      // The text lacks what the scenario takes from a compose file.
+      scenarioHash: fingerprintOf([['', JSON.stringify([input.text, partHashesOf(base)])]]),
+    };
   };
   const cached = cache.read();
   if (cached !== undefined) return cached.map(checked);
@@ -48,9 +57,11 @@ export async function searchBase(request: SearchRequest, onRun: () => void): Pro
   return results;
 }
 
-function resultsOf(scenario: ScenarioReport): BaseResults {
+type SearchResults = Omit<BaseResults, 'known' | 'weakerClaims' | 'hasScenario' | 'scenarioHash'>;
+
+function resultsOf(scenario: ScenarioReport): SearchResults {
   const { counters, code } = scenario;
-  return { ...searchedFindingsOf(scenario), runs: counters.runs, isCached: false, weakerClaims: [], code };
+  return { ...searchedFindingsOf(scenario), runs: counters.runs, isCached: false, code };
 }
 
 async function search(

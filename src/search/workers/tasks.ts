@@ -5,6 +5,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
+import type { NoCount } from '../../judge/gate.ts';
 import { SetupError } from '../../run/index.ts';
 import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
 import { OutOfResources } from '../../simulator/index.ts';
@@ -14,7 +15,8 @@ import { type Recheck, type RecheckChoices, recheck } from '../failures/recheck.
 import { loadRegression, type Regression } from '../failures/regressions.ts';
 import type { ShrinkResult } from '../failures/shrink/index.ts';
 import { shrinkAndSave } from '../failures/shrink-and-save.ts';
-import type { Deadline } from '../load/deadline.ts';
+import { countFailures, type FailureCount } from '../failures/trial.ts';
+import type { Deadline, TimeLimits } from '../load/deadline.ts';
 import { asScenarioError, type ChosenProtocol, chooseProtocol, prepare, type ScenarioInput } from '../load/prepare.ts';
 import {
   type LoadedSuite,
@@ -24,6 +26,8 @@ import {
   type SeedTask,
   type TaskWrapper,
 } from './seed-tasks.ts';
+import { TimeLimit } from './time-limit.ts';
+import { sideOf } from './trial-side.ts';
 
 /** Describes how to load a suite. Already loaded suites and protocols can be used only in the main thread. */
 export type SuiteSource =
@@ -46,6 +50,14 @@ interface ShrinkTask {
   readonly deadline: Deadline;
 }
 
+interface TrialTask extends TimeLimits {
+  readonly kind: 'trial';
+  readonly suite: number;
+  readonly failure: Failure;
+  /** The number of new attacks that the base has made. */
+  readonly attacks: number;
+}
+
 interface RecheckTask {
   readonly kind: 'recheck';
   readonly file: string;
@@ -54,11 +66,12 @@ interface RecheckTask {
 }
 
 /** `suite` is an index into the list of sources. */
-export type Task = SeedTask | ShrinkTask | RecheckTask;
+export type Task = SeedTask | ShrinkTask | TrialTask | RecheckTask;
 
 export type TaskResult =
   | SeedReply
   | { readonly kind: 'rechecked'; readonly recheck: Recheck }
+  | { readonly kind: 'tried'; readonly count: FailureCount | NoCount }
   /** Undefined if the run did not fail again. */
   | { readonly kind: 'shrunk'; readonly shrunk: ShrinkResult | undefined };
 
@@ -124,12 +137,16 @@ function runRecheck({ file, choices }: RecheckTask, report: (status: TaskStatus)
 }
 
 function runTask(
-  task: SeedTask | ShrinkTask,
+  task: SeedTask | ShrinkTask | TrialTask,
   suite: LoadedSuite,
   report: (status: TaskStatus) => void,
   wrapTask: TaskWrapper = (_, perform) => perform({ onProgress: () => report({ kind: 'alive' }) }),
 ): TaskResult {
   if (task.kind === 'shrink') return shrink(task, suite, report);
+  if (task.kind === 'trial') {
+    const side = sideOf(suite.prepared, new TimeLimit(task, () => report({ kind: 'alive' })));
+    return { kind: 'tried', count: countFailures(task.failure, side, task.attacks) };
+  }
   const onNotice = (text: string) => report({ kind: 'notice', text });
   const onMilestoneText = (text: string) => report({ kind: 'milestone', text });
   const onFound = (reply: RanReply) => report({ kind: 'found', reply });

@@ -32,7 +32,13 @@ const endless = "for (let step = 0; step < 1e5; step++) count ^= step; host.send
 describe('the search of the base', () => {
   it('has no report for a new scenario', async () => {
     const scenarios = await search(temporaryFolder({ 'README.md': '' }));
-    expect(scenarios).toMatchObject([{ runs: 0, weakerClaims: [] }]);
+    expect(scenarios).toMatchObject([{ runs: 0, weakerClaims: [], hasScenario: false }]);
+  });
+
+  it('has a hash of its scenario, by which shards are compared', async () => {
+    const hashWith = async (keys: object) => (await search(checkout({ keys })))[0]?.scenarioHash;
+    const [one, same, other] = [await hashWith({}), await hashWith({}), await hashWith({ expect: 'duplicated' })];
+    expect([one === same, one === other]).toEqual([true, false]);
   });
 
   it('skips a test that only the change has, and names a weaker claim', async () => {
@@ -151,8 +157,11 @@ describe('a trial', () => {
 
   it("runs the change's case on the base's code, and scales nothing", async () => {
     const late = `${deliver} if (count === 20) ${deliver}`;
-    expect(await trial(late, { workload: { broadcasts: 30 } })).toEqual({ outcome: 'shown' });
-    expect(await trial(late)).toEqual({ outcome: 'not-shown' });
+    expect(await trial(late, { workload: { broadcasts: 30 } })).toMatchObject({
+      variations: 9,
+      failed: expect.toSatisfy((count) => count > 0),
+    });
+    expect(await trial(late)).toMatchObject({ variations: 9, failed: 0 });
   });
 
   it('says why the base cannot run the case', async () => {
@@ -166,13 +175,13 @@ describe('a trial', () => {
 
   it('keeps the drawn sizes and settings, but not those of the change', () => {
     const roomsWith = (keys: string) => open(temporaryFolder({ 'tutti.yaml': `protocol: rooms\n${keys}` }));
-    const base = roomsWith('topology: { replicas: 5 }');
+    const base = roomsWith('topology: { replicas: 5, members: 2 }');
     const { scenario } = roomsWith('topology: { gateways: 3 }\nsettings: { page: 2 }');
-    const topology = { gateways: 1, replicas: 1, shards: 2 };
+    const topology = { gateways: 1, replicas: 1, shards: 2, members: 1 };
     const drawn = { ...caseOf(scenario), topology, settings: { page: 1, cache: 1, added: 1 } };
     expect(caseOnBase(drawn, scenario, base)).toEqual({
       ...drawn,
-      topology: { shards: 2, tiers: {} },
+      topology: { shards: 2, members: 1, tiers: {} },
       settings: { cache: 1 },
     });
   });

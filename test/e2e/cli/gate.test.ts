@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { explore } from '../../../src/api/index.ts';
-import { checkout, deliver, gate, twice } from '../../support/gate.ts';
+import { chatCheckout, checkout, deliver, gate, syncs, twice } from '../../support/gate.ts';
 import { tuttiIn } from '../../support/scenario-folder.ts';
 
 const accept = (change: string, file: string) => tuttiIn(change, ['accept', file, '--reason', 'a ticket']);
@@ -39,6 +39,33 @@ it('fails an entry that affects 20 more messages, even if it is known', async ()
   expect(result).toMatchObject(worse);
   await accept(change, result.entries[0]!.file);
   expect(await gate(change, base, ['--seeds', '2'])).toMatchObject(worse);
+});
+
+it('fails a removed sync, although a moved power loss makes the base fail too', async () => {
+  const { code, entries } = await gate(chatCheckout(syncs.never), chatCheckout(syncs.after(200_000)), ['--seeds', '4']);
+  expect(code).toBe(1);
+  expect(entries).toContainEqual(
+    expect.objectContaining({
+      name: 'lost after power-loss',
+      status: 'new',
+      trial: expect.objectContaining({ base: 1 }),
+    }),
+  );
+});
+
+it('passes a change whose search hits an old race, which the search of the base misses', async () => {
+  const faultAt = (at: string) => ({ faults: [{ at, 'power-loss': 'chat1', restart: '200ms', loses: 'all' }] });
+  const change = chatCheckout(syncs.after(450_000), faultAt('6.3s'));
+  const { code, entries } = await gate(change, chatCheckout(syncs.after(500_000), faultAt('7s')));
+  expect([code, entries[0]]).toMatchObject([0, { status: 'old', trial: { variations: 10, base: 10, change: 10 } }]);
+});
+
+it('fails a known entry that most variations show, but not in the base, unless the change accepts it', async () => {
+  const keys = { known: [{ finding: 'duplicated', after: 'no-fault', reason: 'seen once' }] };
+  const change = checkout({ receive: twice, keys });
+  const worse = { status: 'worse', file: expect.any(String), trial: { variations: 9, base: 0, change: 9 } };
+  expect(await gate(change, checkout({ keys }))).toMatchObject({ code: 1, entries: [worse] });
+  expect(await gate(change, checkout())).toMatchObject({ code: 0, entries: [{ status: 'known' }] });
 });
 
 it('does not pass if an old finding halts the only run', async () => {

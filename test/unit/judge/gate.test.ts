@@ -4,9 +4,12 @@ import {
   isUncovered,
   judgeEntries,
   judgeEntry,
+  needsTrial,
   type SearchedFindings,
+  type Trial,
   type WaivableEntry,
 } from '../../../src/judge/gate.ts';
+import type { FaultSet } from '../../../src/scenario/index.ts';
 import { findingOf } from '../../support/exploration-results.ts';
 
 const lost: WaivableEntry = { key: { name: 'lost' }, faults: ['crashes', 'deploys'], waiver: null };
@@ -79,21 +82,46 @@ describe('an entry is worse if it affects three times as many messages, and at l
   });
 });
 
-describe('the base tries any other entry', () => {
+describe('both sides try any other entry', () => {
+  const counted = (base: number, change: number | null): Trial => ({
+    outcome: 'counted',
+    variations: 12,
+    base,
+    change,
+  });
+  const cannotRun: Trial = { outcome: 'cannot-run', reason: '' };
+  const unfinished: Trial = { outcome: 'unfinished', reason: '' };
+
   it.each([
-    ['shown', 'old'],
-    ['not-shown', 'new'],
-    ['cannot-run', 'new'],
-    ['unfinished', 'undecided'],
-  ] as const)('the outcome %s makes it %s', (outcome, status) => {
-    const tried = { ...lost, trial: { outcome } };
+    [counted(0, null), 'new'],
+    [counted(1, 1), 'old'],
+    [counted(3, 9), 'old'],
+    [counted(3, 10), 'new'],
+    [cannotRun, 'new'],
+    [unfinished, 'undecided'],
+  ])('%j makes it %s', (trial, status) => {
+    const tried = { ...lost, trial };
     expect(judgeEntry(tried, losing(99), sideWith())).toEqual({ status });
     expect(isUncovered(tried, sideWith())).toBe(status !== 'old');
   });
 
-  it('unless it is known', () => {
-    expect(judgeEntry(known, losing(99), sideWith()).status).toBe('known');
-    expect(isUncovered(known, sideWith())).toBe(false);
+  it.each([
+    [undefined, 'known'],
+    [counted(0, 5), 'known'],
+    [counted(0, 6), 'worse'],
+    [counted(2, 6), 'worse'],
+    [counted(3, 8), 'known'],
+    [cannotRun, 'known'],
+    [unfinished, 'undecided'],
+  ])('%j makes a known one %s', (trial, status) => {
+    const tried = { ...known, trial };
+    expect(judgeEntry(tried, losing(99), sideWith()).status).toBe(status);
+    expect(isUncovered(tried, sideWith())).toBe(status === 'worse');
+  });
+
+  it("a known entry only if the base's scenario knows it too", () => {
+    const knowing = (faults: FaultSet) => ({ ...sideWith(), known: [{ key: lost.key, faults, reason: '' }] });
+    expect([knowing(['crashes']), knowing(['network'])].map((base) => needsTrial(known, base))).toEqual([true, false]);
   });
 });
 

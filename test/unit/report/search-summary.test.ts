@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { Trial } from '../../../src/judge/gate.ts';
 import { colorsAt } from '../../../src/report/format.ts';
 import { type SearchSummaryOptions, searchSummary } from '../../../src/report/search-summary.ts';
 import { summaryText } from '../../../src/report/text.ts';
@@ -114,27 +113,29 @@ describe('a failure', () => {
 });
 
 describe('a comparison with a base', () => {
-  function compared(outcome: Trial['outcome'], weakerClaims: readonly string[] = []) {
-    const base = { ...searchedFindingsOf(searchOf([{}])), runs: 7, isCached: false, weakerClaims, code: null };
+  function compared(failedOnBase: number, weakerClaims: readonly string[] = []) {
+    const ofScenario = { known: [], weakerClaims, hasScenario: true, scenarioHash: '' };
+    const base = { ...searchedFindingsOf(searchOf([{}])), ...ofScenario, runs: 7, isCached: false, code: null };
     const search = searchOf([lost], { base });
-    for (const entry of search.entries) entry.trial = { outcome };
+    for (const entry of search.entries)
+      entry.trial = { outcome: 'counted', variations: 9, base: failedOnBase, change: 9 };
     return summaryOf(search);
   }
 
   it('names `accept` for a new entry', () => {
-    const [block] = compared('not-shown').findings;
+    const [block] = compared(1).findings;
     expect(block?.facts.map(({ label }) => label)).toEqual(['New', 'Replay', 'Accept']);
   });
 
   it('passes with an old entry, and says so', () => {
-    const summary = compared('shown');
+    const summary = compared(9);
     expect(summary).toMatchObject({ findings: [], verdict: { verdict: 'passed' } });
     expect(labelsOf(summary)).toEqual(expect.arrayContaining(['Old', 'Base']));
     expect(summary.verdict.outcome).toContain('1 old finding');
   });
 
   it('begins and ends with a weaker claim', () => {
-    const summary = compared('shown', ['the order']);
+    const summary = compared(9, ['the order']);
     expect(summaryText(summary, colorsAt(0))).toMatch(/^.*weakens the order\n/);
     expect(summary.verdict.outcome).toContain('a weaker claim');
   });

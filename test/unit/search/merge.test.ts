@@ -59,12 +59,21 @@ const base = {
   unfinishedSeeds: [],
   runs: 1,
   isCached: false,
+  known: [],
   weakerClaims: [],
+  hasScenario: true,
+  scenarioHash: '',
+  code: null,
 };
 
 it.each<[string, (hash: string) => Partial<ScenarioReport>]>([
   ['server.js differs', (hash) => ({ code: codeWith(hash) })],
   ['server.js differs in the base', (hash) => ({ base: { ...base, code: codeWith(hash) } })],
+  ['the scenario differs in the base', (scenarioHash) => ({ base: { ...base, scenarioHash } })],
+  [
+    'the scenario differs in the base',
+    (hash) => ({ base: { ...base, hasScenario: hash === 'a', scenarioHash: null } }),
+  ],
 ])('shards are refused if %s', (difference, withHash) => {
   const shardWith = (index: number, hash: string) => shard(index, { scenarios: [searchOf([{}], withHash(hash))] });
   expect(merged(shardWith(1, 'a'), shardWith(2, 'a')).verdict).toBe('passed');
