@@ -21,6 +21,7 @@ import {
   verdictSchema,
 } from '../search/report-schema.ts';
 import { countSchema, questionsSchema, textsSchema } from '../search/totals/schemas.ts';
+import { testStates } from '../search/verdicts.ts';
 
 const verdictFields = {
   verdict: verdictSchema.describe(
@@ -75,6 +76,9 @@ const judgedEntrySchema = entrySchema.extend({
 
 const testSchema = plannedTestSchema.pick({ name: true, row: true, program: true, stage: true, job: true }).extend({
   hasRun: z.boolean(),
+  state: z
+    .enum(testStates)
+    .describe('how reports count the test: `passed` only if it has no finding, not even a waived one'),
   ...verdictFields,
   rejected: countSchema.describe('how many messages of the test were rejected'),
   entries: textsSchema.describe('the names of the entries that list the test'),
@@ -89,7 +93,7 @@ const judgedScenarioSchema = scenarioSchema.partial({ findingCounts: true }).ext
   known: z.array(knownSchema.extend({ ...extentFields, isStale: z.boolean() })).describe('the lines of `known`'),
   plan: planSchema.partial({ entries: true, outcomes: true }).nullable(),
   code: scenarioSchema.shape.code.nullish(),
-  base: baseSchema.partial().required({ runs: true, isCached: true, weakerClaims: true }).nullable(),
+  base: baseSchema.partial().required({ runs: true, isCached: true, weakerClaims: true, hasScenario: true }).nullable(),
 });
 
 export const reportSchema = savedReportSchema.partial().extend({

@@ -44,12 +44,17 @@ function scenarioJson(scenario: JudgedScenario, options: JsonOptions): ReportJso
     questions,
     checked: [...checkedLines(scenario.counters), ...gapLines(scenario.counters)],
     entries: entries.map((entry) => entryJson(entry, options)),
-    tests: tests.map(({ name, row, program, stage, job, hasRun, verdict, questions, rejected, entries }) => {
+    tests: tests.map(({ name, row, program, stage, job, hasRun, state, verdict, questions, rejected, entries }) => {
       const names = entries.map((entry) => entry.name);
-      return { name, row, program, stage, job, hasRun, verdict, questions, rejected, entries: names };
+      return { name, row, program, stage, job, hasRun, state, verdict, questions, rejected, entries: names };
     }),
     plan: plan && { ...plan, entries: undefined, outcomes: undefined },
-    base: base && { runs: base.runs, isCached: base.isCached, weakerClaims: base.weakerClaims },
+    base: base && {
+      runs: base.runs,
+      isCached: base.isCached,
+      weakerClaims: base.weakerClaims,
+      hasScenario: base.hasScenario,
+    },
     ...rest,
     ...(options.isSaved && { plan, base, findingCounts, code }),
   };

@@ -1,6 +1,7 @@
 /** The results of a test plan: a count for each fault class, and the full table of tests and programs. */
 
-import { failsSearch } from '../judge/gate.ts';
+import { groupBy } from '../base/lists.ts';
+import { failsSearch, judgeEntries } from '../judge/gate.ts';
 import { finalCrashName } from '../run/index.ts';
 import { faultClasses } from '../scenario/index.ts';
 import { rowNames } from '../search/report.ts';
@@ -10,6 +11,9 @@ import {
   type JudgedReport,
   type JudgedScenario,
   type JudgedTest,
+  stateOf,
+  type TestState,
+  testStates,
 } from '../search/verdicts.ts';
 import { type NumberedEntries, numberedEntriesOf, pathOf } from './entries.ts';
 import { kindInWords } from './finding.ts';
@@ -26,9 +30,7 @@ export function countsByClass(scenarios: readonly JudgedScenario[]): Summary['co
   const classOf = ({ faults }: JudgedTest) => (faults.length > 1 ? 'combined' : (faults[0] ?? 'no faults'));
   const ofClasses = ['no faults', ...faultClasses, 'combined'].map((name) => {
     const own = tests.filter((test) => classOf(test) === name);
-    const states = own.map(stateOf);
-    const countOf = (state: string) => states.filter((each) => each === state).length;
-    return { name, text: statesText(['passed', 'failed', 'inconclusive', 'redundant', 'not run'], countOf) };
+    return { name, text: statesText(testStates, (state) => own.filter((test) => test.state === state).length) };
   });
   const hasFailedFinalCrash = scenarios.some(({ entries }) => entriesOfTest(entries, finalCrashName).some(failsSearch));
   return [
@@ -38,20 +40,24 @@ export function countsByClass(scenarios: readonly JudgedScenario[]): Summary['co
   ].filter(({ text }) => text !== '');
 }
 
-function stateOf({ hasRun, isRedundant, verdict }: JudgedTest): string {
-  if (!hasRun) return 'not run';
-  return isRedundant ? 'redundant' : verdict;
+function randomRunsText(scenarios: readonly JudgedScenario[]): string {
+  const states = scenarios.flatMap(({ entries }) => statesOfSeeds(entries));
+  const runs = scenarios.map(({ counters }) => counters.randomRuns.withoutFindings);
+  return statesText(testStates, (state) => {
+    const withoutFindings = runs.reduce((sum, verdicts) => sum + (verdicts[state] ?? 0), 0);
+    return withoutFindings + states.filter((each) => each === state).length;
+  });
 }
 
-function randomRunsText(scenarios: readonly JudgedScenario[]): string {
-  const counts = scenarios.map(({ counters: { randomRuns }, entries }) => {
-    const failed = new Set(entries.filter(failsSearch).flatMap(({ seeds }) => seeds)).size;
-    const inconclusive = randomRuns.inconclusive.count;
-    return { passed: randomRuns.count - failed - inconclusive, failed, inconclusive };
+/** One state for each random run with a finding. */
+function statesOfSeeds(entries: readonly JudgedEntry[]): readonly TestState[] {
+  const found = entries
+    .filter(({ status }) => status !== 'allowed')
+    .flatMap((entry) => entry.seeds.map((seed) => ({ seed, entry })));
+  return groupBy(found, ({ seed }) => seed).map((ofSeed) => {
+    const own = ofSeed.map(({ entry }) => entry);
+    return stateOf(judgeEntries(own), own);
   });
-  return statesText(['passed', 'failed', 'inconclusive'], (state) =>
-    counts.reduce((sum, each) => sum + each[state], 0),
-  );
 }
 
 function statesText<const State extends string>(states: readonly State[], countOf: (state: State) => number): string {
@@ -98,7 +104,7 @@ interface CellResults {
 }
 
 function resultsOfTests(all: readonly JudgedTest[]): CellResults {
-  const tests = all.filter(({ isRedundant }) => !isRedundant);
+  const tests = all.filter(({ state }) => state !== 'redundant');
   const ran = tests.filter(({ hasRun }) => hasRun).length;
   const inconclusive = tests.filter(({ hasRun, verdict }) => hasRun && verdict === 'inconclusive').length;
   const entries = tests.flatMap((test) => test.entries);

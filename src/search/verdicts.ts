@@ -67,10 +67,20 @@ export interface JudgedEntry extends Entry, Extent {
 
 export interface JudgedTest extends PlanEntry, Omit<TestOutcome, 'hasFindings'>, Judgement {
   readonly hasRun: boolean;
-  /** The test has passed, but it only repeated the restart of an earlier test. Reports do not count it as a pass. */
-  readonly isRedundant: boolean;
+  readonly state: TestState;
   readonly entries: readonly JudgedEntry[];
 }
+
+/** The statuses of entries that are findings, but fail no search. */
+const waivedStates = ['old', 'known', 'expected'] as const;
+
+/**
+ * How reports count a test. A test with a waived finding has that finding's status, because it has not passed. Nor has
+ * a `redundant` test, which only repeated the restart of an earlier test.
+ */
+export const testStates = ['passed', 'failed', ...waivedStates, 'inconclusive', 'redundant', 'not run'] as const;
+
+export type TestState = (typeof testStates)[number];
 
 export interface KnownLine extends KnownFinding, Extent {
   /** Whether the search was complete, and had no finding that this line covers. */
@@ -196,11 +206,19 @@ function testsOf({ entries: planned, outcomes, selection }: PlanResults, all: re
     const { hasFindings, ...outcome } = byName.get(test.name) ?? withoutOutcome;
     const questions =
       hasFindings && entries.length === 0 ? [...outcome.questions, spoiledByFinding] : outcome.questions;
-    return { ...outcome, ...test, ...withQuestions(judgeEntries(entries), questions), hasRun, entries };
+    const judgement = withQuestions(judgeEntries(entries), questions);
+    const state: TestState = hasRun ? stateOf(judgement, entries) : 'not run';
+    return { ...outcome, ...test, ...judgement, hasRun, state, entries };
   });
-  const harmless = tests.filter(({ verdict, hasHarmlessPowerLoss }) => verdict === 'passed' && hasHarmlessPowerLoss);
+  const harmless = tests.filter(({ state, hasHarmlessPowerLoss }) => state === 'passed' && hasHarmlessPowerLoss);
   const repeats = groupBy(harmless, ({ program, faults }) => `${program} ${faults}`).flatMap((equal) => equal.slice(1));
-  return tests.map((test) => ({ ...test, isRedundant: repeats.includes(test) }));
+  return tests.map((test) => (repeats.includes(test) ? { ...test, state: 'redundant' } : test));
+}
+
+/** The state of a test or a run with these entries. */
+export function stateOf({ verdict }: Pick<Judgement, 'verdict'>, entries: readonly JudgedEntry[]): TestState {
+  if (verdict !== 'passed') return verdict;
+  return waivedStates.find((state) => entries.some(({ status }) => status === state)) ?? 'passed';
 }
 
 export function entriesOfTest(entries: readonly JudgedEntry[], test: string): readonly JudgedEntry[] {

@@ -111,6 +111,8 @@ const counters = fields({
   randomRuns: fields({
     count: sum,
     inconclusive: someRuns(runSchema.extend({ questions: questionsSchema }), maxInconclusiveRuns),
+    /** By verdict. The entries list the seeds of the other runs. */
+    withoutFindings: byName(sum),
   }),
   firstRun: first(runSchema.extend({ questions: questionsSchema }), byJob),
   /** The sum of the runs' digests. So for one run, it is that run's digest. */

@@ -22,6 +22,7 @@ export function countersOf(result: RunResult, job = 0, ownSeed?: string): Counte
     runsWithoutFindings: Number(findings.length === 0),
     randomRuns: {
       count: Number(isRandom),
+      withoutFindings: isRandom && findings.length === 0 ? { [verdict]: 1 } : {},
       inconclusive: runsOf(isRandom && verdict === 'inconclusive' ? [{ ...run, questions }] : []),
     },
     firstRun: { ...run, questions },

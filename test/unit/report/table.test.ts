@@ -15,7 +15,7 @@ import {
 import type { RunResult } from '../../../src/run/index.ts';
 import type { FaultClass } from '../../../src/scenario/index.ts';
 import type { PlanEntry } from '../../../src/search/plan/index.ts';
-import type { PlanResults, ScenarioReport, Shard } from '../../../src/search/report.ts';
+import { type PlanResults, type ScenarioReport, type Shard, searchedFindingsOf } from '../../../src/search/report.ts';
 import { countersOfRepetition } from '../../../src/search/totals/of-run.ts';
 import { judgeReport } from '../../../src/search/verdicts.ts';
 import { findingOf, reportOf, searchOf, suiteWith } from '../../support/exploration-results.ts';
@@ -123,6 +123,23 @@ describe('the counts', () => {
       { name: 'random runs', text: '1 passed, 1 failed, 1 inconclusive' },
     ]);
     expect(summary).toMatchObject({ tables: [], verdict: { outcome: '1 finding, in 3 of 9 tests and random runs' } });
+  });
+
+  it.each(['old', 'known'])('have no pass for a test or a run whose finding is %s', (state) => {
+    const waiver = state === 'known' ? ({ by: 'known', entry: 0 } as const) : null;
+    const findings = [{ ...findingOf('lost'), waiver }];
+    const plan = planWith({ 'crashes/db1': 'passed', 'crashes/api': 'lost' });
+    const ofTest = { planned: ['crashes/api'], ...merge({ findings: [{ ...findings[0]!, test: 'crashes/api' }] }) };
+    const search = searchOf([{ planned: ['crashes/db1'] }, ofTest, {}, merge({ findings })], { plan });
+    const ofScenario = { known: [], weakerClaims: [], hasScenario: true, scenarioHash: '', code: null };
+    const base = { ...searchedFindingsOf(search), ...ofScenario, runs: 4, isCached: false };
+    const report = reportOf([{ ...search, base }]);
+    expect(searchSummary(report, { out: 'f' }).counts).toEqual([
+      { name: 'crashes', text: `1 passed, 1 ${state}` },
+      { name: 'random runs', text: `1 passed, 1 ${state}` },
+    ]);
+    const { scenarios } = reportJson(report, { out: 'f', exitCode: 0, errors: [], isSaved: false });
+    expect(scenarios[0]?.tests.map((test) => test.state)).toEqual(['passed', state]);
   });
 
   it('have only one pass for the power losses of a program that met nothing', () => {
