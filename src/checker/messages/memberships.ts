@@ -24,7 +24,8 @@ export function changeMembership(
   const { type, node, seq, atUs } = event;
   const current = room.receiverOf(node);
   // A durable subscription continues if the client joins or subscribes again, as it does after a reconnect.
-  const isDurable = options.guarantees.to === 'subscribed' && current?.subscriptions.at(-1)?.endSeq === never;
+  const isSubscribed = current?.state === 'member' && current.subscriptions.at(-1)?.endSeq === never;
+  const isDurable = options.guarantees.to === 'subscribed' && isSubscribed;
   const isJoin = type === 'joined' || type === 'joining';
   const isEntry = isJoin || type === 'subscribed';
   if (isDurable && isEntry) return;

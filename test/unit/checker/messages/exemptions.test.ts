@@ -256,6 +256,11 @@ it('counts the backlog of other rooms as progress', () => {
   expect(outcome({}, older, acknowledged(100), arrives(150, 'older'), arrives(200))).toBe('passed');
 });
 
+it('takes a join for a new membership if a late `subscribed` has followed the leave', () => {
+  const rejoin = at(50, 'b left; b subscribed; b joined; b subscribed');
+  expect(outcome({ guarantees: { to: 'subscribed' } }, rejoin, works(100, 'm'))).toBe('passed');
+});
+
 describe('a failed send', () => {
   it('is expected at the members once a read returns it', () => {
     const read = { event: 'read', node: 'a', messages: ['first', 'm'], time: 200_000 };
