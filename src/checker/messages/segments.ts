@@ -67,6 +67,7 @@ export function findHiddenGap(room: Room, isFinished: boolean, options: Facts): 
   const members = room.receivers
     .filter(hasUnbrokenSequence)
     .filter(({ node }) => options.guarantees.uniform || !options.clients.isStopped(node))
+    .filter(({ node }) => !options.isOutsideModel?.(node, room.name))
     .map((receiver) => ({ receiver, got: committedOf(receiver) }))
     .filter(({ got }) => got.length > 0);
   if (members.every(({ got }) => got.length === committed.length)) return undefined;

@@ -377,6 +377,11 @@ describeHistories(
       { observes: [] },
     ),
     accepts(
+      'a member lacks the newest message, after more faults than the model allows',
+      'c1 broadcasts a b; c1 c2 deliver a b at 1; c3 delivers a at 1',
+      { observes: [], outsideModel: true },
+    ),
+    accepts(
       'an unknown message is lost',
       'c1 broadcasts a b; s1 crashes; s1 boots; c1 learns a unknown; s1 applies b at 1; c1 c2 c3 deliver b at 1',
     ),
