@@ -43,6 +43,9 @@ export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isO
 
 type Events = Observations & EnvironmentEvents;
 
+const adviceOnFailedSend =
+  'if the service may refuse a message, let the client throw `Rejected`, or set `retry` to send the message again';
+
 export class Checker implements Events {
   /** Whether a violation was found that ends the run. */
   isDecided = false;
@@ -149,7 +152,7 @@ export class Checker implements Events {
     } = this.messages.findings(isFinished, this.violations);
     const violations = this.#violations
       .linkedWith(
-        ofMessages().map((violation) => this.#withTimestamp(violation)),
+        ofMessages().map((violation) => this.#withAdvice(this.#withTimestamp(violation))),
         (failure) => !this.#isOfBystander(failure),
       )
       .map((violation) => (this.#isAboutProbes(violation) ? { ...violation, isAboutProbes: true } : violation));
@@ -298,6 +301,13 @@ export class Checker implements Events {
   #withTimestamp(violation: Violation): Violation {
     if (violation.event !== never) return { ...violation, ...this.history.eventTimes.of(violation.event) };
     return { ...violation, ...this.#now(), ...this.#deadlineNote(violation) };
+  }
+
+  /** Only the client of a program has `Rejected` and `retry`. */
+  #withAdvice(violation: Violation): Violation {
+    const { kind, nodes, notes = [] } = violation;
+    if (kind !== 'send-failed' || this.#programs[itemAt(nodes, 0)] === undefined) return violation;
+    return { ...violation, notes: [...notes, adviceOnFailedSend] };
   }
 
   #deadlineNote({ notes = [] }: ViolationDetails): Pick<ViolationDetails, 'notes'> {

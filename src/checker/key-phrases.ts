@@ -19,6 +19,8 @@ const phrasesOfKinds: Readonly<Record<FindingKind, string>> = {
   'not-durable': 'a message takes effect before it is durable',
   late: 'a client waits too long',
   unresolved: 'a sender never learns the outcome of a message',
+  'send-failed': 'a send fails',
+  'still-pending': 'a message stays pending',
   stuck: 'the system stops making progress',
   'lost-update': 'an acknowledged edit or deletion is lost',
   diverged: 'a device does not converge with the others',

@@ -6,10 +6,11 @@ import type { RunFacts } from './run-facts.ts';
 /**
  * The effect of a random fault on one packet.
  * - `drop`: a datagram is lost, or is duplicated much later.
+ * - `duplicate`: a datagram arrives twice.
  * - `retransmission`: TCP retransmits the bytes.
  * - `broken-connection`: TCP has not repaired the loss in time.
  */
-export type PacketFault = 'drop' | 'retransmission' | 'broken-connection';
+export type PacketFault = 'drop' | 'duplicate' | 'retransmission' | 'broken-connection';
 
 /** After an instantaneous fault, identical faults are not recorded for this long. */
 const instantFaultUs = 100_000;
@@ -63,11 +64,14 @@ export class RunFaults implements Property {
   }
 
   packetFailed(from: NodeId, to: NodeId, name: PacketFault): void {
+    // A duplicate can explain a repeated job, and nothing else.
+    const { guarantees } = this.#facts;
+    if (name === 'duplicate' && (guarantees.to !== 'one' || guarantees.delivery !== 'at-least-once')) return;
     for (const { scope, node, peer } of this.#endsOf(from, to)) {
       const isOfNetwork = scope === 'server' && name !== 'broken-connection';
       this.#addInstant(name, {
         peers: [peer],
-        onlyDelays: name === 'retransmission' || undefined,
+        onlyDelays: name === 'retransmission' || name === 'duplicate' || undefined,
         ...this.#placeOf(node),
         scope: isOfNetwork ? 'network' : scope,
       });

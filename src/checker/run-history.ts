@@ -29,7 +29,7 @@ import { SentBytes } from './sent-bytes.ts';
 export interface RunHistoryOptions
   extends Pick<
     MessageCheckerOptions,
-    'recoveryLimitUs' | 'isOutsideModel' | 'lastTrafficUs' | 'dependenciesOf' | 'onLatency' | 'isCompressed'
+    'recoveryLimitUs' | 'isOutsideModel' | 'lastTrafficUs' | 'dependenciesOf' | 'userOf' | 'onLatency' | 'isCompressed'
   > {
   readonly facts: RunFacts;
   readonly cluster: Cluster | undefined;

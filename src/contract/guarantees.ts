@@ -156,6 +156,8 @@ export function isAtomicBroadcast({ delivery, order, uniform, to, persisted }: G
  * - `not-durable`: a message was acknowledged, applied or delivered before it was durable.
  * - `late`: a deadline was missed.
  * - `unresolved`: a sender never learned the outcome of a message.
+ * - `send-failed`: a send has failed without a fault, and no client got the message.
+ * - `still-pending`: after recovery, a client shows another user's message as pending.
  * - `stuck`: the system, or a part of it, has stopped.
  * - `lost-update`: the system no longer has an acknowledged edit or deletion.
  * - `diverged`: two devices end with different versions of a message.
@@ -171,6 +173,8 @@ export const findingKinds = [
   'not-durable',
   'late',
   'unresolved',
+  'send-failed',
+  'still-pending',
   'stuck',
   'lost-update',
   'diverged',

@@ -21,7 +21,7 @@ export interface Subject {
 
 export type MessageSubject = Subject & { readonly path: MessagePath };
 
-const missingKinds: readonly FindingKind[] = ['lost', 'not-delivered', 'lost-update', 'diverged'];
+const missingKinds: readonly FindingKind[] = ['lost', 'not-delivered', 'lost-update', 'diverged', 'still-pending'];
 
 /** Whether the run gave up waiting for a message or an answer, even if that came later. */
 export function isStall({ kind, property }: Violation): boolean {

@@ -71,6 +71,7 @@ function placeClients<Program extends ProgramPlan>(
 ): readonly Omit<Placed<Program>, 'id'>[] {
   const roomsByNumber = Array.from({ length: count + 1 }, (): RoomId[] => []);
   for (const { name, members } of rooms) for (const member of members) roomsByNumber[member]?.push(name);
+  const ofGuarantees = { durable: to === 'subscribed', ...(to === 'one' && { isQueue: true }) };
   const clients: Omit<Placed<Program>, 'id'>[] = Array.from({ length: count });
   for (const program of programs) {
     const { nodes, devices = 1 } = program;
@@ -83,7 +84,7 @@ function placeClients<Program extends ProgramPlan>(
       const number = clientNumber(device, programs);
       if (number > count) break;
       const name = itemAt(program.clients, index - (index % devices));
-      const assignment = { name, device, rooms: itemAt(roomsByNumber, number), durable: to === 'subscribed', shared };
+      const assignment = { name, device, rooms: itemAt(roomsByNumber, number), shared, ...ofGuarantees };
       const isMachine = index < nodes.length || needMachines?.has(device) === true;
       const runsOn = isMachine ? undefined : hosts[index % nodes.length];
       if (!isMachine) hosts[index % nodes.length] ??= serverCount + number;

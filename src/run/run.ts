@@ -85,7 +85,9 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   // Do not report untested persistence if there is a more specific problem: a finding, or a history that was not read.
   const isExplained = findings.length > 0 || finalReads?.isHistoryUnchecked === true;
   const unmet = unmetOf(execution, {
-    isSilent: !hasDelivered && !findings.some(({ kind }) => kind === 'lost' || kind === 'not-delivered'),
+    isSilent:
+      !hasDelivered &&
+      !findings.some(({ kind }) => kind === 'lost' || kind === 'not-delivered' || kind === 'send-failed'),
     isPersistenceUntestable: persistence === 'untestable' && !isExplained,
   });
   const facts = {

@@ -82,10 +82,12 @@ export function explainStalledMessage(
   const { nodes } = finding();
   const { events: event, nowUs: atUs } = run.simulator;
   const { name } = run.simulator.node(itemAt(nodes, 0));
-  const missing =
-    check === 'unresolved'
-      ? `${messageId} was not acknowledged to ${name}`
-      : `${messageId} did not reach ${nameOfReceiver(guarantees, name)}`;
+  const missingByCheck: Readonly<Record<string, string>> = {
+    unresolved: `${messageId} was not acknowledged to ${name}`,
+    'send-failed': `${messageId} did not reach any client`,
+    'still-pending': `${name} did not complete or remove its pending entry of ${messageId}`,
+  };
+  const missing = missingByCheck[check] ?? `${messageId} did not reach ${nameOfReceiver(guarantees, name)}`;
   const reason = `${missing} in ${formatDuration(waitedUs)} without faults or new messages`;
   const note = 'the wait ended only after a later message was sent';
   const stuck = explainStuck(run, { cause: 'stalled', nodes, reason, notes: [note] });

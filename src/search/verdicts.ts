@@ -252,6 +252,8 @@ const kindsFromWorst = [
   'reverted',
   'out-of-order',
   'duplicated',
+  'send-failed',
+  'still-pending',
   'late',
 ];
 

@@ -69,7 +69,7 @@ interface Weakening {
   readonly checks: readonly string[];
 }
 
-const missing: readonly FindingKind[] = ['lost', 'not-delivered'];
+const missing: readonly FindingKind[] = ['lost', 'not-delivered', 'send-failed'];
 const durability = ['applied-before-durable', 'delivered-before-durable', 'acknowledged-before-durable'];
 /** After a crash, replicas without persistence may have forgotten a part of the log. */
 const ofLog = ['overwritten', 'restored-unapplied', 'membership-twice', 'membership-out-of-place'];
@@ -110,7 +110,8 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
         const isLate = weak.findings.some(
           ({ kind, affectedMessageIds }) => kind === 'late' && affectedMessageIds?.includes(finding.messageId!),
         );
-        if (!isUnchecked && !isLate) expect(weak.counts.exempted.map(({ kind }) => kind)).toContain(finding.kind);
+        const counted = finding.kind === 'send-failed' ? 'lost' : finding.kind;
+        if (!isUnchecked && !isLate) expect(weak.counts.exempted.map(({ kind }) => kind)).toContain(counted);
       }
     });
     fc.assert(law, { numRuns: runs(1_000, 200), seed: 1 });

@@ -35,7 +35,9 @@ export interface Anomaly {
 const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
   'not-delivered': ['lost', 'unexpected'],
   lost: ['unexpected'],
-  late: ['out-of-order', 'lost', 'not-delivered', 'unexpected'],
+  'send-failed': ['unexpected'],
+  'still-pending': ['lost', 'not-delivered', 'duplicated', 'altered', 'diverged'],
+  late: ['out-of-order', 'lost', 'send-failed', 'not-delivered', 'unexpected'],
   unresolved: ['lost', 'not-delivered', 'unexpected'],
   'lost-update': ['duplicated'],
   reverted: ['duplicated', 'lost-update'],
@@ -52,6 +54,7 @@ const repeatedKinds: ReadonlySet<FindingKind> = new Set([
   'altered',
   'diverged',
   'reverted',
+  'still-pending',
 ]);
 const maxPerMessage = 8;
 

@@ -4,7 +4,9 @@ import type { MessageId, NodeId } from '../../contract/index.ts';
 import type { Anomalies, Anomaly } from './anomalies.ts';
 import { describeDifference, firstDifference } from './difference.ts';
 import type { Receipt } from './events.ts';
-import { type MessageCheckerOptions, type MessageName, type MessageRecord, nameOfMessage, never } from './records.ts';
+import type { Facts } from './exemptions.ts';
+import { type MessageName, type MessageRecord, nameOfMessage, never } from './records.ts';
+import { exemptionOfDuplicate, ruleAgainstDuplicates } from './repeats.ts';
 
 /** The client that observed an anomaly, and the server instance that it read from if its read was pinned to one. */
 interface AnomalyObserver {
@@ -23,28 +25,31 @@ export class AnomalyReporter {
   duplicateFlood: string | undefined;
   /** By client and message. */
   readonly #duplicateCounts = new Map<string, number>();
-  readonly #options: MessageCheckerOptions;
+  readonly #facts: Facts;
   readonly #anomalies: Anomalies;
 
-  constructor(options: MessageCheckerOptions, anomalies: Anomalies) {
-    this.#options = options;
+  constructor(facts: Facts, anomalies: Anomalies) {
+    this.#facts = facts;
     this.#anomalies = anomalies;
   }
 
   /** `firstNode` is the client that received the message the first time. */
   reportDuplicate(message: MessageRecord, receipt: Receipt, firstNode: NodeId): void {
-    if (this.#options.guarantees.delivery === 'at-least-once') {
+    const exemption = exemptionOfDuplicate(message, receipt.seq, this.#facts);
+    if (exemption !== undefined) {
       message.hasDuplicates ||= receipt.type === 'read';
-      this.#anomalies.exempt('duplicated', message, 'at-least-once');
+      this.#anomalies.exempt('duplicated', message, exemption);
       return;
     }
     if (receipt.type !== 'read') this.#countDuplicate(message, receipt);
-    this.report('delivered-twice', message, receipt, (name, who) => {
+    const { check, although } = ruleAgainstDuplicates(this.#facts);
+    const describe = (name: string, who: string) => {
       if (receipt.type === 'read')
         return `${receipt.extent === 'final' ? 'the final' : 'a'} read of ${who} returns ${name} twice`;
       if (firstNode === receipt.node) return `${who} got ${name} twice`;
-      return `both ${this.#options.nameOfNode(firstNode)} and ${who} got ${name}`;
-    });
+      return `both ${this.#facts.nameOfNode(firstNode)} and ${who} got ${name}`;
+    };
+    this.report(check, message, receipt, (name, who) => describe(name, who) + although);
   }
 
   #countDuplicate({ id }: MessageRecord, { node }: Receipt): void {
@@ -52,7 +57,7 @@ export class AnomalyReporter {
     const count = (this.#duplicateCounts.get(key) ?? 0) + 1;
     this.#duplicateCounts.set(key, count);
     if (count <= maxDuplicates) return;
-    this.duplicateFlood ??= `${this.#options.nameOfNode(node)} got more than ${maxDuplicates} duplicates of ${id}`;
+    this.duplicateFlood ??= `${this.#facts.nameOfNode(node)} got more than ${maxDuplicates} duplicates of ${id}`;
   }
 
   reportNonMember(message: MessageRecord, receipt: Receipt): void {
@@ -76,7 +81,7 @@ export class AnomalyReporter {
       );
       // Assume that the altered text comes from the version with which it shares the longest prefix.
       const difference = differences.reduce((best, each) => (each.offset > best.offset ? each : best));
-      const action = `${this.#options.nameOfNode(node)} ${verbOf(receipt)} ${nameOfMessage(message.id)}`;
+      const action = `${this.#facts.nameOfNode(node)} ${verbOf(receipt)} ${nameOfMessage(message.id)}`;
       return { description: `${action} as ${describeDifference(difference)}`, nodes: [node], difference };
     };
     this.#anomalies.add({ check: 'bytes-changed', message, room, seq, describe });
@@ -94,7 +99,7 @@ export class AnomalyReporter {
     text: (message: string, node: string) => string,
   ): void {
     const describe = () => ({
-      description: text(nameOfMessage(message.id), node === undefined ? '' : this.#options.nameOfNode(node)),
+      description: text(nameOfMessage(message.id), node === undefined ? '' : this.#facts.nameOfNode(node)),
       nodes: [node, instance],
     });
     this.#anomalies.add({ check, message, room, seq, takenSeq, describe });

@@ -34,6 +34,11 @@ export const messageChecks = {
     kind: 'duplicated',
     rule: 'a client gets each message once, even across reconnects and, if it has a disk, across restarts',
   },
+  repeated: {
+    property: 'exactly-once',
+    kind: 'duplicated',
+    rule: 'under at-least-once, a job of a queue repeats only after a fault on its path or a retried send',
+  },
   'never-broadcast': {
     property: 'exactly-once',
     kind: 'unexpected',
@@ -83,6 +88,16 @@ export const messageChecks = {
   late: { property: 'bounded-latency', kind: 'late', rule: 'a message arrives in time, unless a fault delays it' },
   overdue: { property: 'liveness', kind: 'late', rule: 'after each fault, messages flow again within heal.within' },
   unresolved: { property: 'liveness', kind: 'unresolved', rule: 'a sender learns the outcome of each message' },
+  'send-failed': {
+    property: 'liveness',
+    kind: 'send-failed',
+    rule: 'a message that no fault can have affected is delivered or rejected, even if its send fails',
+  },
+  'still-pending': {
+    property: 'all-or-nothing',
+    kind: 'still-pending',
+    rule: "after recovery, no member shows another user's message as pending",
+  },
   'edit-missed': {
     property: 'all-or-nothing',
     kind: 'diverged',

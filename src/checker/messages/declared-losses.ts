@@ -64,7 +64,8 @@ export class DeclaredLosses {
    */
   addRepaired(anomalies: Anomalies): void {
     for (const [{ id, firstReceiver }, { anomaly }] of this.#standing) {
-      const isStillLost = firstReceiver === undefined && anomalies.has('lost', id);
+      const isReportedLost = anomalies.has('lost', id) || anomalies.has('send-failed', id);
+      const isStillLost = firstReceiver === undefined && isReportedLost;
       const isStillMissing = isStillLost || anomalies.has('not-delivered', id);
       if (!isStillMissing && !anomalies.has(messageChecks[anomaly.check].kind, id)) anomalies.add(anomaly);
     }

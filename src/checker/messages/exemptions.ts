@@ -250,7 +250,7 @@ const rows = {
   },
   // 1. The system claims `history: 2`. 2. m1, m2 and m3 are acknowledged. 3. The final read returns m2 and m3.
   retention: { state: 'not expected', text: 'older than the claimed history' },
-  // 1. c2 gets m1. 2. c2 gets m1 again.
+  // 1. c2 gets m1. 2. c2 gets m1 again. In a work queue, `repeats.ts` also demands a reason for that.
   'at-least-once': { state: 'tolerated', text: 'at-least-once allows it' },
   // 1. c1 sends m1, and c2 sends m2. 2. c3 gets m1 and m2. 3. c4 gets m2 and m1, under per-sender order.
   unordered: { state: 'tolerated', text: 'the claimed order allows it' },
@@ -334,8 +334,8 @@ export function mayBeRetried(message: MessageRecord, { faults, listsAllFaults }:
 /**
  * Whether the sender has reported the message's outcome as unknown, and nothing shows that the system has the message.
  */
-function isGivenUp(miss: Miss): boolean {
-  return isUnacknowledged(miss) && miss.message.wasUnknown;
+export function isGivenUp({ message }: Pick<Path, 'message'>): boolean {
+  return isUnacknowledged({ message }) && message.wasUnknown;
 }
 
 function mayBeInFlight(miss: Miss): boolean {

@@ -238,6 +238,21 @@ export class FaultLog {
   }
 
   /**
+   * Finds a fault that explains why a job is delivered again now. Unlike a loss, a repeat can come from a fault that
+   * only delays, or that begins long after the send:
+   *
+   * 1. A worker gets m1, and acknowledges it.
+   * 2. An hour later, the queue loses power, and with it the acknowledgement.
+   * 3. A worker gets m1 again.
+   */
+  findCauseOfRepeat(path: Path): Fault | undefined {
+    const earliestEndUs = (path.message.sentUs ?? 0) - this.#options.recoveryLimitUs;
+    const recent = this.on(path).filter(({ endUs = never }) => endUs >= earliestEndUs);
+    const isCause = (fault: Fault) => !this.hasRecovered(path, fault);
+    return recent.findLast((fault) => !fault.isSpontaneous && isCause(fault)) ?? recent.findLast(isCause);
+  }
+
+  /**
    * Whether the message's route is known to have recovered from the fault before the message was sent:
    *
    * 1. The fault ends.
@@ -266,10 +281,9 @@ export class FaultLog {
     };
     // A work queue may give all jobs to one consumer, so a client that got no job may still have recovered. Producers
     // count as recovered without a delivery, and so do consumers that have resubscribed after a server crash.
-    const isProducer = ({ node, hasListened }: Receiver) => !hasListened && message.room.senders.has(node);
     const hasResubscribed = (receiver: Receiver) => (receiver.subscriptionBefore(sentSeq)?.startSeq ?? -1) > endSeq;
     const isBack = (receiver: Receiver) => scope === 'crash' && hasResubscribed(receiver);
-    const needsNoProof = (receiver: Receiver) => isProducer(receiver) || isBack(receiver);
+    const needsNoProof = (receiver: Receiver) => message.room.isProducer(receiver) || isBack(receiver);
     const affected = receivers.filter((receiver) => !isOfReceiver || this.hits(fault, receiver.node));
     if (!affected.some(hasGotOne)) return false;
     return affected.every((receiver) => needsNoProof(receiver) || hasGotOne(receiver));

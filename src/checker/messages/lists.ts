@@ -14,6 +14,7 @@ import { type Facts, isUnacknowledged } from './exemptions.ts';
 import type { OrderCheck } from './order.ts';
 import { descendantsOf } from './order-graph.ts';
 import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
+import { exemptionOfDuplicate, ruleAgainstDuplicates } from './repeats.ts';
 import { type Entry, settledOf, VisibleList } from './visible-list.ts';
 
 type MessagePredicate = (message: MessageRecord) => boolean;
@@ -48,8 +49,8 @@ export class ListCheck {
     return this.#lists.get(room)?.get(node);
   }
 
-  allOf(room: Room): Iterable<VisibleList> {
-    return this.#lists.get(room)?.values() ?? [];
+  allOf(room: Room): Iterable<readonly [NodeId, VisibleList]> {
+    return this.#lists.get(room) ?? [];
   }
 
   /**
@@ -210,14 +211,18 @@ export class ListCheck {
   }
 
   #reportTwice(list: VisibleList, message: MessageRecord, { node, room, seq }: EventOf<'listed'>): void {
-    if (this.#facts.guarantees.delivery === 'at-least-once') {
+    const { check, although } = ruleAgainstDuplicates(this.#facts);
+    // A pending entry is no delivery, so it does not repeat a job.
+    const isEcho = check === 'repeated' && list.hasPending(message);
+    const exemption = isEcho ? 'at-least-once' : exemptionOfDuplicate(message, seq, this.#facts);
+    if (exemption !== undefined) {
       message.hasDuplicates ||= !list.hasPending(message);
-      this.#anomalies.exempt('duplicated', message, 'at-least-once');
+      this.#anomalies.exempt('duplicated', message, exemption);
       return;
     }
-    const description = `${this.#facts.nameOfNode(node)} shows ${nameOfMessage(message.id)} twice: ${list.describe(message)}`;
+    const description = `${this.#facts.nameOfNode(node)} shows ${nameOfMessage(message.id)} twice${although}: ${list.describe(message)}`;
     const describe = () => ({ description, nodes: [node] });
-    this.#anomalies.add({ check: 'delivered-twice', message, room, seq, describe });
+    this.#anomalies.add({ check, message, room, seq, describe });
   }
 
   #checkOrder(list: VisibleList, start: number, { node, seq }: EventOf<'listed'>): void {

@@ -1,6 +1,7 @@
 /**
  * Checks for missing deliveries, and counts every delivery's state in the ledger. A missing delivery without an
  * exemption is a violation. It is `not-delivered` if the message is known to still exist somewhere, and `lost` if not.
+ * It is `send-failed` if the sender has given up, and nothing shows that the system ever had the message.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -15,6 +16,7 @@ import {
   type ExemptionReason,
   exemptionOf,
   type Facts,
+  isGivenUp,
   isStuckInOutbox,
   isUnacknowledged,
   isUnanswered,
@@ -398,6 +400,7 @@ export class LossCheck {
     if (isExpectedOnlyIfUniform(message, this.#facts)) return 'uniformity';
     if (guarantees.persisted && clients.dependsOnDisks(message)) return 'acknowledged-lost';
     if (!this.#isLost(message)) return 'undelivered';
+    if (isGivenUp({ message })) return 'send-failed';
     const hasCrashed = listsAllFaults && faults.mayHaveCrashed(message.sentSeq, skippedSeq);
     return hasCrashed && guarantees.persisted ? 'acknowledged-lost' : 'validity';
   }
@@ -461,12 +464,15 @@ export class LossCheck {
   }
 
   #describeLost(message: MessageRecord, receivers: readonly NodeId[]) {
-    const subject = `${nameOfMessage(message.id)} ${describeCommit(message, this.#facts)}`;
+    const name = nameOfMessage(message.id);
+    const subject = isGivenUp({ message })
+      ? `the send of ${name} has failed, which no fault on its path explains`
+      : `${name} ${describeCommit(message, this.#facts)}`;
     const holders = message.room.receivers.filter(({ deliveries }) => deliveries.has(message));
     const others = holders.some(({ node }) => this.#facts.clients.isStopped(node)) ? 'correct client' : 'other client';
     return {
       description: `${subject}, and no ${holders.length > 0 ? others : 'client'} ever got it`,
-      nodes: [...receivers, message.sender],
+      nodes: isGivenUp({ message }) ? [message.sender, ...receivers] : [...receivers, message.sender],
     };
   }
 

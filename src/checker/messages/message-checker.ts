@@ -34,6 +34,7 @@ import { changeMembership, type MemberEvent, receiverOf, restartClient } from '.
 import { MessageStore } from './message-store.ts';
 import { OrderCheck } from './order.ts';
 import { OutageMeter } from './outages.ts';
+import { checkPendingEntries } from './pending-entries.ts';
 import { PersistenceEvidence } from './persistence.ts';
 import { ReadCheck } from './read-check.ts';
 import type { ReadGaps } from './reads.ts';
@@ -93,7 +94,7 @@ export class MessageChecker {
     this.#latency = new LatencyCheck(facts);
     this.#outages = new OutageMeter(facts);
     this.#persistence = new PersistenceEvidence(options, this.faults, this.#clients);
-    this.#reporter = new AnomalyReporter(options, this.#anomalies);
+    this.#reporter = new AnomalyReporter(facts, this.#anomalies);
     this.#integrity = new IntegrityCheck(options, this.#store, this.#reporter);
     const parts = {
       store: this.#store,
@@ -286,6 +287,7 @@ export class MessageChecker {
     for (const room of this.#store.rooms.values()) {
       this.#losses.check(room, accounts);
       this.#versions.check(room, accounts);
+      checkPendingEntries(room, this.#lists, accounts, this.#facts);
     }
     return ledger;
   }
@@ -543,6 +545,8 @@ export class MessageChecker {
     if (message.outcome === 'rejected') this.#reporter.reportRejected(message, event);
     this.#persistence.delivered(message, receiver, seq);
     commit(message, event);
+    // Only the first run of a job has a deadline.
+    const isRepeatedJob = this.#options.guarantees.to === 'one' && message.firstReceiver !== undefined;
     message.firstReceiver ??= node;
     message.arrivedUs ??= event.atUs;
     // A delivery proves that the client is a member, even if its join was never acknowledged. The message must have
@@ -553,7 +557,7 @@ export class MessageChecker {
     if (!isFirst) return;
     if (receiver.firstArrivalSeq === never) receiver.firstArrivalSeq = seq;
     if (!this.#lists.mayBeScrolledPast(message, receiver)) this.#outages.arrived(message, receiver, event.atUs ?? 0);
-    this.#checkWait(message, receiver, event);
+    if (!isRepeatedJob) this.#checkWait(message, receiver, event);
   }
 }
 

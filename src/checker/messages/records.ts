@@ -62,6 +62,8 @@ export interface MessageCheckerOptions {
   readonly storesMessages?: ((server: NodeId) => boolean) | undefined;
   /** Maps a virtual user to the client node whose process runs it. By default, each client has its own process. */
   readonly machineOf?: ((node: NodeId) => NodeId) | undefined;
+  /** Maps each device of a user to the same value. By default, each client is a user of its own. */
+  readonly userOf?: ((node: NodeId) => NodeId | undefined) | undefined;
   /** Called for each first delivery to a member, except for probe messages and old messages that a new member loads. */
   readonly onLatency?: ((latencyUs: number) => void) | undefined;
   /** Set to false to turn off the run-length encoding of deliveries. The findings are the same. Default: true. */
@@ -332,6 +334,11 @@ export class Room {
   /** The client's latest membership. */
   receiverOf(node: NodeId): Receiver | undefined {
     return this.#latestReceivers[node];
+  }
+
+  /** Whether this member of a work queue only sends. */
+  isProducer({ node, hasListened }: Receiver): boolean {
+    return !hasListened && this.senders.has(node);
   }
 
   addReceiver(node: NodeId): Receiver {

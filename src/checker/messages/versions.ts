@@ -73,7 +73,7 @@ export class VersionCheck {
   /** Starts to track which version of the message each client displays. Called before its first edit or deletion. */
   watch(message: MessageRecord, { atUs }: HistoryPosition): void {
     message.room.changed.push(message);
-    for (const list of this.#lists.allOf(message.room))
+    for (const [, list] of this.#lists.allOf(message.room))
       Object.assign(this.#viewOf(list, message), { shown: list.versionOf(message), sinceUs: atUs });
   }
 

@@ -137,8 +137,16 @@ export class VisibleList {
     // outbox long after the send.
     const placedSeq = message.committedSeq === never ? message.sentSeq : message.committedSeq;
     const place = entries.findLastIndex((entry) => (entry.message?.committedSeq ?? never) < placedSeq);
-    const names = entries.map(({ id, isPending }) => `${nameOfMessage(id)}${isPending ? ' (pending)' : ''}`);
-    return excerptOf(names, own.length > 0 ? own : [place, place + 1]);
+    return this.#excerptAround(own.length > 0 ? own : [place, place + 1]);
+  }
+
+  describeEntry(entry: Entry): string {
+    return this.#excerptAround([this.entries.indexOf(entry)]);
+  }
+
+  #excerptAround(indices: readonly number[]): string {
+    const names = this.entries.map(({ id, isPending }) => `${nameOfMessage(id)}${isPending ? ' (pending)' : ''}`);
+    return excerptOf(names, indices);
   }
 
   #settledCount(message: MessageRecord): number {

@@ -70,7 +70,8 @@ export interface PageDefinition<Setup = unknown> {
   /**
    * Identifies a local echo or a failed send. Pass a CSS selector that matches the message's element, an ancestor or a
    * descendant. Or pass a function that runs in the page, gets the message's element, and returns whether the message
-   * is pending. Pass false if the page does not mark such messages.
+   * is pending. Pass false if the page does not mark such messages. Another user's message must not stay pending, so let
+   * `messages` leave out an interrupted answer that the page marks as failed.
    */
   // biome-ignore lint/suspicious/noExplicitAny: the types of the DOM may be missing
   pending: string | ((element: any) => unknown) | false;

@@ -27,6 +27,8 @@ export interface Assignment {
   readonly rooms: readonly string[];
   /** True if subscriptions outlive their connections. */
   readonly durable: boolean;
+  /** True if the rooms are work queues. */
+  readonly isQueue?: boolean;
   /** True if the process may run more than one user. */
   readonly shared: boolean;
   /** Another process may have a `setup`, so this process must wait for the `start` request. */
@@ -285,7 +287,7 @@ export class Client<Connection, Cursor> {
   #unacknowledged(session: Session, message: Outgoing, error: unknown): void {
     if (error instanceof Rejected) {
       this.#delayMs = minDelayMs;
-      if (message.wasTried) this.#channel.report({ type: 'unknown', text: message.text });
+      if (message.wasTried) this.#channel.report({ type: 'unknown', text: message.text, reason: error.message });
       else this.#channel.report({ type: 'rejected', text: message.text, reason: error.message });
       return;
     }
@@ -293,9 +295,9 @@ export class Client<Connection, Cursor> {
     message.wasTried = true;
     if (this.#definition.retry) session.retries.push(message);
     // A retry may arrive after a later send of the pipeline. Reporting `unknown` exempts the message from the check of
-    // per-sender order. The retry can still report `acknowledged`.
-    if (!this.#definition.retry || session.sends.length > 1)
-      this.#channel.report({ type: 'unknown', text: message.text });
+    // per-sender order. In a queue, it explains a repeated job. The retry can still report `acknowledged`.
+    if (!this.#definition.retry || session.sends.length > 1 || this.#assignment.isQueue)
+      this.#channel.report({ type: 'unknown', text: message.text, reason: textOf(error) });
   }
 
   async #command(session: Session, connection: Connection, command: UserRequests['command']): Promise<void> {

@@ -158,6 +158,7 @@ type assignment struct {
 	Name, Device string
 	Rooms        []string
 	Durable      bool // Subscriptions outlive their connections.
+	IsQueue      bool // The rooms are work queues.
 	Shared       bool // The process may run further users. Each request and report then names its device.
 	AwaitsStart  bool // Another process may have a setup.
 }
@@ -664,8 +665,9 @@ func (r *runner[C]) reportOutcome(s *session, message outgoing, err error) {
 	case isAnswered && !message.wasTried:
 		r.report(report{"type": "rejected", "text": message.Text, "reason": err.Error()})
 	// A retry may arrive after a later send. "unknown" exempts it from sender order, and "acknowledged" may still follow.
-	case isAnswered || !r.Retry || len(s.sends) > 1:
-		r.report(report{"type": "unknown", "text": message.Text})
+	// In a queue, "unknown" also explains a repeated job.
+	case isAnswered || !r.Retry || len(s.sends) > 1 || r.assignment.IsQueue:
+		r.report(report{"type": "unknown", "text": message.Text, "reason": err.Error()})
 	}
 }
 

@@ -518,8 +518,9 @@ class _Client:
             if self._definition.retry:
                 session.retries.append(message)
             # A retry may arrive after a later send. `unknown` exempts it from sender order, and `acknowledged` may follow.
-            if not self._definition.retry or len(session.sends) > 1:
-                self._report(type="unknown", text=message.text)
+            # In a queue, `unknown` also explains a repeated job.
+            if not self._definition.retry or len(session.sends) > 1 or self._assignment.get("isQueue"):
+                self._report(type="unknown", text=message.text, reason=_describe(error))
 
     def _perform(self, session, connection, command):
         try:

@@ -10,6 +10,8 @@ export interface ClientAssignment {
   readonly rooms: readonly string[];
   /** Subscriptions outlive their connections. */
   readonly durable: boolean;
+  /** The rooms are work queues. The client reports `unknown` before each retry, because that explains a repeated job. */
+  readonly isQueue?: boolean;
   /** The process may run further users. Each request and report then has the field `device`. */
   readonly shared: boolean;
   /** Only in `TUTTI_CLIENT`: another process may have a setup, so this one must wait for `start`. */

@@ -11,6 +11,8 @@ const missingKinds: readonly FindingKind[] = [
   'not-delivered',
   'late',
   'unresolved',
+  'send-failed',
+  'still-pending',
   'stuck',
   'lost-update',
   'diverged',

@@ -108,7 +108,7 @@ export const lineSchema = z.discriminatedUnion('event', [
   line('compared', 'two devices of one user have caught up, and must have equal states', { node, room, peer: node }),
   line('acknowledged', 'the sender gets the acknowledgement', { message: subject }),
   line('rejected', 'the sender learns that nobody will get the message', { message: subject }),
-  line('unknown', 'the sender gives up; the message may still be delivered', { message: subject }),
+  line('unknown', 'the sender gives up, or retries a job; the message may still be delivered', { message: subject }),
   line('joined', 'the node is a member from here on; its earlier deliveries no longer count', { node, room }),
   line('left', 'the node has left, and must get no later message of the room', { node, room }),
   line('joining', 'the node asks to join; it is a member once it is subscribed or gets a message', { node, room }),

@@ -41,7 +41,7 @@ export function findNotChecked(
   const unsentNames = recording.countOf('broadcast') > 0 ? listNames(unsent.map(nameOfMessage)) : 'delivered messages';
   const { hasTwoReceivers, idleNodes, withoutPredecessor } = analyzeSessions(recording);
   const hasUnexplainedLoss = checked.counts.exempted.some(
-    ({ reason }) => reason === 'faults-unknown' || reason === 'echo',
+    ({ kind, reason }) => kind !== 'duplicated' && (reason === 'faults-unknown' || reason === 'echo'),
   );
   const gaps: readonly Gap[] = [
     [unsent.length > 0 && !isComplete, `anyone sent ${unsentNames}`, 'no line has their event `broadcast`'],

@@ -32,6 +32,7 @@ export function watchPacketFaults(
     const isLost = fate.lossReason === 'drop' || fate.flips !== 0;
     if (!isTcpPacket(packet)) {
       if (isLost || fate.stragglerDelayUs >= 0) faults.packetFailed(from, to, 'drop');
+      else if (fate.duplicateDelayUs >= 0) faults.packetFailed(from, to, 'duplicate');
     } else if (losses.breaksConnection(from, packet, isLost, nowUs())) {
       faults.packetFailed(from, to, 'broken-connection');
     } else if (isLost) {

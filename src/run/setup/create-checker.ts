@@ -3,6 +3,7 @@
  * `DiskReader`), so that their exceptions cannot abort the run.
  */
 
+import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { Checker, type CheckerOptions, ClusterStatus } from '../../checker/index.ts';
 import { hasServersBesidePeers } from '../../contract/groups.ts';
@@ -16,6 +17,7 @@ import type {
   PropertyContext,
   PropertyFactory,
 } from '../../contract/index.ts';
+import { devicesOf } from '../../scenario/clients.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import { callSite, describeThrown } from '../../simulator/index.ts';
 import { DamageTracker } from '../nemesis/damage-tracker.ts';
@@ -103,6 +105,7 @@ export function createChecker(
     hasLatencyLimit: scenario.deadlines.hasDeliveryDeadline === true,
     recoveryLimitUs: scenario.heal.withinUs,
     dependenciesOf: layout.dependenciesOf,
+    userOf: (node) => layout.nodeId(itemAt(devicesOf(itemAt(nodes, node - 1).name, scenario.programs), 0)),
     programs: [undefined, ...layout.nodes.map(({ program }) => program?.name)],
     properties: (system.properties ?? []).map((factory) =>
       safePropertyFactory(factory, (violation) => contractViolations.report(0, violation)),

@@ -4,7 +4,7 @@ import type { FindingKind } from '../../../src/contract/index.ts';
 import type { StuckCause } from '../../../src/run/result.ts';
 
 /** `stall`: a wait has exceeded `heal.within`, whether or not it has ended. */
-type Symptom = Exclude<FindingKind, 'stuck' | 'unresolved'> | 'stall';
+type Symptom = Exclude<FindingKind, 'stuck' | 'unresolved' | 'send-failed'> | 'stall';
 
 const stalls: Readonly<Record<StuckCause | 'overdue' | 'unresolved', 'stall'>> = {
   overdue: 'stall',
@@ -27,7 +27,7 @@ const stalls: Readonly<Record<StuckCause | 'overdue' | 'unresolved', 'stall'>> =
 };
 
 const kinds = Object.entries(messageChecks).map(([check, { kind }]) => [check, kind] as const);
-const symptomsOfChecks = new Map<string, string>([...kinds, ...Object.entries(stalls)]);
+const symptomsOfChecks = new Map<string, string>([...kinds, ...Object.entries(stalls), ['send-failed', 'lost']]);
 
 export function checksOf(...symptoms: readonly Symptom[]): readonly string[] {
   return [...symptomsOfChecks.keys()].filter((check) => symptoms.some((each) => each === symptomOf(check)));

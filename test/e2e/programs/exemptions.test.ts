@@ -25,7 +25,7 @@ function runFeed(env: object, keys: object = {}) {
 
 it.each([
   ['drops', 'lost'],
-  ['fails', 'lost'],
+  ['fails', 'send-failed'],
   ['rejects-listeners', 'late'],
 ])('a server that %s after a restart must recover within heal.within', (mistake, kind) => {
   const faults = [{ at: '3s', crash: 'server', restart: '100ms' }];
@@ -38,7 +38,8 @@ it.each([
   ['fails', 'packet loss', { network: { loss: '1%' } }],
   ['drops', 'packet loss', { network: { loss: '1%' }, guarantees: { delivery: 'at-most-once' } }],
 ])('a server that %s messages is not exempted by %s', (mistake, _, keys) => {
-  expect(runFeed(fiveMessages(mistake), keys).counts.violated).toEqual({ lost: 5 });
+  const kind = mistake === 'fails' ? 'send-failed' : 'lost';
+  expect(runFeed(fiveMessages(mistake), keys).counts.violated).toEqual({ [kind]: 5 });
   expect(outcomeOf(runFeed({}, keys))).toBe('passed');
 });
 

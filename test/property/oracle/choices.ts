@@ -1,3 +1,5 @@
+import { createHash } from 'node:crypto';
+
 /** A sequence of choices, read from bytes. Fewer and smaller bytes make simpler histories. After the last byte every choice is 0. */
 export class Choices {
   readonly #bytes: Uint8Array;
@@ -25,4 +27,9 @@ export class Choices {
   pick<Item>(items: readonly Item[]): Item | undefined {
     return items[this.below(items.length)];
   }
+}
+
+/** The same choices for the same key, which is any JSON. */
+export function choicesOf(key: unknown): Choices {
+  return new Choices(createHash('shake128', { outputLength: 1_024 }).update(JSON.stringify(key)).digest());
 }

@@ -227,7 +227,7 @@ describe('within a section', () => {
     ['at-least: { drop: { of: 0% } }', '3:25: expected a fraction above 0%'],
     [
       'expect: pased',
-      '3:9: expected passed, lost, not-delivered, duplicated, out-of-order, altered, unexpected, not-durable, late, unresolved, stuck, lost-update, diverged or reverted, or { violated: [persisted] }, found "pased"; did you mean "passed"?',
+      '3:9: expected passed, lost, not-delivered, duplicated, out-of-order, altered, unexpected, not-durable, late, unresolved, send-failed, still-pending, stuck, lost-update, diverged or reverted, or { violated: [persisted] }, found "pased"; did you mean "passed"?',
     ],
     ['expect: violated', '3:9: expected the names of the violated properties, found "violated"'],
     ['expect: { violated: [] }', '3:21: expected at least one property, found none'],

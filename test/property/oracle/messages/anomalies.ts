@@ -1,9 +1,9 @@
 /** Bugs to plant in a correct history. Each hits one message, at one client or at all. */
 import type { HistoryEvent } from '../../../../src/checker/index.ts';
 import type { FindingKind, Guarantees } from '../../../../src/contract/index.ts';
-import { latencyLimitUs } from './system.ts';
+import { latencyLimitUs, recoveryLimitUs } from './system.ts';
 
-type Events = readonly HistoryEvent[];
+export type Events = readonly HistoryEvent[];
 export type Delivery = HistoryEvent & { readonly type: 'delivered' };
 
 interface Anomaly {
@@ -30,12 +30,15 @@ const unread = (events: Events, message: string) =>
     event.type === 'read' ? { ...event, items: event.items.filter((item) => item.message !== message) } : event,
   );
 
+const delayed = (events: Events, { seq }: Delivery, byUs: number) =>
+  events.map((event) => (event.seq < seq ? event : { ...event, atUs: event.atUs! + byUs }));
+
 const isReliable = ({ delivery, to }: Guarantees) => delivery !== 'at-most-once' && to !== 'connected';
 
 export const anomalies: Readonly<Record<string, Anomaly>> = {
   duplicate: {
     plant: (events, target) => replace(events, target, target, target),
-    kind: ({ delivery }) => (delivery === 'at-least-once' ? undefined : 'duplicated'),
+    kind: ({ delivery, to }) => (delivery === 'at-least-once' && to !== 'one' ? undefined : 'duplicated'),
   },
   alter: {
     plant: (events, target) => replace(events, target, { ...target, content: 'altered' }),
@@ -56,11 +59,25 @@ export const anomalies: Readonly<Record<string, Anomaly>> = {
       ),
     kind: () => 'unexpected',
   },
+  contradict: {
+    plant: (events, { message }) =>
+      events.flatMap((event) =>
+        event.type === 'outcome' && event.message === message ? [event, { ...event, outcome: 'rejected' }] : event,
+      ),
+    kind: () => 'unexpected',
+  },
   skip: {
     plant: (events, { message, node }) => without(events, 'delivered', message, node),
     kind: ({ to }) => (to === 'one' ? 'lost' : 'not-delivered'),
   },
   lose: { plant: (events, { message }) => unread(without(events, 'delivered', message), message), kind: () => 'lost' },
+  refuse: {
+    plant: (events, { message }) =>
+      unread(without(events, 'delivered', message), message).map((event) =>
+        event.type === 'outcome' && event.message === message ? { ...event, outcome: 'unknown' } : event,
+      ),
+    kind: () => 'send-failed',
+  },
   forget: {
     plant: (events, { message }) => unread(events, message),
     kind: (guarantees, events) => (isReliable(guarantees) && events.at(-1)?.type === 'read' ? 'lost' : undefined),
@@ -77,11 +94,8 @@ export const anomalies: Readonly<Record<string, Anomaly>> = {
     },
     kind: ({ order }) => (order.length === 0 ? undefined : 'out-of-order'),
   },
-  delay: {
-    plant: (events, { seq }) =>
-      events.map((event) => (event.seq < seq ? event : { ...event, atUs: event.atUs! + latencyLimitUs })),
-    kind: () => 'late',
-  },
+  delay: { plant: (events, target) => delayed(events, target, latencyLimitUs), kind: () => 'late' },
+  stall: { plant: (events, target) => delayed(events, target, recoveryLimitUs), kind: () => 'late' },
   ignore: {
     plant: (events, { message }) => without(events, 'outcome', message),
     kind: (guarantees) => (isReliable(guarantees) ? 'unresolved' : undefined),
@@ -89,7 +103,9 @@ export const anomalies: Readonly<Record<string, Anomaly>> = {
 };
 
 export function plant(name: string, events: Events, target: Delivery): Events {
-  return anomalies[name]!.plant(events, target).map((event, seq) =>
-    event.type === 'read' ? { ...event, seq, startedSeq: seq } : { ...event, seq },
-  );
+  return renumbered(anomalies[name]!.plant(events, target));
+}
+
+export function renumbered(events: Events): Events {
+  return events.map((event, seq) => (event.type === 'read' ? { ...event, seq, startedSeq: seq } : { ...event, seq }));
 }

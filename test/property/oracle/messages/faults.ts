@@ -1,4 +1,4 @@
-/** The faults that can explain the loss or the delay of a message. */
+/** The faults that can explain the loss, the delay or the repeat of a message, by their place and their time. */
 import { latencyLimitUs, recoveryLimitUs } from './system.ts';
 import type { Fault, Message, Session, View } from './view.ts';
 
@@ -8,6 +8,44 @@ export interface Route {
   readonly receivers: readonly Session[];
 }
 
+export function clientsOn({ message, receivers }: Route): readonly number[] {
+  return [message.sender!, ...receivers.map(({ node }) => node)];
+}
+
+/** The servers that the traffic of these nodes reaches. It does not pass through clients. */
+export function serversOf({ contacts }: View, nodes: readonly number[]): ReadonlySet<number> {
+  const reached = new Set(nodes);
+  for (const each of reached) {
+    for (const { scope, node, peer } of contacts) {
+      if (node === each) reached.add(peer);
+      if (peer === each && scope === 'server') reached.add(node);
+    }
+  }
+  return new Set(
+    [...reached].filter((node) => !contacts.some((each) => each.scope === 'client' && each.node === node)),
+  );
+}
+
+function hits(view: View, { scope, node, peers }: Fault, origins: readonly number[]): boolean {
+  if (scope === 'client' && !origins.includes(node!)) return false;
+  if (node === undefined || view.contacts.length === 0) return true;
+  const isUsed = (other: number) =>
+    view.contacts.some((link) => [link.node, link.peer].includes(node) && [link.node, link.peer].includes(other));
+  if (peers?.some(isUsed) === false) return false;
+  return scope === 'client' || serversOf(view, origins).has(node);
+}
+
+export function faultsOn(view: View, route: Route): readonly Fault[] {
+  return view.faults.filter((fault) => hits(view, fault, clientsOn(route)));
+}
+
+/** Whether a server has exited without a recent fault of a server that it reaches. */
+export function isOwnExit(view: View, { name, node, from }: Fault): boolean {
+  if (name !== 'exit') return false;
+  const isRecent = (fault: Fault) => fault.from.seq < from.seq && from.atUs < fault.until.atUs + recoveryLimitUs;
+  return !view.faults.some((fault) => isRecent(fault) && !fault.onlyDelays && hits(view, fault, [node!]));
+}
+
 /** The messages that reached the client through the system before this one was sent. */
 export function passedBefore({ messages }: View, message: Message, { got }: Session): readonly Message[] {
   return messages.filter(({ id, arrivals }) =>
@@ -15,50 +53,62 @@ export function passedBefore({ messages }: View, message: Message, { got }: Sess
   );
 }
 
-export function faultsOn({ faults }: View, { message, receivers }: Route): readonly Fault[] {
-  const clients = [message.sender, ...receivers.map(({ node }) => node)];
-  return faults.filter(({ scope, node }) => scope !== 'client' || clients.includes(node));
+export function isAhead(other: Message, message: Message): boolean {
+  return other.atUs <= message.atUs + latencyLimitUs;
 }
 
-/** Whether the recovery limit has passed before this time, with no fault and no progress of the messages ahead. */
-export function isOverdue(view: View, route: Route, atUs: number): boolean {
+/** Whether the recovery limit has passed between the times, with no fault and no progress of the messages ahead. */
+export function isOverdue(view: View, route: Route, untilUs: number, fromUs = route.message.atUs): boolean {
   const { message, receivers } = route;
-  const ahead = view.messages.filter((each) => each.atUs <= message.atUs + latencyLimitUs);
+  const ahead = view.messages.filter((each) => isAhead(each, message));
   const lists = receivers.flatMap(({ got, incarnations }) => [got, incarnations.at(-1)!]);
   const progress = [
-    message,
+    { atUs: fromUs },
     ...ahead.flatMap(({ id }) => lists.flatMap((got) => got.find((each) => each.message === id) ?? [])),
-    ...earlierOfSender(view, message).flatMap(({ outcomes }) => outcomes),
+    ...earlierOfSender(view, message).flatMap(({ outcomes }) => outcomes.slice(-1)),
   ];
-  const busy = [...faultsOn(view, route), ...progress.map((each) => ({ from: each, until: each }))];
+  const faults = faultsOn(view, route).filter((fault) => !isOwnExit(view, fault));
+  const busy = [...faults, ...progress.map((each) => ({ from: each, until: each }))];
   return busy.some(({ until: { atUs: quietUs } }) => {
     const dueUs = quietUs + recoveryLimitUs;
     const isQuiet = busy.every(({ from, until }) => until.atUs <= quietUs || from.atUs > dueUs);
-    return quietUs >= message.atUs && dueUs < atUs && isQuiet;
+    return quietUs >= fromUs && dueUs < untilUs && isQuiet;
   });
 }
 
 export function earlierOfSender({ messages }: View, message: Message): readonly Message[] {
-  return messages.filter(({ process, seq }) => process === message.process && seq < message.seq);
+  return messages.filter(({ sender, seq }) => sender === message.sender && seq < message.seq);
 }
 
-/** The faults that ended at most the recovery limit before the sending, and began before the message was overdue. */
+export function endsInTime({ until }: Fault, message: Message): boolean {
+  return until.atUs + recoveryLimitUs >= message.atUs;
+}
+
+/** The faults that ended in time for the message, and began before it was overdue or declared lost. */
 export function recentFaults(view: View, route: Route): readonly Fault[] {
-  return faultsOn(view, route).filter(
-    ({ from, until }) => until.atUs + recoveryLimitUs >= route.message.atUs && !isOverdue(view, route, from.atUs),
-  );
+  const { message } = route;
+  return faultsOn(view, route)
+    .filter((fault) => endsInTime(fault, message))
+    .filter(({ from }) => from.seq < message.declaredLost.seq && !isOverdue(view, route, from.atUs));
 }
 
 /** A fault lasts until a message that was sent after its end has passed the same way. */
-export function mayLast(view: View, { message, receivers }: Route, { scope, node, until }: Fault): boolean {
-  return receivers.some((session) => {
-    const since = passedBefore(view, message, session).filter(({ seq }) => seq > until.seq);
-    if (scope === 'client' && node !== message.sender) return node === session.node && since.length === 0;
-    if (scope !== 'client' && message.atUs < until.atUs + latencyLimitUs) return true;
-    return !since.some(({ process }) => process === message.process);
-  });
+export function mayLast(view: View, { message, receivers }: Route, { scope, node, peers, until }: Fault): boolean {
+  const involvesServer = scope !== 'client' || peers !== undefined;
+  if (involvesServer && message.atUs < until.atUs + latencyLimitUs) return true;
+  const isOfReceiver = scope === 'client' && node !== message.sender;
+  const hasProof = (session: Session) =>
+    passedBefore(view, message, session).some(
+      ({ seq, process }) => seq > until.seq && (isOfReceiver || process === message.process),
+    );
+  // One worker may take all jobs of a queue, so the others cannot always have a proof.
+  const isBack = ({ subscriptions }: Session) =>
+    scope === 'crash' && subscriptions.some(({ from }) => until.seq < from.seq && from.seq < message.seq);
+  const affected = receivers.filter((session) => !isOfReceiver || session.node === node);
+  return !affected.some(hasProof) || affected.some((each) => !hasProof(each) && !each.isProducer && !isBack(each));
 }
 
-export function lastingFaults(view: View, route: Route): readonly Fault[] {
-  return recentFaults(view, route).filter((fault) => mayLast(view, route, fault));
+/** The recent faults that can still lose the message. */
+export function lossyFaults(view: View, route: Route): readonly Fault[] {
+  return recentFaults(view, route).filter((fault) => !fault.onlyDelays && mayLast(view, route, fault));
 }

@@ -8,9 +8,12 @@ import {
   guaranteeValues,
 } from '../../../../src/contract/index.ts';
 import { withCauses } from '../../../support/results.ts';
-import type { Choices } from '../choices.ts';
-import { anomalies, type Delivery, plant } from './anomalies.ts';
-import { latencyLimitUs, recoveryLimitUs } from './system.ts';
+import { runs } from '../../runs.ts';
+import { type Choices, choicesOf } from '../choices.ts';
+import { anomalies, type Delivery, plant, renumbered } from './anomalies.ts';
+import { circumstances, retentionUs, withContacts, withDeclaredLoss } from './circumstances.ts';
+import { latencyLimitUs, recoveryLimitUs, System } from './system.ts';
+import type { Setting } from './view.ts';
 
 /** `../claims` has the other combinations of claims about the order. */
 const orders = [guaranteeValues.order, ['per-sender'], [], ['total']] as const;
@@ -26,13 +29,64 @@ export const combinations: readonly Guarantees[] = guaranteeValues.delivery
 export function verdictOf(
   events: readonly HistoryEvent[],
   guarantees: Guarantees,
-  { isFinished = true, isCompressed = true } = {},
+  options: Partial<Setting> & { readonly isCompressed?: boolean } = {},
 ) {
-  const options = { latencyLimitUs, checksLatency: true, listsAllFaults: true, nameOfNode: String };
-  const timeOf = (seq: number) => events.find((event) => event.seq === seq)?.atUs;
-  const checker = new MessageChecker({ ...options, recoveryLimitUs, timeOf, guarantees, isCompressed });
-  for (const event of events) checker.record(event);
+  const { isFinished, hasTimes, outsideModel, ...setting } = { ...plainSetting, ...options, guarantees };
+  const timeOf = (seq: number) => (hasTimes ? events.find((event) => event.seq === seq)?.atUs : undefined);
+  const isOutsideModel = (node: number) => outsideModel.includes(node);
+  const limits = { latencyLimitUs, recoveryLimitUs };
+  const checker = new MessageChecker({ ...setting, ...limits, timeOf, isOutsideModel, nameOfNode: String });
+  for (const event of events) checker.record(hasTimes ? event : { ...event, atUs: undefined });
   return withCauses(checker.findings(isFinished));
+}
+
+const plainSetting = { isFinished: true, checksLatency: true, listsAllFaults: true, hasTimes: true, outsideModel: [] };
+
+export function* correctHistories(guarantees: Guarantees, count: number) {
+  for (let seed = 0; seed < count; seed++) {
+    const choices = choicesOf([guarantees, seed]);
+    yield { seed, choices, events: new System(guarantees, choices).run() };
+  }
+}
+
+/** The histories that the reference judges: one or two anomalies, with circumstances around the last. */
+export function* damagedHistories(guarantees: Guarantees) {
+  // Only two combinations have the rule for repeated jobs, so they get more histories.
+  const mayRepeatJobs = guarantees.to === 'one' && guarantees.delivery === 'at-least-once';
+  const count = runs(500, 150) * (mayRepeatJobs ? 5 : 1);
+  const exemptable = ['skip', 'lose', 'refuse', ...(mayRepeatJobs ? ['duplicate', 'duplicate'] : [])];
+  for (const { seed, choices, events: correct } of correctHistories(guarantees, count)) {
+    const setting = settingOf(guarantees, choices);
+    let events = withAnomalies(
+      choices.once(2) ? renumbered(withContacts(correct, choices)) : correct,
+      choices,
+      choices.below(2),
+    );
+    const target = choices.pick(
+      deliveriesOf(events).filter(({ message, node }) => message !== 'invented' && node < 5),
+    )!;
+    events = plant(choices.pick(choices.once(2) ? exemptable : Object.keys(anomalies))!, events, target);
+    // The reference takes a history without times as one in which no time passes.
+    if (!setting.hasTimes) events = events.map((event) => ({ ...event, atUs: 0 }));
+    for (const add of Object.values(circumstances))
+      if (choices.once(7)) events = renumbered(add({ events, target, setting, choices }));
+    if (choices.once(4)) events = renumbered(withDeclaredLoss({ events, target, setting, choices }));
+    if (!setting.isFinished) events = events.slice(0, Math.max(1, events.length - choices.below(30)));
+    yield { seed, events, setting };
+  }
+}
+
+function settingOf(claimed: Guarantees, choices: Choices): Setting {
+  const hasTimes = !choices.once(12);
+  const expires = hasTimes && claimed.history === 'all' && choices.once(3);
+  return {
+    guarantees: expires ? { ...claimed, history: { ageUs: retentionUs } } : claimed,
+    isFinished: !choices.once(10),
+    checksLatency: hasTimes && !choices.once(4),
+    listsAllFaults: !choices.once(10),
+    hasTimes,
+    outsideModel: choices.once(12) ? [1 + choices.below(4)] : [],
+  };
 }
 
 export function deliveriesOf(events: readonly HistoryEvent[]): readonly Delivery[] {

@@ -1,259 +1,235 @@
-/** The rules of src/checker/README.md, stated over all pairs of messages and clients. */
-import type { FindingKind } from '../../../../src/contract/index.ts';
+/** The rules of src/checker/README.md for single deliveries, stated over all pairs of messages and clients. */
+import type { HistoryEvent } from '../../../../src/checker/index.ts';
+import { Expected } from '../expected.ts';
 import {
-  earlierOfSender,
-  faultsOn,
-  isOverdue,
-  lastingFaults,
-  mayLast,
-  passedBefore,
-  type Route,
-  recentFaults,
-} from './faults.ts';
+  type Exemption,
+  exemptionsOfMiss,
+  exemptionsOfRepeat,
+  exemptionsOfUnread,
+  isBlocked,
+  type Miss,
+} from './exemptions.ts';
+import { recentFaults } from './faults.ts';
+import { isCatchingUp, judgeWait } from './latency.ts';
+import { orderOf } from './order.ts';
 import { latencyLimitUs } from './system.ts';
-import { end, type Fault, type Message, type Session, type View } from './view.ts';
+import { before, type Event, end, type Message, type Session, type Setting, type View, viewOf } from './view.ts';
 
-/** `skippedSeq`: from this event on, the message can no longer come in order. Later faults explain nothing. */
-type Miss = Route & { readonly skippedSeq: number };
+type Order = ReturnType<typeof orderOf>;
 
-type HistoryPosition = typeof end;
-type Relation = (a: Message, b: Message) => boolean;
-
-/**
- * The messages of each kind of finding, without follow-up errors. `out-of-order` has both messages of each inversion.
- */
-export function expectedFindings(view: View): Partial<Record<FindingKind, readonly string[]>> {
-  const { guarantees, messages, sessions, delivered, read } = view;
-  const ids = (test: (message: Message) => boolean, ...causes: string[][]) =>
-    messages.filter((each) => test(each) && !causes.flat().includes(each.id)).map(({ id }) => id);
-  const unexpected = [
-    ...delivered.filter((each) => !sessions.some(({ got }) => got.includes(each))).map(({ message }) => message),
-    ...ids((message) => message.isRejected && exists(view, message)),
-  ];
-  const sequences = sequencesOf(view);
-  const isSeenBefore = (a: Message, b: Message, until = end.seq) =>
-    sequences.some((times) => (times.get(a.id) ?? end.seq) < (times.get(b.id) ?? -1) && times.get(b.id)! < until);
-  const seenOrder = guarantees.order.includes('total') ? closure(messages, isSeenBefore) : () => false;
-  const isInverted: Relation = (a, b) =>
-    ((mustPrecede(view, a, b) || seenOrder(a, b)) && isSeenBefore(b, a)) ||
-    (isSentFirst(view, a, b) && isSeenBefore(b, a, a.abandonedSeq));
-  const inverted = ids((a) => messages.some((b) => isInverted(a, b) || isInverted(b, a)));
-  const hasAgreedOrder = guarantees.order.includes('total') && inverted.length === 0;
-  const precedes = closure(messages, (a, b) => mustPrecede(view, a, b) || (hasAgreedOrder && seenOrder(a, b)));
-  const misses = messages.flatMap((message) => missesOf(view, message, precedes, hasAgreedOrder));
-  const missed = new Set(misses.filter((miss) => !isExempted(view, miss)).map(({ message }) => message));
-  const isLate = (message: Message) =>
-    sessions.some((session) => isDeliveredLate(view, message, session)) ||
-    misses.some((miss) => miss.message === message && isExemptedLate(view, miss));
-  const isGone = (message: Message) =>
-    read?.includes(message.id) === false &&
-    message.commit !== end &&
-    !view.allowsMissedMessages &&
-    !view.faults.some((fault) => mayErase(view, message, fault));
-  const lost = ids((message) => isGone(message) || (missed.has(message) && !exists(view, message)), unexpected);
-  const undelivered = ids((message) => missed.has(message), lost, unexpected);
-  const findings = {
-    unexpected,
-    lost,
-    'not-delivered': undelivered,
-    'out-of-order': inverted,
-    duplicated: ids((message) => isDuplicated(view, message)),
-    altered: ids(({ id }) => delivered.some(({ message, content }) => message === id && content !== 'as sent')),
-    late: ids(isLate, lost, undelivered, unexpected),
-    unresolved: ids((message) => isUnresolved(view, message), lost, undelivered, unexpected),
-  };
-  return Object.fromEntries(
-    Object.entries(findings).flatMap(([kind, found]) => (found.length > 0 ? [[kind, [...new Set(found)].sort()]] : [])),
+/** Causes come before their consequences. */
+export function expectedOf(events: readonly HistoryEvent[], setting: Setting): Expected {
+  const view = viewOf(events, setting);
+  const expected = new Expected();
+  const order = orderOf(
+    view,
+    view.messages.flatMap((message) => repairsOf(view, message)),
   );
+  for (const { id } of order.inverted) expected.allow('out-of-order', id);
+  for (const delivery of view.delivered) {
+    if (!view.sessions.some(({ got }) => got.includes(delivery))) expected.add('unexpected', delivery.message);
+    if (delivery.content !== 'as sent' && delivery.message !== 'invented') expected.add('altered', delivery.message);
+  }
+  for (const message of view.messages) {
+    if (message.hasBothAnswers || (message.isRejected && exists(message))) expected.add('unexpected', message.id);
+    judgeRepeats(view, message, expected);
+    judgeRead(view, message, expected);
+    judgeMisses(view, message, order, expected);
+    judgeDeliveryTimes(view, message, expected);
+    judgeOutcome(view, message, expected);
+  }
+  return expected;
 }
 
-/**
- * The messages with an unknown outcome, or none, that a member lacks and that the guarantees would otherwise require at it.
- * They are `undecided` if their sender got them.
- */
-export function expectedUncertain(view: View): { readonly undecided: number; readonly tolerated: number } {
-  const uncertain = view.messages.filter((message) =>
-    missesOf(view, message, (a, b) => mustPrecede(view, a, b), false).some(
-      (miss) => isUncertain(view, miss) && releasesOf(view, miss).length === 0,
-    ),
-  );
-  const undecided = uncertain.filter(({ isEchoed }) => isEchoed).length;
-  return { undecided, tolerated: uncertain.length - undecided };
+const reasonsOf = (exemptions: readonly Exemption[]) => exemptions.map(({ reason }) => reason);
+
+function exists({ arrivals, isRead }: Message): boolean {
+  return arrivals.length > 0 || isRead;
 }
 
-function exists({ read }: View, { id, arrivals }: Message): boolean {
-  return arrivals.length > 0 || read?.includes(id) === true;
+function judgeRepeats(view: View, { id, arrivals }: Message, expected: Expected): void {
+  const { guarantees, sessions } = view;
+  const ofQueue = arrivals.toSorted((a, b) => a.seq - b.seq);
+  const groups = guarantees.to === 'one' ? [ofQueue] : sessions.flatMap(({ incarnations }) => incarnations);
+  for (const repeat of groups.flatMap((got) => got.filter(({ message }) => message === id).slice(1))) {
+    const reasons = reasonsOf(exemptionsOfRepeat(before(view, repeat), id));
+    if (reasons.length === 0) expected.add('duplicated', id);
+    else expected.exempt('duplicated', id, reasons);
+  }
 }
 
-function isDuplicated({ guarantees, sessions }: View, { id, arrivals }: Message): boolean {
-  if (guarantees.delivery === 'at-least-once') return false;
-  const groups = guarantees.to === 'one' ? [arrivals] : sessions.flatMap(({ incarnations }) => incarnations);
-  return groups.some((got) => got.filter(({ message }) => message === id).length > 1);
-}
-
-/**
- * Times of first deliveries: of the read, of each incarnation, and of the messages that a member must get in any
- * incarnation.
- */
-function sequencesOf(view: View): readonly ReadonlyMap<string, number>[] {
-  const { guarantees, sessions, messages, allowsMissedMessages, read = [] } = view;
-  const lists = sessions.flatMap((session) => {
-    const { got, incarnations, joinedSeq } = session;
-    const isExpected = ({ message: id, seq }: Session['got'][number]) => {
-      const message = messages.find((each) => each.id === id)!;
-      return guarantees.to === 'subscribed' ? isSubscriber(view, message, session, seq) : message.seq > joinedSeq;
-    };
-    const isOrdered = (each: Session['got'][number]) =>
-      incarnations[0]!.includes(each) || (!allowsMissedMessages && isExpected(each));
-    return [...incarnations, got.filter(isOrdered)];
-  });
-  const lastOfAll = read.map((message, nth) => ({ message, seq: 1e9 + nth }));
-  return [lastOfAll, ...lists].map((got) => new Map(got.map(({ message, seq }) => [message, seq] as const).reverse()));
-}
-
-function isSentFirst({ guarantees }: View, a: Message, b: Message): boolean {
-  return guarantees.order.includes('per-sender') && a.process === b.process && a.seq < b.seq;
-}
-
-function mustPrecede(view: View, a: Message, b: Message): boolean {
-  return (
-    (isSentFirst(view, a, b) && a.abandonedSeq === end.seq) ||
-    (view.guarantees.order.includes('real-time') && a.commit.seq < b.seq)
-  );
-}
-
-function closure(messages: readonly Message[], relation: Relation): Relation {
-  const later = new Map(messages.map((a) => [a, new Set(messages.filter((b) => relation(a, b)))]));
-  for (const set of later.values()) for (const b of set) for (const c of later.get(b)!) set.add(c);
-  return (a, b) => later.get(a)!.has(b);
+function judgeRead(view: View, message: Message, expected: Expected): void {
+  const { history } = view.guarantees;
+  const read = view.read ?? view.failedRead;
+  if (read === undefined || message.isRead || message.commit === end || history === 'none') return;
+  const hasExpired = typeof history === 'object' && read.atUs - message.atUs >= history.ageUs;
+  const reasons = hasExpired ? ['retention' as const] : reasonsOf(exemptionsOfUnread(view, message, read));
+  if (read === view.failedRead) expected.exempt('lost', message.id, hasExpired ? [] : ['read-failed']);
+  else if (reasons.length > 0) expected.exempt('lost', message.id, reasons);
+  else {
+    expected.add('lost', message.id, 'unexpected');
+    // If a crash has erased the message, that does not explain what went wrong before the crash.
+    if (view.faults.some(({ scope, until }) => scope === 'crash' && until.seq > message.seq))
+      expected.doubtCause('lost', message.id);
+  }
 }
 
 /** The members that never get the message. */
-function missesOf(view: View, message: Message, precedes: Relation, hasAgreedOrder: boolean): readonly Miss[] {
+function missesOf(view: View, message: Message, { precedes, isAgreed }: Order): readonly Miss[] {
   const { guarantees, sessions, messages } = view;
-  if (message.isRejected) return [];
   if (guarantees.to === 'one') {
-    const receivers = sessions.filter(({ stays }) => stays);
-    return message.arrivals.length === 0 ? [{ message, receivers, skippedSeq: end.seq }] : [];
+    const working = sessions.filter(({ works }) => works);
+    const receivers = working.length > 0 ? working : sessions.slice(-1);
+    return message.arrivals.length === 0 && receivers.length > 0 ? [{ message, receivers, skip: end }] : [];
   }
   return sessions.flatMap((session) => {
     if (session.got.some((each) => each.message === message.id)) return [];
     const got = session.got.map((each) => messages.find(({ id }) => id === each.message)!);
-    const skip = session.got.find((_, nth) => precedes(message, got[nth]!));
-    const isAfterStart =
-      message.seq > session.joinedSeq || (hasAgreedOrder && got.some((each) => precedes(each, message)));
-    return isAfterStart ? [{ message, receivers: [session], skippedSeq: (skip ?? end).seq }] : [];
+    const skip = session.got.find((_, nth) => precedes(message, got[nth]!)) ?? end;
+    const isAfterStart = message.seq > session.joinedSeq || (isAgreed && got.some((each) => precedes(each, message)));
+    return isAfterStart ? [{ message, receivers: [session], skip }] : [];
   });
 }
 
-function isExempted(view: View, miss: Miss): boolean {
-  return releasesOf(view, miss).length > 0 || isUncertain(view, miss) || isFirstAttempt(view, miss);
+/** The checker need not name the exemption of a message that was sent outside a membership. */
+function isOutside({ message: { seq }, receivers }: Miss): boolean {
+  return receivers.some(({ joinedSeq, left }) => seq < joinedSeq || left.seq < seq);
 }
 
-/** Nothing shows that the system has the message, and a fault may have hit it. */
-function isUncertain(view: View, miss: Miss): boolean {
-  return miss.message.commit === end && lastingFaults(view, miss).length > 0;
+/** Nobody needs to get a rejected message, or a probe that the system never accepted. */
+function isVoid({ isRejected, isProbe, isAccepted }: Message): boolean {
+  return isRejected || (isProbe && !isAccepted);
 }
 
-/** The sender gave up the message, and no earlier attempt could have shown it an old fault. */
-function isFirstAttempt(view: View, miss: Miss): boolean {
-  const { message } = miss;
-  if (message.commit !== end || message.abandonedSeq === end.seq) return false;
-  const attempts = earlierOfSender(view, message).filter(({ outcomes }) =>
-    outcomes.every(({ atUs }) => atUs <= message.atUs - latencyLimitUs),
+/** The misses for which a run waits at the end of this history. */
+export function awaitedMisses(view: View, id: string): readonly Miss[] {
+  const message = view.messages.find((each) => each.id === id);
+  if (message === undefined || isVoid(message)) return [];
+  return missesOf(view, message, orderOf(view)).filter((miss) => exemptionsOfMiss(view, miss).length === 0);
+}
+
+function declaredMisses(view: View, { id, declaredLost }: Message): readonly Miss[] {
+  return declaredLost === end ? [] : awaitedMisses(before(view, declaredLost), id);
+}
+
+/** The finding for a declared loss stays, unless the message was skipped, and turns out to be only slow. */
+function isStanding(view: View, message: Message): boolean {
+  const misses = declaredMisses(view, message);
+  if (misses.every(({ skip }) => skip === end)) return misses.length > 0;
+  const [arrival] = lateArrivalsOf(view, message);
+  const hasFault = view.faults.some(
+    ({ from }) => message.declaredLost.seq < from.seq && from.seq < (arrival ?? end).seq,
   );
-  return faultsOn(view, miss)
-    .filter(({ until }) => until.seq < message.seq && attempts.every(({ seq }) => seq < until.seq))
-    .some((fault) => mayLast(view, miss, fault));
+  return misses[0]!.message.commit !== end && (arrival === undefined || hasFault);
 }
 
-/** The events from which the guarantees no longer require the message. */
-function releasesOf(view: View, miss: Miss): readonly HistoryPosition[] {
-  const { delivery, to } = view.guarantees;
-  const { message, receivers, skippedSeq } = miss;
-  const reporting = receivers.filter(({ subscriptions }) => subscriptions.length > 0);
-  const needsSubscription =
-    to === 'subscribed' || to === 'connected' || (delivery === 'at-most-once' && reporting.length > 0);
-  if (needsSubscription && !receivers.some((each) => isSubscriber(view, message, each, message.seq))) return [message];
-  const breaksConnection = ({ scope, from }: Fault) =>
-    to === 'connected' && from.atUs <= deadlineOf(message) && (reporting.length === 0 || scope === 'crash');
-  const faults = [
-    ...lastingFaults(view, miss).filter((fault) => delivery === 'at-most-once' || breaksConnection(fault)),
-    ...recentFaults(view, miss).filter((fault) => to !== 'connected' && mayErase(view, message, fault)),
-  ];
-  return [
-    ...receivers.map(({ left }) => left),
-    ...faults.map(({ from }) => from),
-    ...(needsSubscription ? subscriptionEnds(view, miss) : []),
-  ].filter(({ seq }) => seq < skippedSeq);
+function lateArrivalsOf({ sessions }: View, { id, declaredLost }: Message): readonly Event[] {
+  const firsts = sessions.flatMap(({ got }) => got.find(({ message }) => message === id) ?? []);
+  return firsts.filter(({ seq }) => seq > declaredLost.seq).sort((a, b) => a.seq - b.seq);
 }
 
-/** A durable subscription may end at any time. Another must end before the deadline, or a fault must hit it by then. */
-function subscriptionEnds(view: View, miss: Miss): readonly HistoryPosition[] {
-  const { message, receivers, skippedSeq } = miss;
-  const { to, delivery } = view.guarantees;
-  const faults = recentFaults(view, miss)
-    .filter(({ from }) => from.atUs <= deadlineOf(message) && (to === 'connected' || delivery === 'at-most-once'))
-    .filter(({ scope, node }) => scope !== 'client' || receivers.some((each) => each.node === node));
-  return receivers
-    .flatMap(({ subscriptions }) => subscriptions)
-    .filter(({ from, until }) => from.seq < message.seq && message.seq < until.seq && until.seq < skippedSeq)
-    .flatMap(({ from, until }) => [
-      ...(to === 'subscribed' || until.atUs <= deadlineOf(message) ? [until] : []),
-      ...faults.filter((fault) => fault.until.seq > from.seq).map((fault) => fault.from),
-    ]);
+/** The deliveries of a message that is still reported as missing, and so not as out of order. */
+function repairsOf(view: View, message: Message): readonly Event[] {
+  return isStanding(view, message) ? lateArrivalsOf(view, message) : [];
 }
 
-function deadlineOf(message: Message): number {
-  return (message.commit === end ? message : message.commit).atUs + latencyLimitUs;
+function judgeMisses(view: View, message: Message, order: Order, expected: Expected): void {
+  const { id, declaredLost } = message;
+  const kind = exists(message) ? 'not-delivered' : 'lost';
+  const misses = missesOf(view, message, order);
+  if (isVoid(message)) {
+    const isRetry = (each: Message) => each.isProbe && each.sender === message.sender && each.seq > message.seq;
+    const hasFailed = message.isProbe && view.messages.filter(isRetry).every(isVoid);
+    if (hasFailed) expected.allowExemptions(kind, id, ['failed-probe']);
+    if (hasFailed && !misses.every(isOutside)) expected.exempt(kind, id, ['failed-probe']);
+    return;
+  }
+  if (order.isAgreed && mayLeaveGap(view, message)) expected.allow(kind, id);
+  if (view.sessions.length === 0 && !view.setting.listsAllFaults) expected.exempt(kind, id, ['no-receiver']);
+  const declared = declaredMisses(view, message);
+  const hasWaited = ({ receivers }: Miss) =>
+    declared.some((each) => view.guarantees.to === 'one' || each.receivers[0]!.joinedSeq === receivers[0]!.joinedSeq);
+  const judged = misses
+    .map((miss) => (hasWaited(miss) && declaredLost.seq < miss.skip.seq ? { ...miss, skip: declaredLost } : miss))
+    .map((miss) => ({ miss, exemptions: exemptionsOfMiss(view, miss) }));
+  if (judged.some(({ exemptions }) => exemptions.length === 0)) addMissing(message, exists(message), expected);
+  else if (isStanding(view, message)) addMissing(declared[0]!.message, declared[0]!.message.isAccepted, expected);
+  for (const { miss, exemptions } of judged) if (exemptions.length > 0) judgeExempted(view, miss, exemptions, expected);
 }
 
-function isSubscriber(view: View, message: Message, session: Session, untilSeq: number): boolean {
-  if (session.subscriptions.length === 0) return passedBefore(view, message, session).length > 0;
-  return session.subscriptions.some(({ from, until }) => from.seq < message.seq && until.seq >= untilSeq);
+/** Two members have got different messages, so one of them has skipped one, whichever comes first. */
+function mayLeaveGap({ guarantees, sessions, messages }: View, message: Message): boolean {
+  const has = ({ got }: Session, { id }: Message) => got.some((each) => each.message === id);
+  const hasOnly = (one: Message, other: Message) => sessions.some((each) => has(each, one) && !has(each, other));
+  if (guarantees.to !== 'members' || !guarantees.persisted) return false;
+  return messages.some((other) => hasOnly(message, other) && hasOnly(other, message));
 }
 
-function mayErase({ guarantees }: View, message: Message, { scope, until }: Fault): boolean {
-  return !guarantees.persisted && scope === 'crash' && until.seq > message.seq;
+function addMissing({ id, isAccepted, abandonedSeq }: Message, isKept: boolean, expected: Expected): void {
+  if (isKept) expected.add('not-delivered', id, 'lost', 'unexpected');
+  else expected.add(!isAccepted && abandonedSeq !== end.seq ? 'send-failed' : 'lost', id, 'unexpected');
 }
 
-function isDeliveredLate(view: View, message: Message, session: Session): boolean {
-  const first = session.got.find((each) => each.message === message.id);
-  return (
-    first !== undefined && message.commit.seq <= first.seq && isLateAt(view, { message, receivers: [session] }, first)
-  );
+const causesOfDelays = ['out-of-order', 'lost', 'send-failed', 'not-delivered', 'unexpected'] as const;
+
+/** An exemption does not cover the time before it. In an unfinished history, the wait lasts until the last event. */
+function judgeExempted(view: View, miss: Miss, exemptions: readonly Exemption[], expected: Expected): void {
+  const { message, receivers } = miss;
+  const { id } = message;
+  const kind = exists(message) ? 'not-delivered' : 'lost';
+  const starts = exemptions.flatMap(({ from }) => from ?? []).sort((a, b) => a.seq - b.seq);
+  const atStarts = starts
+    .filter(({ seq }) => seq < miss.skip.seq)
+    .map((skip) => exemptionsOfMiss(view, { ...miss, skip }));
+  const all = [...exemptions, ...atStarts.flat()];
+  const isStuckProbe = message.isProbe && receivers.some(({ isStuck }) => isStuck);
+  const reasons = isStuckProbe ? ['stuck' as const] : reasonsOf(all);
+  const isOpen = view.setting.checksLatency && reasonsOf(exemptions).includes('unfinished');
+  const until = starts[0] ?? (isOpen ? (view.events.at(-1) as Event) : undefined);
+  const wait = until !== undefined && message.isAccepted ? judgeWait(view, miss, until) : [];
+  if (until !== undefined) expected.allowExemptions('late', id, ['delayed', 'own-exit', 'outside-model']);
+  if (typeof wait !== 'string') {
+    if (isOutside(miss)) expected.allowExemptions(kind, id, reasons);
+    else expected.exempt(kind, id, reasons);
+    return;
+  }
+  // An exemption without a start, such as a fault that the history may lack, can cover the whole wait.
+  const mayBeCovered = all.some(({ from, reason }) => from === undefined && reason !== 'unfinished');
+  const mayBeBacklog = wait === 'overdue' && isCatchingUp(view, miss, until!);
+  const isOutsideModel = receivers.some(({ node }) => view.setting.outsideModel.includes(node));
+  if (mayBeCovered || mayBeBacklog || isOutsideModel) {
+    expected.allow('late', id);
+    expected.allowExemptions(kind, id, reasons);
+  } else expected.add('late', id, ...causesOfDelays);
 }
 
-/** An exemption does not cover the time before it. */
-function isExemptedLate(view: View, miss: Miss): boolean {
-  const [first] = releasesOf(view, miss).toSorted((a, b) => a.seq - b.seq);
-  const hasTakenEffect = miss.message.commit !== end || view.read?.includes(miss.message.id) === true;
-  return first !== undefined && hasTakenEffect && isLateAt(view, miss, first);
+function judgeDeliveryTimes(view: View, { id, atUs, commit, arrivals }: Message, expected: Expected): void {
+  for (const [nth, { node, got }] of view.sessions.entries()) {
+    const first = got.find(({ message }) => message === id);
+    if (first === undefined || first.seq < commit.seq || first.atUs <= atUs + latencyLimitUs) continue;
+    if (view.guarantees.to === 'one' && arrivals.some(({ seq }) => seq < first.seq)) continue;
+    const earlier = before(view, first);
+    const route = { message: earlier.messages.find((each) => each.id === id)!, receivers: [earlier.sessions[nth]!] };
+    const wait = judgeWait(earlier, route, first);
+    if (typeof wait !== 'string') expected.exempt('late', id, reasonsOf(wait));
+    else if (wait === 'overdue' && isCatchingUp(earlier, route, first)) {
+      expected.allow('late', id);
+      expected.allowExemptions('late', id, ['delayed', 'own-exit', 'outside-model']);
+    } else if (view.setting.outsideModel.includes(node)) expected.exempt('late', id, ['outside-model']);
+    else expected.add('late', id, ...causesOfDelays);
+  }
 }
 
-/** A fault exempts a delay if it began within the latency limit. In a queue, it may have hit any consumer. */
-function isLateAt(view: View, route: Route, { seq, atUs }: HistoryPosition): boolean {
-  const { message, receivers } = route;
-  const limitUs = message.atUs + latencyLimitUs;
-  if (atUs <= limitUs || receivers.every(({ joinedSeq }) => message.seq < joinedSeq)) return false;
-  const consumers = view.sessions.filter(({ joinedSeq }) => joinedSeq < seq);
-  const whole = view.guarantees.to === 'one' ? { message, receivers: consumers } : route;
-  const isDelayed = recentFaults(view, whole).some((fault) => {
-    const isOfConsumer = fault.scope === 'client' && fault.node !== message.sender;
-    return fault.from.atUs <= limitUs && mayLast(view, isOfConsumer ? whole : route, fault);
-  });
-  return !isDelayed || isOverdue(view, whole, atUs - latencyLimitUs);
-}
-
-function isUnresolved(view: View, message: Message): boolean {
-  const { allowsMissedMessages, sessions, messages } = view;
-  const isWaiting = message.hasLivingSender && sessions.some(({ node, stays }) => stays && node === message.sender);
-  if (allowsMissedMessages || !isWaiting || message.outcomes.length > 0) return false;
-  const getsAcknowledgements = messages.some(
-    ({ process, outcomes }) =>
-      process === message.process && outcomes.some(({ outcome }) => outcome === 'acknowledged'),
-  );
-  return (
-    message.commit === end || (recentFaults(view, { message, receivers: [] }).length === 0 && getsAcknowledgements)
-  );
+/** A delivery replaces the acknowledgement after a fault, and for a sender that never reports one. */
+function judgeOutcome(view: View, message: Message, expected: Expected): void {
+  const { allowsMissedMessages, sessions, messages, setting } = view;
+  const { id, sender, process, outcomes, isProbe } = message;
+  const isWaiting = message.hasLivingSender && sessions.some(({ node, works }) => works && node === sender);
+  if (allowsMissedMessages || !setting.isFinished || !setting.listsAllFaults) return;
+  if (!isWaiting || outcomes.length > 0 || isProbe || isBlocked(view, message)) return;
+  const getsAcknowledgements = messages.some((each) => each.process === process && each.isAcknowledged);
+  const isHit = recentFaults(view, { message, receivers: [] }).some(({ onlyDelays }) => !onlyDelays);
+  if (message.commit !== end && (isHit || !getsAcknowledgements)) return;
+  if (setting.outsideModel.includes(sender!)) expected.exempt('unresolved', id, ['outside-model']);
+  else expected.add('unresolved', id, 'lost', 'not-delivered', 'unexpected');
 }

@@ -26,6 +26,8 @@ interface Client {
   /** Under `to: subscribed`: the server keeps messages for the client. */
   isSubscribed: boolean;
   queue: Message[];
+  /** The latest job of a worker, whose acknowledgement a fault may take. */
+  job?: Message | undefined;
 }
 
 export class System {
@@ -128,11 +130,19 @@ export class System {
     }
   }
 
-  #deliver({ node, isOnline, queue }: Client): void {
+  #deliver(client: Client): void {
+    const { node, isOnline, queue } = client;
     if (!isOnline || queue.length === 0) return;
     const message = (this.#guarantees.order.includes('total') ? queue.shift() : this.#take(queue))!;
     this.#add({ type: 'delivered', node, room, message: message.id, content: 'as sent' });
-    if (this.#guarantees.delivery === 'at-least-once' && this.#choices.once(8)) queue.push(message);
+    if (this.#guarantees.delivery !== 'at-least-once') return;
+    const isQueue = this.#guarantees.to === 'one';
+    if (isQueue) client.job = message;
+    if ((!isQueue || message.isAbandoned) && this.#choices.once(8)) queue.push(message);
+  }
+
+  #requeue({ job }: Client): void {
+    if (job !== undefined && this.#choices.once(2)) this.#clients[this.#choices.below(3)]!.queue.push(job);
   }
 
   #idle(): void {
@@ -176,6 +186,7 @@ export class System {
     if (this.#guarantees.to !== 'subscribed') this.#report('unsubscribed', client);
     this.#abandon(this.#inbox.filter(({ sender }) => sender === client.node));
     if (this.#dropsWhileOffline) client.queue = [];
+    this.#requeue(client);
   }
 
   /** The senders give up. Each message may still reach the server. */
@@ -204,6 +215,7 @@ export class System {
       this.#log = [];
       for (const client of this.#clients) client.queue = [];
     }
+    for (const client of this.#clients) this.#requeue(client);
     this.#add({ type: 'recovered', scope: 'crash', node: server });
   }
 

@@ -1,6 +1,4 @@
-/**
- * A finished history of one room as plain lists. It shares no code with the checker, and nothing here is incremental.
- */
+/** A history of one room as plain lists. It shares no code with the checker, and nothing here is incremental. */
 import type { HistoryEvent } from '../../../../src/checker/index.ts';
 import type { Guarantees } from '../../../../src/contract/index.ts';
 
@@ -8,84 +6,115 @@ export type Event<Type = HistoryEvent['type']> = HistoryEvent & { readonly type:
 
 export const end = { seq: Number.POSITIVE_INFINITY, atUs: Number.POSITIVE_INFINITY };
 
+export type Position = typeof end;
 export type View = ReturnType<typeof viewOf>;
 export type Message = View['messages'][number];
 export type Session = View['sessions'][number];
 export type Fault = View['faults'][number];
 
-export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) {
+/** What the checker knows besides the events. */
+export interface Setting {
+  readonly guarantees: Guarantees;
+  readonly isFinished: boolean;
+  readonly checksLatency: boolean;
+  readonly listsAllFaults: boolean;
+  readonly hasTimes: boolean;
+  /** The clients whose servers have had more faults than the model allows. */
+  readonly outsideModel: readonly number[];
+}
+
+/** The history as it was before this event. */
+export function before({ events, setting }: View, { seq }: Position): View {
+  const earlier = events.filter((event) => event.seq < seq);
+  return viewOf(earlier, { ...setting, isFinished: true, outsideModel: [] });
+}
+
+export function viewOf(events: readonly HistoryEvent[], setting: Setting) {
+  const { guarantees } = setting;
   const all = <Type extends HistoryEvent['type']>(...types: Type[]) =>
     events.filter((event): event is Event<Type> => types.includes(event.type as Type));
   const next = ({ seq, node }: { seq: number; node?: number | undefined }, ...types: HistoryEvent['type'][]) =>
-    all(...types).find((event) => event.seq > seq && 'node' in event && event.node === node) ?? end;
+    all(...types).find((event) => event.seq > seq && 'node' in event && event.node === node) ?? { ...end, type: 'end' };
   const [sent, delivered, restarts] = [all('sent'), all('delivered'), all('restarted')];
 
   const isDurable = guarantees.to === 'subscribed';
   const sessions = all('joined').map((join) => {
-    const left = next(join, 'left');
-    const leftSeq = left.seq;
+    const left = next(join, 'left', 'joined');
     const isInside = ({ node, seq }: { node: number; seq: number }) =>
-      node === join.node && join.seq < seq && seq < leftSeq;
+      node === join.node && join.seq < seq && seq < left.seq;
     const got = delivered.filter((each) => isInside(each) && sent.some(({ message }) => message === each.message));
     const starts = [join, ...restarts.filter((each) => isInside(each) && !each.isDurable)];
     const incarnations = starts.map((start, nth) =>
       got.filter(({ seq }) => start.seq < seq && seq < (starts[nth + 1] ?? end).seq),
     );
+    const ends = ['unsubscribed', 'left', 'joined', 'stuck', ...(isDurable ? [] : ['restarted' as const])] as const;
     const subscriptions = all('subscribed')
       .filter(isInside)
-      .map((from) => ({
-        from,
-        until: next(from, 'unsubscribed', 'left', ...(isDurable ? [] : ['restarted' as const])),
-      }));
+      .map((from) => ({ from, until: next(from, ...ends, ...(isDurable ? [] : ['subscribed' as const])) }));
+    const stays = left.seq === end.seq;
+    const isStuck = stays && all('stuck').some(isInside);
     return {
       node: join.node,
       joinedSeq: join.seq,
       left,
-      stays: leftSeq === end.seq,
+      isStuck,
+      works: stays && !isStuck,
+      isProducer: got.length + subscriptions.length === 0 && sent.some(({ node }) => node === join.node),
       got,
       incarnations,
       subscriptions,
     };
   });
 
+  const [read] = all('read');
   const mayEcho = !guarantees.order.includes('total') && guarantees.to !== 'one';
-  const messages = sent.map(({ message: id, node: sender, seq, atUs }) => {
-    const outcomes = all('outcome').filter(({ message }) => message === id);
+  const messages = sent.map(({ message: id, node: sender, seq, atUs, isProbe = false, oversizedBytes }) => {
+    const reports = all('outcome').filter(({ message }) => message === id);
+    const answer = reports.find(({ outcome }) => outcome !== 'unknown');
+    const outcomes = reports.filter((each) => each.seq <= (answer ?? end).seq);
     const arrivals = sessions.flatMap(({ node, incarnations }) =>
       incarnations.flatMap((got) =>
         got.filter(({ message }) => message === id).slice(mayEcho && node === sender ? 1 : 0),
       ),
     );
     const proofs = [...arrivals, ...outcomes.filter(({ outcome }) => outcome === 'acknowledged')];
+    const isRead = read?.items.some(({ message }) => message === id) === true;
     return {
       id,
       sender,
       seq,
       atUs,
+      isProbe,
+      isOversized: oversizedBytes !== undefined,
       outcomes,
       arrivals,
+      isRead,
       /** Its sender got it, which may have been a local echo. */
       isEchoed:
         mayEcho && sessions.some(({ node, got }) => node === sender && got.some(({ message }) => message === id)),
       /** Identifies the incarnation of the sender. */
       process: `${sender} ${next({ seq, node: sender }, 'restarted').seq}`,
-      hasLivingSender: next({ seq, node: sender }, 'restarted') === end,
+      hasLivingSender: next({ seq, node: sender }, 'restarted').seq === end.seq,
       commit: proofs.sort((a, b) => a.seq - b.seq)[0] ?? end,
-      isRejected: outcomes.some(({ outcome }) => outcome === 'rejected'),
+      /** Something shows that the system has had the message. */
+      isAccepted: proofs.length > 0 || (isRead && !isProbe),
+      isAcknowledged: answer?.outcome === 'acknowledged',
+      isRejected: answer?.outcome === 'rejected',
+      hasBothAnswers: reports.some(({ outcome }) => outcome !== 'unknown' && outcome !== answer?.outcome),
       abandonedSeq: (outcomes.find(({ outcome }) => outcome === 'unknown') ?? end).seq,
+      declaredLost: all('declared-lost').find((each) => each.messages.includes(id)) ?? end,
+      exemptNodes: all('exempt').flatMap(({ message, node }) => (message === id ? node : [])),
     };
   });
 
-  const faults = all('fault').map((fault) => ({
-    scope: fault.scope,
-    node: fault.node,
-    from: fault,
-    until:
-      all('recovered').find(
-        ({ seq, scope, node }) => seq > fault.seq && scope === fault.scope && node === fault.node,
-      ) ?? end,
-  }));
+  const faults = all('fault').map((from) => {
+    const { scope, node, peers, name, onlyDelays = false, stepUs } = from;
+    const isAtPlace = (other: Event<'recovered'>) =>
+      other.scope === scope && other.node === node && other.name === name;
+    const until: Position = all('recovered').find((other) => other.seq > from.seq && isAtPlace(other)) ?? end;
+    return { scope, node, peers, name, onlyDelays, stepUs, from, until };
+  });
   const allowsMissedMessages = guarantees.to === 'connected' || guarantees.delivery === 'at-most-once';
-  const read = all('read')[0]?.items.map(({ message }) => message);
-  return { guarantees, allowsMissedMessages, delivered, sessions, messages, faults, read };
+  const lists = { delivered, sessions, messages, faults, restarts, contacts: all('contact') };
+  return { events, setting, guarantees, allowsMissedMessages, read, failedRead: all('read-failed')[0], ...lists };
 }

@@ -44,7 +44,11 @@ function checkFiles(files: readonly (readonly object[])[], options: CheckOptions
 }
 
 function check(options: CheckOptions, ...parts: readonly Line[][]) {
-  const lines = [...start, ...parts.flat()].sort((one, other) => one.time - other.time);
+  // A queue gives the first message only to b.
+  const isExtra = ({ event, node }: Line) => options.guarantees?.to === 'one' && event === 'delivered' && node === 'a';
+  const lines = [...start.filter((line) => !isExtra(line)), ...parts.flat()].sort(
+    (one, other) => one.time - other.time,
+  );
   return checkFiles([lines], { isComplete: true, healWithinMs: 60_000, ...options });
 }
 
@@ -256,12 +260,72 @@ it('counts the backlog of other rooms as progress', () => {
   expect(outcome({}, older, acknowledged(100), arrives(150, 'older'), arrives(200))).toBe('passed');
 });
 
+describe('a job that is sent at 100 s, and repeats at 400 s', () => {
+  const repeated = [
+    ...at(100, 'a broadcast m'),
+    ...at(101, 'm acknowledged; b delivered m'),
+    ...at(400, 'b delivered m'),
+  ];
+  /** Here, a is only a producer. */
+  const outcomeWith = (lines: readonly Line[], options: CheckOptions = {}) => {
+    const ofQueue = start.filter(
+      ({ event, node }) => node !== 'a' || (event !== 'delivered' && event !== 'subscribed'),
+    );
+    const all = [...ofQueue, ...repeated, ...lines].sort((one, other) => one.time - other.time);
+    const { findings, counts } = checkFiles([all], { isComplete: true, healWithinMs: 60_000, ...queue, ...options });
+    return [...findings.map(({ check }) => check), ...counts.exempted.map(({ reason }) => reason)].join();
+  };
+  const otherWorker = at(2, 'c joined; c subscribed');
+
+  it.each([
+    ['a crash of a server, long after the job', fault(390, 391)],
+    ['a pause of its worker', fault(100.5, 110, { scope: 'client', node: 'b' })],
+    ['a crash of another worker', [...otherWorker, ...fault(102, 103, { scope: 'client', node: 'c' })]],
+    ['a delay', fault(101, 101, { scope: 'network', onlyDelays: true })],
+    ['a fault shortly before the send', fault(90, 91)],
+    ['a retried send', at(100.5, 'm unknown')],
+    ['a restart of its worker', at(102, 'b restarted')],
+    ['a leave of its worker', at(102, 'b left; b joined')],
+  ])('is tolerated after %s', (_, lines) => {
+    expect(outcomeWith(lines)).toBe('at-least-once');
+  });
+
+  it.each([
+    ['no fault', []],
+    ['a fault of a server that no traffic has reached', fault(102, 103, { node: 'metrics' })],
+    [
+      'a fault of another producer',
+      [...at(2, 'c joined; c broadcast x; x rejected'), ...fault(102, 103, { scope: 'client', node: 'c' })],
+    ],
+    ['a fault that ends too early', fault(30, 39)],
+    ['a fault that another job has passed', [...fault(80, 81), ...acknowledged(90, 'x'), ...at(91, 'b delivered x')]],
+    ['a fault after the repeat', fault(401, 402)],
+    ['a leave of another worker', [...otherWorker, ...at(102, 'c left')]],
+  ])('is a finding with %s', (_, lines) => {
+    expect(outcomeWith(lines)).toBe('repeated');
+  });
+
+  it('has no deadline at the second worker', () => {
+    const again = [...otherWorker, ...fault(390, 391), ...at(400, 'c delivered m')];
+    expect(outcomeWith(again, withinASecond)).toBe('at-least-once');
+  });
+
+  it('is undecided if the log may lack faults', () => {
+    expect(outcomeWith([], { isComplete: false })).toBe('faults-unknown');
+  });
+});
+
 it('takes a join for a new membership if a late `subscribed` has followed the leave', () => {
   const rejoin = at(50, 'b left; b subscribed; b joined; b subscribed');
   expect(outcome({ guarantees: { to: 'subscribed' } }, rejoin, works(100, 'm'))).toBe('passed');
 });
 
 describe('a failed send', () => {
+  it('is a finding of its own without a fault, unless the message arrives', () => {
+    expect(outcome({}, fails(100))).toBe('send-failed');
+    expect(outcome({}, fails(100), arrives(102))).toBe('passed');
+  });
+
   it('is expected at the members once a read returns it', () => {
     const read = { event: 'read', node: 'a', messages: ['first', 'm'], time: 200_000 };
     expect(outcome({}, fails(100), fault(100, 101), [read])).toBe('not-delivered');
@@ -269,20 +333,20 @@ describe('a failed send', () => {
 
   it('is not exempted by a fault long after the next message has arrived', () => {
     expect(outcome({}, fails(100), fault(140, 141))).toBe('passed unacknowledged');
-    expect(outcome({}, fails(100), works(102, 'next'), fault(140, 141))).toBe('lost');
+    expect(outcome({}, fails(100), works(102, 'next'), fault(140, 141))).toBe('send-failed');
   });
 
   it('needs a fault, and a delay counts only while the sender waits', () => {
     const delay = (seconds: number) => fault(seconds, seconds, { scope: 'network', onlyDelays: true });
     expect(outcome({}, fails(100), delay(100.5))).toBe('passed unacknowledged');
-    expect(outcome({}, delay(99), fails(100), delay(102))).toBe('lost');
+    expect(outcome({}, delay(99), fails(100), delay(102))).toBe('send-failed');
   });
 
   it('may find a dead connection long after the fault, but only once', () => {
     expect(outcome({}, fault(10, 11), fails(1000))).toBe('passed first-attempt');
-    expect(outcome({}, fault(10, 11), fails(1000), fails(1100, 'second'))).toBe('lost');
+    expect(outcome({}, fault(10, 11), fails(1000), fails(1100, 'second'))).toBe('send-failed');
     const steady = Array.from({ length: 40 }, (_, nth) => fails(12 + 2 * nth, `m${nth}`));
-    expect(outcome({}, fault(10, 11), ...steady)).toBe('lost');
+    expect(outcome({}, fault(10, 11), ...steady)).toBe('send-failed');
   });
 });
 

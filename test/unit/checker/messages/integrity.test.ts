@@ -3,7 +3,9 @@ import { accepts, checksOfKinds, describeHistories, rejects } from '../../../sup
 const two = 'c1 broadcasts a b; s1 s2 apply a b at 1; c1 c2 c3 deliver a b at 1';
 
 // `changes.test.ts` has the histories of a removal.
-const covered = checksOfKinds('duplicated', 'altered', 'unexpected').filter((check) => check !== 'excluded');
+const covered = checksOfKinds('duplicated', 'altered', 'unexpected').filter(
+  (check) => check !== 'excluded' && check !== 'repeated',
+);
 
 describeHistories('integrity', covered, [
   rejects('never-broadcast', 'a message from nowhere', 's1 applies z at 1'),

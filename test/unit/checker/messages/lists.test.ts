@@ -110,6 +110,31 @@ describe('a list', () => {
     expect(withNotes(check(script, options).findings[0]!)).toContain(description);
   });
 
+  const half = `${hello}; a broadcast m2=m2_text; crash; m2 unknown`;
+
+  it.each<[string, string, CheckOptions?]>([
+    ['the message m2', `${half}; b: m1=hello m2=m2_t?`],
+    ['the entry "m"', `${half}; b: m1=hello m=m?`],
+    ['the message m2', `${hello}; a broadcast m2=text; m2 rejected; b: m1=hello m2=te?`],
+    ['the message m1', `${hello}; b: m1=hel? m1=hello`, atLeastOnce],
+    ['the message m2', `${half}; m2 acknowledged; b: m1=hello m2=m2_t?`, notPersisted],
+  ])('must not end with %s of another user as pending', (name, script, options) => {
+    const [finding] = check(script, options).findings;
+    expect(finding).toMatchObject({
+      kind: 'still-pending',
+      description: expect.stringContaining(`b still shows ${name}`),
+    });
+  });
+
+  it.each<[string, string, CheckOptions?]>([
+    ['is removed in the end', `${half}; b: m1=hello m2=m2_t?; wait; b: m1=hello`],
+    ['may be its own', `${half}; b broadcast m3=m3_text; crash; m3 unknown; b: m1=hello m=m?`],
+    ['belongs to a client that has left', `${half}; b: m1=hello m2=m2_t?; b left`],
+    ['may still grow', `${half}; b: m1=hello m2=m2_t?`, { isUnfinished: true }],
+  ])('may have a pending entry that %s', (_, script, options) => {
+    expect(check(script, options).findings).toEqual([]);
+  });
+
   it('gives each message one state', () => {
     const { ledger } = check(`${four}; ${sent('m5')}; b: m2 m3 m4 m5; b: m2 m4 m5; reader: m4 m5`).counts;
     expect(ledger).toMatchObject({ total: 10, delivered: 5, notExpected: 4, findings: 1 });

@@ -4,6 +4,7 @@ import type { Fate } from '../../../../src/simulator/network/packet-fate.ts';
 
 it.each([
   ['lost udp', 'drop'],
+  ['duplicated udp', 'duplicate'],
   ['lost data, data, fin', 'retransmission'],
   ['lost ack, fin', 'retransmission'],
   ['lost fin, fin', 'retransmission'],
@@ -18,10 +19,17 @@ it.each([
     () => nowUs++,
   );
   for (const text of packets.split(', ')) {
-    const kind = text.replace('lost ', '');
+    const kind = text.replace(/lost |duplicated /, '');
     const packet = kind === 'udp' ? { kind } : { kind, connection: 'c1.1', sequence: 0 };
-    const lossReason = kind === text ? undefined : 'drop';
-    watch(1, 2, packet, { arrivesNormally: kind === text, lossReason, flips: 0, stragglerDelayUs: -1 } as Fate);
+    const lossReason = text.startsWith('lost') ? 'drop' : undefined;
+    const duplicateDelayUs = text.startsWith('duplicated') ? 1 : -1;
+    watch(1, 2, packet, {
+      arrivesNormally: kind === text,
+      lossReason,
+      flips: 0,
+      stragglerDelayUs: -1,
+      duplicateDelayUs,
+    } as Fate);
   }
   expect(faults.join(', ')).toBe(expected);
 });

@@ -1,0 +1,57 @@
+/**
+ * Checks that after recovery, no member shows another user's message as pending. No exemption for a missing message
+ * covers that, because the client must clean up even if the system may lose the message:
+ *
+ * 1. A server streams the first half of m1 to c2, and crashes.
+ * 2. m1 was never acknowledged, so its loss is tolerated.
+ * 3. c2 keeps the half, as if the rest were still to come.
+ *
+ * The sender may keep its own entry, as a mark of a failed send.
+ */
+import type { NodeId } from '../../contract/index.ts';
+import { blockerOf, type ExemptionReason, type Facts } from './exemptions.ts';
+import type { ListCheck } from './lists.ts';
+import type { Accounts } from './losses.ts';
+import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
+import type { Entry } from './visible-list.ts';
+
+export function checkPendingEntries(room: Room, lists: ListCheck, { stage, anomalies }: Accounts, facts: Facts): void {
+  if (stage === 'unfinished') return;
+  const { userOf = (node: NodeId) => node, nameOfNode } = facts;
+  for (const [node, list] of lists.allOf(room)) {
+    const receiver = room.receiverOf(node);
+    if (receiver?.state !== 'member') continue;
+    const mayBeOwn = ({ sender = node }: MessageRecord) => userOf(sender) === userOf(node);
+    for (const entry of list.entries.filter(({ isPending }) => isPending)) {
+      const candidates = messagesOf(entry, room, receiver);
+      const [message] = candidates;
+      if (message === undefined || candidates.some(mayBeOwn)) continue;
+      if (stage === 'pending' && message.declaredLostSeq !== never) continue;
+      const exemption = exemptionOf(message, node, facts);
+      if (exemption !== undefined) {
+        anomalies.exempt('still-pending', message, exemption);
+        continue;
+      }
+      const describe = () => {
+        const name =
+          entry.message === undefined ? `the entry "${entry.id}"` : `the message ${nameOfMessage(message.id)}`;
+        const subject = `${nameOfNode(node)} still shows ${name} of another user as pending`;
+        return { description: `${subject}: ${list.describeEntry(entry)}`, nodes: [node] };
+      };
+      anomalies.add({ check: 'still-pending', message, room: room.name, seq: undefined, describe });
+    }
+  }
+}
+
+/** The messages that the entry may belong to. There can be several if its text ends within an id. */
+function messagesOf({ id, message }: Entry, { messages }: Room, { deliveries }: Receiver): readonly MessageRecord[] {
+  if (message !== undefined) return [message];
+  const matching = messages.filter((each) => each.id.startsWith(id));
+  const missing = matching.filter((each) => !deliveries.has(each));
+  return missing.length > 0 ? missing : matching;
+}
+
+function exemptionOf(message: MessageRecord, node: NodeId, facts: Facts): ExemptionReason | undefined {
+  if (facts.oversized.has(message) || blockerOf(node, facts) !== undefined) return 'oversized';
+  return facts.isOutsideModel?.(node, message.room.name) ? 'outside-model' : undefined;
+}

@@ -1,0 +1,41 @@
+/**
+ * Decides whether a duplicate is allowed. `at-least-once` allows any duplicate in a room. In a work queue, a repeat
+ * runs a job twice, so it needs a reason, as a loss does under `at-most-once`.
+ */
+import { type ExemptionReason, exemptionByFault, type Facts } from './exemptions.ts';
+import type { MessageRecord, Receiver } from './records.ts';
+
+/** Returns undefined if the duplicate, which shows at the event `seq`, is a violation. */
+export function exemptionOfDuplicate(message: MessageRecord, seq: number, facts: Facts): ExemptionReason | undefined {
+  const { guarantees, faults, listsAllFaults } = facts;
+  if (guarantees.delivery !== 'at-least-once') return undefined;
+  if (guarantees.to !== 'one' || message.wasUnknown || seq > faults.finalCrashSeq) return 'at-least-once';
+  const { receivers } = message.room;
+  const holders = receivers.filter(({ deliveries }) => deliveries.has(message));
+  if (holders.some((worker) => hasQuit(worker, message, facts))) return 'at-least-once';
+  // The fault of any worker counts, because a queue may then share out all open jobs again, as Kafka does.
+  const workers = receivers.filter((receiver) => !message.room.isProducer(receiver));
+  const fault = faults.findCauseOfRepeat({ message, receivers: workers });
+  if (fault !== undefined) return exemptionByFault('at-least-once', fault, message).reason;
+  if (holders.some((worker) => hasLostConnectionToSize(worker, message, facts))) return 'oversized';
+  return listsAllFaults ? undefined : 'faults-unknown';
+}
+
+/** The check that a duplicate without an exemption fails, and a clause for the end of its description. */
+export function ruleAgainstDuplicates({ guarantees }: Facts) {
+  if (guarantees.delivery !== 'at-least-once') return { check: 'delivered-twice', although: '' } as const;
+  return { check: 'repeated', although: ', which no fault on its path and no reported retry explains' } as const;
+}
+
+/** Whether the worker has left, restarted or closed its connection, perhaps before it could acknowledge the job. */
+function hasQuit({ node, state, subscriptions }: Receiver, { sentSeq }: MessageRecord, { clients }: Facts): boolean {
+  if (state === 'leaving' || state === 'left' || clients.hasCrashedSince(node, sentSeq)) return true;
+  return subscriptions.some(({ isEndedByClient, endSeq }) => isEndedByClient && endSeq > sentSeq);
+}
+
+/** Whether an oversized message was sent during a subscription of the worker that has ended since the job was sent. */
+function hasLostConnectionToSize({ subscriptions }: Receiver, job: MessageRecord, { oversized }: Facts): boolean {
+  const ended = subscriptions.filter(({ endSeq }) => Number.isFinite(endSeq) && endSeq > job.sentSeq);
+  const sends = [...oversized.keys()].map(({ sentSeq }) => sentSeq);
+  return ended.some(({ startSeq, endSeq }) => sends.some((seq) => startSeq < seq && seq < endSeq));
+}

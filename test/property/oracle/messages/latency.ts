@@ -1,0 +1,43 @@
+/** Whether a wait for a message was too long. */
+import { byFaults, type Exemption, exemptionsOfMiss } from './exemptions.ts';
+import { isAhead, isOverdue, mayLast, type Route, recentFaults } from './faults.ts';
+import { latencyLimitUs, recoveryLimitUs } from './system.ts';
+import { end, type Position, type View } from './view.ts';
+
+/** Returns the limit that a wait until this event has missed, or else its exemptions. A short wait has none. */
+export function judgeWait(view: View, route: Route, until: Position): 'late' | 'overdue' | readonly Exemption[] {
+  const { message, receivers } = route;
+  if (receivers.every(({ joinedSeq }) => message.seq < joinedSeq)) return [];
+  if (!view.setting.checksLatency) return hasMissedRecovery(view, route, until) ? 'overdue' : [];
+  const limitUs = message.atUs + latencyLimitUs;
+  if (until.atUs <= limitUs) return [];
+  // A fault exempts a delay if it began within the latency limit.
+  const whole = wholeRouteOf(view, route);
+  const faults = recentFaults(view, whole).filter((fault) => {
+    const isOfConsumer = fault.scope === 'client' && fault.node !== message.sender;
+    return fault.from.atUs <= limitUs && mayLast(view, isOfConsumer ? whole : route, fault);
+  });
+  if (faults.length === 0) return 'late';
+  if (isOverdue(view, whole, until.atUs - latencyLimitUs)) return 'overdue';
+  return byFaults(view, message, 'delayed', faults);
+}
+
+/** Without a latency limit, only a message that the system may not lose has a deadline. */
+function hasMissedRecovery(view: View, route: Route, until: Position): boolean {
+  const { message } = route;
+  const start = message.isAcknowledged && message.abandonedSeq === end.seq ? message : message.commit;
+  if (!view.setting.listsAllFaults || !isOverdue(view, wholeRouteOf(view, route), until.atUs, start.atUs)) return false;
+  return exemptionsOfMiss(view, { ...route, skip: until }).every(({ reason }) => reason === 'exempt');
+}
+
+/** Whether the receiver has just got another message of the same backlog. One finding may then stand for both. */
+export function isCatchingUp(view: View, { message, receivers }: Route, { atUs }: Position): boolean {
+  const backlog = view.messages.filter((other) => isAhead(other, message)).map(({ id }) => id);
+  const isRecent = (each: Position) => atUs - each.atUs <= recoveryLimitUs + latencyLimitUs;
+  return receivers.some(({ got }) => got.some((each) => backlog.includes(each.message) && isRecent(each)));
+}
+
+/** In a queue, any consumer may have held the job. */
+function wholeRouteOf({ guarantees, sessions }: View, route: Route): Route {
+  return guarantees.to === 'one' ? { ...route, receivers: sessions } : route;
+}
