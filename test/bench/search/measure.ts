@@ -3,7 +3,7 @@
  * outputs, so it can compare versions whose searches share no code.
  */
 import { spawnSync } from 'node:child_process';
-import { rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { assert } from '../../../src/base/assert.ts';
@@ -74,16 +74,17 @@ async function exploreUntilPrinted(search: Search, ignoredFiles: ReadonlySet<str
 function remainsWithFix({ checkout, target }: Search, failure: FailureFile): boolean {
   const { scenarioFile, fixed } = target;
   if (fixed === undefined) return false;
-  // A failure file must lie in the project of its scenario.
-  const file = join(dirname(scenarioFile), `.fixed-${process.pid}.json`);
-  const copy = { ...failure, scenario: basename(scenarioFile), mutant: undefined, set: undefined };
+  // A failure file must lie in the project of its scenario, but not beside it.
+  const folder = mkdtempSync(join(dirname(scenarioFile), '.fixed-'));
+  const file = join(folder, 'failure.json');
+  const copy = { ...failure, scenario: `../${basename(scenarioFile)}`, mutant: undefined, set: undefined };
   writeFileSync(file, JSON.stringify(copy));
   const words = [resolve(checkout, 'dist/cli/main.js'), 'replay', file, ...fixed, '--json'];
   const { stdout, stderr } = spawnSync(process.execPath, words, {
     encoding: 'utf8',
     maxBuffer: Number.POSITIVE_INFINITY,
   });
-  rmSync(file);
+  rmSync(folder, { recursive: true });
   assert(stdout.includes('"failures"'), `the failure replays with the fix: ${stdout}${stderr}`);
   return hasKey(JSON.parse(stdout), failure.finding);
 }
