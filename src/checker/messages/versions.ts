@@ -181,7 +181,7 @@ export class VersionCheck {
     // version.
     const mayBeLost = placeOf(version) > placeOf(expected) && !isUnacknowledged({ message: version });
     const exemption =
-      this.#exemptionOf(expected, receiver, stage) ??
+      this.#exemptionOf(this.#asProvenBy(reference, stage), receiver, stage) ??
       (mayBeLost ? this.#exemptionOf(version, receiver, stage) : undefined) ??
       this.#exemptionOfSystem(version, expected);
     if (exemption === undefined) {
@@ -191,6 +191,23 @@ export class VersionCheck {
       anomalies.exempt('diverged', messageOf(version), exemption.reason);
       ledger.addExempted(expected, receiver.node, exemption);
     }
+  }
+
+  /**
+   * Returns the expected version, and counts it as made if the system is wrong otherwise:
+   *
+   * 1. c1 sends m1, and deletes it. After a fault, the outcome of the deletion is unknown.
+   * 2. c2 has never shown m1, and c3 still shows it.
+   * 3. Either c3 has missed the deletion, or c2 has missed m1.
+   */
+  #asProvenBy(reference: Sighting | Pick<Sighting, 'version'>, stage: Stage): Version {
+    const { version } = reference;
+    const message = messageOf(version);
+    const observer = 'node' in reference ? message.room.receiverOf(reference.node) : undefined;
+    const isUnproven = isDeletion(version) && isUnacknowledged({ message: version });
+    if (!isUnproven || observer === undefined || observer.node === message.sender) return version;
+    const mayLackMessage = this.#exemptionOf(message, observer, stage) !== undefined;
+    return mayLackMessage ? version : { ...version, committedSeq: version.sentSeq };
   }
 
   /**

@@ -210,7 +210,9 @@ function converges(view: View, message: Message, expected: Expected): void {
   if (read?.outcome === 'rejected') diverges();
   // If only the sender has shown the last version, the servers may never have got it.
   const isShown = view.lists.some((list) => list.node !== 1 && shownIn(view, list, message) === last);
-  const isUnproven = last.outcome === 'unknown' && last !== read && !isShown;
+  // Another user may also lack a message that it never had. Only a deletion or a loss explains that.
+  const isLacking = last.isDeletion && ofOthers.includes(last) && !view.mayForget(message.seq);
+  const isUnproven = last.outcome === 'unknown' && last !== read && !isShown && !isLacking;
   const mayHaveFailed = isUnproven && view.all('fault').length > 0;
   for (const { version } of sightings.filter((each) => each.version !== last)) {
     // The servers may have forgotten the message, and so the newer version, or before they were asked to delete it.

@@ -83,6 +83,19 @@ describe('converges', () => {
     ]);
   });
 
+  it('lets no fault exempt both a missed message and its missed deletion', () => {
+    const lines = [
+      send('m4'),
+      send('m5'),
+      ...['a', 'c'].map((node) => shows(node, 'm1 m2 m3 m4 m5')),
+      shows('b', 'm1 m2 m3 m5'),
+      { event: 'delete', node: 'a', message: 'm4', change: 'd' },
+      fault('client', 'a'),
+      { event: 'unknown', message: 'd' },
+    ];
+    expect(findingsOf(lines)).toEqual([expect.stringMatching(/^deletion-missed: .* of m4, but b /)]);
+  });
+
   it('does not claim to know why a list lacks a message', () => {
     expect(findingsOf([remove('unknown'), shows('b', 'm1 m3'), read('m1 m2 m3')])).toEqual([
       'change-not-made: b lacks m2 after the request for the deletion d, but new shows the original',
