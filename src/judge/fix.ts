@@ -80,9 +80,18 @@ function coverageGapsOf(run: RunFacts, recording: Recording): readonly OpenQuest
   };
   // A script that has timed out may have stopped before the phase that exposes the finding.
   const ofScript = run.tests.filter(({ name }) => name === recording.test).flatMap(questionsOfScript);
-  const gaps = [...run.unmet.filter(isRequired).map(questionOfUnmet), ...ofScript];
+  const gaps = [...run.unmet.filter(isRequired).map(questionInReplay), ...ofScript];
   if (missedFault === undefined) return gaps;
   return [...gaps, unmet(`fault "${missedFault}" did not happen`, exploreAgain)];
+}
+
+/** The usual remedy for these gaps is an edit of the scenario, but the case has its own workload, faults and model. */
+const gapsOfCase: readonly UnmetExpectation['kind'][] = ['rejected', 'fault-rule', 'fault-setting', 'outside-model'];
+
+function questionInReplay(expectation: UnmetExpectation): OpenQuestion {
+  const question = questionOfUnmet(expectation);
+  const remedy = `if that is by design, delete the failure file, and ${exploreAgain}`;
+  return gapsOfCase.includes(expectation.kind) ? { ...question, remedy } : question;
 }
 
 /**

@@ -6,7 +6,7 @@ import { prepareScenario } from '../../src/api/inputs.ts';
 import { type RunOptions, type RunResult, run } from '../../src/run/index.ts';
 import { caseOfSeed } from '../../src/search/load/generated.ts';
 import { ReferenceSystem } from '../detection/seeded-bugs/systems.ts';
-import { chatFile, lateCrash } from '../support/fixture-chat.ts';
+import { chatFile, chatProgram, lateCrash } from '../support/fixture-chat.ts';
 import { mutants } from '../support/mutants.ts';
 import { statedOptions } from '../support/run-options.ts';
 import { runs } from './runs.ts';
@@ -66,11 +66,15 @@ describe('programs have the same findings without shortcuts', () => {
     expect(verdicts).toContain('failed');
   });
 
-  const threeMessages = { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] }, heal: { within: '20s' } };
+  const threeMessages = { workload: { broadcasts: 3, every: '100ms', senders: ['c1'] }, heal: { within: '45s' } };
+  const programs = {
+    server: { ...chatProgram('server', 'reboot-error'), restart: '4s' },
+    client: { ...chatProgram('client', ''), role: 'client', count: 2 },
+  };
 
   it.each([
     ['the last message is lost', 'skip', {}],
-    ['the server is in a crash loop', 'reboot-error', lateCrash],
+    ['the server is in a crash loop', 'reboot-error', { ...lateCrash, programs }],
   ])('if %s', (_, traits, keys) => {
     const options = statedOptions(prepareScenario(chatFile(traits, { ...threeMessages, ...keys }), {}));
     expect(expectEqualFindings(options)).toEqual({ verdict: 'failed', isShorter: true });

@@ -43,7 +43,7 @@ export const keepCommand = defineCommand({
 Harder cases then move the fault to each step of a message's path and to its acknowledgement,
 and raise counts, lengths and sizes. A moved power loss takes all unsynced data.
 If the adversary has found the bug, it also attacks again.
-If all pass, it saves the failure in regressions/ beside the scenario, where tutti explore picks it up.
+If none fails, it saves the failure in regressions/ beside the scenario, where tutti explore picks it up.
 A pass is no proof: the verdict says how far the runs went.
 
 Exit codes:

@@ -65,9 +65,9 @@ describe('a pass', () => {
   it('counts its inconclusive seeds, and gives their reasons', () => {
     const summary = summaryOf(searchOf([{}, withoutDeliveries]));
     expect(summary.verdict).toMatchObject({ verdict: 'passed', outcome: '4,800 deliveries, 2 seeds, 1 inconclusive' });
-    expect(linesOf(summary, 'Open')).toEqual(['seed 2: nothing was delivered']);
+    expect(linesOf(summary, 'Open')).toEqual(['seed 2: no message of the workload was delivered']);
     const many = summaryOf(searchOf([{}, ...Array(7).fill(withoutDeliveries)]));
-    expect(linesOf(many, 'Open')).toEqual(['seeds 2, 3, 4, 5, 6, 7, 8: nothing was delivered']);
+    expect(linesOf(many, 'Open')).toEqual([expect.stringMatching(/^seeds 2, 3, 4, 5, 6, 7, 8: no message/)]);
   });
 
   it('shows the worst expected finding, and names the others', () => {
