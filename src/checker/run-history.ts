@@ -29,7 +29,14 @@ import { SentBytes } from './sent-bytes.ts';
 export interface RunHistoryOptions
   extends Pick<
     MessageCheckerOptions,
-    'recoveryLimitUs' | 'isOutsideModel' | 'lastTrafficUs' | 'dependenciesOf' | 'userOf' | 'onLatency' | 'isCompressed'
+    | 'recoveryLimitUs'
+    | 'isOutsideModel'
+    | 'lastTrafficUs'
+    | 'dependenciesOf'
+    | 'userOf'
+    | 'onLatency'
+    | 'isCompressed'
+    | 'hasWrongClocks'
   > {
   readonly facts: RunFacts;
   readonly cluster: Cluster | undefined;

@@ -59,6 +59,8 @@ export class FaultLog {
   /** The faults that hit all virtual users of a client machine, by machine. */
   readonly #byMachine = new Map<NodeId | undefined, Fault[]>();
   readonly #clockSteps: ClockSteps<Fault>;
+  /** The faults that have left a clock wrong. */
+  readonly #ofClocks = new Set<Fault>();
   /** The number of active faults, and the end time of the latest fault. Both ignore program exits. */
   #activeCount = 0;
   #latestEndUs = 0;
@@ -109,6 +111,7 @@ export class FaultLog {
     faults.push(fault);
     if (scope === 'crash') this.crashes.push(fault);
     const isOfServer = scope !== 'client' && node !== undefined;
+    if (event.stepUs !== undefined || fault.name.startsWith('clock-')) this.#ofClocks.add(fault);
     if (isOfServer && event.stepUs !== undefined) this.#clockSteps.add(node, fault, event.stepUs);
   }
 
@@ -244,12 +247,14 @@ export class FaultLog {
    * 1. A worker gets m1, and acknowledges it.
    * 2. An hour later, the queue loses power, and with it the acknowledgement.
    * 3. A worker gets m1 again.
+   *
+   * A clock stays wrong after its fault, so it may let any later lease expire.
    */
   findCauseOfRepeat(path: Path): Fault | undefined {
     const earliestEndUs = (path.message.sentUs ?? 0) - this.#options.recoveryLimitUs;
-    const recent = this.on(path).filter(({ endUs = never }) => endUs >= earliestEndUs);
-    const isCause = (fault: Fault) => !this.hasRecovered(path, fault);
-    return recent.findLast((fault) => !fault.isSpontaneous && isCause(fault)) ?? recent.findLast(isCause);
+    const isRecent = (fault: Fault) => (fault.endUs ?? never) >= earliestEndUs && !this.hasRecovered(path, fault);
+    const causes = this.on(path).filter((fault) => this.#ofClocks.has(fault) || isRecent(fault));
+    return causes.findLast(({ isSpontaneous }) => !isSpontaneous) ?? causes.at(-1);
   }
 
   /**

@@ -17,6 +17,8 @@ export interface MessageCheckerOptions {
   readonly guarantees: Guarantees;
   /** Whether the model is crash-stop: no server returns from a crash. */
   readonly isCrashStop?: boolean;
+  /** Whether the clocks have a skew or a drift. That is a fault of the whole run, and no event reports it. */
+  readonly hasWrongClocks?: boolean;
   /**
    * How long a delivery may take. Under `to: connected`, clients that stay subscribed this long must get the message.
    */

@@ -12,7 +12,7 @@ export function exemptionOfDuplicate(message: MessageRecord, seq: number, facts:
   if (guarantees.to !== 'one' || message.wasUnknown || seq > faults.finalCrashSeq) return 'at-least-once';
   const { receivers } = message.room;
   const holders = receivers.filter(({ deliveries }) => deliveries.has(message));
-  if (holders.some((worker) => hasQuit(worker, message, facts))) return 'at-least-once';
+  if (facts.hasWrongClocks || holders.some((worker) => hasQuit(worker, message, facts))) return 'at-least-once';
   // The fault of any worker counts, because a queue may then share out all open jobs again, as Kafka does.
   const workers = receivers.filter((receiver) => !message.room.isProducer(receiver));
   const fault = faults.findCauseOfRepeat({ message, receivers: workers });

@@ -18,6 +18,7 @@ import type {
   PropertyFactory,
 } from '../../contract/index.ts';
 import { devicesOf } from '../../scenario/clients.ts';
+import { hasWrongClocks } from '../../scenario/fault-classes.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import { callSite, describeThrown } from '../../simulator/index.ts';
 import { DamageTracker } from '../nemesis/damage-tracker.ts';
@@ -104,6 +105,7 @@ export function createChecker(
     },
     hasLatencyLimit: scenario.deadlines.hasDeliveryDeadline === true,
     recoveryLimitUs: scenario.heal.withinUs,
+    hasWrongClocks: hasWrongClocks(scenario),
     dependenciesOf: layout.dependenciesOf,
     userOf: (node) => layout.nodeId(itemAt(devicesOf(itemAt(nodes, node - 1).name, scenario.programs), 0)),
     programs: [undefined, ...layout.nodes.map(({ program }) => program?.name)],

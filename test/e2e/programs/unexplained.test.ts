@@ -27,17 +27,24 @@ function queue(traits: string, keys: object = {}) {
 }
 
 describe('a job that repeats under at-least-once', () => {
+  const slowJobs = { workload: { senders: ['producer'], broadcasts: 4, every: '20s' } };
+
   it('is a finding without a fault', () => {
     expect(outcomeOf(simulateWithoutTimeline(queue('racy')))).toBe('duplicated');
   });
 
   it.each([
     ['a retried send', queue('flaky retry')],
+    ['a drift of the clocks', queue('racy', { clocks: { drift: '1ppm' } })],
+    [
+      'a clock step long before',
+      queue('racy', { faults: [{ at: '0s', 'clock-step': 'server', by: '1s' }], ...slowJobs }),
+    ],
     ['a crash', queue('', { faults: [{ at: '2500ms', crash: 'server', restart: '200ms' }] })],
   ])('is tolerated after %s', (_, scenario) => {
     const { verdict, counts } = simulateWithoutTimeline(scenario);
     expect(verdict).toBe('passed');
-    expect(counts.exempted).toMatchObject([{ kind: 'duplicated', reason: 'at-least-once' }]);
+    expect(counts.exempted[0]).toMatchObject({ kind: 'duplicated', reason: 'at-least-once' });
   });
 });
 

@@ -234,7 +234,9 @@ export function exemptionsOfRepeat(view: View, id: string): readonly Exemption[]
   if (guarantees.to !== 'one' || message.abandonedSeq !== end.seq || holders.some(hasQuit))
     return [{ reason: 'at-least-once' }];
   const route = { message, receivers: sessions.filter(({ isProducer }) => !isProducer) };
-  const faults = faultsOn(view, route).filter((fault) => endsInTime(fault, message) && mayLast(view, route, fault));
+  const faults = faultsOn(view, route).filter(
+    (fault) => fault.stepUs !== undefined || (endsInTime(fault, message) && mayLast(view, route, fault)),
+  );
   const isDropped = holders
     .flatMap(({ subscriptions }) => subscriptions)
     .filter(({ until }) => message.seq < until.seq && until.seq !== end.seq)
