@@ -11,9 +11,10 @@ import { mutants } from '../support/mutants.ts';
 import { statedOptions } from '../support/run-options.ts';
 import { runs } from './runs.ts';
 
-/** Leaves out times and descriptions, which depend on the length of the waits. */
+/** Leaves out times and descriptions, which depend on the length of the waits. So do the exits in a crash loop. */
 function findingsOf({ verdict, findings }: RunResult) {
-  const identities = findings.map(({ key, test, faults, messageId }) => ({ key, test, faults, messageId }));
+  const ownFindings = findings.filter(({ check, causedBy }) => check !== 'threw' || !causedBy?.isCertain);
+  const identities = ownFindings.map(({ key, test, faults, messageId }) => ({ key, test, faults, messageId }));
   return { verdict, identities };
 }
 

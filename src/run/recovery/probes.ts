@@ -109,6 +109,7 @@ export class Probes {
   readonly #retries = new Set<MessageId>();
   #round = 0;
   #nextRoundUs = 0;
+  #wasLastRound = false;
 
   constructor(context: ProbeContext) {
     this.#unanswered = unansweredMessages(context);
@@ -127,13 +128,15 @@ export class Probes {
   }
 
   /**
-   * Sends a round of probe messages if one is due. `stalledUs` is the time without progress, and the run counts as
-   * stuck when it reaches `limitUs`. No round starts in the last quarter of that time, so that the last probes can
-   * arrive.
+   * Sends a round of probe messages if one is due. `stalledUs` is the time without progress. When it reaches `limitUs`,
+   * there is one last round, because the system may have recovered just in time.
    */
   send(stalledUs: number, limitUs: number): void {
     const { simulator } = this.#context;
-    if (simulator.nowUs < this.#nextRoundUs || stalledUs * 4 > limitUs * 3) return;
+    const isLast = stalledUs >= limitUs;
+    const isDue = isLast ? !this.#wasLastRound : simulator.nowUs >= this.#nextRoundUs;
+    if (!isDue) return;
+    this.#wasLastRound = isLast;
     const round = this.#beginRound();
     this.#nextRoundUs = simulator.nowUs + Math.min(firstBackoffUs * 2 ** (round.nth - 1), Math.floor(limitUs / 8));
     if (round.nth === 1) for (const probed of this.#rooms) this.#tryBlockedSenders(probed, round);

@@ -26,6 +26,9 @@ const pollIntervalUs = 20_000;
 /** A wait may last for hours, so the time between two polls is at least this share of the wait so far. */
 const pollSharePercent = 2;
 
+/** The last round of probes begins after `heal.within`, and gets this share of that time to arrive. */
+const lastRoundShare = 1 / 4;
+
 /** How long an overdue message is awaited again after the probes, which may have released it. */
 const releaseUs = 10_000_000;
 
@@ -101,7 +104,7 @@ export class Wait {
     const startUs = simulator.nowUs;
     this.onProgress();
     while (!isDone()) {
-      if (this.faultFreeUs >= heal.withinUs) {
+      if (this.#hasTimedOut) {
         for (const id of this.#stalledIds) this.#overdueIds.add(id);
         return false;
       }
@@ -144,6 +147,12 @@ export class Wait {
     this.#progress.probes = this.awaitsProbes ? this.probes : undefined;
     this.onProgress(this.#progress.poll());
     if (!this.#context.nemesis.isFrozen) this.#pollFaults();
+  }
+
+  get #hasTimedOut(): boolean {
+    const excessUs = this.faultFreeUs - this.#context.heal.withinUs;
+    if (excessUs < 0) return false;
+    return !this.awaitsProbes || excessUs >= this.#context.heal.withinUs * lastRoundShare;
   }
 
   get #pendingIds(): readonly MessageId[] {

@@ -72,6 +72,12 @@ it('a loss that the run has waited for is not also stuck', () => {
   expect(facts).toMatchObject({ kinds: ['lost'], stuck: undefined });
 });
 
+it('a server that works again just within heal.within gets another probe', () => {
+  const keys = { faults: [{ at: '5s', crash: 'server', restart: '100ms' }] };
+  expect(factsOf(making({ '.': 'fails' }, { OUTAGE_S: '29' }), keys).stuck).toBeUndefined();
+  expect(factsOf(making({ '.': 'fails' }, { OUTAGE_S: '33' }), keys).stuck).toBe('probe-unaccepted');
+});
+
 it('the ledger has the probes that an unsubscribed client misses', () => {
   const server = making({ '': 'rejects-listeners' }, { OUTAGE_S: '999' });
   const { stuck, ledger } = factsOf(server, { faults: [{ at: '5s', crash: 'server', restart: '100ms' }] });

@@ -29,8 +29,8 @@ describe('a run whose quorum never returns', () => {
     expect(reasonOf(result)).toMatch(
       / got no message acknowledged or delivered in general within 2s after heal; s1r2 and s1r3 are down since 200ms; /,
     );
-    // The probes and the final read each wait for `heal.within`.
-    expect(result.virtualUs).toBeLessThan(5_000_000);
+    // The probes and the final read each wait for `heal.within`, and the last probes a quarter more.
+    expect(result.virtualUs).toBeLessThan(5_500_000);
     expect(outcome(`faults: [${loss}]`)).toMatchObject({
       verdict: 'failed',
       findings: [{ kind: 'stuck', waiver: null }],
