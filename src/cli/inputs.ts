@@ -56,7 +56,8 @@ export function findScenarioFiles(given: readonly string[]): ScenarioFiles {
     } else if (kind === 'missing') errors.push(usageError(path, 'there is no such file or folder', suggestPath(path)));
     else if (kind !== 'folder') files.push(path);
     else {
-      const within = filesIn(path);
+      // The folder `failures` may be the artifact of a stranger's build.
+      const within = filesIn(path).filter((file) => !relative(path, file).split(sep).includes('failures'));
       const scenarios = within.filter(isScenario);
       const ownRegressions = within.filter(isRegression);
       files.push(...scenarios);

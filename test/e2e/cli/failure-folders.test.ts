@@ -149,6 +149,12 @@ describe('the code that a failure file names', () => {
     expect(() => replay(loadFailure(path('failures/x.json')))).toThrow(/outside the project|folder of failure files/);
   });
 
+  it('is not found by a search of the whole project', async () => {
+    const { command } = await withCodeIn('failures');
+    const { out } = await command('run', '.', '--json');
+    expect(JSON.parse(out).scenarios).toHaveLength(1);
+  });
+
   it.skipIf(isWindows)('is not reached through a link', async () => {
     const { write, path, failure, expectRefusal } = await withCodeIn('failures');
     // This link leads to the user's scenario, whose protocol would then be the one beside the link.
