@@ -18,6 +18,7 @@ export function weakerClaims(old: Scenario, now: Scenario): readonly string[] {
     parts.length === 0 ? [] : [`${subject}: ${parts.join(', ')}`];
   return [
     ...phrase('the guarantees', weakerGuarantees(old.guarantees, now.guarantees)),
+    ...phrase('the rooms', droppedReceivers(old, now)),
     ...phrase('the fault model', weakerModel(old.model, now.model)),
     ...phrase(
       'chaos',
@@ -46,6 +47,17 @@ function faultNamesOf(scenario: Scenario): readonly string[] {
     ...randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm > 0 ? `random ${name}` : [])),
     ...(hasWrongClocks(scenario) ? ['wrong clocks'] : []),
   ];
+}
+
+/** Only members must get a room's messages. */
+function droppedReceivers(old: Scenario, now: Scenario): readonly string[] {
+  return old.topology.rooms.flatMap(({ name, members }) => {
+    const room = now.topology.rooms.find((each) => each.name === name);
+    if (room === undefined) return `no ${name}`;
+    const remaining = new Set(room.members);
+    const { length } = members.filter((member) => !remaining.has(member));
+    return length === 0 ? [] : `${name} without ${length} of its members`;
+  });
 }
 
 function expectedBy({ expect }: Scenario): readonly string[] {

@@ -31,6 +31,11 @@ describe('weaker claims', () => {
     ['', 'model: { faulty: minority }', 'the fault model: faulty all to minority'],
     ['model: { lost: { of: [web] } }', '', 'the fault model: fewer servers may be lost'],
     ['chaos: [network, power-loss]', 'chaos: [network]', 'chaos: no power-loss'],
+    [
+      'topology: { rooms: [general, random] }',
+      'topology: { rooms: { general: { members: [c1] } } }',
+      'the rooms: general without 1 of its members, no random',
+    ],
     ['', 'expect: lost', 'the verdict: it now expects lost'],
     ['expect: lost', 'expect: { violated: [lost, duplicated] }', 'the verdict: it now expects duplicated'],
     [
