@@ -131,6 +131,6 @@ export function endOf(graph: HopGraph, connection: Connection, endIndex: number)
   const index = Math.min(ownEnd, endAt(acceptor));
   if (index === endIndex) return undefined;
   const isNotice = (each: number) => graph.at(each).what === 'receive' && graph.isAt(graph.at(each).node, opener);
-  const isOverdue = graph.timeOf(endIndex - 1) - graph.timeOf(index) > promptUs;
-  return { index, isUnseen: ownEnd === endIndex && !indices.some(isNotice) && isOverdue };
+  const isLongAfter = graph.timeOf(endIndex - 1) - graph.timeOf(index) > promptUs;
+  return { index, isUnseen: ownEnd === endIndex && !indices.some(isNotice) && isLongAfter };
 }

@@ -222,8 +222,8 @@ export class TcpConnection {
     const unanswered = this.#unanswered++;
     if (timer === 'keep-alive') {
       const { keepAlive } = this.#options;
-      const isOverdue = unanswered > 0 && this.#userTimeLeftUs === 0;
-      if (this.#options.userTimeoutUs ? isOverdue : keepAlive && unanswered >= keepAlive.probes)
+      const hasTimedOut = unanswered > 0 && this.#userTimeLeftUs === 0;
+      if (this.#options.userTimeoutUs ? hasTimedOut : keepAlive && unanswered >= keepAlive.probes)
         this.abort('ETIMEDOUT');
       else this.#sendControl('probe');
     } else if (timer === 'fin-timeout' || unanswered >= maxRetries[this.isOrphan ? 'orphan' : this.state]) {
