@@ -4,14 +4,14 @@
  */
 import { itemAt } from '../../base/lists.ts';
 import type { Host, NodeId, Operation, Process, RoomId } from '../../contract/index.ts';
-import { type Config, maxMissed } from './config.ts';
+import { backoffUs, type Config, maxMissed } from './config.ts';
 import { Cursor } from './cursor.ts';
 import type { Packet, PacketOf, Range } from './packets.ts';
 import { WebRequests } from './web-requests.ts';
 
 export class Client implements Process<Packet> {
   protected readonly host: Host<Packet>;
-  readonly #config: Config;
+  protected readonly config: Config;
   readonly #cursors: ReadonlyMap<RoomId, Cursor>;
   /** Created on first use, because most members of a large room never send. */
   #requests: WebRequests | undefined;
@@ -20,11 +20,12 @@ export class Client implements Process<Packet> {
   #gateway: NodeId;
   /** The boot id of the gateway's process; undefined while disconnected. */
   #gatewayBootId: number | undefined;
+  /** The pings since the last pong that have timed out, at whichever gateway. */
   #missedPings = 0;
 
   constructor(host: Host<Packet>, config: Config, rooms: readonly RoomId[]) {
     this.host = host;
-    this.#config = config;
+    this.config = config;
     this.#cursors = new Map(rooms.map((room) => [room, new Cursor()]));
     this.#gateway = itemAt(config.gateways, host.id % config.gateways.length);
     this.#ping();
@@ -83,6 +84,10 @@ export class Client implements Process<Packet> {
       this.host.observe.delivered(range.room, first + index, itemAt(next, index));
   }
 
+  protected timeoutUs(failures: number): number {
+    return backoffUs(this.host, this.config, failures);
+  }
+
   #receiveRanges(ranges: readonly Range[]): void {
     let hasGap = false;
     for (const range of ranges) {
@@ -98,37 +103,44 @@ export class Client implements Process<Packet> {
     // On a slow network, each pong may arrive after the client has given up on its sender. So any gateway will do.
     if (this.#gatewayBootId === undefined) this.#gateway = gateway;
     if (gateway !== this.#gateway) return;
+    this.#missedPings = 0;
     this.#setConnection(boot);
-    this.host.setTimer('ping', this.#config.pingUs, () => this.#ping());
+    this.host.setTimer('ping', this.config.pingUs, () => this.#ping());
     this.#receiveRanges(missed);
   }
 
   #ping(): void {
     const cursors = Array.from(this.#cursors, ([room, { position }]) => ({ room, cursor: position }));
     this.host.send(this.#gateway, { kind: 'ping', cursors });
-    this.host.setTimer('ping', this.#config.retryUs, () => {
-      if (++this.#missedPings === maxMissed) this.#failOver();
+    this.host.setTimer('ping', this.timeoutUs(this.#missedPings), () => {
+      if (++this.#missedPings >= maxMissed) this.#failOver();
       this.#ping();
     });
   }
 
+  /**
+   * The first choice is random, so that the members of a dead gateway spread over all others. The further ones follow in
+   * turn, so that the client reaches the last gateway that lives.
+   */
   #failOver(): void {
-    const { gateways } = this.#config;
+    const { gateways } = this.config;
+    const isFirst = this.#missedPings === maxMissed;
+    const skipped = isFirst ? Math.floor(this.host.random('gateway') * (gateways.length - 1)) : 0;
     this.#setConnection(undefined);
-    this.#gateway = itemAt(gateways, (gateways.indexOf(this.#gateway) + 1) % gateways.length);
+    this.#gateway = itemAt(gateways, (gateways.indexOf(this.#gateway) + 1 + skipped) % gateways.length);
   }
 
   #setOnline(isOnline: boolean): void {
     if (isOnline === this.#isOnline) return;
     this.#isOnline = isOnline;
     this.#requests?.setOnline(isOnline);
+    this.#missedPings = 0;
     this.#setConnection(undefined);
     if (isOnline) this.#ping();
     else this.host.clearTimer('ping');
   }
 
   #setConnection(bootId: number | undefined): void {
-    this.#missedPings = 0;
     if (bootId === this.#gatewayBootId) return;
     if (this.#gatewayBootId !== undefined) this.host.observe.disconnected();
     this.#gatewayBootId = bootId;
@@ -136,7 +148,7 @@ export class Client implements Process<Packet> {
   }
 
   #webRequests(): WebRequests {
-    this.#requests ??= new WebRequests(this.host, this.#config, this.#isOnline);
+    this.#requests ??= new WebRequests(this.host, this.config, this.#isOnline);
     return this.#requests;
   }
 }

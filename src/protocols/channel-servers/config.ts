@@ -19,9 +19,15 @@ export const settings = {
   },
   retryUs: {
     ...duration,
-    summary: 'Time after which a client retries a request or a ping.',
+    summary: 'Time after which a client first retries a request or a ping. It doubles with each retry.',
     default: 300_000,
     chaos: { min: 100_000, max: 600_000 },
+  },
+  maxRetryUs: {
+    ...duration,
+    summary: 'Limit of that doubling.',
+    default: 2_000_000,
+    chaos: { min: 600_000, max: 2_000_000 },
   },
   batchUs: {
     ...duration,
@@ -44,6 +50,17 @@ export interface Config extends Timers {
 
 /** A node is suspected after it has missed this many heartbeats or pings in a row. */
 export const maxMissed = 3;
+
+/**
+ * How long a client waits for an answer, after `failures` attempts without one: exponential backoff with "equal jitter"
+ * (Brooker, "Exponential Backoff And Jitter", 2015). The backoff lets an overloaded server catch up, and the jitter
+ * separates the clients that have failed together.
+ */
+export function backoffUs(host: Host<Packet>, { retryUs, maxRetryUs }: Config, failures: number): number {
+  if (failures === 0) return retryUs;
+  const longestUs = Math.min(maxRetryUs, retryUs * 2 ** failures);
+  return Math.max(retryUs, (longestUs * (1 + host.random('jitter'))) / 2);
+}
 
 /** Calls `fire` periodically, for as long as the process runs. */
 export function setHeartbeat(host: Host<Packet>, periodUs: number, fire: () => void): void {

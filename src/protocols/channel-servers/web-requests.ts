@@ -1,11 +1,11 @@
 /**
  * A client's requests to the web tier: posts, and reads of the history. Each is retried, at one web server after the
- * other, until it is answered. A retried message keeps its id, so that the database can recognize it.
+ * other, with backoff, until it is answered. A retried message keeps its id, so that the database can recognize it.
  */
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Host, Message, MessageId, NodeId, Operation, RoomId } from '../../contract/index.ts';
-import type { Config } from './config.ts';
+import { backoffUs, type Config } from './config.ts';
 import { maxItems, type Packet, type PacketOf } from './packets.ts';
 
 export class WebRequests {
@@ -66,12 +66,13 @@ export class WebRequests {
     this.#send(`post.${room}`, { kind: 'post', room, items: outbox.slice(0, maxItems) });
   }
 
-  #send(name: string, packet: Packet, serverIndex = this.#serverIndex): void {
-    const { webServers, retryUs } = this.#config;
+  #send(name: string, packet: Packet, failures = 0, serverIndex = this.#serverIndex): void {
+    const { webServers } = this.#config;
     this.#inFlight.set(name, packet);
     if (!this.#isOnline) return;
     this.#host.send(itemAt(webServers, serverIndex % webServers.length), packet);
-    this.#host.setTimer(name, retryUs, () => this.#send(name, packet, serverIndex + 1));
+    const timeoutUs = backoffUs(this.#host, this.#config, failures);
+    this.#host.setTimer(name, timeoutUs, () => this.#send(name, packet, failures + 1, serverIndex + 1));
   }
 
   #complete(name: string, server: NodeId): void {

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { itemAt } from '../../../src/base/lists.ts';
 import { channelServers } from '../../../src/protocols/channel-servers/index.ts';
 import { Ring } from '../../../src/protocols/channel-servers/ring.ts';
 import { protocolSystem, run, runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { isObservation } from '../../../src/simulator/engine/trace.ts';
 import { optionsOf } from '../../support/run-options.ts';
 import { shipped } from '../../support/shipped.ts';
 
@@ -77,5 +79,35 @@ describe('the large room, with few members', () => {
     expect(runWith('channel-100k', ...slow).findings.map(({ kind }) => kind)).toContain('late');
     const spare = 'faults=[{ at: 800ms, crash: cs2, restart: never }]';
     expect(runWith('channel-100k', ...slow, spare).verdict).toBe('passed');
+  });
+});
+
+describe('the members of a dead gateway', () => {
+  function traceAfter(crashed: string, ...set: string[]) {
+    const fault = `faults=[{ at: 1s, crash: ${crashed} }]`;
+    const scenario = shipped('lost-ack', [fault, ...set]);
+    return traceOf(runWithDetails(optionsOf(protocolSystem(channelServers), scenario), { keepsTrace: true }).details);
+  }
+
+  it('spread over all other gateways', () => {
+    const { entries, nodes } = traceAfter('gw1, restart: 5s', 'topology.clients=200', 'topology.gateways=4');
+    const connections = entries.filter((entry) => isObservation(entry, 'connected')).filter(({ atUs }) => atUs > 1e6);
+    const gateways = new Set(connections.map(({ detail: [gateway] }) => nodes[gateway]?.name));
+    expect(connections).toHaveLength(50);
+    expect(gateways).toEqual(new Set(['gw2', 'gw3', 'gw4']));
+  });
+
+  it('back off up to `maxRetryUs`, each with its own jitter', () => {
+    const { entries, nodes } = traceAfter('gw1, restart: 10s', 'topology.gateways=1');
+    const gapsOf = (client: string) => {
+      const pings = entries.filter(({ what, node }) => what === 'send' && nodes[node]?.name === client);
+      const timesUs = pings.map(({ atUs }) => atUs).filter((atUs) => atUs > 1e6 && atUs < 11e6);
+      return timesUs.slice(1).map((atUs, index) => atUs - itemAt(timesUs, index));
+    };
+    const [first, ...later] = gapsOf('c2');
+    expect(first).toBe(300_000);
+    expect(Math.min(...later.slice(2))).toBeGreaterThanOrEqual(1_000_000);
+    expect(Math.max(...later)).toBeLessThanOrEqual(2_000_000);
+    expect(gapsOf('c3')).not.toEqual(gapsOf('c2'));
   });
 });
