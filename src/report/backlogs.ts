@@ -17,11 +17,10 @@ function describe({ node, capacity, busyUs }: Backlog): string {
   return `${node} was at its capacity of ${formatCount(capacity)} events per second for ${shortDuration(busyUs)}`;
 }
 
-/** Returns one line about the busiest program, or no lines if no program has a `capacity`. */
+/** Says for how long the busiest node was saturated. The line `Latency` has the load of a node that never was. */
 export function capacityLines(backlogs: readonly Backlog[]): string[] {
-  if (backlogs.length === 0) return [];
   const busiest = busiestOf(backlogs);
-  return [busiest === undefined ? 'no program stayed at its capacity' : describe(busiest)];
+  return busiest === undefined ? [] : [describe(busiest)];
 }
 
 /**

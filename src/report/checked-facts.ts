@@ -9,6 +9,7 @@ import type { Counters, RunId } from '../search/totals/counters.ts';
 import { capacityLines } from './backlogs.ts';
 import { checkedLines, gapLines } from './checked-lines.ts';
 import { formatAverage, formatCount, pluralize, shortDuration } from './format.ts';
+import { deadlineLines, hasLatencyFact, latencyFacts, percentilesText } from './latency.ts';
 import { slowestRunLines } from './slowness.ts';
 import { type Fact, fact } from './summary.ts';
 
@@ -18,6 +19,7 @@ export function checkedFacts(counters: Counters, isVerbose: boolean): Fact[] {
   return [
     ...fact('Checked', checkedLines(counters, isVerbose)),
     ...faultFacts(counters, isVerbose),
+    ...latencyFacts(counters),
     ...gapFacts(counters),
     ...warningFacts(counters),
     ...(isVerbose ? verboseFacts(counters) : []),
@@ -89,15 +91,17 @@ export function verboseFacts(counters: Counters): Fact[] {
 /** Counts are summed over the runs, and latencies are those of the slowest run. */
 function exercisedLines(counters: Counters): string[] {
   const { runs, deliveries, latencyUs, busiest, reconnects, virtualUs, events } = counters;
-  const latency = deliveries === 0 ? '' : `, ${latencySummary(latencyUs, runs)}${slowestPlace(counters)}`;
+  const hasPercentiles = runs === 1 && !hasLatencyFact(counters);
+  const latency = deliveries === 0 ? '' : `, ${latencySummary(latencyUs, hasPercentiles)}${slowestPlace(counters)}`;
   const catchUp = `clients caught up after ${pluralize(reconnects.count, 'disconnect')}`;
   return [
     broadcastsText(counters),
     pluralize(deliveries, 'delivery', 'deliveries') + latency,
+    ...deadlineLines(counters),
     packetsText(counters),
     ...outageLines(counters),
     ...capacityLines(busiest ? [busiest.backlog] : []),
-    ...(reconnects.count === 0 ? [] : [`${catchUp}, ${latencySummary(reconnects.catchUpUs, runs)}`]),
+    ...(reconnects.count === 0 ? [] : [`${catchUp}, ${latencySummary(reconnects.catchUpUs, runs === 1)}`]),
     `${shortDuration(virtualUs)} of virtual time, ${pluralize(events, 'event')}`,
   ];
 }
@@ -156,9 +160,9 @@ function crashLines({ runs, crashes }: Counters): string[] {
   return [...lines.slice(0, maxCrashLines), ...rest];
 }
 
-function latencySummary({ p50, p99, max }: Percentiles, runs: number): string {
-  if (runs > 1) return `the slowest after ${shortDuration(max)}`;
-  return `half within ${shortDuration(p50)}, 99% within ${shortDuration(p99)}, all within ${shortDuration(max)}`;
+function latencySummary(latencyUs: Percentiles, hasPercentiles: boolean): string {
+  const slowest = shortDuration(latencyUs.max);
+  return hasPercentiles ? `${percentilesText(latencyUs)}, all within ${slowest}` : `the slowest after ${slowest}`;
 }
 
 /**

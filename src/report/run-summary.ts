@@ -18,6 +18,7 @@ import { blockOf } from './block.ts';
 import { checkedFacts, questionFacts, warningFacts } from './checked-facts.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { pluralize } from './format.ts';
+import { isAboutTime, latencyFacts } from './latency.ts';
 import { type Fact, fact, type Summary } from './summary.ts';
 
 export interface ShownFinding {
@@ -48,13 +49,17 @@ export function runSummary(run: RunResult, parts: RunParts): Summary {
     facts: [
       ...fact('Also', entryNames(unshownFindings(run, shown))),
       ...waivedFacts(run),
-      ...(verdict !== 'failed' || isVerbose ? checkedFacts(counters, isVerbose) : warningFacts(counters)),
+      ...(verdict !== 'failed' || isVerbose ? checkedFacts(counters, isVerbose) : failureFacts(run, counters)),
       ...facts,
       ...questionFacts(run),
     ],
     next,
     verdict: { verdict, subject: scenario, outcome },
   };
+}
+
+function failureFacts({ findings }: Judgement, counters: Counters): Fact[] {
+  return [...(findings.some(isAboutTime) ? latencyFacts(counters) : []), ...warningFacts(counters)];
 }
 
 function figuresOf(run: RunResult): string {

@@ -20,6 +20,7 @@ import {
 } from './entries.ts';
 import { pluralize } from './format.ts';
 import { generatedLines } from './generated-text.ts';
+import { isAboutTime, latencyFacts } from './latency.ts';
 import { untestedModelLines } from './model-text.ts';
 import { inconclusiveTestFacts, planFacts } from './plan-facts.ts';
 import { lacksSmokeTests, nextStepOf, outcomeOf, searchVerdict } from './search-verdict.ts';
@@ -48,7 +49,7 @@ export function searchSummary(report: JudgedReport, options: SearchSummaryOption
     ],
     tables: isVerbose ? planned.map((scenario) => resultTable(scenario, report, out)) : [],
     facts: [
-      ...(report.verdict === 'passed' || isVerbose ? coverageFacts(scenarios, isVerbose) : []),
+      ...(report.verdict === 'passed' || isVerbose ? coverageFacts(scenarios, isVerbose) : slownessFacts(scenarios)),
       ...mergedFacts(scenarios, (scenario) => [
         ...expectedFacts(scenario, inBlocks, scenarios.length === 1 || isVerbose),
         ...waivedFacts(scenario, options),
@@ -101,6 +102,8 @@ function coverageFacts(scenarios: readonly JudgedScenario[], isVerbose: boolean)
   return [
     ...mergedFacts(scenarios, ({ counters }) => fact('Checked', checkedLines(counters, isVerbose))),
     ...(hasFaults ? faultFacts(sumOf(scenarios), isVerbose) : []),
+    // Each scenario has its own figures, so many scenarios would fill the screen.
+    ...(scenarios.length === 1 || isVerbose ? mergedFacts(scenarios, ({ counters }) => latencyFacts(counters)) : []),
     ...mergedFacts(scenarios, (scenario) => [
       ...gapFacts(scenario.counters),
       // A written scenario chooses its own faults.
@@ -112,6 +115,13 @@ function coverageFacts(scenarios: readonly JudgedScenario[], isVerbose: boolean)
       ...verboseFacts(sumOf(group)),
     ]),
   ];
+}
+
+/** The latency and the load help to explain a late message or a stuck system. */
+function slownessFacts(scenarios: readonly JudgedScenario[]): Fact[] {
+  return mergedFacts(scenarios, ({ verdict, entries, counters }) =>
+    verdict === 'failed' && entries.some(isAboutTime) ? latencyFacts(counters) : [],
+  );
 }
 
 const maxNames = 3;

@@ -1,6 +1,5 @@
 /** The result of a run as plain data. */
 
-import { defined } from '../base/assert.ts';
 import { groupBy } from '../base/lists.ts';
 import type { MessageCounts, Persistence, Unchecked } from '../checker/index.ts';
 import { idOfKey, isSameKey } from '../contract/finding-key.ts';
@@ -284,6 +283,11 @@ export interface RunResult extends Judgement {
   readonly outsideModel: readonly string[];
   /** Virtual time from the request for a message to its first delivery at each client; zeros without deliveries. */
   readonly latencyUs: Percentiles;
+  readonly deliveriesByDeadline: DeadlineCounts;
+  /** Null unless a node has a capacity. */
+  readonly busiestNode: BusiestNode | null;
+  /** Null in a search of several runs, which drops it. */
+  readonly series: RunSeries | null;
   /** How often clients were disconnected and missed something, and how long it took them to catch up. */
   readonly reconnects: Percentiles & { readonly count: number };
   /** Whether `chaos` has generated the run's case. */
@@ -348,54 +352,48 @@ export interface Percentiles {
   readonly max: number;
 }
 
-/**
- * Counts non-negative integers in buckets no wider than 1/16 of their value. So the quantiles of millions of latencies
- * need 6.4 kB. The maximum is exact.
- */
-export class Histogram {
-  readonly #buckets = new Float64Array(16 * 50);
-  #total = 0;
-  #max = 0;
-
-  add(value: number): void {
-    const bucket = bucketOf(value);
-    this.#buckets[bucket] = defined(this.#buckets[bucket], 'the bucket of a value') + 1;
-    this.#total++;
-    if (value > this.#max) this.#max = value;
-  }
-
-  get max(): number {
-    return this.#max;
-  }
-
-  /** The upper edge of the bucket with this quantile, in parts per million; 0 if empty. */
-  quantile(ppm: number): number {
-    const rank = Math.ceil((this.#total * ppm) / 1_000_000);
-    const lastBucket = bucketOf(this.#max);
-    let seen = 0;
-    for (let bucket = 0; bucket <= lastBucket; bucket++) {
-      seen += this.#buckets[bucket] ?? 0;
-      if (seen >= rank && seen > 0) return Math.min(this.#max, upperEdgeOf(bucket));
-    }
-    return 0;
-  }
+/** The deliveries of `RunResult.latencyUs`, with those that a fault exempts. Zeros without a deadline. */
+export interface DeadlineCounts {
+  readonly within: number;
+  readonly after: number;
 }
 
-function bucketOf(value: number): number {
-  if (value < 16) return value;
-  let shift = 0;
-  let rest = value;
-  for (; rest >= 2 ** 32; shift++) rest = Math.floor(rest / 2);
-  const more = 27 - Math.clz32(rest);
-  rest >>>= more;
-  shift += more;
-  return 16 * (shift + 1) + (rest - 16);
+export interface BusiestNode {
+  readonly node: string;
+  /** The share of its busiest second in which it worked. The seconds are those of virtual time: 0 to 1, 1 to 2, etc. */
+  readonly busyPpm: number;
 }
 
-function upperEdgeOf(bucket: number): number {
-  if (bucket < 16) return bucket;
-  const shift = Math.floor(bucket / 16) - 1;
-  return (16 + (bucket % 16) + 1) * 2 ** shift - 1;
+/** Counters over time. Each series has at most 256 steps, so a longer run has longer steps. */
+export interface RunSeries {
+  readonly latency: LatencySeries;
+  readonly load: LoadSeries;
+}
+
+export interface LatencySeries {
+  readonly stepUs: number;
+  /** Each point has the deliveries of the messages that were sent in the step from `sentUs` on. None is empty. */
+  readonly points: readonly { readonly sentUs: number; readonly count: number; readonly latencyUs: Percentiles }[];
+}
+
+export interface LoadSeries {
+  readonly stepUs: number;
+  /** The length of the windows in which utilisation is measured. A step has a whole number of them. */
+  readonly windowUs: number;
+  readonly tiers: readonly TierLoad[];
+}
+
+export interface TierLoad {
+  /** A tier, a role or a program. */
+  readonly name: string;
+  readonly nodes: number;
+  /**
+   * - `busy-ppm`, with a capacity: the highest utilisation of any of its nodes, in any window of the step.
+   * - `packets`: the packets that all its nodes sent in the step, plus those that were sent to them.
+   */
+  readonly unit: 'busy-ppm' | 'packets';
+  /** One for each step, from time 0 to the end of the run. */
+  readonly values: readonly number[];
 }
 
 /**

@@ -21,7 +21,7 @@ import { allowedExitsOf, findingsOf } from './facts/findings.ts';
 import { type RunCounts, skippedFaultWarnings, smallClusterWarnings, unmetExpectations } from './facts/unmet.ts';
 import type { ExecutionOptions, RunOptions } from './options.ts';
 import { recordedAttackOf } from './recorded-case.ts';
-import type { FinalReads, Histogram, Percentiles, RunResult } from './result.ts';
+import type { FinalReads, RunResult } from './result.ts';
 import { maskedResult, maskingErrors } from './secrets.ts';
 import { SetupError } from './setup/layout.ts';
 
@@ -75,7 +75,7 @@ export function runUnderDebugger(options: RunOptions): string {
 function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { code, mutant } = options.system;
   const { end, simulator, checker, phases, statistics, reconnectTimes, damage, system, scenario } = execution;
-  const { broadcasts, outcomes, latenciesUs, sometimesCounts } = statistics;
+  const { broadcasts, outcomes, sometimesCounts } = statistics;
   const { sent, heartbeats } = execution.packets;
   const deliveries = checker.messages.deliveryCount;
   const faults = simulator.counters.all;
@@ -114,7 +114,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     guarantees: scenario.guarantees,
     model: scenario.model,
     ...reliableNodesOf(execution),
-    deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
+    deliveryDeadlineUs: execution.latencies.deadlineUs,
     persistence,
     backlogs: phases.backlogs,
     ...diagnosisOf(execution, findings, judgement.verdict === 'passed' && findings.length === 0),
@@ -135,8 +135,8 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     sometimes: sometimesCounts,
     unreachedCoveragePoints: coveragePoints.filter((name) => !sometimesCounts.has(name)),
     outsideModel: damage?.exceededBy ?? [],
-    latencyUs: quantilesOf(latenciesUs),
-    reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },
+    ...latencyAndLoadOf(execution),
+    reconnects: { count: reconnectTimes.count, ...reconnectTimes.durationsUs.percentiles },
     skippedChecks: checker.skippedChecks,
     isDrawn: scenario.isDrawn === true,
     notes: [],
@@ -265,8 +265,14 @@ function rejectBrokenClient({ verdict, findings, questions, stuck, crashes }: Ru
   );
 }
 
-function quantilesOf(durations: Histogram): Percentiles {
-  return { p50: durations.quantile(500_000), p99: durations.quantile(990_000), max: durations.max };
+function latencyAndLoadOf({ latencies, loads, simulator }: Execution) {
+  const { busiestNode, series: load } = loads.measure(simulator.nowUs);
+  return {
+    latencyUs: latencies.percentiles(),
+    deliveriesByDeadline: latencies.byDeadline,
+    busiestNode,
+    series: { latency: latencies.series(), load },
+  };
 }
 
 function limitReached({ end, simulator, checker, scenario: { limits } }: Execution): ReachedLimit | null {

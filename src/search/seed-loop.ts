@@ -52,6 +52,8 @@ export interface SeedLoopOptions {
   /** The values of `--test`. */
   readonly tests?: readonly string[] | undefined;
   readonly stopOnFirst: boolean;
+  /** Whether the report gets the counters over time. Only for a search with one run of each scenario. */
+  readonly keepsSeries?: boolean;
   /** Once this deadline is interrupted, no more runs start. */
   readonly deadline: Deadline;
   readonly listener: SeedListener;
@@ -186,6 +188,7 @@ export class SeedLoop {
       timeoutMs: this.timeoutMsOf(request),
       seen: entries.map(({ key, faults, waiver, run }) => ({ key, faults, waiver, run })),
       reportsMilestones: isFirstScenario && request.beginsPlan === true,
+      keepsSeries: this.#options.keepsSeries === true && !suite.isRegression,
       isLastIfFailed: stopOnFirst && job.isOwn && base === null,
     };
     listener.onRunStart?.(request, suite);

@@ -56,6 +56,7 @@ export { type ExecEnd, type ExecRequest, type Machine, type MachineHost, OutOfRe
 export type { SimNode } from './nodes/node.ts';
 export type { Box, PageControl, Screen, Sighting, WantedMessage } from './nodes/page.ts';
 export type { ProgramStatus } from './nodes/program-status.ts';
+export type { BusyTimeListener } from './nodes/service-queue.ts';
 export type { ProgramNodeSpec, SimNodeSpec } from './nodes/spec.ts';
 export { isPlaceholder, isStateRecord, omittedKey, placeholder } from './nodes/state-snapshot.ts';
 export { describeFullMemory } from './sandbox/memory-limit.ts';

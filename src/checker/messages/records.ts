@@ -67,7 +67,7 @@ export interface MessageCheckerOptions {
   /** Maps each device of a user to the same value. By default, each client is a user of its own. */
   readonly userOf?: ((node: NodeId) => NodeId | undefined) | undefined;
   /** Called for each first delivery to a member, except for probe messages and old messages that a new member loads. */
-  readonly onLatency?: ((latencyUs: number) => void) | undefined;
+  readonly onLatency?: ((latencyUs: number, sentUs: number) => void) | undefined;
   /** Set to false to turn off the run-length encoding of deliveries. The findings are the same. Default: true. */
   readonly isCompressed?: boolean;
   nameOfNode(node: NodeId): string;

@@ -83,12 +83,14 @@ async function runAndReport(
   );
   const only = plan.runCount === 1 ? plan.scenarios[0] : undefined;
   if (given.skippedNote !== undefined && !json) terminal.log(given.skippedNote);
+  const hasSeveralSeeds = plan.scenarios.some(({ runs }) => runs.length > 1);
   let result: RunResult | undefined;
   const report = await searchOutput.search(plan, {
     ...defaultOptions,
     shrinkRuns: 0,
     // The determinism check repeats a sample of the runs. The lowest rate, 1 per million, repeats only the first run.
-    selfCheckPpm: plan.scenarios.some(({ runs }) => runs.length > 1) ? 1 : 0,
+    selfCheckPpm: hasSeveralSeeds ? 1 : 0,
+    keepsSeries: !hasSeveralSeeds,
     // No timeout, so that the user can examine a seed that timed out in `tutti explore`.
     timeoutMs: Number.POSITIVE_INFINITY,
     deadline,

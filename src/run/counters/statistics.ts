@@ -10,7 +10,8 @@ import {
   type Property,
   type RoomId,
 } from '../../contract/index.ts';
-import { type ChangeCounts, Histogram } from '../result.ts';
+import type { ChangeCounts } from '../result.ts';
+import { Histogram } from './histogram.ts';
 
 /** Counts the acknowledged edits, deletions and kicks. */
 export class ChangeLog implements Property {
@@ -33,16 +34,11 @@ export class ChangeLog implements Property {
   }
 }
 
-/** Counts messages, outcomes and latencies. The probe messages that test recovery are counted only in `probes`. */
+/** Counts messages and outcomes. The probe messages that test recovery are counted only in `probes`. */
 export class Statistics implements Property {
   broadcasts = 0;
   probes = 0;
   readonly outcomes = { acknowledged: 0, rejected: 0, unknown: 0 };
-  /**
-   * The latency of each message's first delivery to each client. Later deliveries are ignored, because a client that
-   * restarts may get the whole history again.
-   */
-  readonly latenciesUs = new Histogram();
   /** How often the protocol reached each coverage point. */
   readonly sometimesCounts = new Map<string, number>();
   /** The longest time for which the workload kept a client disconnected. */

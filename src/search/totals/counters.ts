@@ -13,6 +13,7 @@ import {
   questionSchema,
   questionsSchema,
   runSchema,
+  seriesSchema,
   unmetSchema,
   usageSchema,
 } from './schemas.ts';
@@ -135,6 +136,13 @@ const counters = fields({
   sometimes: byName(sum),
   unreached: intersection,
   latencyUs: percentiles,
+  deliveriesByDeadline: fields({ within: sum, after: sum }),
+  busiestNode: first(
+    runSchema.extend({ node: z.string(), busyPpm: countSchema.describe('the utilisation in its busiest second') }),
+    (one, other) => other.busyPpm - one.busyPpm || byJob(one, other),
+  ),
+  /** Null unless `tutti run` has made only one run of the scenario. */
+  series: first(runSchema.extend(seriesSchema.shape), byJob),
   reconnects: fields({ count: sum, catchUpUs: percentiles }),
   slowestDelivery: longestWait,
   longestOutage: longestWait,

@@ -67,6 +67,26 @@ export const backlogSchema = z.object({
   samples: z.array(backlogSampleSchema).readonly(),
 });
 
+const latencyPointSchema = z.object({
+  sentUs: countSchema.describe('the start of the step in which the messages were sent'),
+  count: countSchema.describe('their first deliveries'),
+  latencyUs: z.object({ p50: countSchema, p99: countSchema, max: countSchema }),
+});
+
+const tierLoadSchema = z.object({
+  name: z.string().describe('a tier, a role or a program'),
+  nodes: countSchema,
+  unit: z
+    .enum(['busy-ppm', 'packets'])
+    .describe('with a capacity, the highest utilisation of a node in a window; else the packets from and to the tier'),
+  values: z.array(countSchema).readonly().describe('one for each step, from time 0 on'),
+});
+
+export const seriesSchema = z.object({
+  latency: z.object({ stepUs: countSchema, points: z.array(latencyPointSchema).readonly() }),
+  load: z.object({ stepUs: countSchema, windowUs: countSchema, tiers: z.array(tierLoadSchema).readonly() }),
+});
+
 const programUsageSchema = z.object({
   program: z.string(),
   cpuMs: z.number(),

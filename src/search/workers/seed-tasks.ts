@@ -29,6 +29,8 @@ interface RunTask extends RunRequest {
   readonly isLastIfFailed?: boolean;
   /** Whether to send a progress notice at each milestone of the run. */
   readonly reportsMilestones?: boolean;
+  /** Whether the result keeps its counters over time. */
+  readonly keepsSeries?: boolean;
   readonly toolVersion: string;
   /** The entries so far. The reply has only those that change this list. */
   readonly seen: readonly EntryHead[];
@@ -110,7 +112,7 @@ function run(task: RunTask, suite: LoadedSuite, hooks: TaskHooks, limit: TimeLim
   const ran =
     'failureFile' in suite ? runRegression(suite, task.jobIndex, options) : runSeed(task, suite.prepared, options);
   const { allowedExits, details } = ran;
-  const result = { ...ran.result, planned };
+  const result = { ...ran.result, planned, series: task.keepsSeries ? ran.result.series : null };
   const { trace, filesRead } = details;
   const entries = findingsToRecord(findingsToCount(ran), runIdOf(task), seen).map((head) => {
     // This report lasts until the entry is described, or for good after an interrupt.

@@ -5,7 +5,7 @@ import type { TabFault } from '../tab-faults.ts';
 import type { NodeClock } from './clock.ts';
 import type { Machine } from './machine.ts';
 import type { RunQueue } from './run-queue.ts';
-import { ServiceQueue } from './service-queue.ts';
+import { type BusyTimeListener, ServiceQueue } from './service-queue.ts';
 import type { SimNodeSpec } from './spec.ts';
 import type { ProcessTimers } from './timers.ts';
 
@@ -60,6 +60,7 @@ export class SimNode {
   work: ServiceQueue | undefined;
   /** Paces the network reads of a program with a capacity. Unlike a fault, it outlives the process and the heal. */
   capacity: ServiceQueue | undefined;
+  #busyTimeListener: BusyTimeListener | undefined;
 
   constructor(id: NodeId, spec: SimNodeSpec, clock: NodeClock, disk: SimDisk, runsOn?: SimNode) {
     this.id = id;
@@ -92,6 +93,13 @@ export class SimNode {
     if (this.spec.capacity === undefined) return;
     this.capacity = new ServiceQueue();
     this.capacity.costUs = Math.round(1_000_000 / this.spec.capacity);
+    this.capacity.busyTimeListener = this.#busyTimeListener;
+  }
+
+  /** Works before and after the capacity has come into effect. */
+  watchBusyTime(listener: BusyTimeListener): void {
+    this.#busyTimeListener = listener;
+    if (this.capacity !== undefined) this.capacity.busyTimeListener = listener;
   }
 
   handles(kind: OperationKind): boolean {

@@ -1,6 +1,11 @@
 import { assert } from '../../base/assert.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
 
+export interface BusyTimeListener {
+  /** The periods of one queue come in order, do not overlap, and lie in the past. */
+  wasBusy(fromUs: number, toUs: number): void;
+}
+
 /** A FIFO of events that a paused or slow node cannot handle yet. It is stopped, or serves one event at a time. */
 export class ServiceQueue {
   isStopped = false;
@@ -10,10 +15,13 @@ export class ServiceQueue {
   readyUs = 0;
   /** The time of the scheduled wake-up callback; -1 if there is none. */
   wakeUs = -1;
+  busyTimeListener: BusyTimeListener | undefined;
   /** Two integers per event, from `#next` on: `kindAndNode` and `slot`. */
   #waiting: number[] = [];
   #next = 0;
   #busySinceUs = 0;
+  /** The listener knows all busy time before this time. */
+  #reportedUs = 0;
 
   /** Whether events pass at once, so that the queue is not needed. */
   get isPassThrough(): boolean {
@@ -63,8 +71,28 @@ export class ServiceQueue {
   /** Accounts for one unit of work: the next event waits `costUs` longer. */
   charge(nowUs: number): void {
     if (this.costUs === 0) return;
-    if (this.readyUs < nowUs) this.#busySinceUs = nowUs;
+    if (this.readyUs < nowUs) {
+      this.reportBusyTime(nowUs);
+      this.#busySinceUs = nowUs;
+    }
     this.readyUs = Math.max(this.readyUs, nowUs) + this.costUs;
+  }
+
+  /** Drops the work that was charged for the time after now, as a crash does. */
+  cancel(nowUs: number): void {
+    this.readyUs = Math.min(this.readyUs, nowUs);
+  }
+
+  /**
+   * Reports the busy time up to now. Later work is left out, because it may still be cancelled. The queue calls this
+   * only when new work follows a gap, so the listener's owner must call it at the end of the run.
+   */
+  reportBusyTime(nowUs: number): void {
+    const fromUs = Math.max(this.#busySinceUs, this.#reportedUs);
+    const toUs = Math.min(this.readyUs, nowUs);
+    if (fromUs >= toUs) return;
+    this.#reportedUs = toUs;
+    this.busyTimeListener?.wasBusy(fromUs, toUs);
   }
 
   /** Since then each unit of work has followed the one before without a gap. Undefined if the queue is idle. */

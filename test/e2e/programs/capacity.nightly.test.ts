@@ -32,6 +32,12 @@ describe('a small capacity', () => {
     expect(outcomeOf(run)).toBe('late');
     expect(run.faults.size).toBe(0);
     expect(reportText(run)).toContain('events waiting for server');
+    expect(run.busiestNode).toEqual({ node: 'server', busyPpm: 1_000_000 });
+    expect(run.series?.load.tiers).toMatchObject([
+      { name: 'server', unit: 'busy-ppm' },
+      { name: 'client', unit: 'packets' },
+    ]);
+    expect(reportText(run)).toContain('the busiest node is server, at 100%');
   });
 
   it.each([

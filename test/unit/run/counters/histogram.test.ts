@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Histogram } from '../../../../src/run/result.ts';
+import { Histogram } from '../../../../src/run/counters/histogram.ts';
 
 describe('Histogram', () => {
   it('has no quantiles while it is empty', () => {

@@ -1,0 +1,150 @@
+/**
+ * Measures the load of each tier, role or program over time: the utilisation of its busiest node if it has a capacity,
+ * and otherwise its packets. A node needs a few numbers, whatever the length of the run.
+ */
+import { groupBy } from '../../base/lists.ts';
+import { groupOf } from '../../contract/groups.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { BusyTimeListener, SimNode, Simulator } from '../../simulator/index.ts';
+import type { BusiestNode, LoadSeries } from '../result.ts';
+import { TimeBuckets } from './time-buckets.ts';
+
+const secondUs = 1_000_000;
+/** Three doublings make it one second. */
+const firstStepUs = 125_000;
+
+/** A bucket has one number for each tier. */
+type TierBuckets = TimeBuckets<number[]>;
+
+export class TierLoads {
+  readonly #tiers: readonly (readonly [SimNode, ...SimNode[]])[];
+  /** By node id. The fresh clients of the final reads count for no tier, so they get the index after the last. */
+  readonly #tierIndexes: Uint32Array;
+  readonly #packets: TierBuckets;
+  /** The longest busy time of a node in a window of `firstStepUs`. */
+  readonly #shortPeaks: TierBuckets;
+  /** The same in a second. A long run reports these, because nearly all of its buckets contain a short burst. */
+  readonly #secondPeaks: TierBuckets;
+  readonly #meters: NodeMeter[] = [];
+
+  constructor({ nodes, participants }: Pick<Simulator, 'nodes' | 'participants'>) {
+    this.#tiers = groupBy(participants, ({ spec }) => groupOf(spec));
+    const { length } = this.#tiers;
+    this.#tierIndexes = new Uint32Array(nodes.length).fill(length);
+    this.#packets = tierBuckets(length + 1, (one, other) => one + other);
+    this.#shortPeaks = tierBuckets(length, Math.max);
+    this.#secondPeaks = tierBuckets(length, Math.max);
+    this.#tiers.forEach((members, tierIndex) => {
+      for (const node of members) this.#watch(node, tierIndex);
+    });
+  }
+
+  onSend(from: NodeId, to: NodeId, nowUs: number): void {
+    if (from === to) return;
+    const counts = this.#packets.at(nowUs);
+    const sender = this.#tierIndexes[from] ?? 0;
+    const receiver = this.#tierIndexes[to] ?? 0;
+    counts[sender] = (counts[sender] ?? 0) + 1;
+    counts[receiver] = (counts[receiver] ?? 0) + 1;
+  }
+
+  /** Work that is due after `endUs` does not count. */
+  measure(endUs: number): { readonly busiestNode: BusiestNode | null; readonly series: LoadSeries } {
+    for (const { node } of this.#meters) node.capacity?.reportBusyTime(endUs);
+    // All buckets get the same width and number.
+    for (const buckets of [this.#packets, this.#shortPeaks, this.#secondPeaks]) buckets.at(endUs);
+    const { stepUs } = this.#packets;
+    const windowUs = stepUs < secondUs ? firstStepUs : secondUs;
+    const tiers = this.#tiers.map((members, tierIndex) => {
+      const tier = { name: groupOf(members[0].spec), nodes: members.length };
+      if (members.every(({ spec }) => spec.capacity === undefined))
+        return { ...tier, unit: 'packets', values: valuesOf(this.#packets, tierIndex) } as const;
+      const peaksUs = valuesOf(windowUs === secondUs ? this.#secondPeaks : this.#shortPeaks, tierIndex);
+      return { ...tier, unit: 'busy-ppm', values: peaksUs.map((busyUs) => busyUs * (secondUs / windowUs)) } as const;
+    });
+    return { busiestNode: this.#busiestNode(), series: { stepUs, windowUs, tiers } };
+  }
+
+  #watch(node: SimNode, tierIndex: number): void {
+    this.#tierIndexes[node.id] = tierIndex;
+    if (node.spec.capacity === undefined) return;
+    const meter = new NodeMeter(
+      node,
+      new BusyWindow(firstStepUs, this.#shortPeaks, tierIndex),
+      new BusyWindow(secondUs, this.#secondPeaks, tierIndex),
+    );
+    node.watchBusyTime(meter);
+    this.#meters.push(meter);
+  }
+
+  /** If several nodes are saturated, the one with the most work in the whole run explains most. */
+  #busiestNode(): BusiestNode | null {
+    const [busiest] = this.#meters.toSorted(
+      (one, other) => other.second.peakUs - one.second.peakUs || other.totalUs - one.totalUs,
+    );
+    // The microseconds of a second are its parts per million.
+    return busiest === undefined ? null : { node: busiest.node.name, busyPpm: busiest.second.peakUs };
+  }
+}
+
+class NodeMeter implements BusyTimeListener {
+  readonly node: SimNode;
+  readonly second: BusyWindow;
+  totalUs = 0;
+  readonly #short: BusyWindow;
+
+  constructor(node: SimNode, short: BusyWindow, second: BusyWindow) {
+    this.node = node;
+    this.#short = short;
+    this.second = second;
+  }
+
+  wasBusy(fromUs: number, toUs: number): void {
+    this.totalUs += toUs - fromUs;
+    this.#short.add(fromUs, toUs);
+    this.second.add(fromUs, toUs);
+  }
+}
+
+/** Sums the busy time of one node in consecutive windows, and raises its tier's peaks. It keeps only the latest window. */
+class BusyWindow {
+  /** The longest busy time in any window so far. */
+  peakUs = 0;
+  readonly #lengthUs: number;
+  readonly #peaks: TierBuckets;
+  readonly #tierIndex: number;
+  #endUs = 0;
+  #busyUs = 0;
+
+  constructor(lengthUs: number, peaks: TierBuckets, tierIndex: number) {
+    this.#lengthUs = lengthUs;
+    this.#peaks = peaks;
+    this.#tierIndex = tierIndex;
+  }
+
+  add(fromUs: number, toUs: number): void {
+    for (let atUs = fromUs; atUs < toUs; atUs = this.#endUs) {
+      if (atUs >= this.#endUs) {
+        this.#endUs = (Math.floor(atUs / this.#lengthUs) + 1) * this.#lengthUs;
+        this.#busyUs = 0;
+      }
+      this.#busyUs += Math.min(toUs, this.#endUs) - atUs;
+      this.peakUs = Math.max(this.peakUs, this.#busyUs);
+      const peaksUs = this.#peaks.at(this.#endUs - this.#lengthUs);
+      peaksUs[this.#tierIndex] = Math.max(peaksUs[this.#tierIndex] ?? 0, this.#busyUs);
+    }
+  }
+}
+
+function tierBuckets(length: number, combine: (one: number, other: number) => number): TierBuckets {
+  return new TimeBuckets(firstStepUs, {
+    create: () => new Array<number>(length).fill(0),
+    merge(target, other) {
+      for (let index = 0; index < length; index++) target[index] = combine(target[index] ?? 0, other[index] ?? 0);
+    },
+  });
+}
+
+function valuesOf({ buckets }: TierBuckets, tierIndex: number): number[] {
+  return buckets.map((bucket) => bucket?.[tierIndex] ?? 0);
+}
