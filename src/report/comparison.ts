@@ -1,4 +1,5 @@
 /** The result of `tutti compare`: as the JSON of `--json`, and as a table that is made from that JSON. */
+import { groupBy } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { type Claim, claimsByGuarantee } from '../judge/claims.ts';
 import { isCoverageGap } from '../judge/verdict.ts';
@@ -6,7 +7,7 @@ import type { RunResult } from '../run/index.ts';
 import type { ModelPlan } from '../scenario/model.ts';
 import type { Cell, ComparisonRow, ModelResult } from '../search/compare/index.ts';
 import { messageDelay } from '../search/compare/scenarios.ts';
-import type { UntestedFailure } from '../search/compare/untested-failures.ts';
+import { sparedNodesOf, type UntestedFailure } from '../search/compare/untested-failures.ts';
 import type { Failure } from '../search/failures/failure.ts';
 import { commandLine } from './command.ts';
 import { type Colors, formatAverage, pluralize, shortDuration } from './format.ts';
@@ -23,6 +24,8 @@ interface FailureJson {
 interface CellJson extends Partial<FailureJson> {
   readonly verdict: Cell['verdict'] | 'untested';
   readonly remedy?: string;
+  /** Set if the claim has passed, but these nodes never had the model's failure. */
+  readonly spared?: readonly string[];
 }
 
 interface ModelJson {
@@ -43,7 +46,7 @@ interface CostsJson {
 export interface ProtocolJson {
   readonly protocol: string;
   readonly ownModel: ModelPlan;
-  /** The failures that no run had, under any model. */
+  /** The failures that no run had, although a model has them. */
   readonly untestedFailures: readonly UntestedFailure[];
   /** The protocol's packet counts and latency, measured in a run without faults. Null if that run did not pass. */
   readonly costs: CostsJson | null;
@@ -59,7 +62,7 @@ export function comparisonJson(rows: readonly ComparisonRow[], save: SaveFailure
     ownModel,
     untestedFailures,
     costs: costs === undefined ? null : costsJson(costs),
-    models: models.map((result) => modelJson(protocol, result, save)),
+    models: models.map((result) => modelJson(protocol, result, sparedNodesOf(untestedFailures, result.model), save)),
   }));
 }
 
@@ -72,7 +75,12 @@ function costsJson({ bounds, packets, latencyUs }: RunResult): CostsJson {
   };
 }
 
-function modelJson(protocol: string, { cells, otherFailures, ...result }: ModelResult, save: SaveFailure): ModelJson {
+function modelJson(
+  protocol: string,
+  { cells, otherFailures, ...result }: ModelResult,
+  spared: readonly string[],
+  save: SaveFailure,
+): ModelJson {
   const failureJson = (column: string, failure: Failure) => ({
     reason: failure.finding.description,
     file: save(`${protocol}.${result.name}.${column}.json`, failure),
@@ -80,7 +88,7 @@ function modelJson(protocol: string, { cells, otherFailures, ...result }: ModelR
   const cellJson = (claim: Claim, { verdict, questions, failure }: Cell): CellJson => {
     if (failure !== undefined) return { verdict, ...failureJson(claim, failure) };
     const question = questions.find((each) => !isCoverageGap(each)) ?? questions[0];
-    if (question === undefined) return { verdict };
+    if (question === undefined) return spared.length > 0 ? { verdict, spared } : { verdict };
     return {
       verdict: isCoverageGap(question) ? 'untested' : verdict,
       reason: question.reason,
@@ -114,6 +122,7 @@ export function comparisonText(rows: readonly ProtocolJson[], seeds: number, col
     ...fact('Never met', rows.flatMap(untestedFailureLines), 'warning'),
     ...fact('Marks', [
       meanings,
+      ...(rows.some(hasSparingPass) ? ['✓* passed, but the nodes under Never met were spared that failure'] : []),
       'a ✓ means that the sampled runs passed, and is no proof; tutti explore searches further',
       'each cell has one mark for each model:',
       ...models,
@@ -132,22 +141,31 @@ export function comparisonText(rows: readonly ProtocolJson[], seeds: number, col
   return [...tableLines(rows, colors), '', ...factLines(facts, colors)].join('\n');
 }
 
-/** The width of three verdict marks separated by spaces. */
-const cellWidth = 5;
+function hasSparingPass({ models }: ProtocolJson): boolean {
+  return models.some(({ claims }) => Object.values(claims).some(({ spared }) => spared !== undefined));
+}
+
+/** Each mark takes two columns: a space or an asterisk follows it. */
+function markText(cell: CellJson | undefined, colors: Colors): string {
+  const { mark, color } = marks[cell?.verdict ?? 'inconclusive'];
+  return cell?.spared === undefined ? `${colors[color](mark)} ` : colors.warn(`${mark}*`);
+}
 
 function tableLines(rows: readonly ProtocolJson[], colors: Colors): readonly string[] {
   const nameWidth = Math.max(...rows.map(({ protocol }) => protocol.length));
   const groups = Object.entries<readonly Claim[]>(claimsByGuarantee);
+  // Each cell and each title includes the two columns that separate it from the next.
   const lineOf = (name: string, cells: readonly string[], costs: readonly string[]) =>
-    [name.padEnd(nameWidth), ...cells, ...costs.map((text) => text.padStart(9))].join('  ').trimEnd();
-  const titles = groups.map(([guarantee, claims]) => guarantee.padEnd(claims.join('  ').length));
-  const subtitles = groups.map(([guarantee, claims]) =>
-    claims.length > 1 ? claims.join('  ') : ' '.repeat(guarantee.length),
+    [name.padEnd(nameWidth + 2), ...cells, costs.map((text) => text.padStart(9)).join('  ')].join('').trimEnd();
+  const headingOf = (claims: readonly Claim[]) => claims.map((claim) => `${claim}  `).join('');
+  const titles = groups.map(([guarantee, claims]) => guarantee.padEnd(headingOf(claims).length));
+  const subtitles = groups.map(([, claims]) =>
+    claims.length > 1 ? headingOf(claims) : ' '.repeat(headingOf(claims).length),
   );
   const body = rows.map(({ protocol, models, costs }) => {
     const cellText = (claim: Claim) => {
-      const styles = models.map(({ claims }) => marks[claims[claim]?.verdict ?? 'inconclusive']);
-      return styles.map(({ mark, color }) => colors[color](mark)).join(' ') + ' '.repeat(claim.length - cellWidth);
+      const padding = ' '.repeat(headingOf([claim]).length - 2 * models.length);
+      return models.map(({ claims }) => markText(claims[claim], colors)).join('') + padding;
     };
     const cells = groups.flatMap(([, claims]) => claims.map(cellText));
     return lineOf(protocol, cells, costsTexts(costs));
@@ -180,9 +198,11 @@ const failurePhrases: Readonly<Record<UntestedFailure['failure'], string>> = {
 };
 
 function untestedFailureLines({ protocol, untestedFailures, models }: ProtocolJson): readonly string[] {
-  const ofNodes = untestedFailures.map(({ nodes, failure, isReliable }) => {
-    const names = nodes.length > 2 ? `any of ${nodes[0]} to ${nodes.at(-1)}` : nodes.join(' or ');
-    return `${failurePhrases[failure]} of ${names}${isReliable ? ', which it assumes to be reliable' : ''}`;
+  const ofNodes = groupBy(untestedFailures, ({ failure, isReliable }) => `${failure} ${isReliable}`).map((tiers) => {
+    const [{ failure, isReliable }] = tiers;
+    const names = tiers.flatMap(({ nodes }) => (nodes.length > 2 ? `any of ${nodes[0]} to ${nodes.at(-1)}` : nodes));
+    const list = [names.slice(0, -1).join(', '), names.at(-1)].filter(Boolean).join(' or ');
+    return `${failurePhrases[failure]} of ${list}${isReliable ? ', which it assumes to be reliable' : ''}`;
   });
   const ofDetector = models
     .filter(({ model }) => model.detector === 'perfect')

@@ -151,7 +151,7 @@ async function runRound(scenarios: readonly ExploredScenario[], options: Compari
 class Trial {
   /** The scenario for the next round. */
   scenario: ExploredScenario;
-  /** One entry for each run. */
+  /** One entry for each run. A permanent crash counts only under crash-stop, because only that mark claims it. */
   readonly failedGroups: FailedGroups[] = [];
   readonly #candidate: Candidate;
   readonly #model: ComparedModel;
@@ -171,7 +171,9 @@ class Trial {
   }
 
   add(round: Round): void {
-    for (const run of round.runs) this.failedGroups.push(run.failedGroups);
+    const isCrashStop = this.#model.failures === 'crash-stop';
+    for (const { failedGroups } of round.runs)
+      this.failedGroups.push(isCrashStop ? failedGroups : { ...failedGroups, stopped: [] });
     const questions = [...round.questions, ...gapsOfModel(this.scenario.prepared, round.runs)];
     for (const claim of claims.filter((each) => !this.#isViolated(each))) {
       const failure = this.#failureAgainst(claim, round);

@@ -5,6 +5,7 @@
 import { groupBy } from '../../base/lists.ts';
 import { coverageGroupOf } from '../../run/facts/failed-groups.ts';
 import type { FailedGroups } from '../../run/result.ts';
+import type { ModelPlan } from '../../scenario/model.ts';
 import type { SimNodeSpec } from '../../simulator/index.ts';
 
 /** A failure that hit none of these nodes. */
@@ -27,6 +28,13 @@ export function untestedFailuresOf(
     if (failure === undefined) return [];
     return { nodes: members.map(({ name }) => name), failure, isReliable: first.isReliable === true };
   });
+}
+
+/** Returns the nodes that never had the failure that defines the model. */
+export function sparedNodesOf(untested: readonly UntestedFailure[], { failures }: ModelPlan): readonly string[] {
+  if (failures === 'none') return [];
+  const own = failures === 'crash-stop' ? 'permanent-crash' : 'restart';
+  return untested.filter(({ failure }) => failure === own || failure === 'crash').flatMap(({ nodes }) => nodes);
 }
 
 function missingFailureOf(group: string, runs: readonly FailedGroups[]): UntestedFailure['failure'] | undefined {

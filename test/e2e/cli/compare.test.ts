@@ -2,7 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Claim } from '../../../src/judge/claims.ts';
-import type { ProtocolJson } from '../../../src/report/comparison.ts';
+import { comparisonText, type ProtocolJson } from '../../../src/report/comparison.ts';
+import { colorsAt } from '../../../src/report/format.ts';
 import { tuttiIn } from '../../support/scenario-folder.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -87,6 +88,21 @@ describe('tutti compare', () => {
     ]);
     expect(protocols[1]?.models.map(({ model }) => model.detector)).toEqual(['none', 'perfect', 'none']);
     expect(verdicts(1, 'uniform')).toEqual(['passed', 'passed', 'failed']);
+  });
+
+  it('marks each tick whose runs have spared a tier, and keeps the columns', async () => {
+    const { protocols } = await compare(temporaryFolder(), 'channel-servers chain-replication zab --seeds 24');
+    const sparedOf = (claim: Claim) => protocols.map(({ models }) => models.map(({ claims }) => claims[claim]?.spared));
+    expect(sparedOf('real-time')).toEqual([
+      [undefined, ['db', 'ring', 'web1', 'web2'], undefined],
+      [undefined, ['master-1'], ['master-1']],
+      [undefined, undefined, undefined],
+    ]);
+    const [, heading = '', ...lines] = comparisonText(protocols, 24, colorsAt(0)).split('\n');
+    const cellsUnder = (claim: Claim) => lines.slice(0, 3).map((row) => row.slice(heading.indexOf(claim)).slice(0, 6));
+    expect(cellsUnder('real-time')).toEqual(['✓ ✓*✓ ', '✓ ✓*✓*', '✓ ✓ ✓ ']);
+    expect(cellsUnder('uniform')).toEqual(['✓ ✓*✓ ', '✓ ✓*✗ ', '✓ ✓ ✓ ']);
+    expect(lines.join('\n')).toContain('channel-servers: a permanent crash of db, ring, web1 or web2');
   });
 
   it('refuses a --set that would replace the three models', async () => {
