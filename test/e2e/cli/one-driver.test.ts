@@ -35,3 +35,13 @@ it('tutti run has the runs and the failure files of tutti explore without shrink
   for (const { file } of ran.entries)
     expect(readFileSync(join(one, file ?? ''), 'utf8')).toBe(readFileSync(join(other, file ?? ''), 'utf8'));
 });
+
+it('only a single run keeps its counters over time', async () => {
+  const folder = temporaryFolder({ 'chat.yaml': 'protocol: chat-server\nworkload: { broadcasts: 6 }\n' });
+  const countersOf = async (...words: string[]) => scenarioOf(await reportOf(folder, ...words)).counters;
+  const { series, deliveries } = await countersOf('run', 'chat.yaml');
+  expect(series?.latency.points.reduce((sum, { count }) => sum + count, 0)).toBe(deliveries);
+  expect(series?.load.tiers.map(({ name }) => name)).toContain('client');
+  expect((await countersOf('run', 'chat.yaml', '--seeds', '2')).series).toBeNull();
+  expect((await countersOf('explore', 'chat.yaml', '--seeds', '2', '--workers', '0')).series).toBeNull();
+});
