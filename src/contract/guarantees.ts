@@ -25,7 +25,10 @@ export type OrderClaim = (typeof guaranteeValues.order)[number];
 
 /** The guarantees that tutti checks, with all defaults filled in. */
 export interface Guarantees {
-  /** `at-least-once` tolerates duplicates. `at-most-once` tolerates losses that a fault can explain. */
+  /**
+   * `at-least-once` tolerates duplicates, so it gives up the guarantee exactly-once. `at-most-once` keeps that
+   * guarantee, but gives up all-or-nothing: it tolerates losses that a fault can explain.
+   */
   readonly delivery: (typeof guaranteeValues.delivery)[number];
   /**
    * The claimed orders, or an empty list if any order is allowed. Invariant: the list is sorted like

@@ -43,7 +43,7 @@ function firstFindingOf(name: Name, { findings, failedChecks }: RunResult): Find
 function isClaimed(name: Name, { order, delivery, to, persisted }: Guarantees): boolean {
   return {
     ordered: order.length > 0,
-    'exactly-once': delivery === 'exactly-once',
+    'exactly-once': delivery !== 'at-least-once',
     'all-or-nothing': delivery !== 'at-most-once' && to !== 'one',
     persisted,
   }[name];

@@ -114,6 +114,11 @@ it('no action changes an earlier event, the workload or the heal, and each saved
   }
 });
 
+it('exactly-once forbids only duplicates, so it holds under at-most-once', () => {
+  const [, exactlyOnce, allOrNothing] = play(starter('best-effort', 'guarantees.delivery=at-most-once')).guarantees;
+  expect([exactlyOnce?.status, allOrNothing?.status]).toEqual(['holds', 'unclaimed']);
+});
+
 describe('a guarantee does not show as holding', () => {
   const statusesOf = (base: BaseRun, ...edits: Edit[]) => play(base, ...edits).guarantees.map(({ status }) => status);
 
