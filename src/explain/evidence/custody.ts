@@ -28,6 +28,7 @@ const maxStays = 3;
 
 export function custodyOf(subject: MessageSubject, nodes: readonly NodeId[]): readonly NodeCustody[] {
   const { graph, finding, path, endIndex } = subject;
+  const mayLackCopies = graph.at(path.sentIndex).event < graph.trace.firstEvent;
   const lines = graph.trace.nodes.flatMap((_, node) => {
     if (graph.isOnlyClient(node) && !nodes.includes(node)) return [];
     const copies = copiesOf(graph, path, node, endIndex);
@@ -35,7 +36,7 @@ export function custodyOf(subject: MessageSubject, nodes: readonly NodeId[]): re
     const isInRows = copies.length === 1 && copies.every((copy) => dataLossOf(graph, copy) !== undefined);
     const stays = [
       ...staysOf(graph, path, node, endIndex).map((stay) => describeStay(graph, stay)),
-      ...(isInRows ? [] : periodsOf(graph, copies)),
+      ...(isInRows ? [] : periodsOf(graph, copies, mayLackCopies)),
     ];
     if (stays.length === 0) return [];
     const shown = stays.length > maxStays ? [...stays.slice(0, maxStays - 1), lastOf(stays)] : stays;
@@ -50,19 +51,19 @@ export function custodyOf(subject: MessageSubject, nodes: readonly NodeId[]): re
 
 /**
  * Describes the first and the last copy. If each copy replaces the one before, as in a rewritten file, and all are
- * synced or none is, they count as one.
+ * synced or none is, they count as one. If the trace lacks the first writes of the message, `mayLackCopies` is true.
  */
-function periodsOf(graph: HopGraph, copies: readonly Copy[]): readonly Period[] {
+function periodsOf(graph: HopGraph, copies: readonly Copy[], mayLackCopies: boolean): readonly Period[] {
   const [first, last] = endsOf(copies);
-  if (first === undefined || last === undefined) return copies.map((copy) => describeCopy(graph, copy));
+  if (first === undefined || last === undefined) return copies.map((copy) => describeCopy(graph, copy, mayLackCopies));
   const isReplaced = (copy: Copy, nth: number) =>
     copy === last || (copy.file === last.file && (copy.endIndex ?? 0) > itemAt(copies, nth + 1).writeIndex);
   const isSyncedAlike = (first.syncIndex === undefined) === (last.syncIndex === undefined);
   const { writeIndex, syncIndex } = first;
   if (copies.every(isReplaced) && isSyncedAlike)
-    return [describeCopy(graph, { ...last, writeIndex, ...(syncIndex !== undefined && { syncIndex }) })];
+    return [describeCopy(graph, { ...last, writeIndex, ...(syncIndex !== undefined && { syncIndex }) }, mayLackCopies)];
   const others = copies.length > 2 ? [{ text: 'in further copies', hasEnded: false }] : [];
-  return [describeCopy(graph, first), ...others, describeCopy(graph, last)];
+  return [describeCopy(graph, first, mayLackCopies), ...others, describeCopy(graph, last)];
 }
 
 /** Whether a server that has read the missing message has stopped since, or has other messages in its files. */
@@ -83,13 +84,13 @@ const endings: Readonly<Record<string, string>> = {
   retire: 'when the node was retired',
 };
 
-function describeCopy(graph: HopGraph, copy: Copy): Period {
+function describeCopy(graph: HopGraph, copy: Copy, mayBeOlder = false): Period {
   const { writeIndex, syncIndex, endIndex } = copy;
   const time = (index: number) => formatTime(graph.timeOf(index));
   const file = fileNameOf(copy.file);
   if (endIndex === writeIndex)
     return { text: `in a write to ${file} that failed at ${time(writeIndex)}`, hasEnded: true };
-  const start = `as bytes in ${file} from ${time(writeIndex)}`;
+  const start = `as bytes in ${file} from ${time(writeIndex)}${mayBeOlder ? ' or earlier' : ''}`;
   const outcome = graph.entries[syncIndex ?? -1]?.detail === undefined ? 'synced' : 'a sync failed';
   const sync = syncIndex === undefined ? 'not synced' : `${outcome} at ${time(syncIndex)}`;
   const lossIndex = dataLossOf(graph, copy);
