@@ -15,4 +15,6 @@ export interface RunFacts
   readonly hasFixedMembers?: boolean | undefined;
   /** The number of the simulator's current event, from 1. */
   event(): number;
+  /** The last time at which a protocol's node had been at its capacity for longer than a deadline; -1 if none ever was. */
+  readonly lastOverloadUs?: (() => number) | undefined;
 }

@@ -111,6 +111,7 @@ export class RunHistory implements Property {
       isCrashStop: facts.model?.failures === 'crash-stop',
       checksLatency: hasLatencyLimit || this.reportsConnections,
       reachableSinceUs: this.reportsConnections ? cluster?.reachableSinceUs.bind(cluster) : undefined,
+      lastOverloadUs: facts.lastOverloadUs,
       latencyLimitUs: deadlines.deliveryUs,
       listsAllFaults: true,
       storesMessages: (node) => !hasReplicas || nodes[node]?.role === 'replica',

@@ -89,7 +89,7 @@ export type StuckCause =
   | 'not-ready'
   // Programs are busy, and nothing gets through.
   | 'loop'
-  // A program stays saturated at its `capacity`.
+  // A node stays saturated at its `capacity`.
   | 'overloaded'
   | 'not-resubscribed'
   | 'cannot-receive'
@@ -115,7 +115,7 @@ export interface Stuck {
 }
 
 /**
- * The longest period in which a program instance was saturated at its `capacity`. It is sampled each second, until the
+ * The longest period in which a node was saturated at its `capacity`. It is sampled each second, until the
  * final reads.
  */
 export interface Backlog {
@@ -129,7 +129,7 @@ export interface Backlog {
 
 export interface BacklogSample {
   readonly atUs: number;
-  /** The number of events queued for the program. */
+  /** The number of events queued for the node. */
   readonly waiting: number;
   /**
    * The number of subscribed clients. This and `unsubscribed` count only clients that have ever reported a
@@ -225,7 +225,7 @@ export interface RunResult extends Judgement {
   readonly unchecked: readonly Unchecked[];
   /** Null unless the run has ended stuck, or a message was stalled. */
   readonly stuck: Stuck | null;
-  /** One for each node with a capacity. */
+  /** For each program, tier or role with a capacity: that of the node which was busy for longest. */
   readonly backlogs: readonly Backlog[];
   /** Likely mistakes in the set-up, even if the run passes. */
   readonly warnings: readonly string[];

@@ -202,7 +202,8 @@ class Outline {
 
   add(entry: TraceEntry): void {
     const { what, name, detail, node, other } = entry;
-    if (what === 'timer' || isPacketEntry(entry) || (what === 'disk' && !isFault(entry))) return;
+    if (what === 'timer' || what === 'departure' || isPacketEntry(entry)) return;
+    if (what === 'disk' && !isFault(entry)) return;
     if (what === 'socket' && name === 'write') this.#addUnread(`${detail.connection} ${node}`, detail.bytes.length);
     else if (what === 'socket' && name === 'read') this.#addUnread(`${detail.connection} ${other}`, -detail.length);
     else if (what === 'operation') this.#keep(detail.kind, entry);

@@ -4,7 +4,7 @@
  * replaced protocol defines are ignored, and listed as such.
  */
 
-import { commandName, findingKinds, type Protocol } from '../contract/index.ts';
+import { commandName, findingKinds, type Protocol, roles } from '../contract/index.ts';
 import { errorAt, maxErrors, type ScenarioError } from './errors.ts';
 import { triggerEventsOf } from './rule-targets.ts';
 import type { Path } from './source.ts';
@@ -62,6 +62,8 @@ export function checkNames(
     if (value !== undefined) settings[name] = value;
   }
   for (const name of source.keysAt(['topology', 'tiers'])) check.checkTier(name);
+  for (const name of source.keysAt(['topology', 'capacity']))
+    check.checkInProtocol(name, ['topology', 'capacity', name], ({ tiers = [] }) => [...tiers, ...roles], 'group');
   const sometimes = (parts.sometimes ?? []).filter((name, index) =>
     check.checkInProtocol(name, ['sometimes', index], ...sometimesName(name)),
   );

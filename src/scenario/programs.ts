@@ -42,9 +42,11 @@ const maxDevices = 10;
 const defaultInstances = 3;
 const minMemoryMb = 64;
 const maxCpus = 64;
-const maxCapacity = 100_000;
 const maxHostNameLength = 64;
 const maxDnsNameLength = 253;
+
+/** Per second. Time has whole microseconds, so a higher capacity would be rounded by more than 5%. */
+export const capacitySchema = count(1, 100_000);
 
 export const stopSignals = [
   'SIGTERM',
@@ -140,7 +142,7 @@ const programSchema = mapping({
     .describe(
       'Memory limit of each instance. Exceeding it ends the run. Default: 512MB of heap with run, and otherwise 2GB.',
     ),
-  capacity: count(1, maxCapacity)
+  capacity: capacitySchema
     .optional()
     .describe(
       'Events per second that each instance handles: new connections, arrivals of data, and closes. Further events wait in a queue. Default: no limit.',

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { itemAt } from '../base/lists.ts';
 import type { RoomSpec } from '../contract/index.ts';
 import { clientNumber, clientSchema, unknownClient } from './clients.ts';
-import type { ProgramPlan } from './programs.ts';
+import { capacitySchema, type ProgramPlan } from './programs.ts';
 import {
   addIssue,
   count,
@@ -127,6 +127,15 @@ export const topologySchema = mapping({
       .prefault({})
       .describe(
         "Number of servers in each of the protocol's tiers, such as { web: 3 }. The protocol has the defaults.",
+      ),
+  ),
+  capacity: onlyFor(
+    'protocols',
+    'use `capacity` of a program',
+    mapOf('tiers or roles', capacitySchema)
+      .optional()
+      .describe(
+        'Packets per second that each node of a tier or role receives or sends, such as { gateway: 20000 }. Further packets wait in a queue. Default: no limit.',
       ),
   ),
   clients: count(0, maxClients)

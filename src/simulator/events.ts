@@ -66,6 +66,8 @@ export const eventKinds = byName({
   tab: event(24, 'tab', { fault: 'node' }),
   /** The failure detector reports a crash to a process. */
   detection: event(25, 'detection'),
+  /** A node with a capacity gets to the next packet that its process has sent. The `send` follows. */
+  departure: event(26, 'departure'),
   send: duringEvent('send'),
   lost: duringEvent('lost', { fault: 'packet' }),
   duplicate: duringEvent('duplicate', { fault: 'packet' }),

@@ -130,7 +130,11 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
 
   send(to: NodeId, packet: AnyPacket): void {
     this.#check('send');
-    if (this.#passCrashPoint('send')) this.#parts.transport.send(this.id, to, packet);
+    const { transport, runner } = this.#parts;
+    const { pacer } = this.#node;
+    if (pacer === undefined) {
+      if (this.#passCrashPoint('send')) transport.send(this.id, to, packet);
+    } else if (!runner.crashPoints.isInterrupted) pacer.send(transport.prepare(to, packet));
   }
 
   /** The kernel of a program outlives the process, so its packets have no crash points. The system calls have them. */

@@ -1,7 +1,7 @@
 /**
  * The availability invariant. While no fault is active, the cluster connects clients and answers their requests in
  * time. After all faults have ended, it answers every request. A request may wait in a queue, so its deadline restarts
- * whenever an earlier request is answered.
+ * whenever an earlier request is answered, unless a node was overloaded meanwhile.
  */
 import {
   allowsMissedMessages,
@@ -200,7 +200,8 @@ class Available implements Property {
     for (const [messageId, { kind, client, room, atUs }] of this.#open) {
       const answeredUs = this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0;
       // `queuedUs` never decreases from one request to the next, so the loop can stop at the first one that is in time.
-      const queuedUs = Math.max(atUs, answeredUs);
+      const hadOverload = (cluster.facts.lastOverloadUs?.() ?? -1) >= atUs;
+      const queuedUs = hadOverload ? atUs : Math.max(atUs, answeredUs);
       if (nowUs() - queuedUs <= deadlines.responseUs) return;
       const waitedUs = nowUs() - Math.max(queuedUs, cluster.log(room).progressedUs, this.#healthySinceUs(client));
       if (kind !== 'broadcast' || waitedUs <= deadlines.responseUs) continue;

@@ -140,14 +140,20 @@ export class LatencyCheck {
   /**
    * Measures the wait from when the message was applied or acknowledged. The timer restarts whenever the client gets
    * another message in the room, so that a client that catches up over a slow link is not reported as late.
+   *
+   * Both rules would hide an overloaded node, whose queue moves all the time, and may lie before the acknowledgement. So
+   * if a node was overloaded during the wait, the wait begins with the send, and no other delivery restarts it.
    */
   #excessSinceDue({ message, receiver: { node, state }, atUs }: Wait): Excess | ExemptionReason | undefined {
-    const { latencyLimitUs } = this.#facts;
+    const { latencyLimitUs, lastOverloadUs } = this.#facts;
     const reachableSinceUs = defined(this.#facts.reachableSinceUs, 'the record of connections');
-    const { appliedUs = never, committedUs = never, room } = message;
-    const dueUs = Math.min(appliedUs, committedUs);
+    const { sender = node, sentUs = never, appliedUs = never, committedUs = never, room } = message;
+    const hadOverload = (lastOverloadUs?.() ?? -1) >= sentUs;
+    const postedUs = hadOverload ? Math.max(sentUs, reachableSinceUs(sender, room.name)) : never;
+    const dueUs = Math.min(postedUs, appliedUs, committedUs);
     if (state !== 'member' || atUs - dueUs <= latencyLimitUs) return undefined;
-    const backlogUs = Math.max(dueUs, defined(room.receiverOf(node), 'the receiver').lastDeliveryUs);
+    const { lastDeliveryUs } = defined(room.receiverOf(node), 'the receiver');
+    const backlogUs = hadOverload ? dueUs : Math.max(dueUs, lastDeliveryUs);
     if (atUs - backlogUs <= latencyLimitUs) return 'delayed';
     const us = atUs - Math.max(backlogUs, reachableSinceUs(node, room.name));
     return us <= latencyLimitUs

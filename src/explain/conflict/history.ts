@@ -48,10 +48,10 @@ function dropUnfinishedStart(history: Transition[]): void {
   if (sizeOf(last?.state) < sizeOf(last?.crash?.state)) history.pop();
 }
 
-/** Returns the packet, timer, request or boot that led to the entry, directly or through a series of disk calls. */
+/** Returns the packet, timer, request or boot that led to the entry, directly or through disk calls and departures. */
 export function originOf(graph: HopGraph, index: number): number {
   let origin = handlerOf(graph, index);
-  while (graph.at(origin).what === 'disk') {
+  while (['disk', 'departure'].includes(graph.at(origin).what)) {
     const { node, cause } = graph.at(origin);
     const earlier = lastEventAt(graph, node, graph.endOf(cause) - 1) ?? origin;
     if (earlier >= origin) break;

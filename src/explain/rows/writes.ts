@@ -21,6 +21,7 @@ export const lossPhrases: Readonly<Record<EntryOf<'lost'>['name'], string>> = {
   cut: 'lost to a partition',
   down: 'lost, because the receiver is down',
   'sender-down': "lost in the sender's crash",
+  unsent: "still queued at the sender's crash",
   'grey-drop': 'dropped by a grey link',
   'tail-drop': 'dropped by a full buffer',
 };

@@ -63,6 +63,8 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `${node} learns that ${nameOf(entry.detail.crashed)} has crashed`;
     case 'timer':
       return `${node}: timer ${entry.name} fires`;
+    case 'departure':
+      return `${node} gets to its next outgoing packet`;
     case 'disk':
       return `${node}: ${describeDiskOperation(entry)}`;
     case 'operation':
@@ -217,6 +219,7 @@ function describeLoss({ name, detail }: EntryOf<'lost'>, from: string, to: strin
   if (name === 'drop') return `the network loses ${packet} to ${to}`;
   if (name === 'cut') return `${packet} is lost to a partition on its way to ${to}`;
   if (name === 'sender-down') return `${packet} to ${to} is lost, because its sender has crashed`;
+  if (name === 'unsent') return `${packet} to ${to} is lost, because it was still queued at its sender's crash`;
   if (name === 'grey-drop') return `the grey link loses ${packet} to ${to}`;
   if (name === 'tail-drop') return `${packet} is dropped, because the buffer of the link to ${to} is full`;
   return `${packet} is lost, because ${to} is down`;

@@ -37,11 +37,11 @@ export class Narrator {
 
   /**
    * Whether a trace entry gets a row. The `send` of a TCP segment gets none, because the socket write is the arrow.
-   * States get none, because they have their own pane.
+   * States get none, because they have their own pane. A departure is shown by its send.
    */
   hasRow(index: number): boolean {
     const { what } = itemAt(this.#graph.entries, index);
-    return what === 'send' ? this.#graph.writtenAt(index) !== undefined : what !== 'state';
+    return what === 'send' ? this.#graph.writtenAt(index) !== undefined : what !== 'state' && what !== 'departure';
   }
 
   rowOf(index: number): Draft {

@@ -1,12 +1,13 @@
 /**
- * Watches the programs that have a `capacity`. It samples their backlogs for the report, and distinguishes a system
+ * Watches the nodes that have a `capacity`. It samples their backlogs for the report, and distinguishes a system
  * that is draining a backlog from one that stays overloaded (a metastable failure: Bronson et al., HotOS 2021):
  *
  * 1. A directory service handles 20 events per second, and 200 users reconnect at once.
  * 2. Most of them time out and retry, while their first requests are still queued.
  * 3. The service now answers only users who have given up. Its backlog grows, although no fault is active.
  */
-import { itemAt } from '../../base/lists.ts';
+import { groupBy, itemAt } from '../../base/lists.ts';
+import { groupOf } from '../../contract/groups.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { SimNode } from '../../simulator/index.ts';
@@ -18,7 +19,7 @@ import { isUnsubscribed } from './probes.ts';
 const sampleIntervalUs = 1_000_000;
 const maxReportedSamples = 5;
 
-/** A program that has not been idle for this long is overloaded. */
+/** A node that has not been idle for this long is overloaded. */
 const minOverloadUs = 10_000_000;
 
 /** Even a growing backlog has small dips, so only a drop by more than this fraction counts as progress. */
@@ -58,7 +59,7 @@ class Decline {
   }
 }
 
-/** A time in which a program was never idle. */
+/** A time in which a node was never idle. */
 interface BusyPeriod {
   readonly startUs: number;
   readonly samples: BacklogSample[];
@@ -90,7 +91,8 @@ export class BacklogWatch {
   }
 
   get backlogs(): readonly Backlog[] {
-    return this.#watched.map(({ node, capacity, longest }) => ({
+    const longestFirst = this.#watched.toSorted((one, other) => lengthUsOf(other.longest) - lengthUsOf(one.longest));
+    return groupBy(longestFirst, ({ node }) => groupOf(node.spec)).map(([{ node, capacity, longest }]) => ({
       node: node.name,
       capacity,
       busyUs: lengthUsOf(longest),
@@ -108,7 +110,7 @@ export class BacklogWatch {
   }
 
   /**
-   * Attributes the symptom to the program that has been overloaded longest. Returns undefined if no program is
+   * Attributes the symptom to the node that has been overloaded longest. Returns undefined if no node is
    * overloaded now.
    */
   explain(symptom: Symptom): Symptom | undefined {
@@ -144,8 +146,8 @@ export class BacklogWatch {
     const { subscribed, unsubscribed } = this.#countClients();
     let hasImproved = this.#absences.add(unsubscribed);
     for (const watched of this.#watched) {
-      const { capacity, machine } = watched.node;
-      const waiting = machine === undefined ? 0 : machine.runQueue.readCount + (machine.kernel.unacceptedCount ?? 0);
+      const { capacity } = watched.node;
+      const waiting = backlogOf(watched.node);
       if (watched.decline.add(waiting)) hasImproved = true;
       const startUs = capacity?.busySinceUs(atUs);
       if (startUs === undefined) continue;
@@ -172,6 +174,11 @@ export class BacklogWatch {
     }
     return { subscribed: all.size - away.size, unsubscribed: away.size };
   }
+}
+
+function backlogOf({ pacer, machine }: SimNode): number {
+  if (machine === undefined) return pacer?.backlog ?? 0;
+  return machine.runQueue.readCount + (machine.kernel.unacceptedCount ?? 0);
 }
 
 function lengthUsOf({ startUs, samples }: BusyPeriod): number {

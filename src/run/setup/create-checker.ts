@@ -45,7 +45,7 @@ export interface CheckerWithReaders {
 }
 
 export interface CheckerHooks extends Pick<CheckerOptions, 'onLatency' | 'onEvent' | 'endsRun' | 'isCompressed'> {
-  readonly clock: Pick<CheckerOptions['facts'], 'nowUs' | 'event'>;
+  readonly clock: Pick<CheckerOptions['facts'], 'nowUs' | 'event' | 'lastOverloadUs'>;
 }
 
 /** Buffers contract violations until the checker exists. */
@@ -102,6 +102,7 @@ export function createChecker(
       hasConsecutivePositions: system.positions !== 'sparse',
       nowUs: clock.nowUs,
       event: clock.event,
+      lastOverloadUs: clock.lastOverloadUs,
     },
     hasLatencyLimit: scenario.deadlines.hasDeliveryDeadline === true,
     recoveryLimitUs: scenario.heal.withinUs,

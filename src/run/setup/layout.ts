@@ -123,6 +123,18 @@ function withPeers(nodes: Layout['nodes'], clients: readonly NodeId[], { rooms }
   });
 }
 
+/** A node gets the capacity of its tier, or else that of its role. As in faults, `server` is any node but a client. */
+export function withCapacities(layout: Layout, capacities: Scenario['topology']['capacity']): Layout {
+  if (capacities === undefined) return layout;
+  const byName = new Map<string | undefined, number>(Object.entries(capacities));
+  const nodes = layout.nodes.map((node) => {
+    const { tier, role } = node;
+    const capacity = byName.get(tier) ?? byName.get(role) ?? (role === 'client' ? undefined : byName.get('server'));
+    return capacity === undefined ? node : { ...node, capacity };
+  });
+  return { ...layout, nodes };
+}
+
 /** @throws SetupError if the protocol lacks a setting or a tier that the case has drawn, or no longer allows its value. */
 export function checkDrawnValues({ settings, topology }: Case, system: SystemUnderTest): void {
   if (system.violationsAtLoad?.length) return;

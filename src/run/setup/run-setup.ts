@@ -25,6 +25,7 @@ import {
   namedMachinesOf,
   nodesByRegionOf,
   SetupError,
+  withCapacities,
 } from './layout.ts';
 import { topologyOf } from './simulator-config.ts';
 
@@ -73,7 +74,8 @@ export function setUpRun(
   checkDrawnValues(given, system);
   checkClients(scenario);
   const topology = topologyOf(scenario, system);
-  const layout = buildNodeLayout(system, topology, scenario.limits.handlerMs, namedMachinesOf(scenario));
+  const ofSystem = buildNodeLayout(system, topology, scenario.limits.handlerMs, namedMachinesOf(scenario));
+  const layout = withCapacities(ofSystem, scenario.topology.capacity);
   const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
   const translate = translateAt && ((id: string, series: string) => translateAt(id, series, nowUs()));
   const overrides = [...given.pins, ...given.faults.flatMap(overridesOf)];

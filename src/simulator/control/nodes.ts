@@ -178,6 +178,7 @@ export class NodeControl {
     assert(isBlank, 'a process boots without the state of the last one');
     const host = new ProcessHost(node, this.#services);
     node.host = host;
+    if (node.spec.capacity !== undefined) this.#serviceQueues.pace(node);
     node.awaitsRecoveryReport = node.incarnation > 1 && this.#services.validator.isAllowed(node.id, 'recoveryEnded');
     this.#runner.run(node, 'boot', '', () => {
       node.process = spec.boot(host);

@@ -52,6 +52,8 @@ export interface SourceFinder {
 export type Happening =
   | Unnamed<PacketStep, AnyPacket>
   | Named<'lost', LossReason | 'down' | 'sender-down', AnyPacket>
+  | (Named<'lost', 'unsent', AnyPacket> & OfEarlierCall)
+  | (Unnamed<'departure'> & OfEarlierCall)
   | Unnamed<'operation', Operation>
   | Observation
   | Output
@@ -84,6 +86,11 @@ type Named<What, Name, Detail = never> = What extends string
   : never;
 
 type WithDetail<Detail> = [Detail] extends [never] ? { readonly detail?: undefined } : { readonly detail: Detail };
+
+interface OfEarlierCall {
+  /** The line that has sent the packet, in an earlier event. */
+  readonly source?: SourceLine | undefined;
+}
 
 type ProcessEnd = { readonly interruption?: Interruption | undefined } & (
   | Named<'crash', ProgramEnding | undefined>
@@ -207,13 +214,18 @@ export interface Tracer {
   record(entry: TraceEntry): void;
 }
 
-/** Adds its line to each entry that a process causes by a call. The log records such an entry during that call. */
+/**
+ * Adds its line to each entry that a process causes by a call. The log records such an entry during that call,
+ * or during the departure of its packet.
+ */
 export function withSources(tracer: Tracer, sources: SourceFinder): Tracer {
+  let departure: TraceEntry | undefined;
   return {
     lastEvent: tracer.lastEvent,
     record(entry) {
+      if (entry.what === 'departure') departure = entry;
       const call = callOf(entry);
-      const source = call && sources.lineOfCall(call);
+      const source = call && (entry.event === departure?.event ? departure.source : sources.lineOfCall(call));
       tracer.record(source === undefined ? entry : { source, ...entry });
     },
   };

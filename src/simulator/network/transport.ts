@@ -7,6 +7,7 @@
  * | process-host.ts | `send`: a process sends the packet while its handler runs |
  * | network/transport.ts | `send`: takes the packet through the steps below |
  * | digest/seal.ts | `seal`: freezes the packet and hashes its content |
+ * | nodes/pacer.ts | `send`: only at a node with a capacity, the packet waits for its turn to leave |
  * | network/packet-fate.ts | `decide`: when the packet arrives, how often, or why it is lost |
  * | random/packet-decisions.ts | `word`, `resolve`: the decisions about the packet |
  * | engine/event-queue.ts | `enqueue`: the packet waits for its time |
@@ -18,12 +19,14 @@ import type { AnyPacket, Codec, NodeId } from '../../contract/index.ts';
 import { Sealer } from '../digest/seal.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent } from '../engine/event-queue.ts';
+import type { SourceFinder } from '../engine/trace.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import type { SimNode } from '../nodes/node.ts';
 import { type Decisions, mix32, uniformBelow } from '../random/index.ts';
 import { CrashedSenders } from './crashed-senders.ts';
 import { FifoLinks } from './fifo-links.ts';
 import type { Clog } from './link-faults.ts';
+import type { OutgoingPacket } from './outgoing-packet.ts';
 import type { Fate, Network } from './packet-fate.ts';
 
 /**
@@ -136,6 +139,7 @@ export class Transport {
   readonly #network: Network;
   readonly #codec: Codec<AnyPacket> | undefined;
   readonly #nodeCount: number;
+  readonly #sources: SourceFinder | undefined;
   #sent = 0;
   /** By kind: how many of its first packets were checked strictly. */
   readonly #strictCounts = new Map<string, number>();
@@ -155,6 +159,7 @@ export class Transport {
     readonly nodeCount: number;
     readonly codec: Codec<AnyPacket> | undefined;
     readonly encodesPackets: boolean;
+    readonly sources: SourceFinder | undefined;
   }) {
     const { codec, encodesPackets, runner } = options;
     this.#queue = options.queue;
@@ -162,6 +167,7 @@ export class Transport {
     this.#runner = runner;
     this.#network = options.network;
     this.#nodeCount = options.nodeCount;
+    this.#sources = options.sources;
     this.crashedSenders = new CrashedSenders(options.network.links, options.decisions);
     this.fifoLinks = options.network.links === 'fifo' ? new FifoLinks(this.inFlight) : undefined;
     this.#codec = codec;
@@ -171,20 +177,59 @@ export class Transport {
 
   /** @throws SealError when the packet is not plain data. */
   send(from: NodeId, to: NodeId, packet: AnyPacket): void {
+    const contentHash = this.#seal(to, packet);
+    this.#route(from, to, packet, this.#encode(packet), contentHash, this.#keyOf(packet));
+  }
+
+  /**
+   * The part of `send` that belongs to the sender's handler. `depart` does the rest, in a later event.
+   *
+   * @throws SealError when the packet is not plain data.
+   */
+  prepare(to: NodeId, packet: AnyPacket): OutgoingPacket {
+    const contentHash = this.#seal(to, packet);
+    const { event: cause, tracer } = this.#log;
+    const source = tracer && this.#sources?.lineOfCall('send');
+    return { to, packet, wirePacket: this.#encode(packet), contentHash, key: this.#keyOf(packet), cause, source };
+  }
+
+  depart(from: NodeId, { to, packet, wirePacket, contentHash, key }: OutgoingPacket): void {
+    this.#route(from, to, packet, wirePacket, contentHash, key);
+  }
+
+  /** Returns the hash of the packet's content. */
+  #seal(to: NodeId, packet: AnyPacket): number {
     // Checks only the id, because reading the node would be a cache miss.
     if (!(to > 0 && to <= this.#nodeCount && Number.isInteger(to))) {
       this.#runner.reject('misused', `sends to node ${to}; there are nodes 1 to ${this.#nodeCount}`);
     }
     const strict = (this.#sent++ & sampleMask) === 0 || this.#isOneOfFirst(packet);
-    const contentHash = strict ? this.sealer.sealStrictly(packet) : this.sealer.seal(packet);
-    const network = this.#network;
-    const wirePacket = this.wire === undefined ? packet : this.wire.encode(packet);
-    if (network.hasBandwidthLimit) network.setPacketSize(wireBytes(wirePacket));
+    return strict ? this.sealer.sealStrictly(packet) : this.sealer.seal(packet);
+  }
+
+  #encode(packet: AnyPacket): AnyPacket {
+    return this.wire === undefined ? packet : this.wire.encode(packet);
+  }
+
+  #keyOf(packet: AnyPacket): string | undefined {
     if (packet !== this.#latestPacket) {
       this.#latestKey = this.#codec?.key?.(packet);
       this.#latestPacket = packet;
     }
-    const fate = network.decide(from, to, packet.kind, this.#latestKey);
+    return this.#latestKey;
+  }
+
+  #route(
+    from: NodeId,
+    to: NodeId,
+    packet: AnyPacket,
+    wirePacket: AnyPacket,
+    contentHash: number,
+    key: string | undefined,
+  ): void {
+    const network = this.#network;
+    if (network.hasBandwidthLimit) network.setPacketSize(wireBytes(wirePacket));
+    const fate = network.decide(from, to, packet.kind, key);
     for (const watch of this.watchers) watch(from, to, packet, fate);
     if (fate.arrivesNormally) {
       this.#log.tracePacket('send', from, to, packet);

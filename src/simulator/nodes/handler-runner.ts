@@ -164,12 +164,19 @@ export class HandlerRunner {
     for (const user of node.otherUsers) user.isDisconnected = false;
     node.holdsMessages = false;
     node.tabFault = undefined;
+    this.#endPacer(node);
     for (const queue of [node.inbox, node.work]) queue?.requeueAll(this.#queue);
     node.inbox = undefined;
     node.work = undefined;
     node.mayQueueEvents = false;
     this.#log.observer.crashed(node.id, isExit);
     for (let nth = 0; nth < degradations; nth++) this.#log.observer.recovered(node.id);
+  }
+
+  #endPacer(node: SimNode): void {
+    for (const { to, packet, source } of node.pacer?.end() ?? [])
+      this.#log.trace({ what: 'lost', name: 'unsent', detail: packet, source }, node.id, to);
+    node.pacer = undefined;
   }
 
   /** Starts the kernel of a node. */

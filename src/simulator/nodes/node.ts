@@ -4,6 +4,7 @@ import type { Interruption, Slowdown } from '../engine/trace.ts';
 import type { TabFault } from '../tab-faults.ts';
 import type { NodeClock } from './clock.ts';
 import type { Machine } from './machine.ts';
+import type { Pacer } from './pacer.ts';
 import type { RunQueue } from './run-queue.ts';
 import { type BusyTimeListener, ServiceQueue } from './service-queue.ts';
 import type { SimNodeSpec } from './spec.ts';
@@ -56,10 +57,12 @@ export class SimNode {
   retired = false;
   /** Packets that its application has not read yet. Defined only while it does not read. */
   inbox: ServiceQueue | undefined;
-  /** Events that its process has not handled yet, because it is paused or slow. */
+  /** Events that its process has not handled yet, because it is paused, slow or busy. */
   work: ServiceQueue | undefined;
-  /** Paces the network reads of a program with a capacity. Unlike a fault, it outlives the process and the heal. */
+  /** The time that a node with a capacity spends on the network. Unlike a fault, it outlives the process and the heal. */
   capacity: ServiceQueue | undefined;
+  /** Defined while a protocol's node with a capacity has a process. Then `work` is defined too. */
+  pacer: Pacer | undefined;
   #busyTimeListener: BusyTimeListener | undefined;
 
   constructor(id: NodeId, spec: SimNodeSpec, clock: NodeClock, disk: SimDisk, runsOn?: SimNode) {
@@ -88,9 +91,9 @@ export class SimNode {
     return this.machine !== undefined || (this.state !== 'down' && this.incarnation === incarnation);
   }
 
-  /** Puts the capacity of its program into effect, if it has one. */
+  /** Puts its capacity into effect, if it has one. */
   limitToCapacity(): void {
-    if (this.spec.capacity === undefined) return;
+    if (this.spec.capacity === undefined || this.capacity !== undefined) return;
     this.capacity = new ServiceQueue();
     this.capacity.costUs = Math.round(1_000_000 / this.spec.capacity);
     this.capacity.busyTimeListener = this.#busyTimeListener;

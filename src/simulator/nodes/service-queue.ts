@@ -36,6 +36,10 @@ export class ServiceQueue {
     return (this.#waiting.length - this.#next) / 2;
   }
 
+  get firstKindAndNode(): number {
+    return this.#waiting[this.#next] as number;
+  }
+
   isReady(nowUs: number): boolean {
     return !this.isStopped && this.readyUs <= nowUs;
   }

@@ -2,25 +2,55 @@
  * Events for a paused or slow node wait in two queues. `inbox` holds packets that the process has not read yet, and
  * feeds `work`, which holds all events that the process has to handle. When the fault ends, the events are served at
  * once, in order. The queues end with the process. Only the nodes of a protocol queue events here: a program's node has
- * a run queue.
+ * a run queue. At a node with a capacity, the pacer serves `work`.
  */
+import { defined } from '../../base/assert.ts';
+import type { Queue } from '../../base/queue.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, kindOf, QueuedEvent } from '../engine/event-queue.ts';
+import type { OutgoingPacket } from '../network/outgoing-packet.ts';
 import type { SimNode } from './node.ts';
+import { Pacer, type Saturation } from './pacer.ts';
 import { ServiceQueue } from './service-queue.ts';
 
-type HandleEvent = (node: SimNode, kindAndNode: number, slot: number) => void;
+interface ServiceQueuesOptions {
+  readonly queue: EventQueue;
+  readonly log: EventLog;
+  readonly saturation: Saturation;
+  /** Handles an event at once, whatever the state of its node. */
+  handle(node: SimNode, kindAndNode: number, slot: number): void;
+  /** Lets the first packet of the outbox leave. */
+  depart(node: SimNode, outbox: Queue<OutgoingPacket>): void;
+}
 
 export class ServiceQueues {
   readonly #queue: EventQueue;
   readonly #log: EventLog;
-  readonly #handle: HandleEvent;
+  readonly #saturation: Saturation;
+  readonly #handle: ServiceQueuesOptions['handle'];
+  readonly #depart: ServiceQueuesOptions['depart'];
 
-  /** `handle` handles an event at once, whatever the state of its node. */
-  constructor(queue: EventQueue, log: EventLog, handle: HandleEvent) {
+  constructor({ queue, log, saturation, handle, depart }: ServiceQueuesOptions) {
     this.#queue = queue;
     this.#log = log;
+    this.#saturation = saturation;
     this.#handle = handle;
+    this.#depart = depart;
+  }
+
+  /** Call it before the process of a protocol's node with a capacity boots. */
+  pace(node: SimNode): void {
+    node.limitToCapacity();
+    const work = this.#queueOf(node, 'work');
+    node.mayQueueEvents = true;
+    node.pacer = new Pacer({
+      queue: this.#queue,
+      saturation: this.#saturation,
+      capacity: defined(node.capacity, 'the capacity of a paced node'),
+      work,
+      handle: (kindAndNode, slot) => this.#serveWork(node, work, kindAndNode, slot),
+      depart: (outbox) => this.#depart(node, outbox),
+    });
   }
 
   /** Serves an event of a node with a queue, or lets the event wait. */
@@ -60,19 +90,23 @@ export class ServiceQueues {
     for (const queue of [node.inbox, node.work]) {
       if (queue === undefined || queue.isStopped) continue;
       this.#log.addBacklog(queue.length);
-      if (queue.costUs === 0) queue.requeueAll(this.#queue);
+      if (node.pacer !== undefined && queue === node.work) node.pacer.advance();
+      else if (queue.costUs === 0) queue.requeueAll(this.#queue);
       else if (!queue.isEmpty) this.#scheduleNext(node, queue);
     }
     if (node.inbox?.isPassThrough === true) node.inbox = undefined;
-    if (node.work?.isPassThrough === true) node.work = undefined;
+    if (node.work?.isPassThrough === true && node.pacer === undefined) node.work = undefined;
     node.mayQueueEvents = node.machine === undefined && (node.inbox !== undefined || node.work !== undefined);
     node.machine?.runQueue.scheduleNextTask();
   }
 
   #enqueueWork(node: SimNode, kindAndNode: number, slot: number): void {
-    const { work } = node;
+    const { work, pacer } = node;
     if (work === undefined) this.#handle(node, kindAndNode, slot);
-    else if (work.isEmpty && work.isReady(this.#queue.nowUs)) this.#serveWork(node, work, kindAndNode, slot);
+    else if (pacer !== undefined) {
+      work.add(kindAndNode, slot);
+      pacer.advance();
+    } else if (work.isEmpty && work.isReady(this.#queue.nowUs)) this.#serveWork(node, work, kindAndNode, slot);
     else {
       work.add(kindAndNode, slot);
       if (!work.isStopped) this.#scheduleNext(node, work);

@@ -8,10 +8,12 @@ import type { ProgramStatus } from './program-status.ts';
 export type SimNodeSpec = ((NodeSpec & Partial<Record<keyof MachineParts, undefined>>) | ProgramNodeSpec) & {
   /** For a peer, the rooms of which it is a member at the start. */
   readonly rooms?: readonly RoomId[];
+  /** Per second: the packets that a protocol's process receives or sends, or the network reads of a program. */
+  readonly capacity?: number | undefined;
 };
 
 export type ProgramNodeSpec<Packet extends AnyPacket = AnyPacket> = Omit<NodeSpec, 'boot' | 'role'> &
-  MachineParts<Packet> & { readonly role: 'server' | 'client' };
+  MachineParts<Packet> & { readonly role: 'server' | 'client'; readonly capacity?: number | undefined };
 
 export type StartCondition = 'started' | 'ready' | 'completed';
 
@@ -19,8 +21,6 @@ interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   readonly program: ProgramStatus;
   /** Set for a user in the process of another client. It never boots, and shares that node's state and faults. */
   readonly runsOn?: NodeId;
-  /** How many tasks that read the network its process runs in a second. */
-  readonly capacity?: number | undefined;
   /** The programs that must meet a condition before this one starts. */
   readonly after: readonly { readonly instances: readonly NodeId[]; readonly condition: StartCondition }[];
   /** The program's own choices for a deploy. */

@@ -55,6 +55,6 @@ export class FlightRecorder {
  * not count, because it has no loss or latency decision.
  */
 function isDeparture({ what, name, node, other }: TraceEntry): boolean {
-  const isLostAtOnce = what === 'lost' && name !== 'down' && name !== 'sender-down';
+  const isLostAtOnce = what === 'lost' && !['down', 'sender-down', 'unsent'].includes(name);
   return node !== other && (what === 'send' || isLostAtOnce);
 }
