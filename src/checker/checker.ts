@@ -25,6 +25,7 @@ import { type Origin, type RunFindings, ViolationLog } from './findings.ts';
 import { invariants } from './invariants/index.ts';
 import type { Invariant, InvariantReporter } from './invariants/invariant.ts';
 import { oneLeader } from './invariants/one-leader.ts';
+import { StoredFirst, storedFirstChecks } from './invariants/stored-first.ts';
 import { Leaders } from './leaders.ts';
 import type { MessageChecker } from './messages/message-checker.ts';
 import { never } from './messages/records.ts';
@@ -46,6 +47,12 @@ type Events = Observations & EnvironmentEvents;
 const adviceOnFailedSend =
   'if the service may refuse a message, let the client throw `Rejected`, or set `retry` to send the message again';
 
+/** Without uniform agreement, a peer that crashes may lose a message that it has delivered. */
+function mustStoreFirst({ guarantees, nodes, mayAllRestart = false }: RunFacts): boolean {
+  const isAgreementWeak = !guarantees.uniform && nodes.some((node) => node?.isPeer);
+  return guarantees.persisted && mayAllRestart && !isAgreementWeak;
+}
+
 export class Checker implements Events {
   /** Whether a violation was found that ends the run. */
   isDecided = false;
@@ -58,8 +65,10 @@ export class Checker implements Events {
    * The checks that cannot run because the protocol does not report the events they need, each as "property: reason".
    */
   readonly skippedChecks: string[] = [];
-  /** Undefined if no node is a replica and there are no custom properties. The only invariant is then `oneLeader`. */
+  /** Undefined if no node is a replica and there are no custom properties. Most invariants need it. */
   readonly cluster: Cluster | undefined;
+  /** Undefined if its rule does not apply. It must be notified of every durable change to a disk. */
+  readonly storedFirst: StoredFirst | undefined;
   readonly leaders: Leaders;
   readonly history: RunHistory;
   readonly faults: RunFaults;
@@ -95,6 +104,9 @@ export class Checker implements Events {
     this.faults = new RunFaults(facts, (fact) => this.history.add(fact));
     this.messages = this.history.checker;
     this.addObserver(this.leaders);
+    const needsCopy = mustStoreFirst(facts) && !cluster?.durability.hasReadableDisks;
+    this.storedFirst = needsCopy ? new StoredFirst(facts, this.#reporterOf({ checks: storedFirstChecks })) : undefined;
+    if (this.storedFirst !== undefined) this.addObserver(this.storedFirst);
     if (cluster === undefined) {
       this.addObserver(oneLeader.create(this.#reporterOf(oneLeader)));
       for (const recorder of [this.faults, this.history]) this.addObserver(recorder);
@@ -163,7 +175,13 @@ export class Checker implements Events {
     }
     const hadMessages = counts.acknowledged > 0 || others.hasDelivered;
     const isTested = persistence !== 'not-claimed' && hadMessages && this.#invariantsTestPersistence;
-    return { ...others, violations, counts: { ...counts, violated }, persistence: isTested ? 'tested' : persistence };
+    return {
+      ...others,
+      violations,
+      counts: { ...counts, violated },
+      persistence: isTested ? 'tested' : persistence,
+      uncheckedDurability: this.storedFirst?.uncheckedCount ?? 0,
+    };
   }
 
   /** Identifies the failure of a single node, such as a program exit. The key omits the file, since code may move. */
@@ -321,10 +339,12 @@ export class Checker implements Events {
 
   /**
    * Whether the invariants have tested durability in this run. That is the case if they can read the replicas' disks,
-   * or if a replica has crashed: a replica that lost messages in the crash would reuse their log positions.
+   * or have found every message in stable storage. It is also the case if a replica has crashed: a replica that lost
+   * messages in the crash would reuse their log positions.
    */
   get #invariantsTestPersistence(): boolean {
-    const { cluster } = this;
+    const { cluster, storedFirst } = this;
+    if (storedFirst !== undefined && storedFirst.checkedCount > 0 && storedFirst.uncheckedCount === 0) return true;
     if (cluster === undefined) return false;
     const hasRevealingRestart = cluster.hasReplicaCrashed && this.#facts.hasConsecutivePositions;
     return cluster.durability.hasReadableDisks || hasRevealingRestart;
@@ -333,16 +353,17 @@ export class Checker implements Events {
   #createInvariant(invariant: Invariant, cluster: Cluster): Property {
     const { checks, needs } = invariant;
     const { observes } = this.#facts;
+    const readsDisks = cluster.durability.hasReadableDisks || this.storedFirst !== undefined;
     for (const [check, question, need] of needs) {
       if (this.#facts.hasFixedMembers && (need === 'memberJoined' || need === 'memberLeft')) continue;
-      if (need === 'disk reader' ? cluster.durability.hasReadableDisks : observes.has(need)) continue;
+      if (need === 'disk reader' ? readsDisks : observes.has(need)) continue;
       const lack = need === 'disk reader' ? 'has no disk reader' : `does not report \`${need}\``;
       this.skippedChecks.push(`${defined(checks[check], 'a check').property}: ${question}: the protocol ${lack}`);
     }
     return invariant.create({ ...this.#facts, cluster, messages: this.messages, ...this.#reporterOf(invariant) });
   }
 
-  #reporterOf({ checks }: Invariant): InvariantReporter<string> {
+  #reporterOf({ checks }: Pick<Invariant, 'checks'>): InvariantReporter<string> {
     const report = (check: string, finding: ViolationDetails) => {
       const { property, kind, isSymptom } = defined(checks[check], 'a check');
       const isLiveness = isLivenessKind(kind);

@@ -10,6 +10,8 @@ import type { MessageFindings } from './messages/findings.ts';
 
 export interface RunFindings extends Omit<MessageFindings, 'violations'> {
   readonly violations: readonly Violation[];
+  /** The number of messages that `StoredFirst` had to check, but could not. */
+  readonly uncheckedDurability: number;
 }
 
 /**

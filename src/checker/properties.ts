@@ -2,6 +2,7 @@
 import { itemAt } from '../base/lists.ts';
 import type { ContractViolation, PropertyFactory } from '../contract/index.ts';
 import { invariants } from './invariants/index.ts';
+import { storedFirstChecks } from './invariants/stored-first.ts';
 import { type Check, messageChecks } from './messages/checks.ts';
 
 export type PropertyDescription = Pick<PropertyFactory, 'name' | 'summary' | 'checks'>;
@@ -32,7 +33,7 @@ const contractChecks: Record<ContractViolation['check'], string> = {
     'a disk reader gives the same answers whether it parses the disk after each fsync or all at once; a codec reads back what it wrote, and rejects corrupted packets',
 };
 
-const checks = [messageChecks, ...invariants.map((each) => each.checks)].flatMap((table) =>
+const checks = [messageChecks, ...invariants.map((each) => each.checks), storedFirstChecks].flatMap((table) =>
   Object.entries<Check>(table),
 );
 

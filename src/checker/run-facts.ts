@@ -6,6 +6,8 @@ export interface RunFacts
   readonly guarantees: Guarantees;
   /** Default: fair-loss links and crash-recovery. */
   readonly model?: Pick<Model, 'links' | 'failures'>;
+  /** Whether this is a protocol whose model lets all servers and peers restart at once, so that only disks survive. */
+  readonly mayAllRestart?: boolean;
   /** Maps a client node to the additional virtual users in its process. They share its traffic and machine faults. */
   readonly otherUsers?: ReadonlyMap<NodeId, readonly NodeId[]>;
   /** The largest message body that the system must handle. It need not respond to a larger message. */

@@ -80,7 +80,8 @@ const eventNames = ['receive', 'perform', 'broadcast', 'command', 'crashed'] as 
 type EventName = (typeof eventNames)[number];
 const optionalEvents: readonly EventName[] = ['perform', 'crashed'];
 
-const fileName = 'stable-storage';
+/** The file with the durable value, in one frame. The checker reads it too. */
+export const fileName = 'stable-storage';
 /** The file of a store in progress. It is never read. */
 export const newFileName = 'stable-storage.new';
 const retryUs = 50_000;

@@ -4,6 +4,7 @@ import type { FindingKind, NodeId, Violation } from '../contract/index.ts';
 import type { Finding } from '../judge/index.ts';
 import { isFault, isPacketEntry, operationOf, type TraceEntry } from '../simulator/index.ts';
 import type { HopGraph, MessagePath } from './graph/hop-graph.ts';
+import { isAboutLateCopy, lateSyncIndexOf } from './late-copy.ts';
 import { mentions } from './trace/mentions.ts';
 
 export interface Subject {
@@ -41,6 +42,8 @@ export function subjectOf(graph: HopGraph, finding: Finding): Subject {
   const named = edit?.isEdit && kind !== 'reverted' ? edit : graph.paths.get(messageId ?? '');
   const path = isStall(finding) ? headOfLine(graph, named ?? stalledMessage(subject)) : named;
   if (path === undefined || check === 'state-differs') return subject;
+  if (isAboutLateCopy(finding))
+    return { ...subject, path, endIndex: Math.max(endIndex, (lateSyncIndexOf(graph, finding) ?? 0) + 1) };
   if (!isMissing || check === 'overwritten') return { ...subject, path };
   const extended = { ...subject, path, endIndex: Math.max(endIndex, expectedIndexOf(graph, finding, path) + 1) };
   return { ...extended, target: receiverOf(extended) };
@@ -156,6 +159,7 @@ function headOfLine(graph: HopGraph, path: MessagePath | undefined): MessagePath
  * did not happen in time.
  */
 export function violatingIndexOf({ graph, finding, isMissing }: Subject): number | undefined {
+  if (isAboutLateCopy(finding)) return lateSyncIndexOf(graph, finding);
   const { kind, event, atUs, messageId = '', related = '' } = finding;
   const [victim = 0] = finding.nodes;
   const inEvent = graph.indicesOf(victim, graph.endOf(event - 1), graph.endOf(event));

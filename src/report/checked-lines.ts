@@ -99,6 +99,7 @@ function finalReadsGaps(counters: Counters): string[] {
   const lacking = finalReads.undefinedChanges ?? [];
   return [
     ...persistenceGaps(counters),
+    ...durabilityGaps(counters),
     uncheckedHistory > 0 && `history not checked${inRuns(uncheckedHistory, runs)}: ${uncheckedHistoryText}`,
     notRead.length > 0 && `instances not read: ${notRead.join(', ')}`,
     lacking.length > 0 && `operations not tested, because no client implements them: ${lacking.join(', ')}`,
@@ -127,6 +128,15 @@ function persistenceGaps({ checked: { persistence }, finalReads }: Counters): st
   if (!persistence['not-exercised']) return ofVolumes;
   return ['persistence was not exercised: no server restarted while it had to keep a message', ...ofVolumes];
 }
+
+function durabilityGaps({ checked: { uncheckedDurability } }: Counters): string[] {
+  if (uncheckedDurability === 0) return [];
+  const messages = pluralize(uncheckedDurability, 'message');
+  return [`only restarts can test the durability of ${messages}: ${uncheckedDurabilityText}`];
+}
+
+const uncheckedDurabilityText =
+  'tutti sees only unchanged copies in `withStableStorage`, or those that a `diskReader` reports';
 
 const uncomparedStateText =
   'client state not compared: that needs a run without findings, and either a `history` guarantee or several `devices` per user';

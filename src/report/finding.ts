@@ -21,6 +21,8 @@ const titlesOfChecks = new Map([
   ['all-or-nothing/applied-before-durable', 'applied before it was durable'],
   ['all-or-nothing/delivered-before-durable', 'delivered before it was durable'],
   ['persisted/acknowledged-before-durable', 'acknowledged before it was durable'],
+  ['persisted/acknowledged-before-stored', 'acknowledged before it was durable'],
+  ['persisted/delivered-before-stored', 'delivered before it was durable'],
   ['contract/threw', 'crashed'],
 ]);
 

@@ -38,6 +38,8 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly pages: readonly PageNode[];
   /** The tiers or roles whose disks the checker can read. */
   readonly readableDisks: readonly string[];
+  /** Whether the checker has seen when the first copy of some message became durable in stable storage. */
+  readonly hasStableCopies: boolean;
   /**
    * All planned operations, even if the run ended before them. Test scripts contribute only the operations that they
    * issued.
@@ -165,6 +167,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     nodeCounts: nodeCountsOf(simulator),
     pages: pagesOf(simulator).map((node) => describePage(node, simulator, secrets)),
     readableDisks: execution.readableDisks,
+    hasStableCopies: (checker.storedFirst?.checkedCount ?? 0) > 0,
     operations: execution.operations,
     faultRules: nemesis.labels.map((label, rule) => ({ label, count: itemAt(nemesis.faultCounts, rule) })),
     injectedFaults: nemesis.injectedFaults,

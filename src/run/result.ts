@@ -217,6 +217,11 @@ export interface RunResult extends Judgement {
   readonly counts: MessageCounts;
   /** Whether the run tested that messages survive a restart, or why not. */
   readonly persistence: Persistence;
+  /**
+   * The number of acknowledged messages that a protocol had to store first, but whose first copy tutti could not see.
+   * Among peers, delivered messages count too. Absent if there are none.
+   */
+  readonly uncheckedDurability?: number;
   /** Null for a protocol, and for a run that ended before its final reads. */
   readonly finalReads: FinalReads | null;
   /** Null unless a limit has ended the run. */

@@ -116,6 +116,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     ...reliableNodesOf(execution),
     deliveryDeadlineUs: execution.latencies.deadlineUs,
     persistence,
+    ...(found.uncheckedDurability > 0 && { uncheckedDurability: found.uncheckedDurability }),
     backlogs: phases.backlogs,
     ...diagnosisOf(execution, findings, judgement.verdict === 'passed' && findings.length === 0),
     failedChecks,

@@ -37,6 +37,31 @@ export function decodePlainValue(bytes: Uint8Array): unknown {
   return read(new ByteReader(bytes));
 }
 
+/**
+ * Calls `visit` with the offsets of each string and `Uint8Array` of at least `minBytes` in an encoded value. It decodes
+ * nothing, and never throws on invalid input.
+ */
+export function forEachByteString(bytes: Uint8Array, minBytes: number, visit: (from: number, to: number) => void) {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  let offset = 0;
+  // A string needs a tag and a length.
+  while (offset + 5 <= bytes.length) {
+    const tag = view.getUint8(offset++);
+    if (tag === tags.text || tag === tags.bytes) {
+      const from = offset + 4;
+      offset = from + view.getUint32(offset, true);
+      if (offset - from >= minBytes && offset <= bytes.length) visit(from, offset);
+    } else if (tag >= tags.array || tag === tags.u32) {
+      // The items of a collection follow its count, each with its own tag.
+      offset += 4;
+    } else if (tag === tags.boolean) {
+      offset += 1;
+    } else if (tag === tags.number || tag === tags.bigint || tag === tags.escapedText) {
+      offset += 4 + view.getUint32(offset, true);
+    }
+  }
+}
+
 /** The keys and indices that lead to a value, for errors. */
 type Path = (string | number)[];
 

@@ -5,6 +5,7 @@ import { codeFrameOf } from '../../run/trace.ts';
 import { deliveredId, type SourceLine } from '../../simulator/index.ts';
 import { type Conflict, conflictOf, disputeOf, hasTable } from '../conflict/conflict.ts';
 import { connectionsOf, isRoutine } from '../graph/connections.ts';
+import { earlyEffectIndexOf, isAboutLateCopy } from '../late-copy.ts';
 import { endOfFault, nounOfFault } from '../rows/faults.ts';
 import { type Line, linesAt, stepOf } from '../rows/lines.ts';
 import { tableOf } from '../state-table.ts';
@@ -99,7 +100,8 @@ function pathsToShow(subject: Subject, dispute: ReturnType<typeof disputeOf>): P
 
 /** A state table shows the packets that matter, so it replaces the paths and the traffic. */
 function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly Candidate[] {
-  const { path, shown, isMissing } = scope;
+  const { graph, finding, path, shown, isMissing } = scope;
+  const hasLateCopy = isAboutLateCopy(finding);
   const violatingIndex = violatingIndexOf(scope);
   const isViolationShown = violatingIndex === undefined || hasStates || shown.has(violatingIndex);
   const ofPath = paths.columns === undefined ? [...shown] : [];
@@ -107,9 +109,11 @@ function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly 
   const always = [
     ...linesAt(...ofPath),
     ...alterationLines(scope, paths),
+    ...(hasLateCopy ? linesAt(earlyEffectIndexOf(graph, finding)) : []),
     ...(isViolationShown ? [] : [violationLine(scope, violatingIndex)]),
   ];
-  const traffic = hasStates ? [] : [triggersOf, stateDropsIn, rareEventsOf, connectionEventsOf, exchangesOf];
+  const traffic =
+    hasStates || hasLateCopy ? [] : [triggersOf, stateDropsIn, rareEventsOf, connectionEventsOf, exchangesOf];
   const candidates: Candidate[] = [
     { tier: Tier.path, lines: always },
     { tier: hasStates ? Tier.near : Tier.faultOrError, lines: storage },
@@ -120,7 +124,8 @@ function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly 
   return candidates.map(({ tier, lines }) => ({ tier, lines: lines.filter((line) => !isInTable(line) || line.text) }));
 }
 
-function violationLine({ graph, path, isMissing }: Scope, index: number): Line {
+function violationLine({ graph, finding, path, isMissing }: Scope, index: number): Line {
+  if (isAboutLateCopy(finding)) return { index, remark: `which makes its copy of ${finding.messageId} durable` };
   const isSkip = isMissing && path !== undefined && ![undefined, path.id].includes(deliveredId(graph.at(index)));
   return { index, remark: isSkip ? `without ${path.id} before it` : undefined };
 }

@@ -19,6 +19,7 @@ import type {
 } from '../../contract/index.ts';
 import { devicesOf } from '../../scenario/clients.ts';
 import { hasWrongClocks } from '../../scenario/fault-classes.ts';
+import { mayFail } from '../../scenario/faults/faulty-nodes.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import { callSite, describeThrown } from '../../simulator/index.ts';
 import { DamageTracker } from '../nemesis/damage-tracker.ts';
@@ -96,6 +97,7 @@ export function createChecker(
       deadlines: scenario.deadlines,
       guarantees: scenario.guarantees,
       model: scenario.model,
+      mayAllRestart: mayAllRestart(scenario, layout),
       maxGuaranteedBytes: scenario.workload.maxGuaranteedBytes,
       observes: observationsOf(system),
       hasFixedMembers: system.hasFixedMembers,
@@ -124,6 +126,13 @@ export function createChecker(
   checker.isOutsideModel = damage.exempts.bind(damage);
   checker.addObserver(damage);
   return { checker, replicas, damage, diskReaders };
+}
+
+/** A reliable server never restarts, so it may keep messages in its memory. */
+function mayAllRestart({ programs, model }: RunSetup['scenario'], { nodes }: Layout): boolean {
+  if (programs !== undefined || model.failures !== 'crash-recovery') return false;
+  const all = nodes.filter(({ role, isPeer }) => role !== 'client' || isPeer).map((spec) => ({ spec }));
+  return mayFail(all, all, model.faulty);
 }
 
 function otherUsersOf({ nodes }: Layout): ReadonlyMap<NodeId, readonly NodeId[]> {

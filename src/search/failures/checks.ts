@@ -10,14 +10,16 @@ import type { SystemUnderTest } from '../../simulator/index.ts';
 export function checksNeededBy(
   { key, check }: Pick<Finding, 'key' | 'check'>,
   { observes = [], properties = [], positions, quiescence }: SystemUnderTest,
-  { readableDisks }: Pick<RunDetails, 'readableDisks'>,
+  { readableDisks, hasStableCopies }: Pick<RunDetails, 'readableDisks' | 'hasStableCopies'>,
 ): readonly string[] {
   const customChecks = properties.flatMap(({ name, checks }) => Object.keys(checks).map((each) => `${name}/${each}`));
   const needsQuiescence = check === 'not-quiescent' && quiescence !== undefined;
+  const checksDurability = key.name === 'not-durable' && (hasStableCopies || readableDisks.length > 0);
   return [
     ...observes.map((name) => `observes ${name}`),
     ...readableDisks.map((tier) => `has a disk reader for ${tier}`),
     ...(readableDisks.length > 0 && positions !== 'sparse' ? ['has consecutive positions'] : []),
+    ...(checksDurability ? ['lets tutti check durability at each step'] : []),
     ...(customChecks.includes(key.name) ? [`has the check ${key.name}`] : []),
     ...(needsQuiescence ? ['claims to become quiescent'] : []),
   ];

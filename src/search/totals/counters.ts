@@ -64,6 +64,8 @@ const checked = fields({
   exempted: byName(byName(sum)),
   /** Runs, by their `Persistence`. */
   persistence: byName(sum),
+  /** Messages whose first durable copy tutti could not see. */
+  uncheckedDurability: sum,
   skippedChecks: texts,
   uncheckedEntries: first(
     runSchema.extend({ count: countSchema, example: z.string() }),

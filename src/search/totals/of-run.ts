@@ -119,6 +119,7 @@ function checkedOf(result: RunResult, run: RunId): Counters['checked'] {
     ledger: counts.ledger,
     exempted: Object.fromEntries(exempted),
     persistence: { [result.persistence]: 1 },
+    uncheckedDurability: result.uncheckedDurability ?? 0,
     skippedChecks: result.skippedChecks,
     uncheckedEntries: uncheckedEntries ? { ...run, ...uncheckedEntries } : null,
   };

@@ -54,9 +54,17 @@ it('shows the error that `send` has thrown', async () => {
 
 describe('the block of a protocol', () => {
   it('shows that only the memory of a server had an acknowledged message when it crashed', async () => {
-    const entry = await firstEntryOf(temporaryFolder(), 'run', 'channel-crash', '--mutant', 'broadcast-then-store');
+    const report = await reportOf(temporaryFolder(), 'run', 'channel-crash', '--mutant', 'broadcast-then-store');
+    const entry = scenarioOf(report).entries.find(({ key }) => key.name === 'lost');
     const facts = [/^c1-1 was acknowledged/, /^! cs1 crashes/, /^cs1 had c1-1 .* until its process ended/, /^No write/];
     expectInOrder(factsOf(entry), ...facts);
+  });
+
+  it('shows an early acknowledgement, and the sync that makes the message durable', async () => {
+    const options = ['--mutant', 'broadcast-then-store', '--set', 'faults=[]'];
+    const facts = factsOf(await firstEntryOf(temporaryFolder(), 'run', 'channel-crash', ...options));
+    expect(facts).toMatch(/before any server had it in stable storage; db had it there [\d.]+ ms later/);
+    expectInOrder(facts, /^c1 reports c1-1 as acknowledged/, /^cs1 → db insert/, /^✗ db syncs .* c1-1 durable/);
   });
 
   it('shows that a message has left the log of a peer, which then acknowledges it', async () => {

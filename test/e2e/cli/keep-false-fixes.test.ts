@@ -9,7 +9,7 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 /** Finds the first failure of a protocol. */
 async function failureOf(protocol: string, scenario: string, ...options: string[]) {
   const folder = temporaryFolder({
-    'protocol.mjs': `import { defineProtocol } from 'tutti/contract';\nexport default defineProtocol({${protocol}});`,
+    'protocol.mjs': `import { defineProtocol, withStableStorage } from 'tutti/contract';\nexport default defineProtocol({${protocol}});`,
     'tutti.yaml': `protocol: ./protocol.mjs\n${scenario}\n`,
   });
   const explore = () => tuttiIn(folder, ['explore', '-n', '10', '-w', '0', '--stop-on-first', ...options]);
@@ -126,6 +126,23 @@ it('a protocol that no longer reports its leaders is not fixed', async () => {
   edit('protocol.mjs', 'host.observe.becameLeader(1, 1);', '');
   expect((await explore()).code).toBe(0);
   const questions = [{ reason: expect.stringContaining('no longer observes becameLeader') }];
+  expect(await keep()).toMatchObject({ exitCode: 3, questions });
+});
+
+it('a protocol that hides its late copies is not fixed', async () => {
+  const storesLater = `
+    name: 'stores-later', guarantees: { order: 'none' }, model: { links: 'reliable' },
+    peer: (host) => withStableStorage(host, [], ({ retrieved: log, store }) => ({
+      broadcast: (message) => host.peers.forEach((peer) => host.send(peer, { kind: 'data', message })),
+      receive(_from, { message }) {
+        log.push(message.bytes);
+        store(log);
+        host.deliver(message);
+      },
+    }))`;
+  const { edit, keep } = await failureOf(storesLater, burst);
+  edit('protocol.mjs', 'message.bytes', 'message.bytes.toReversed()');
+  const questions = [{ reason: expect.stringContaining('no longer lets tutti check durability') }];
   expect(await keep()).toMatchObject({ exitCode: 3, questions });
 });
 

@@ -17,13 +17,17 @@ type Packet = { kind: 'poll' | 'log'; messages: readonly Message[] };
 function startStore(host: TierHost<Packet>, forgets: boolean): TierServer<Packet> {
   return withStableStorage(host, [] as Message[], ({ retrieved, store }) => {
     const log = forgets ? [] : retrieved;
+    let storedCount = log.length;
     return {
       receive(from, { messages }) {
         const added = messages.filter((message) => !log.some(({ id }) => id === message.id));
         log.push(...added);
         const answer: Packet = { kind: 'log', messages: [...log] };
-        if (added.length > 0) store(log, () => host.send(from, answer));
-        else host.send(from, answer);
+        if (log.length === storedCount) return host.send(from, answer);
+        store(log, () => {
+          storedCount = answer.messages.length;
+          host.send(from, answer);
+        });
       },
     };
   });
@@ -70,9 +74,11 @@ function runWith(keys: object, { forgets = false, peer = (host: PeerHost<Packet>
 
 describe('after a store has restarted, and all peers have the messages', () => {
   const faults = [{ at: '2s', crash: 'store' }];
+  /** Under this model, tutti does not check durability at each step, so only a restart can test it. */
+  const model = { faulty: 2 };
 
   it('a restarted peer shows that the store has kept them', () => {
-    const run = runWith({ faults });
+    const run = runWith({ faults, model });
     expect(run).toMatchObject({ verdict: 'passed', persistence: 'tested' });
     expect(run.faults.get('crash')).toBe(1);
   });
@@ -92,7 +98,7 @@ describe('after a store has restarted, and all peers have the messages', () => {
   });
 
   it('a peer that stores its cursor need not deliver them again', () => {
-    const run = runWith({ faults }, { peer: startPeerWithCursor });
+    const run = runWith({ faults, model }, { peer: startPeerWithCursor });
     expect(run).toMatchObject({ verdict: 'passed', persistence: 'not-exercised' });
   });
 

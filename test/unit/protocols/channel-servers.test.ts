@@ -31,7 +31,9 @@ it.each([
   ['ring', 'not-exercised'],
   ['gw1', 'not-exercised'],
 ])('after a power loss of %s, persistence is %s', (node, persistence) => {
-  expect(runWith('lost-ack', `faults=[{ at: 1s, power-loss: ${node} }]`).persistence).toBe(persistence);
+  // Under this model, tutti does not check durability at each step, so only the restart can test it.
+  const run = runWith('lost-ack', 'model.faulty=1', `faults=[{ at: 1s, power-loss: ${node} }]`);
+  expect(run.persistence).toBe(persistence);
 });
 
 it.each(['poll', 'subscribe', 'batch'])('needs no `%s` for each room', (name) => {

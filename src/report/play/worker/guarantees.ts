@@ -76,5 +76,8 @@ function gapOf(name: Name, { result, details }: FinishedRun): string | undefined
   if (name === 'ordered' && details.arrivedMessages.length < 2) return 'not tested: one message';
   const needsAgreement = name === 'ordered' || name === 'all-or-nothing';
   if (needsAgreement && details.isAgreementUntested) return 'not tested: one receiver';
-  return result.skippedChecks.some((check) => check.startsWith(`${name}:`)) ? 'checked only in part' : undefined;
+  const lacksCopies = name === 'persisted' && result.uncheckedDurability !== undefined;
+  return lacksCopies || result.skippedChecks.some((check) => check.startsWith(`${name}:`))
+    ? 'checked only in part'
+    : undefined;
 }

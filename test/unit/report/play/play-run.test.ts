@@ -7,8 +7,9 @@ import { type Edit, fragmentOf, readFragment } from '../../../../src/report/play
 import { baseRunOf, requireProtocol } from '../../../../src/report/play/base-run.ts';
 import { type BaseRun, decodeInfinity, encodeInfinity, type WorkerReply } from '../../../../src/report/play/scene.ts';
 import { prepareStarter, starterSetupOf } from '../../../../src/report/play/starters.ts';
+import { guaranteesOf } from '../../../../src/report/play/worker/guarantees.ts';
 import { playRun } from '../../../../src/report/play/worker/play-run.ts';
-import { runUnjudged, traceOf } from '../../../../src/run/index.ts';
+import { runUnjudged, runWithDetails, traceOf } from '../../../../src/run/index.ts';
 import type { SavedRun } from '../../../../src/search/failures/failure.ts';
 import { runText } from '../../../../src/search/failures/file-data.ts';
 import { caseOfSeed } from '../../../../src/search/load/generated.ts';
@@ -134,6 +135,14 @@ describe('a guarantee does not show as holding', () => {
 
   it('without a test of persistence', () => {
     expect(statusesOf(starter('newsfeed'))).toEqual(['weaker', 'holds', 'holds', 'unchecked']);
+  });
+
+  it('if only restarts can test the durability of some messages', () => {
+    const prepared = prepareStarter('zab', []);
+    const run = runWithDetails({ system: prepared, case: caseOfSeed(prepared, '1') }, {});
+    expect(guaranteesOf(run).at(-1)).toMatchObject({ name: 'persisted', status: 'holds' });
+    const result = { ...run.result, uncheckedDurability: 1 };
+    expect(guaranteesOf({ ...run, result }).at(-1)).toMatchObject({ text: 'checked only in part' });
   });
 
   it('without a second receiver', () => {

@@ -1,0 +1,120 @@
+/**
+ * Checks that no message is acknowledged, or delivered by a peer, before its first copy is durable in the stable
+ * storage of a server or a peer. A message may be stored in an encoding that tutti cannot read, so a missing copy proves
+ * nothing. The violation is therefore reported when the late copy appears.
+ */
+import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../../contract/index.ts';
+import type { RunFacts } from '../run-facts.ts';
+import { StableCopies } from '../stable-copies.ts';
+import type { InvariantReporter } from './invariant.ts';
+
+export const storedFirstChecks = {
+  'acknowledged-before-stored': {
+    property: 'persisted',
+    kind: 'not-durable',
+    rule: 'without a disk reader, a message is acknowledged only after some stable storage has it',
+  },
+  'delivered-before-stored': {
+    property: 'persisted',
+    kind: 'not-durable',
+    rule: 'under uniform agreement, a peer delivers a message only after some stable storage has it',
+  },
+} as const;
+
+type Check = keyof typeof storedFirstChecks;
+
+/** The first acknowledgement of a message, or its first delivery by a peer. */
+interface Effect {
+  readonly check: Check;
+  readonly node: NodeId;
+  readonly room: RoomId;
+  readonly atUs: number;
+}
+
+export class StoredFirst implements Property {
+  /** A large room has millions of deliveries, so only a run with peers listens to them. */
+  readonly delivered?: NonNullable<Property['delivered']>;
+  readonly #nodes: RunFacts['nodes'];
+  readonly #nowUs: RunFacts['nowUs'];
+  readonly #reporter: InvariantReporter<Check>;
+  readonly #copies: StableCopies;
+  readonly #withoutEffect = new Set<MessageId>();
+  /** The messages that have taken effect while no disk can have had them. */
+  readonly #early = new Map<MessageId, Effect>();
+  #effectCount = 0;
+  #checkedCount = 0;
+
+  constructor({ nodes, rooms, nowUs }: RunFacts, reporter: InvariantReporter<Check>) {
+    this.#nodes = nodes;
+    this.#nowUs = nowUs;
+    this.#reporter = reporter;
+    this.#copies = new StableCopies(rooms.map(({ name }) => name));
+    if (nodes.some((node) => node?.isPeer)) this.delivered = this.#delivered.bind(this);
+  }
+
+  /** The number of messages that have taken effect, and whose first copy is known to have come before or after that. */
+  get checkedCount(): number {
+    return this.#checkedCount;
+  }
+
+  /** The number of the other messages that have taken effect. */
+  get uncheckedCount(): number {
+    return this.#effectCount - this.#checkedCount;
+  }
+
+  requested(_node: NodeId, operation: Operation): void {
+    if (operation.kind !== 'broadcast' || this.#copies.isKnown(operation.message.id)) return;
+    this.#copies.add(operation.message);
+    this.#withoutEffect.add(operation.message.id);
+  }
+
+  outcome(node: NodeId, room: RoomId, messageId: MessageId, outcome: Outcome): void {
+    if (outcome !== 'acknowledged' || !this.#withoutEffect.delete(messageId)) return;
+    this.#tookEffect(messageId, { check: 'acknowledged-before-stored', node, room });
+  }
+
+  /** The bytes of the file from the offset `from` on are now durable. */
+  fileChanged(node: NodeId, file: string, from: number, bytes: Uint8Array): void {
+    if (!this.#keepsMessages(node)) return;
+    for (const messageId of this.#copies.fileChanged(node, file, from, bytes)) {
+      const effect = this.#early.get(messageId);
+      if (effect !== undefined) this.#reportLateCopy(messageId, effect, node);
+    }
+  }
+
+  /** The protocol has waited for its store, so it is not at fault if the disk has only pretended to sync. */
+  syncLied(node: NodeId): void {
+    if (this.#keepsMessages(node)) this.#copies.addUnreadableChange();
+  }
+
+  #delivered(node: NodeId, room: RoomId, _position: number, { id }: Message): void {
+    if (!this.#nodes[node]?.isPeer || !this.#withoutEffect.delete(id)) return;
+    this.#tookEffect(id, { check: 'delivered-before-stored', node, room });
+  }
+
+  #tookEffect(messageId: MessageId, effect: Omit<Effect, 'atUs'>): void {
+    this.#effectCount++;
+    if (this.#copies.hasAppeared(messageId)) this.#checkedCount++;
+    else if (!this.#copies.mayBeHidden(messageId)) this.#early.set(messageId, { atUs: this.#nowUs(), ...effect });
+  }
+
+  #reportLateCopy(messageId: MessageId, { check, node, room, atUs }: Effect, store: NodeId): void {
+    const { nameOf, report } = this.#reporter;
+    this.#checkedCount++;
+    this.#early.delete(messageId);
+    const effect =
+      check === 'delivered-before-stored'
+        ? `${nameOf(node)} delivered ${messageId}`
+        : `${messageId} was acknowledged to ${nameOf(node)}`;
+    const noun = this.#nodes[store]?.isPeer ? 'peer' : 'server';
+    const copy = `${nameOf(store)} had it there ${(this.#nowUs() - atUs) / 1000} ms later`;
+    const description = `${effect} before any ${noun} had it in stable storage; ${copy}`;
+    report(check, { description, nodes: [...new Set([store, node])], room, messageId });
+  }
+
+  /** A client's outbox does not count, because a client stops retrying at the acknowledgement. */
+  #keepsMessages(node: NodeId): boolean {
+    const info = this.#nodes[node];
+    return info !== undefined && (info.role !== 'client' || info.isPeer === true);
+  }
+}
