@@ -5,7 +5,7 @@
 import { itemAt, lastOf } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Custody } from '../../run/evidence.ts';
-import { type Copy, copiesOf, dataLossOf, diskWritesOf } from '../graph/copies.ts';
+import { type Copy, copiesOf, dataLossOf, diskWritesOf, loses } from '../graph/copies.ts';
 import { type HopGraph, isRead, type ReadHop } from '../graph/hop-graph.ts';
 import { endsOf } from '../graph/routes.ts';
 import { type Stay, staysOf } from '../graph/states.ts';
@@ -44,9 +44,11 @@ export function custodyOf(subject: MessageSubject, nodes: readonly NodeId[]): re
     return { node: graph.nameOf(node), text: `had ${path.id} ${shown.map(({ text }) => text).join('; ')}`, isNotable };
   });
   const isUnwritten = graph.trace.firstEvent === 0 && diskWritesOf(graph, path.id).every((index) => index >= endIndex);
+  // A write that is in flight at a power loss has no entry of its own.
+  const isInLostData = graph.entries.some((entry) => entry.what === 'data-loss' && loses(entry.detail, path.id));
   const isAboutStorage = finding.property === 'persisted' || finding.kind === 'not-durable' || needsFile(subject);
   const absence = { node: '', text: `No write to a file had the id ${path.id}.`, isNotable: true };
-  return isUnwritten && isAboutStorage ? [...lines, absence] : lines;
+  return isUnwritten && !isInLostData && isAboutStorage ? [...lines, absence] : lines;
 }
 
 /**

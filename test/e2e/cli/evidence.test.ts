@@ -67,6 +67,13 @@ describe('the block of a protocol', () => {
     expectInOrder(facts, /^c1 reports c1-1 as acknowledged/, /^cs1 → db insert/, /^✗ db syncs .* c1-1 durable/);
   });
 
+  it('does not deny a write that a power loss has interrupted', async () => {
+    const options = ['--mutant', 'asynchronous-commit'];
+    const facts = factsOf(await firstEntryOf(temporaryFolder(), 'run', 'database-power-loss', ...options));
+    expect(facts).toContain('the bytes of c1-1 in stable-storage.new');
+    expect(facts).not.toContain('No write');
+  });
+
   it('shows that a message has left the log of a peer, which then acknowledges it', async () => {
     const entry = await firstEntryOf(projectWith('oplog'), 'run', './oplog.ts', '--seed', '19');
     const id = entry.stateTable?.messages[0];
