@@ -100,13 +100,14 @@ export class Checker implements Events {
     this.#programs = options.programs ?? [];
     this.cluster = cluster;
     const lastTrafficUs = (node: NodeId) => this.faults.lastTrafficUsOf(node);
-    this.history = new RunHistory({ ...options, cluster, isOutsideModel, lastTrafficUs });
+    const needsCopy = mustStoreFirst(facts) && !cluster?.durability.hasReadableDisks;
+    const storedFirst = needsCopy ? new StoredFirst(facts, this.#reporterOf({ checks: storedFirstChecks })) : undefined;
+    this.storedFirst = storedFirst;
+    this.history = new RunHistory({ ...options, cluster, storedFirst, isOutsideModel, lastTrafficUs });
     this.faults = new RunFaults(facts, (fact) => this.history.add(fact));
     this.messages = this.history.checker;
     this.addObserver(this.leaders);
-    const needsCopy = mustStoreFirst(facts) && !cluster?.durability.hasReadableDisks;
-    this.storedFirst = needsCopy ? new StoredFirst(facts, this.#reporterOf({ checks: storedFirstChecks })) : undefined;
-    if (this.storedFirst !== undefined) this.addObserver(this.storedFirst);
+    if (storedFirst !== undefined) this.addObserver(storedFirst);
     if (cluster === undefined) {
       this.addObserver(oneLeader.create(this.#reporterOf(oneLeader)));
       for (const recorder of [this.faults, this.history]) this.addObserver(recorder);

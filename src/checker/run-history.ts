@@ -18,6 +18,7 @@ import type {
 import type { Cluster } from './cluster/cluster.ts';
 import type { RoomLog } from './cluster/room-log.ts';
 import { EventTimes } from './event-times.ts';
+import type { StoredFirst } from './invariants/stored-first.ts';
 import type { HistoryEvent, HistoryFact, MessageCopy } from './messages/events.ts';
 import type { Pending } from './messages/findings.ts';
 import { MessageChecker } from './messages/message-checker.ts';
@@ -40,6 +41,7 @@ export interface RunHistoryOptions
   > {
   readonly facts: RunFacts;
   readonly cluster: Cluster | undefined;
+  readonly storedFirst?: Pick<StoredFirst, 'holders'> | undefined;
   /** Whether the scenario states a latency limit. If not, latency is checked only if clients report connections. */
   readonly hasLatencyLimit: boolean;
   /** Called with each event that goes to the message checker, which does not store its events. */
@@ -66,6 +68,7 @@ export class RunHistory implements Property {
   readonly reportsConnections: boolean;
   readonly #facts: RunFacts;
   readonly #cluster: Cluster | undefined;
+  readonly #storedFirst: RunHistoryOptions['storedFirst'];
   readonly #onEvent: RunHistoryOptions['onEvent'];
   /**
    * Whether replicas report messages, joins and leaves in one log, so that the exact members of each message are known.
@@ -93,10 +96,11 @@ export class RunHistory implements Property {
   readonly #duePages = new Map<string, number>();
   #isSettled = false;
 
-  constructor({ facts, cluster, hasLatencyLimit, onEvent, ...options }: RunHistoryOptions) {
+  constructor({ facts, cluster, storedFirst, hasLatencyLimit, onEvent, ...options }: RunHistoryOptions) {
     const { nodes, rooms, deadlines, guarantees, observes } = facts;
     this.#facts = facts;
     this.#cluster = cluster;
+    this.#storedFirst = storedFirst;
     this.#onEvent = onEvent;
     this.#hasMembershipLog = observes.has('applied') && observes.has('memberJoined');
     const observesSessions = observes.has('connected') && observes.has('disconnected');
@@ -363,13 +367,15 @@ export class RunHistory implements Property {
     this.#isSettled = true;
   }
 
-  /** A message that is still on a replica's disk is not lost, even if no client got it. */
+  /** A message that is still on a replica's disk, or in a server's stable storage, is not lost, even if no client got it. */
   ended(): void {
     const replicas = this.#facts.nodes.filter((node) => node?.role === 'replica' && !this.#cluster?.isRetired(node.id));
+    let stableHolders: ReadonlyMap<MessageId, NodeId> | undefined;
     for (const { id: message, room, orderIndex, firstReceiver } of this.checker.messages.values()) {
       if (firstReceiver !== undefined || orderIndex < 0) continue;
-      const holder = replicas.find((node) => node?.disk?.slotOf(room.name, message));
-      if (holder !== undefined) this.add({ type: 'stored', node: holder.id, message });
+      stableHolders ??= this.#storedFirst?.holders();
+      const holder = replicas.find((node) => node?.disk?.slotOf(room.name, message))?.id ?? stableHolders?.get(message);
+      if (holder !== undefined) this.add({ type: 'stored', node: holder, message });
     }
   }
 

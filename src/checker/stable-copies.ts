@@ -22,6 +22,7 @@ interface SentMessage extends Message {
 
 /** The durable file of one stable storage. */
 interface StableFile {
+  readonly node: NodeId;
   readonly bytes: Uint8Array;
   /** The number of durable changes, up to and including the one that wrote these bytes. */
   readonly changeCount: number;
@@ -67,11 +68,20 @@ export class StableCopies {
     if (isNamed(file, newFileName)) return [];
     // A store replaces the whole file by a rename.
     if (!isNamed(file, fileName) || from !== 0) {
+      this.#files.delete(`${node} ${file}`);
       this.addUnreadableChange();
       return [];
     }
-    this.#files.set(`${node} ${file}`, { bytes, changeCount: ++this.#changeCount });
-    return this.#missing.size === 0 ? [] : this.#takeMissingIn(bytes);
+    this.#files.set(`${node} ${file}`, { node, bytes, changeCount: ++this.#changeCount });
+    return this.#missing.size === 0 ? [] : this.#findIn(bytes, this.#missing).filter((id) => this.#missing.delete(id));
+  }
+
+  /** For each message in the values that are durable now, one of these nodes that has it. */
+  holdersAmong(isCandidate: (node: NodeId) => boolean): ReadonlyMap<MessageId, NodeId> {
+    const holders = new Map<MessageId, NodeId>();
+    for (const { node, bytes } of this.#files.values())
+      if (isCandidate(node)) for (const id of this.#findIn(bytes, this.#sent)) holders.set(id, node);
+    return holders;
   }
 
   addUnreadableChange(): void {
@@ -99,13 +109,13 @@ export class StableCopies {
   }
 
   /** Each store writes all messages again, so this neither decodes the value nor verifies its checksum. */
-  #takeMissingIn(file: Uint8Array): readonly MessageId[] {
+  #findIn(file: Uint8Array, messages: ReadonlyMap<MessageId, Message>): readonly MessageId[] {
     const found: MessageId[] = [];
     // An earlier attempt to store may have left bytes after the frame, which a restart ignores.
     const value = file.subarray(frameOverheadBytes, endOfValidFrame(file, 0));
     forEachByteString(value, this.#minMessageBytes, (from, to) => {
-      const message = this.#messageAt(this.#missing, value, from, to);
-      if (message !== undefined && this.#missing.delete(message.id)) found.push(message.id);
+      const message = this.#messageAt(messages, value, from, to);
+      if (message !== undefined) found.push(message.id);
     });
     return found;
   }

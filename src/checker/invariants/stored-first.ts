@@ -41,6 +41,7 @@ export class StoredFirst implements Property {
   readonly #withoutEffect = new Set<MessageId>();
   /** The messages that have taken effect while no disk can have had them. */
   readonly #early = new Map<MessageId, Effect>();
+  readonly #retired = new Set<NodeId>();
   #effectCount = 0;
   #checkedCount = 0;
 
@@ -71,6 +72,15 @@ export class StoredFirst implements Property {
   outcome(node: NodeId, room: RoomId, messageId: MessageId, outcome: Outcome): void {
     if (outcome !== 'acknowledged' || !this.#withoutEffect.delete(messageId)) return;
     this.#tookEffect(messageId, { check: 'acknowledged-before-stored', node, room });
+  }
+
+  retired(node: NodeId): void {
+    this.#retired.add(node);
+  }
+
+  /** For each message that is in the stable storage of a server now, one such server. A retired server does not count. */
+  holders(): ReadonlyMap<MessageId, NodeId> {
+    return this.#copies.holdersAmong((node) => this.#nodes[node]?.role !== 'client' && !this.#retired.has(node));
   }
 
   /** The bytes of the file from the offset `from` on are now durable. */
