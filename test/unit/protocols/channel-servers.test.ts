@@ -70,6 +70,12 @@ describe('the large room, with few members', () => {
     });
   });
 
+  it('leaves no gap in durability, and its database loses power', () => {
+    const result = runWith('channel-100k', ...small);
+    expect(result).toMatchObject({ persistence: 'tested', uncheckedDurability: 0 });
+    expect(result.faults.get('power-loss')).toBe(1);
+  });
+
   it('measures the wait of the members whose gateway is lost permanently', () => {
     expect(runWith('channel-100k', ...small).counts.longestOutage?.durationUs).toBeLessThan(10e6);
     const lost = ['settings.pingUs=30000000', 'heal.within=60s', 'faults=[{ at: 500ms, crash: gw1, restart: never }]'];
