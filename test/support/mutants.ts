@@ -100,6 +100,7 @@ export const aims: Readonly<Record<string, Aim>> = {
   'channel-servers retry-without-id': { in: 'lost-ack', by: 'exactly-once', ...withoutActs('partition') },
   'channel-servers no-gap-repair': { in: 'lost-push', by: 'all-or-nothing', ...withoutActs('partition') },
   'channel-servers no-polling': { in: 'lost-publish', by: 'bounded-latency', ...withoutActs('partition') },
+  'channel-servers retry-without-backoff': { in: 'retry-storm', by: 'liveness', within: 1, ...withoutActs('crash') },
   'channel-servers broadcast-then-store': { in: 'channel-crash', by: 'persisted' },
   'channel-servers asynchronous-commit': { in: 'database-power-loss', by: 'persisted' },
   'chat-server ack-before-sync': {

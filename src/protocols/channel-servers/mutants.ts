@@ -30,6 +30,12 @@ class ClientWithoutRepair extends Client {
   }
 }
 
+class ClientWithoutBackoff extends Client {
+  protected override timeoutUs(): number {
+    return this.config.retryUs;
+  }
+}
+
 class DatabaseWithoutUniqueIds extends Database {
   protected override isRetry(): boolean {
     return false;
@@ -139,6 +145,11 @@ export const mutants: Readonly<Record<string, Mutant<Packet>>> = {
     summary: 'A channel server relies on the web servers to publish each message that they have stored.',
     breaks: ['bounded-latency', 'all-or-nothing', 'persisted'],
     apply: replacing({ ChannelServer: ChannelServerWithoutPolling }),
+  },
+  'retry-without-backoff': {
+    summary: 'A client repeats its ping at a fixed interval, however long its gateway has been silent.',
+    breaks: ['liveness'],
+    apply: replacing({ Client: ClientWithoutBackoff }),
   },
   'broadcast-then-store': {
     summary: 'A channel server broadcasts and acknowledges a message, and stores it later from its memory.',

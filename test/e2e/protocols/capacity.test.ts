@@ -1,0 +1,159 @@
+/** Whole runs of protocols whose nodes have a capacity, and the lessons of scale in the manual. */
+import { describe, expect, it } from 'vitest';
+import { explore, replay, shrink, simulate } from '../../../src/api/index.ts';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { defineProtocol, type Message } from '../../../src/contract/index.ts';
+import { runWithDetails, traceOf } from '../../../src/run/index.ts';
+import { statedOptions } from '../../support/run-options.ts';
+
+const small = { protocol: 'channel-servers', topology: { clients: 3, rooms: 1 }, workload: { broadcasts: 3 } } as const;
+
+function lesson(name: string, ...set: string[]) {
+  return simulate(`scenarios/protocols/channel-servers/${name}.yaml`, { set });
+}
+
+function checksOf({ findings }: ReturnType<typeof simulate>): string[] {
+  return [...new Set(findings.map(({ check }) => check))];
+}
+
+describe('the key `capacity`', () => {
+  it('gives a node the value of its tier, or else of its role, or else of `server`', () => {
+    const set = ['topology.capacity={ web: 100, gateway: 200, server: 300 }'];
+    const { backlogs } = simulate(small, { set });
+    const byNode = Object.fromEntries(backlogs.map(({ node, capacity }) => [node, capacity]));
+    expect(byNode).toEqual({ db: 300, ring: 300, web1: 100, cs1: 300, gw1: 200 });
+  });
+
+  it.each([
+    ['topology.capacity.gateways=100', /"gateways".*"gateway"/],
+    ['topology.capacity.gateway=0', /at least 1/],
+  ])('explains the mistake in %s', (set, error) => {
+    expect(() => simulate(small, { set: [set] })).toThrow(error);
+  });
+
+  it('leaves each send its source line', () => {
+    const scenario = { ...small, protocol: './test/support/fixtures/protocols/relay.ts' };
+    const linesWith = (...set: string[]) => {
+      const { details } = runWithDetails(statedOptions(prepareScenario(scenario, { set })), {
+        keepsTrace: true,
+        describes: true,
+      });
+      return new Set(traceOf(details).entries.flatMap(({ what, source }) => (what === 'send' ? [source?.line] : [])));
+    };
+    expect(linesWith()).not.toContain(undefined);
+    expect(linesWith('topology.capacity={ server: 1000, client: 1000 }')).toEqual(linesWith());
+  });
+});
+
+describe('a fan-out among peers with a capacity', () => {
+  const peers = {
+    topology: { clients: 5, rooms: 1, capacity: { client: 100 } },
+    model: { failures: 'crash-stop' },
+  } as const;
+  const crashInFanOut = {
+    ...peers,
+    operations: [{ at: '100ms', client: 'c1', broadcast: 'general' }],
+    faults: [{ at: '135ms', crash: 'c1' }],
+  } as const;
+
+  it('can be cut by a crash at a time, which shrinks and replays', () => {
+    const scenario = { ...crashInFanOut, protocol: 'best-effort' };
+    const result = simulate(scenario);
+    expect(result.findings[0]?.property).toBe('all-or-nothing');
+    expect(replay(shrink(result), { scenario }).answer).toBe('occurs');
+    expect(simulate({ ...crashInFanOut, protocol: 'uniform-reliable' }).findings).toEqual([]);
+  });
+
+  it('is cut by the smoke tests', async () => {
+    const { failures } = await explore({ ...peers, protocol: 'best-effort', chaos: ['crashes'] }, { tests: ['smoke'] });
+    expect(failures.map(({ finding }) => finding.property)).toContain('all-or-nothing');
+  });
+});
+
+describe('a search', () => {
+  const busiestOf = async (...set: string[]) => {
+    const scenario = { protocol: 'channel-servers', chaos: 'everything' } as const;
+    const { verdict, report } = await explore(scenario, { set, tests: ['random'], seeds: 20 });
+    expect(verdict).not.toBe('failed');
+    return report.scenarios[0]?.counters.busiestNode?.node;
+  };
+
+  it('keeps a stated capacity', async () => expect(await busiestOf('topology.capacity.gateway=5000')).toMatch(/^gw/));
+  it('draws none', async () => expect(await busiestOf()).toBeUndefined());
+});
+
+describe('overload', () => {
+  it('exempts no deadline, even if each client gets one message after the other', () => {
+    expect(checksOf(lesson('busy-room', 'settings.batchUs=0', 'settings.retryUs=5000000'))).toEqual(['late']);
+  });
+
+  it('counts before the acknowledgement too', () => {
+    const slowDatabase = ['topology.clients=100', 'topology.capacity={ database: 50 }'];
+    const responses = ['deadlines={ delivery: 1m, response: 500ms }', 'settings.retryUs=5000000'];
+    expect(checksOf(lesson('busy-room', ...slowDatabase, 'settings.retryUs=5000000'))).toEqual(['late']);
+    expect(checksOf(lesson('busy-room', ...slowDatabase, ...responses))).toEqual(['answered-late']);
+  });
+
+  type Packet = { kind: 'data'; message: Message } | { kind: 'noise' };
+
+  /** Delivers at once. Besides, its peers keep the one server busy, which answers each packet. */
+  function noisy(loop: 'open' | 'closed') {
+    return defineProtocol<Packet>({
+      name: 'noisy',
+      guarantees: { order: [], persisted: false },
+      model: { links: 'reliable', failures: 'crash-stop' },
+      heartbeats: ['noise'],
+      tiers: {
+        sink: { count: 1, isReliable: true, boot: (host) => ({ receive: (from, packet) => host.send(from, packet) }) },
+      },
+      peer(host) {
+        const [sink = 0] = host.tiers.sink ?? [];
+        const tick = () => {
+          host.send(sink, { kind: 'noise' });
+          if (loop === 'open') host.setTimer('noise', 50_000, tick);
+        };
+        tick();
+        return {
+          broadcast: (message) => host.peers.forEach((peer) => void host.send(peer, { kind: 'data', message })),
+          receive(_from, packet) {
+            if (packet.kind === 'data') host.deliver(packet.message);
+            else if (loop === 'closed') tick();
+          },
+        };
+      },
+    });
+  }
+
+  const runNoisy = (loop: 'open' | 'closed', sink: number) =>
+    simulate({ ...small, protocol: noisy(loop), topology: { ...small.topology, capacity: { sink } } });
+
+  it('is `stuck` if a queue grows without end, although all messages arrive', () => {
+    const { findings, deliveries } = runNoisy('open', 110);
+    expect(deliveries).toBe(9);
+    expect(findings).toMatchObject([{ kind: 'stuck', check: 'overloaded' }]);
+    expect(runNoisy('open', 130).verdict).toBe('passed');
+  });
+
+  it('is no finding if a node is always busy, but its queue keeps its length', () => {
+    expect(runNoisy('closed', 110)).toMatchObject({ verdict: 'passed', busiestNode: { busyPpm: 1_000_000 } });
+  });
+});
+
+describe('the lessons of scale', () => {
+  it('one gateway misses the deadline in a large room', () => {
+    expect(checksOf(lesson('large-room', 'topology.gateways=1'))).toEqual(['late']);
+  });
+
+  it('retries without backoff overload a gateway for good, and lose nothing', () => {
+    const scenario = 'scenarios/protocols/channel-servers/retry-storm.yaml';
+    const { findings, stuck } = simulate(scenario, { mutant: 'retry-without-backoff' });
+    expect(stuck?.cause).toBe('overloaded');
+    expect(findings.map(({ kind }) => kind)).not.toContain('lost');
+  });
+
+  it('batching costs a quiet room latency', () => {
+    const medianUs = (batchUs: number) =>
+      lesson('busy-room', 'workload={ broadcasts: 5, every: 1s }', `settings.batchUs=${batchUs}`).latencyUs.p50;
+    expect(medianUs(100_000) - medianUs(0)).toBeGreaterThan(90_000);
+  });
+});
