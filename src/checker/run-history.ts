@@ -372,9 +372,11 @@ export class RunHistory implements Property {
     const replicas = this.#facts.nodes.filter((node) => node?.role === 'replica' && !this.#cluster?.isRetired(node.id));
     let stableHolders: ReadonlyMap<MessageId, NodeId> | undefined;
     for (const { id: message, room, orderIndex, firstReceiver } of this.checker.messages.values()) {
-      if (firstReceiver !== undefined || orderIndex < 0) continue;
+      if (firstReceiver !== undefined) continue;
       stableHolders ??= this.#storedFirst?.holders();
-      const holder = replicas.find((node) => node?.disk?.slotOf(room.name, message))?.id ?? stableHolders?.get(message);
+      // A replica may still remove an entry from its log that no replica has applied.
+      const replica = orderIndex < 0 ? undefined : replicas.find((node) => node?.disk?.slotOf(room.name, message));
+      const holder = replica?.id ?? stableHolders?.get(message);
       if (holder !== undefined) this.add({ type: 'stored', node: holder, message });
     }
   }

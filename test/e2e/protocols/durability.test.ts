@@ -156,6 +156,17 @@ describe('a server', () => {
     expectChecked(runServer(keep));
   });
 
+  it('has not lost a message that it has stored and never sent', () => {
+    const kindsIfWithheld = (keep: Keep) => {
+      const { findings } = runServer((message, done, storage) =>
+        message.id === 'c1-1' ? keep(message, () => {}, storage) : waiting(textOf)(message, done, storage),
+      );
+      return findings.filter(({ causedBy }) => causedBy === undefined).map(({ kind }) => kind);
+    };
+    expect(kindsIfWithheld(waiting(textOf))).toEqual(['not-delivered']);
+    expect(kindsIfWithheld(atOnce)).toEqual(['lost']);
+  });
+
   const encodings: Record<string, (message: Message) => unknown> = {
     'compressed bytes': scrambled,
     'hexadecimal text': ({ bytes }) => Array.from(bytes, (byte) => byte.toString(16)).join(''),
