@@ -9,6 +9,7 @@ import { type Copy, copiesOf, dataLossOf, diskWritesOf, loses } from '../graph/c
 import { type HopGraph, isRead, type ReadHop } from '../graph/hop-graph.ts';
 import { endsOf } from '../graph/routes.ts';
 import { type Stay, staysOf } from '../graph/states.ts';
+import { isAboutLateCopy, lateSyncIndexOf } from '../late-copy.ts';
 import { type Line, linesAt } from '../rows/lines.ts';
 import type { MessageSubject } from '../subject.ts';
 import { fileNameOf, formatTime } from '../trace/describe.ts';
@@ -37,6 +38,7 @@ export function custodyOf(subject: MessageSubject, nodes: readonly NodeId[]): re
     const stays = [
       ...staysOf(graph, path, node, endIndex).map((stay) => describeStay(graph, stay)),
       ...(isInRows ? [] : periodsOf(graph, copies, mayLackCopies)),
+      ...durablePeriodsOf(subject, node),
     ];
     if (stays.length === 0) return [];
     const shown = stays.length > maxStays ? [...stays.slice(0, maxStays - 1), lastOf(stays)] : stays;
@@ -68,6 +70,14 @@ function periodsOf(graph: HopGraph, copies: readonly Copy[], mayLackCopies: bool
   return [describeCopy(graph, first, mayLackCopies), ...others, describeCopy(graph, last)];
 }
 
+/** A stable storage syncs a new file and then renames it, so a late copy is synced some time before it is durable. */
+function durablePeriodsOf({ graph, finding }: MessageSubject, node: NodeId): readonly Period[] {
+  const index = isAboutLateCopy(finding) ? lateSyncIndexOf(graph, finding) : undefined;
+  if (index === undefined || graph.at(index).node !== node) return [];
+  const time = formatTime(graph.timeOf(index));
+  return [{ text: `durably only from ${time}, because the file's rename needed a sync too`, hasEnded: false }];
+}
+
 /** Whether a server that has read the missing message has stopped since, or has other messages in its files. */
 function needsFile({ graph, path, isMissing, endIndex }: MessageSubject): boolean {
   const readers = path.hops.filter(isRead).filter(({ to }) => !graph.isOnlyClient(to));
@@ -92,13 +102,16 @@ function describeCopy(graph: HopGraph, copy: Copy, mayBeOlder = false): Period {
   const file = fileNameOf(copy.file);
   if (endIndex === writeIndex)
     return { text: `in a write to ${file} that failed at ${time(writeIndex)}`, hasEnded: true };
-  const start = `as bytes in ${file} from ${time(writeIndex)}${mayBeOlder ? ' or earlier' : ''}`;
-  const outcome = graph.entries[syncIndex ?? -1]?.detail === undefined ? 'synced' : 'a sync failed';
-  const sync = syncIndex === undefined ? 'not synced' : `${outcome} at ${time(syncIndex)}`;
+  const latestTime = (index: number) => `${time(index)}${mayBeOlder ? ' or earlier' : ''}`;
+  const start = `as bytes in ${file} from ${latestTime(writeIndex)}`;
+  const describeSync = (index: number) =>
+    graph.at(index).detail === undefined ? `synced at ${latestTime(index)}` : `a sync failed at ${time(index)}`;
+  const unsynced = mayBeOlder ? 'not synced since' : 'not synced';
+  const sync = syncIndex === undefined ? unsynced : describeSync(syncIndex);
   const lossIndex = dataLossOf(graph, copy);
   if (lossIndex !== undefined) {
     const effect = lossIndex === endIndex ? 'took them' : 'damaged the file';
-    const before = syncIndex !== undefined && syncIndex < lossIndex ? sync : 'not synced';
+    const before = syncIndex !== undefined && syncIndex < lossIndex ? sync : unsynced;
     return { text: `${start} (${before}), and a power loss ${effect} at ${time(lossIndex)}`, hasEnded: true };
   }
   if (endIndex === undefined) return { text: `${start} (${sync})`, hasEnded: false };

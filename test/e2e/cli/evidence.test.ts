@@ -65,6 +65,7 @@ describe('the block of a protocol', () => {
     const facts = factsOf(await firstEntryOf(temporaryFolder(), 'run', 'channel-crash', ...options));
     expect(facts).toMatch(/before any server had it in stable storage; db had it there [\d.]+ ms later/);
     expectInOrder(facts, /^c1 reports c1-1 as acknowledged/, /^cs1 → db insert/, /^✗ db syncs .* c1-1 durable/);
+    expect(facts).toMatch(/^db had c1-1 .*\(synced at \S+\); durably only from /m);
   });
 
   it('does not deny a write that a power loss has interrupted', async () => {

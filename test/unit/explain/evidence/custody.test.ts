@@ -8,6 +8,7 @@ import {
   losesWrite,
   restart,
   server,
+  start,
   text,
   uploaded,
   writes,
@@ -74,6 +75,13 @@ it('says that no write had the id, which also holds for an encoded message', () 
 
 it('does not say so if the trace lacks the first events', () => {
   expect(evidenceOf([uploaded('c1-2'), restart(server)], lost, { firstEvent: 1 }).custody).toEqual([]);
+});
+
+it('gives only upper bounds if the trace lacks the first writes', () => {
+  const textAfter = (...steps: Steps) =>
+    evidenceOf([uploaded('c1-2'), ...steps, idle], lost, { firstEvent: start.length + 2 }).custody[0]?.text;
+  expect(textAfter(stored, synced)).toMatch(/from \S+ or earlier \(synced at \S+ or earlier\)$/);
+  expect(textAfter(stored)).toMatch(/or earlier \(not synced since\)$/);
 });
 
 it('does not say that a power loss took a message that another file still has', () => {
