@@ -57,7 +57,7 @@ export interface Observer {
   resumed(room: RoomId, cursor: number): void;
   /** Positions `from` to `to`, both inclusive, are no longer kept and will not be delivered. */
   truncated(room: RoomId, from: number, to: number): void;
-  /** The client has an authenticated session with this gateway or server. */
+  /** The client has an authenticated session with this gateway or server. A restart of that node ends the session. */
   connected(gateway: NodeId): void;
   /** The client's session with its gateway or server has ended. */
   disconnected(): void;

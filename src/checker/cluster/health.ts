@@ -18,6 +18,7 @@ export class ClusterHealth implements Property {
   /** A client connects by itself when it boots. */
   booted(node: NodeId): void {
     this.connectivity.nodeUp(node, this.#nowUs());
+    this.sessions.booted(node, this.#nowUs());
     this.sessions.startWanting(node, this.#nowUs());
   }
 
@@ -77,6 +78,7 @@ class Sessions {
   readonly #connectedSinceUs: Float64Array;
   readonly #gateways: Int32Array;
   readonly #waiting = new Set<NodeId>();
+  readonly #serverBootsUs = new Map<NodeId, number>();
 
   constructor(nodes: readonly (NodeInfo | undefined)[]) {
     this.#isClient = nodes.map((node) => node?.role === 'client');
@@ -84,6 +86,10 @@ class Sessions {
     this.#waitingSinceUs = new Float64Array(nodes.length).fill(Number.POSITIVE_INFINITY);
     this.#connectedSinceUs = new Float64Array(nodes.length).fill(Number.POSITIVE_INFINITY);
     this.#gateways = new Int32Array(nodes.length);
+  }
+
+  booted(node: NodeId, nowUs: number): void {
+    if (!this.#isClient[node]) this.#serverBootsUs.set(node, nowUs);
   }
 
   startWanting(client: NodeId, nowUs: number): void {
@@ -100,7 +106,7 @@ class Sessions {
 
   /** If the client is already connected to this gateway, its current session continues. */
   open(client: NodeId, gateway: NodeId, nowUs: number): void {
-    const continuesSession = this.isConnected(client) && this.#gateways[client] === gateway;
+    const continuesSession = this.#gateways[client] === gateway && this.connectedSinceUs(client) <= nowUs;
     if (!this.#isClient[client] || continuesSession) return;
     this.#connectedSinceUs[client] = nowUs;
     this.#gateways[client] = gateway;
@@ -127,8 +133,11 @@ class Sessions {
     return this.#waitingSinceUs[client] ?? Number.POSITIVE_INFINITY;
   }
 
+  /** A session does not survive a restart of its gateway, even if the client has not noticed that restart yet. */
   connectedSinceUs(client: NodeId): number {
-    return this.#connectedSinceUs[client] ?? Number.POSITIVE_INFINITY;
+    const sinceUs = this.#connectedSinceUs[client] ?? Number.POSITIVE_INFINITY;
+    const bootUs = this.#serverBootsUs.get(this.gatewayOf(client)) ?? 0;
+    return sinceUs < bootUs ? Number.POSITIVE_INFINITY : sinceUs;
   }
 
   /** The gateway of the current or last session; 0 before the first. */

@@ -44,6 +44,11 @@ describeHistories(
     ),
     rejects(
       'late',
+      'a delivery six seconds after the connection to a restarted gateway',
+      `${almost}; g1 crashes; waits 10; g1 boots; c3 connects to g1; waits 6000; c3 delivers a at 1`,
+    ),
+    rejects(
+      'late',
       'a delivery that is late while another gateway is down',
       `${almost}; g2 crashes; waits 6000; c3 delivers a at 1; g2 boots`,
     ),
@@ -123,8 +128,9 @@ describeHistories(
        c3 delivers a at 1`,
     ),
     accepts(
-      'a delivery soon after the gateway came back',
-      `${almost}; g1 crashes; waits 60000; g1 boots; waits 4000; c3 delivers a at 1`,
+      'a delivery soon after the client has noticed that its gateway restarted',
+      `${almost}; g1 crashes; waits 10; g1 boots; waits 60000; c3 disconnects; c3 connects to g1; waits 4000
+       c3 delivers a at 1`,
     ),
     accepts(
       'a delivery that was late because the client did not drain its link',
