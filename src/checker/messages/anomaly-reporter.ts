@@ -61,6 +61,7 @@ export class AnomalyReporter {
   }
 
   reportNonMember(message: MessageRecord, receipt: Receipt): void {
+    message.isMisdelivered = true;
     const lack = message.appliedSeq === never ? 'is not a member' : 'was not a member when the message was appended';
     const text = (name: string, who: string) => `${who} got ${name} in ${receipt.room}, but ${lack}`;
     this.report('delivered-to-non-member', message, receipt, text);
@@ -68,6 +69,7 @@ export class AnomalyReporter {
 
   /** `message` is set if a message with this id was sent, but in another room. */
   reportUnsent(id: MessageId, message: MessageRecord | undefined, receipt: Receipt): void {
+    if (message !== undefined && receipt.type !== 'applied') message.isMisdelivered = true;
     const origin = message === undefined ? 'nobody sent it' : `it was sent in ${message.room.name}`;
     const text = (name: string, who: string) => `${who} ${verbOf(receipt)} ${name} in ${receipt.room}, but ${origin}`;
     this.report('never-broadcast', message ?? { id, isProbe: false }, receipt, text);

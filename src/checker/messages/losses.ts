@@ -469,9 +469,10 @@ export class LossCheck {
       ? `the send of ${name} has failed, which no fault on its path explains`
       : `${name} ${describeCommit(message, this.#facts)}`;
     const holders = message.room.receivers.filter(({ deliveries }) => deliveries.has(message));
-    const others = holders.some(({ node }) => this.#facts.clients.isStopped(node)) ? 'correct client' : 'other client';
+    const others = holders.some(({ node }) => this.#facts.clients.isStopped(node)) ? 'correct ' : 'other ';
+    const noun = message.isMisdelivered ? 'member' : 'client';
     return {
-      description: `${subject}, and no ${holders.length > 0 ? others : 'client'} ever got it`,
+      description: `${subject}, and no ${holders.length > 0 ? others : ''}${noun} ever got it${inRoomOf(message)}`,
       nodes: isGivenUp({ message }) ? [message.sender, ...receivers] : [...receivers, message.sender],
     };
   }
@@ -485,19 +486,27 @@ export class LossCheck {
       const [correct] = clients.isStopped(firstReceiver) ? clients.correctReceiversOf(message) : [];
       const observer = correct?.node ?? firstReceiver;
       const when = clients.isStopped(observer) || clients.dependsOnDisks(message) ? ' before it crashed' : '';
-      const description = `${nameOfNode(node)} never got ${name}, which ${nameOfNode(observer)} got${when}`;
+      const description = `${nameOfNode(node)} never got ${name}${inRoomOf(message)}, which ${nameOfNode(observer)} got${when}`;
       return { description, nodes: [node, observer] };
     }
     const server = this.stored.get(message);
     const where = server === undefined ? "in the room's history" : `on the disk of ${nameOfNode(server)}`;
     const lack = guarantees.to === 'one' ? 'no consumer ever got it' : `${nameOfNode(node)} never got it`;
-    return { description: `${name} is stored ${where}, but ${lack}`, nodes: [...receivers, server] };
+    return {
+      description: `${name} is stored ${where}, but ${lack}${inRoomOf(message)}`,
+      nodes: [...receivers, server],
+    };
   }
 }
 
 /** Whether this stage of the check considers the message. The search for pending messages skips those declared lost. */
 function isAccounted({ declaredLostSeq }: MessageRecord, stage: Stage): boolean {
   return stage !== 'pending' || declaredLostSeq === never;
+}
+
+/** A client that lacks a message may have got it in another room. The sentence must then name the room. */
+function inRoomOf({ isMisdelivered, room }: MessageRecord): string {
+  return isMisdelivered ? ` in ${room.name}` : '';
 }
 
 const maxNamedReceivers = 4;

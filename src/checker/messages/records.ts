@@ -127,6 +127,8 @@ export class MessageRecord {
   /** The first client that received the message. The sender's local echo does not count. */
   firstReceiver: NodeId | undefined;
   arrivedUs: number | undefined;
+  /** Whether a client got the message in another room, or without being a member. That makes no `firstReceiver`. */
+  isMisdelivered = false;
   /** Whether the sender delivered its own message some time after the send, which may or may not be a local echo. */
   hasLateEcho = false;
   /** Whether a displayed list or a read has contained the message twice. An edit may then affect only one duplicate. */

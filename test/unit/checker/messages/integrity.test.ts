@@ -1,3 +1,5 @@
+import { expect, it } from 'vitest';
+import { checkScript } from '../../../support/history-script.ts';
 import { accepts, checksOfKinds, describeHistories, rejects } from '../../../support/history-suite.ts';
 
 const two = 'c1 broadcasts a b; s1 s2 apply a b at 1; c1 c2 c3 deliver a b at 1';
@@ -150,3 +152,12 @@ describeHistories('integrity', covered, [
        c1 begins a; c1 learns a acknowledged`,
   ),
 ]);
+
+it.each([
+  ['', /no member ever got it in side$/],
+  ['c1 delivers a at 1 in side;', /never got a in side, which c1 got$/],
+])('names the room that lacks a message if a client got it in another room: %s', (delivery, sentence) => {
+  const history = `c1 broadcasts a in side; c1 learns a acknowledged; c2 delivers a at 1; ${delivery} overdue; ended`;
+  const { violations } = checkScript(history, { observes: [] }).findings(true);
+  expect(violations.map(({ description }) => description)).toContainEqual(expect.stringMatching(sentence));
+});
