@@ -97,7 +97,7 @@ function exercisedLines(counters: Counters): string[] {
   return [
     broadcastsText(counters),
     pluralize(deliveries, 'delivery', 'deliveries') + latency,
-    ...deadlineLines(counters),
+    ...(hasLatencyFact(counters) ? [] : deadlineLines(counters)),
     packetsText(counters),
     ...outageLines(counters),
     ...capacityLines(busiest ? [busiest.backlog] : []),

@@ -50,8 +50,8 @@ export function ledgerText(ledger: Pick<Ledger, LedgerState | 'total'>): string 
 }
 
 /**
- * Returns one line for each reason why anomalies were exempted, such as `tolerated: 3 duplicated (at-least-once allows
- * it)`. A missing message that might still arrive is not called lost.
+ * Returns one line for each reason why anomalies were exempted, such as `tolerated: 3 messages duplicated
+ * (at-least-once allows it)`. A missing message that might still arrive is not called lost.
  */
 export function exemptedLines(exempted: Counts['exempted']): string[] {
   return Object.entries(exemptions).flatMap(([reason, { state, text, remedy }]) => {
@@ -65,7 +65,7 @@ export function exemptedLines(exempted: Counts['exempted']): string[] {
   });
 }
 
-/** Counts the messages that could not be judged yet, such as `6 messages have not arrived, 2 late`. */
+/** Counts the messages that could not be judged yet, such as `6 messages have not arrived, 2 messages late`. */
 function listUndecided(kinds: readonly FindingKind[], counts: Counts['violated']): string {
   const missingCount = (counts.lost ?? 0) + (counts['not-delivered'] ?? 0);
   const missing = missingCount === 0 ? [] : [`${pluralize(missingCount, 'message has', 'messages have')} not arrived`];
@@ -74,7 +74,7 @@ function listUndecided(kinds: readonly FindingKind[], counts: Counts['violated']
 }
 
 function listCounts(kinds: readonly FindingKind[], counts: Counts['violated']): string {
-  return kinds.map((kind) => `${formatCount(counts[kind] ?? 0)} ${kindInWords(kind)}`).join(', ');
+  return kinds.map((kind) => `${pluralize(counts[kind] ?? 0, 'message')} ${kindInWords(kind)}`).join(', ');
 }
 
 export function kindInWords(kind: string): string {

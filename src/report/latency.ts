@@ -24,7 +24,7 @@ export function latencyFacts(counters: Counters): Fact[] {
     ...(slowestDelivery === null ? [] : [(runs > 1 ? 'in each run, ' : '') + percentilesText(latencyUs)]),
     ...(busiestNode === null ? [] : [`the busiest node is ${busiestNode.node}, at ${loadText(busiestNode.busyPpm)}`]),
   ];
-  return fact('Latency', clauses.length === 0 ? [] : [clauses.join('; ')]);
+  return fact('Latency', clauses.length === 0 ? [] : [clauses.join('; '), ...deadlineLines(counters)]);
 }
 
 export function percentilesText({ p50, p99 }: Percentiles): string {

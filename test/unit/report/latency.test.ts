@@ -38,8 +38,10 @@ describe.each([
   });
 
   it('gives the share within the deadline, and never rounds it up', () => {
-    const summary = summaryOf({ ...withDeadline, deliveriesByDeadline: { within: 99_999, after: 1 } }, true);
-    expect(linesOf(summary, 'Exercised')).toContainEqual(expect.stringMatching(/^99\.9% .* 1 after it$/));
+    const run = { ...withDeadline, deliveriesByDeadline: { within: 99_999, after: 1 } };
+    expect(linesOf(summaryOf(run), 'Latency')).toContainEqual(expect.stringMatching(/^99\.9% .* 1 after it$/));
+    const verboseLines = summaryOf(run, true).facts.flatMap((fact) => fact.lines);
+    expect(verboseLines.filter((line) => line.includes('99.9%'))).toHaveLength(1);
   });
 });
 
