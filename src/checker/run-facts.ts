@@ -17,6 +17,8 @@ export interface RunFacts
   readonly hasFixedMembers?: boolean | undefined;
   /** The number of the simulator's current event, from 1. */
   event(): number;
+  /** Whether a node of a protocol has a capacity. */
+  readonly hasCapacities?: boolean;
   /** The last time at which a protocol's node had been at its capacity for longer than a deadline; -1 if none ever was. */
   readonly lastOverloadUs?: (() => number) | undefined;
 }

@@ -115,6 +115,7 @@ export class RunHistory implements Property {
       isCrashStop: facts.model?.failures === 'crash-stop',
       checksLatency: hasLatencyLimit || this.reportsConnections,
       reachableSinceUs: this.reportsConnections ? cluster?.reachableSinceUs.bind(cluster) : undefined,
+      countsQueueing: hasLatencyLimit && facts.hasCapacities === true,
       lastOverloadUs: facts.lastOverloadUs,
       latencyLimitUs: deadlines.deliveryUs,
       listsAllFaults: true,

@@ -141,23 +141,38 @@ export class LatencyCheck {
    * Measures the wait from when the message was applied or acknowledged. The timer restarts whenever the client gets
    * another message in the room, so that a client that catches up over a slow link is not reported as late.
    *
-   * Both rules would hide an overloaded node, whose queue moves all the time, and may lie before the acknowledgement. So
-   * if a node was overloaded during the wait, the wait begins with the send, and no other delivery restarts it.
+   * Both rules would hide the queue at a capacity, which moves all the time, and may lie before the acknowledgement. So
+   * if queues explain the wait, it begins with the send, and no other delivery restarts it.
    */
-  #excessSinceDue({ message, receiver: { node, state }, atUs }: Wait): Excess | ExemptionReason | undefined {
-    const { latencyLimitUs, lastOverloadUs } = this.#facts;
+  #excessSinceDue(wait: Wait): Excess | ExemptionReason | undefined {
+    const { message, receiver, atUs } = wait;
+    const { node, state } = receiver;
+    const { latencyLimitUs } = this.#facts;
     const reachableSinceUs = defined(this.#facts.reachableSinceUs, 'the record of connections');
     const { sender = node, sentUs = never, appliedUs = never, committedUs = never, room } = message;
-    const hadOverload = (lastOverloadUs?.() ?? -1) >= sentUs;
-    const postedUs = hadOverload ? Math.max(sentUs, reachableSinceUs(sender, room.name)) : never;
+    const isQueued = this.#isExplainedByQueues(wait);
+    const postedUs = isQueued ? Math.max(sentUs, reachableSinceUs(sender, room.name)) : never;
     const dueUs = Math.min(postedUs, appliedUs, committedUs);
     if (state !== 'member' || atUs - dueUs <= latencyLimitUs) return undefined;
     const { lastDeliveryUs } = defined(room.receiverOf(node), 'the receiver');
-    const backlogUs = hadOverload ? dueUs : Math.max(dueUs, lastDeliveryUs);
+    const backlogUs = isQueued ? dueUs : Math.max(dueUs, lastDeliveryUs);
     if (atUs - backlogUs <= latencyLimitUs) return 'delayed';
     const us = atUs - Math.max(backlogUs, reachableSinceUs(node, room.name));
     return us <= latencyLimitUs
       ? 'delayed'
       : { us, although: ', although it was connected and a quorum was reachable' };
+  }
+
+  /**
+   * Short queues in several tiers add up, so a wait without a fault needs no overloaded node. After a fault, only an
+   * overloaded node shows that the delay is more than the recovery.
+   */
+  #isExplainedByQueues(wait: Wait): boolean {
+    const { countsQueueing, lastOverloadUs, faults } = this.#facts;
+    const { sentUs = never, sentSeq } = wait.message;
+    if ((lastOverloadUs?.() ?? -1) >= sentUs) return true;
+    if (!countsQueueing || sentSeq < wait.receiver.joinedSeq) return false;
+    const path = this.#pathOf(wait);
+    return faults.find(path, (fault) => !faults.hasRecovered(path, fault)) === undefined;
   }
 }

@@ -38,6 +38,8 @@ export interface MessageCheckerOptions {
    * route does.
    */
   readonly reachableSinceUs?: ((node: NodeId, room: RoomId) => number) | undefined;
+  /** Whether the scenario states the latency limit, and its nodes have capacities at which a message may queue. */
+  readonly countsQueueing?: boolean;
   /** The last time at which a node had been at its capacity for longer than a deadline. */
   readonly lastOverloadUs?: (() => number) | undefined;
   /** Whether the client or the room depends on nodes that have suffered more faults than the fault model allows. */

@@ -104,6 +104,7 @@ export function createChecker(
       hasConsecutivePositions: system.positions !== 'sparse',
       nowUs: clock.nowUs,
       event: clock.event,
+      hasCapacities: scenario.topology.capacity !== undefined,
       lastOverloadUs: clock.lastOverloadUs,
     },
     hasLatencyLimit: scenario.deadlines.hasDeliveryDeadline === true,

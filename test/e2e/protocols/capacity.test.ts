@@ -94,6 +94,12 @@ describe('overload', () => {
     expect(checksOf(lesson('busy-room', ...slowDatabase, ...responses))).toEqual(['answered-late']);
   });
 
+  it('counts the sum of queues that are each shorter than the deadline', () => {
+    const tiers = ['topology.clients=10', 'topology.capacity={ gateway: 150, web: 30, database: 20 }'];
+    const burst = ['workload={ broadcasts: 4, every: 1ms }', 'settings.batchUs=0', 'settings.retryUs=3000000'];
+    expect(checksOf(lesson('busy-room', ...tiers, ...burst))).toEqual(['late']);
+  });
+
   type Packet = { kind: 'data'; message: Message } | { kind: 'noise' };
 
   /** Delivers at once. Besides, its peers keep the one server busy, which answers each packet. */
