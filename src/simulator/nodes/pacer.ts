@@ -56,9 +56,9 @@ export class Pacer {
     this.#parts = parts;
   }
 
-  /** The number of incoming packets and other events that wait. */
+  /** The number of incoming packets, outgoing packets and other events that wait. */
   get backlog(): number {
-    return this.#parts.work.length;
+    return this.#parts.work.length + this.#outbox.length;
   }
 
   send(packet: OutgoingPacket): void {

@@ -100,6 +100,12 @@ describe('overload', () => {
     expect(checksOf(lesson('busy-room', ...tiers, ...burst))).toEqual(['late']);
   });
 
+  it('reports the packets that wait to leave', () => {
+    const slowFanOut = { topology: { clients: 30, rooms: 1, capacity: { client: 10 } }, workload: { broadcasts: 1 } };
+    const { backlogs } = simulate({ ...slowFanOut, protocol: 'best-effort' });
+    expect(backlogs[0]?.samples[0]?.waiting).toBeGreaterThan(15);
+  });
+
   type Packet = { kind: 'data'; message: Message } | { kind: 'noise' };
 
   /** Delivers at once. Besides, its peers keep the one server busy, which answers each packet. */
