@@ -55,7 +55,7 @@ function* recover(options: AfterTestOptions, createProbes: () => Probes): Steps<
   return true;
 }
 
-/** Returns false if a program is in a crash loop. */
+/** Returns false if a program is in a crash loop, or a protocol is overloaded. */
 function* awaitEndOfFaults(options: RecoveryOptions): Steps<boolean> {
   const { outcome } = yield* awaitUnlessDown(options.wait, () => !hasFaults(options));
   return outcome !== 'down';

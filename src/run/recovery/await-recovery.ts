@@ -33,7 +33,7 @@ export type Recovery =
   /** The system works, but a delivery or an answer has not come. */
   | { readonly outcome: 'timed-out' }
   | { readonly outcome: 'probes-failed'; readonly probes: Probes }
-  /** A program does not become ready, or keeps crashing. */
+  /** A program does not become ready or keeps crashing, or the nodes of a protocol are overloaded. */
   | { readonly outcome: 'down'; readonly symptom: Symptom };
 
 /** The caller must call `endProbes` afterwards, even if it abandons this generator. */
@@ -57,7 +57,7 @@ export function endProbes({ wait }: RecoveryOptions): void {
   wait.probes = undefined;
 }
 
-/** Waits until `isDone`, or until a program is in a crash loop. */
+/** Waits until `isDone`, or until a program is in a crash loop. A timeout during an overload counts as `down` too. */
 export function* awaitUnlessDown(wait: Wait, isDone: () => boolean): Steps<Recovery> {
   let symptom: Symptom | undefined;
   const hasEnded = yield* wait.until(() => {
@@ -65,6 +65,7 @@ export function* awaitUnlessDown(wait: Wait, isDone: () => boolean): Steps<Recov
     symptom = wait.findCrashLoop();
     return symptom !== undefined;
   });
+  if (!hasEnded) symptom = wait.findOverload();
   if (symptom !== undefined) return { outcome: 'down', symptom };
   return { outcome: hasEnded ? 'recovered' : 'timed-out' };
 }

@@ -3,7 +3,8 @@
  * without a fault. `README.md` has the rule and its shortcuts.
  */
 import type { MessageId } from '../../contract/index.ts';
-import type { Diagnosis, Symptom } from '../../simulator/index.ts';
+import { formatDuration } from '../../scenario/index.ts';
+import type { Diagnosis, SimNode, Symptom } from '../../simulator/index.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { StuckCause } from '../result.ts';
 import type { Steps } from '../steps.ts';
@@ -40,6 +41,8 @@ export class Wait {
   readonly #progress: ProgressWatch;
   #isObserving = false;
   #progressUs = 0;
+  /** The time of the last poll at which no node of a protocol had work in its queue. */
+  #idleUs = 0;
   /** The time of the last poll that saw a fault, and the total number of faults at that time. */
   #lastFault = { atUs: 0, count: 0 };
   /** The messages that have been pending throughout a wait that timed out, and still were when this recovery began. */
@@ -94,6 +97,25 @@ export class Wait {
     return isDue ? diagnosis.findCrashLoop(this.stalledUs) : undefined;
   }
 
+  /**
+   * Call it after a timeout. If nodes had work all the time, a pending message may still be in a queue, so the run
+   * cannot call it lost or stalled.
+   */
+  findOverload(): Symptom<StuckCause> | undefined {
+    const { simulator, damage, heal } = this.#context;
+    if (!simulator.isAnyNodeBusy || damage?.isExceeded) return undefined;
+    const backlogOf = ({ pacer }: SimNode) => pacer?.backlog ?? -1;
+    const { id, name } = simulator.participants.reduce((most, node) =>
+      backlogOf(node) > backlogOf(most) ? node : most,
+    );
+    const silence = `no pending message or answer arrived for ${formatDuration(heal.withinUs)} (heal.within)`;
+    return {
+      cause: 'overloaded',
+      nodes: [id],
+      reason: `${silence}, while packets still waited in the queue of ${name}`,
+    };
+  }
+
   isOverdue(messageId: MessageId): boolean {
     return this.#overdueIds.has(messageId);
   }
@@ -144,15 +166,20 @@ export class Wait {
   }
 
   poll(): void {
+    const { simulator, nemesis } = this.#context;
     this.#progress.probes = this.awaitsProbes ? this.probes : undefined;
     this.onProgress(this.#progress.poll());
-    if (!this.#context.nemesis.isFrozen) this.#pollFaults();
+    if (!simulator.isAnyNodeBusy) this.#idleUs = simulator.nowUs;
+    if (!nemesis.isFrozen) this.#pollFaults();
   }
 
   get #hasTimedOut(): boolean {
-    const excessUs = this.faultFreeUs - this.#context.heal.withinUs;
-    if (excessUs < 0) return false;
-    return !this.awaitsProbes || excessUs >= this.#context.heal.withinUs * lastRoundShare;
+    const { simulator, heal } = this.#context;
+    const excessUs = this.faultFreeUs - heal.withinUs;
+    // A short queue may hold the message, or only a heartbeat. Its end will show which.
+    const hasShortQueue = simulator.isAnyNodeBusy && simulator.nowUs - this.#idleUs < heal.withinUs;
+    if (excessUs < 0 || hasShortQueue) return false;
+    return !this.awaitsProbes || excessUs >= heal.withinUs * lastRoundShare;
   }
 
   get #pendingIds(): readonly MessageId[] {

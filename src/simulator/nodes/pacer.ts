@@ -17,8 +17,8 @@ import type { ServiceQueue } from './service-queue.ts';
 
 /** What all paced processes of a run have in common. */
 export class Saturation {
-  /** No process has work that ends later. */
-  busyUntilUs = 0;
+  /** No process has work that ends later; -1 if none ever had work. */
+  busyUntilUs = -1;
   /** The last time at which a process was overloaded; -1 if none ever was. */
   lastOverloadUs = -1;
   readonly #overloadUs: number;

@@ -106,10 +106,18 @@ describe('overload', () => {
     expect(backlogs[0]?.samples[0]?.waiting).toBeGreaterThan(15);
   });
 
+  it.each([
+    ['uniform-reliable', 'overloaded'],
+    ['fixed-sequencer', 'overdue'],
+  ])('neither loses nor stalls a message of %s that waits in a queue', (protocol, check) => {
+    const topology = { clients: 5, rooms: 1, capacity: { client: 5 } };
+    expect(checksOf(simulate({ protocol, topology, workload: { broadcasts: 200, every: '10ms' } }))).toEqual([check]);
+  });
+
   type Packet = { kind: 'data'; message: Message } | { kind: 'noise' };
 
   /** Delivers at once. Besides, its peers keep the one server busy, which answers each packet. */
-  function noisy(loop: 'open' | 'closed') {
+  function noisy(loop: 'open' | 'closed', skippedPeers = 0) {
     return defineProtocol<Packet>({
       name: 'noisy',
       guarantees: { order: [], persisted: false },
@@ -126,7 +134,8 @@ describe('overload', () => {
         };
         tick();
         return {
-          broadcast: (message) => host.peers.forEach((peer) => void host.send(peer, { kind: 'data', message })),
+          broadcast: (message) =>
+            host.peers.slice(skippedPeers).forEach((peer) => void host.send(peer, { kind: 'data', message })),
           receive(_from, packet) {
             if (packet.kind === 'data') host.deliver(packet.message);
             else if (loop === 'closed') tick();
@@ -144,6 +153,13 @@ describe('overload', () => {
     expect(deliveries).toBe(9);
     expect(findings).toMatchObject([{ kind: 'stuck', check: 'overloaded' }]);
     expect(runNoisy('open', 130).verdict).toBe('passed');
+  });
+
+  it('does not hide a loss if the queues have only heartbeats', () => {
+    const topology = { ...small.topology, capacity: { sink: 130 } };
+    const { findings, stuck } = simulate({ ...small, protocol: noisy('open', 1), topology });
+    expect(findings.map(({ property }) => property)).toContain('all-or-nothing');
+    expect(stuck?.cause).not.toBe('overloaded');
   });
 
   it('is no finding if a node is always busy, but its queue keeps its length', () => {
