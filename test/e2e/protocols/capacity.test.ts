@@ -114,6 +114,16 @@ describe('overload', () => {
     expect(checksOf(simulate({ protocol, topology, workload: { broadcasts: 200, every: '10ms' } }))).toEqual([check]);
   });
 
+  it('is no finding if tutti causes it by starting all clients at once', () => {
+    const slowLogin = [
+      'topology.clients=200',
+      'topology.capacity={ gateway: 500 }',
+      'workload={ broadcasts: 1, every: 3s }',
+    ];
+    const settings = 'settings={ batchUs: 0, pingUs: 20000000, retryUs: 3000000 }';
+    expect(checksOf(lesson('busy-room', ...slowLogin, settings))).toEqual([]);
+  });
+
   type Packet = { kind: 'data'; message: Message } | { kind: 'noise' };
 
   /** Delivers at once. Besides, its peers keep the one server busy, which answers each packet. */
