@@ -30,8 +30,16 @@ export function gapLines(counters: Counters): string[] {
     ...(reliableNodes.length === 0 ? [] : [`assumed never to fail: ${reliableNodes.join(', ')}`]),
     ...exemptedLines(exemptedOf(counters).filter((exempted) => !isNotExpected(exempted))),
     ...(hasPassed(counters) ? finalReadsGaps(counters) : []),
+    ...saturationGaps(counters),
     ...uncheckedEntryLines(counters),
   ];
+}
+
+function saturationGaps({ checked: { saturatedGroups } }: Counters): string[] {
+  return saturatedGroups.map(
+    (group) =>
+      `quiescence not checked: a ${group} node stayed at its capacity to the end, and its queue may grow slowly`,
+  );
 }
 
 function hasPassed({ runsWithoutFindings, verdicts }: Counters): boolean {

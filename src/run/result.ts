@@ -222,6 +222,8 @@ export interface RunResult extends Judgement {
    * Among peers, delivered messages count too. Absent if there are none.
    */
   readonly uncheckedDurability?: number;
+  /** The tiers or roles with a node that never became idle, so that quiescence was not checked. Absent if there are none. */
+  readonly saturatedGroups?: readonly string[];
   /** Null for a protocol, and for a run that ended before its final reads. */
   readonly finalReads: FinalReads | null;
   /** Null unless a limit has ended the run. */

@@ -117,6 +117,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     deliveryDeadlineUs: execution.latencies.deadlineUs,
     persistence,
     ...(found.uncheckedDurability > 0 && { uncheckedDurability: found.uncheckedDurability }),
+    ...(phases.saturatedGroups.length > 0 && { saturatedGroups: phases.saturatedGroups }),
     backlogs: phases.backlogs,
     ...diagnosisOf(execution, findings, judgement.verdict === 'passed' && findings.length === 0),
     failedChecks,

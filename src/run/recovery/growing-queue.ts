@@ -11,7 +11,8 @@ import type { Symptom } from '../stuck.ts';
 import type { Wait } from './wait.ts';
 
 export type Drain =
-  | { readonly outcome: 'idle' | 'saturated' }
+  | { readonly outcome: 'idle' }
+  | { readonly outcome: 'saturated'; readonly nodes: readonly SimNode[] }
   | { readonly outcome: 'growing'; readonly symptom: Symptom };
 
 /** Waits until each node with a capacity has been idle once. */
@@ -30,7 +31,7 @@ export function* awaitDrain(simulator: Simulator, wait: Wait): Steps<Drain> {
   });
   if (hasDrained) return { outcome: 'idle' };
   const growing = [...backlogsByNode].find(([, backlogs]) => isGrowing(backlogs));
-  if (growing === undefined) return { outcome: 'saturated' };
+  if (growing === undefined) return { outcome: 'saturated', nodes: [...backlogsByNode.keys()] };
   const [{ id, name }, backlogs] = growing;
   const growth = `from ${itemAt(backlogs, 0)} to ${lastOf(backlogs)} events`;
   const duration = formatDuration(simulator.nowUs - startUs);

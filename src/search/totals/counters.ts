@@ -66,6 +66,7 @@ const checked = fields({
   persistence: byName(sum),
   /** Messages whose first durable copy tutti could not see. */
   uncheckedDurability: sum,
+  saturatedGroups: texts,
   skippedChecks: texts,
   uncheckedEntries: first(
     runSchema.extend({ count: countSchema, example: z.string() }),

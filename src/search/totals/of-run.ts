@@ -120,6 +120,7 @@ function checkedOf(result: RunResult, run: RunId): Counters['checked'] {
     exempted: Object.fromEntries(exempted),
     persistence: { [result.persistence]: 1 },
     uncheckedDurability: result.uncheckedDurability ?? 0,
+    saturatedGroups: result.saturatedGroups ?? [],
     skippedChecks: result.skippedChecks,
     uncheckedEntries: uncheckedEntries ? { ...run, ...uncheckedEntries } : null,
   };

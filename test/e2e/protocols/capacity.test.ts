@@ -1,6 +1,6 @@
 /** Whole runs of protocols whose nodes have a capacity, and the lessons of scale in the manual. */
 import { describe, expect, it } from 'vitest';
-import { explore, replay, shrink, simulate } from '../../../src/api/index.ts';
+import { explore, replay, reportText, shrink, simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defineProtocol, type Message } from '../../../src/contract/index.ts';
 import { runWithDetails, traceOf } from '../../../src/run/index.ts';
@@ -172,8 +172,10 @@ describe('overload', () => {
     expect(stuck?.cause).not.toBe('overloaded');
   });
 
-  it('is no finding if a node is always busy, but its queue keeps its length', () => {
-    expect(runNoisy('closed', 110)).toMatchObject({ verdict: 'passed', busiestNode: { busyPpm: 1_000_000 } });
+  it('is only a gap if a node is always busy, but its queue keeps its length', () => {
+    const run = runNoisy('closed', 110);
+    expect(run).toMatchObject({ verdict: 'passed', busiestNode: { busyPpm: 1_000_000 } });
+    expect(reportText(run)).toContain('quiescence not checked: a sink node stayed at its capacity');
   });
 });
 
