@@ -7,6 +7,7 @@ import {
   type DiskReader,
   InvalidTopologyError,
   type NodeId,
+  roles,
   type Topology,
 } from '../../contract/index.ts';
 import { kindOf } from '../../scenario/faults/index.ts';
@@ -123,9 +124,21 @@ function withPeers(nodes: Layout['nodes'], clients: readonly NodeId[], { rooms }
   });
 }
 
-/** A node gets the capacity of its tier, or else that of its role. As in faults, `server` is any node but a client. */
+/**
+ * A node gets the capacity of its tier, or else that of its role. As in faults, `server` is any node but a client.
+ *
+ * @throws SetupError if no node has one of the roles. The parser checks the names of tiers.
+ */
 export function withCapacities(layout: Layout, capacities: Scenario['topology']['capacity']): Layout {
-  if (capacities === undefined) return layout;
+  if (capacities === undefined || layout.contractViolations.length > 0) return layout;
+  const isUsed = (name: string) =>
+    layout.nodes.some(({ role }) => (name === 'server' ? role !== 'client' : role === name));
+  const unused = roles.find((role) => Object.hasOwn(capacities, role) && !isUsed(role));
+  if (unused !== undefined) {
+    const groups = joinShortened([...new Set(layout.nodes.map(groupOf))]);
+    const message = `no node is a ${unused}, so this capacity would limit nothing. Use a tier or role that exists: ${groups}`;
+    throw new SetupError(message, ['topology', 'capacity', unused]);
+  }
   const byName = new Map<string | undefined, number>(Object.entries(capacities));
   const nodes = layout.nodes.map((node) => {
     const { tier, role } = node;

@@ -31,6 +31,11 @@ describe('the key `capacity`', () => {
     expect(() => simulate(small, { set: [set] })).toThrow(error);
   });
 
+  it('rejects a role that no node has', () => {
+    const set = ['topology.capacity.server=1'];
+    expect(() => simulate({ ...small, protocol: 'zab' }, { set })).toThrow(/no node is a server.*exists: client/);
+  });
+
   it('leaves each send its source line', () => {
     const scenario = { ...small, protocol: './test/support/fixtures/protocols/relay.ts' };
     const linesWith = (...set: string[]) => {
