@@ -340,12 +340,12 @@ export class Checker implements Events {
 
   /**
    * Whether the invariants have tested durability in this run. That is the case if they can read the replicas' disks,
-   * or have found every message in stable storage. It is also the case if a replica has crashed: a replica that lost
+   * or still find the messages in stable storage. It is also the case if a replica has crashed: a replica that lost
    * messages in the crash would reuse their log positions.
    */
   get #invariantsTestPersistence(): boolean {
     const { cluster, storedFirst } = this;
-    if (storedFirst !== undefined && storedFirst.checkedCount > 0 && storedFirst.uncheckedCount === 0) return true;
+    if (storedFirst?.hasTestedPersistence()) return true;
     if (cluster === undefined) return false;
     const hasRevealingRestart = cluster.hasReplicaCrashed && this.#facts.hasConsecutivePositions;
     return cluster.durability.hasReadableDisks || hasRevealingRestart;

@@ -3,6 +3,7 @@
  * storage of a server or a peer. A message may be stored in an encoding that tutti cannot read, so a missing copy proves
  * nothing. The violation is therefore reported when the late copy appears.
  */
+import { getOrCreate } from '../../base/maps.ts';
 import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../../contract/index.ts';
 import type { RunFacts } from '../run-facts.ts';
 import { StableCopies } from '../stable-copies.ts';
@@ -42,25 +43,41 @@ export class StoredFirst implements Property {
   /** The messages that have taken effect while no disk can have had them. */
   readonly #early = new Map<MessageId, Effect>();
   readonly #retired = new Set<NodeId>();
-  #effectCount = 0;
-  #checkedCount = 0;
+  /** The messages that have taken effect, and whose first copy is known to have come before or after that. */
+  readonly #checked = new Map<RoomId, MessageId[]>();
+  /** The number of messages that each room must keep. */
+  readonly #retention: number;
+  #uncheckedCount = 0;
 
-  constructor({ nodes, rooms, nowUs }: RunFacts, reporter: InvariantReporter<Check>) {
+  constructor(
+    { nodes, rooms, nowUs, retention, guarantees: { history } }: RunFacts,
+    reporter: InvariantReporter<Check>,
+  ) {
     this.#nodes = nodes;
     this.#nowUs = nowUs;
     this.#reporter = reporter;
+    const guaranteedCount = history === 'none' ? 0 : history;
+    this.#retention = typeof guaranteedCount === 'number' ? guaranteedCount : retention;
     this.#copies = new StableCopies(rooms.map(({ name }) => name));
     if (nodes.some((node) => node?.isPeer)) this.delivered = this.#delivered.bind(this);
   }
 
-  /** The number of messages that have taken effect, and whose first copy is known to have come before or after that. */
   get checkedCount(): number {
-    return this.#checkedCount;
+    return [...this.#checked.values()].reduce((sum, ids) => sum + ids.length, 0);
   }
 
-  /** The number of the other messages that have taken effect. */
+  /** The number of messages that have taken effect, and whose first copy may have come before or after that. */
   get uncheckedCount(): number {
-    return this.#effectCount - this.#checkedCount;
+    return this.#uncheckedCount;
+  }
+
+  /** Whether each message was checked, and stable storage still has as many of them as each room must keep. */
+  hasTestedPersistence(): boolean {
+    if (this.#checked.size === 0 || this.#uncheckedCount > 0) return false;
+    const holders = this.#copies.holdersAmong((node) => !this.#retired.has(node));
+    return [...this.#checked.values()].every(
+      (ids) => ids.filter((id) => holders.has(id)).length >= Math.min(ids.length, this.#retention),
+    );
   }
 
   requested(_node: NodeId, operation: Operation): void {
@@ -103,14 +120,18 @@ export class StoredFirst implements Property {
   }
 
   #tookEffect(messageId: MessageId, effect: Omit<Effect, 'atUs'>): void {
-    this.#effectCount++;
-    if (this.#copies.hasAppeared(messageId)) this.#checkedCount++;
-    else if (!this.#copies.mayBeHidden(messageId)) this.#early.set(messageId, { atUs: this.#nowUs(), ...effect });
+    if (this.#copies.hasAppeared(messageId)) {
+      getOrCreate(this.#checked, effect.room, () => []).push(messageId);
+      return;
+    }
+    this.#uncheckedCount++;
+    if (!this.#copies.mayBeHidden(messageId)) this.#early.set(messageId, { atUs: this.#nowUs(), ...effect });
   }
 
   #reportLateCopy(messageId: MessageId, { check, node, room, atUs }: Effect, store: NodeId): void {
     const { nameOf, report } = this.#reporter;
-    this.#checkedCount++;
+    this.#uncheckedCount--;
+    getOrCreate(this.#checked, room, () => []).push(messageId);
     this.#early.delete(messageId);
     const effect =
       check === 'delivered-before-stored'

@@ -145,7 +145,7 @@ describe('a server', () => {
     expect(findings).toMatchObject([{ ...lateCopy, affectedMessageIds: ['c1-1'] }]);
   });
 
-  it('may remove a message that it has stored', () => {
+  it('has not tested persistence if it removes a message that its history must have', () => {
     const keep: Keep = (message, done, { value, store }) => {
       value.push(message);
       store(() => {
@@ -153,7 +153,19 @@ describe('a server', () => {
         store(done);
       });
     };
-    expectChecked(runServer(keep));
+    expect(runServer(keep)).toMatchObject({ verdict: 'passed', persistence: 'not-exercised' });
+    expectChecked(runServer(keep, { guarantees: { history: 'none' } }));
+  });
+
+  it('may remove the messages that exceed its retention', () => {
+    const keepTwo: Keep = (message, done, { value, store }) => {
+      value.push(message);
+      store(() => {
+        value.splice(0, Math.min(value.indexOf(message), value.length - 2));
+        done();
+      });
+    };
+    expectChecked(runServer(keepTwo, { guarantees: { history: 2 } }));
   });
 
   it('has not lost a message that it has stored and never sent', () => {
