@@ -12,8 +12,11 @@ import { fileName, newFileName } from '../contract/stable-storage.ts';
 const space = 0x20;
 const encoder = new TextEncoder();
 
-/** A shorter string, such as a role or a name, cannot be an encoding of a longer body. */
+/** Less text, such as a role or a name, cannot be an encoding of a longer body. */
 const minEncodedBytes = 16;
+
+/** A key of another form is data, and may hold a message. */
+const propertyName = /^[a-z_$][\w$]*$/i;
 
 interface SentMessage extends Message {
   /** The number of durable changes before the message was sent. Only a later change can have the message. */
@@ -142,8 +145,8 @@ export class StableCopies {
   }
 
   /**
-   * The size of the largest part of the value that is no message, id, room or property name. Binary data may be
-   * compressed at any ratio, so its size counts as infinite.
+   * The total size of the parts of the value that are no message, id, room or property name, because a message may be
+   * split. Binary data may be compressed at any ratio, so its size counts as infinite.
    */
   #unknownBytesIn(value: unknown): number {
     const isMessage = (bytes: Uint8Array) => this.#messageAt(this.#sent, bytes, 0, bytes.length) !== undefined;
@@ -154,11 +157,16 @@ export class StableCopies {
       return isMessage(bytes) ? 0 : bytes.length;
     }
     if (typeof value !== 'object' || value === null) return 0;
-    const items: unknown[] = value instanceof Map || value instanceof Set ? [...value] : Object.values(value);
+    const items = itemsOf(value);
     // `Array.from(bytes)` is an encoding too.
     if (Array.isArray(value) && items.every((item) => typeof item === 'number')) return items.length;
-    return items.reduce((most: number, item) => Math.max(most, this.#unknownBytesIn(item)), 0);
+    return items.reduce((sum: number, item) => sum + this.#unknownBytesIn(item), 0);
   }
+}
+
+function itemsOf(value: object): readonly unknown[] {
+  if (Array.isArray(value) || value instanceof Map || value instanceof Set) return [...value];
+  return [...Object.keys(value).filter((key) => !propertyName.test(key)), ...Object.values(value)];
 }
 
 /** If a peer is in several rooms, its files have the room as a prefix. */

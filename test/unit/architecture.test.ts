@@ -79,7 +79,8 @@ const exemptions: readonly Exemption[] = [
   exempt('src/base/shell.ts', 'globalThis', 'quotes commands for the shell of the real machine'),
   exempt('src/scenario/start-date.ts', 'Date', 'converts a stated date in UTC, and reads no clock'),
   exempt('src/scenario/checks.ts', 'Object.values', 'asks whether any argument of a command names a room'),
-  exempt('src/checker/stable-copies.ts', 'Object.values', 'finds the largest part of a value, in any order'),
+  exempt('src/checker/stable-copies.ts', 'Object.values', 'sums the parts of a value, in any order'),
+  exempt('src/checker/stable-copies.ts', 'Object.keys', 'sums the parts of a value, as above'),
   exempt('src/checker/key-phrases.ts', 'Object.keys', 'lists checks in the order of their tables'),
   exempt('src/checker/properties.ts', 'Object.entries', 'lists checks in the order of their tables'),
 ];

@@ -183,6 +183,8 @@ describe('a server', () => {
     'compressed bytes': scrambled,
     'hexadecimal text': ({ bytes }) => Array.from(bytes, (byte) => byte.toString(16)).join(''),
     'a truncated text': (message) => textOf(message).slice(0, -1),
+    'short chunks': (message) => textOf(message).match(/.{1,4}/gs),
+    'a key': (message) => ({ [`log:${textOf(message)}`]: true }),
     'a list of numbers': ({ bytes }) => [...bytes],
     'an id and a body': (message) => new Map([[message.id, textOf(message).slice(message.id.length + 1)]]),
   };
