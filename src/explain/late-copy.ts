@@ -18,7 +18,8 @@ export function earlyEffectIndexOf(graph: HopGraph, { check, nodes, messageId, e
 
 /**
  * The sync of the directory that has made the copy durable. A disk operation takes effect just before its event, so
- * that event follows the finding's. Undefined if a crash or a power loss has kept the copy, or the process is paused.
+ * that event follows the finding's. Undefined if a crash or a power loss has kept the copy, or the process is paused
+ * or busy.
  */
 export function lateSyncIndexOf(graph: HopGraph, { nodes: [store], event, atUs }: Violation): number | undefined {
   const index = graph.endOf(event);

@@ -4,7 +4,7 @@ import type { FindingKind, NodeId, Violation } from '../contract/index.ts';
 import type { Finding } from '../judge/index.ts';
 import { isFault, isPacketEntry, operationOf, type TraceEntry } from '../simulator/index.ts';
 import type { HopGraph, MessagePath } from './graph/hop-graph.ts';
-import { isAboutLateCopy, lateSyncIndexOf } from './late-copy.ts';
+import { earlyEffectIndexOf, isAboutLateCopy, lateSyncIndexOf } from './late-copy.ts';
 import { mentions } from './trace/mentions.ts';
 
 export interface Subject {
@@ -159,7 +159,7 @@ function headOfLine(graph: HopGraph, path: MessagePath | undefined): MessagePath
  * did not happen in time.
  */
 export function violatingIndexOf({ graph, finding, isMissing }: Subject): number | undefined {
-  if (isAboutLateCopy(finding)) return lateSyncIndexOf(graph, finding);
+  if (isAboutLateCopy(finding)) return lateSyncIndexOf(graph, finding) ?? earlyEffectIndexOf(graph, finding);
   const { kind, event, atUs, messageId = '', related = '' } = finding;
   const [victim = 0] = finding.nodes;
   const inEvent = graph.indicesOf(victim, graph.endOf(event - 1), graph.endOf(event));

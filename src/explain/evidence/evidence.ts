@@ -125,7 +125,8 @@ function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly 
 }
 
 function violationLine({ graph, finding, path, isMissing }: Scope, index: number): Line {
-  if (isAboutLateCopy(finding)) return { index, remark: `which makes its copy of ${finding.messageId} durable` };
+  const isLateSync = isAboutLateCopy(finding) && graph.at(index).what === 'disk';
+  if (isLateSync) return { index, remark: `which makes its copy of ${finding.messageId} durable` };
   const isSkip = isMissing && path !== undefined && ![undefined, path.id].includes(deliveredId(graph.at(index)));
   return { index, remark: isSkip ? `without ${path.id} before it` : undefined };
 }

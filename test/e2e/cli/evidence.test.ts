@@ -68,6 +68,13 @@ describe('the block of a protocol', () => {
     expect(facts).toMatch(/^db had c1-1 .*\(synced at \S+\); durably only from /m);
   });
 
+  it('marks the early acknowledgement if the server is busy when that sync completes', async () => {
+    const options = ['--mutant', 'broadcast-then-store', '--set', 'faults=[]'];
+    const slow = ['--set', 'topology.capacity.database=10'];
+    const entry = await firstEntryOf(temporaryFolder(), 'run', 'channel-crash', ...options, ...slow);
+    expectInOrder(factsOf(entry), /^✗ c1 reports c1-1 as acknowledged/);
+  });
+
   it('does not deny a write that a power loss has interrupted', async () => {
     const options = ['--mutant', 'asynchronous-commit'];
     const facts = factsOf(await firstEntryOf(temporaryFolder(), 'run', 'database-power-loss', ...options));
