@@ -139,7 +139,7 @@ export function withCapacities(layout: Layout, capacities: Scenario['topology'][
     const message = `no node is a ${unused}, so this capacity would limit nothing. Use a tier or role that exists: ${groups}`;
     throw new SetupError(message, ['topology', 'capacity', unused]);
   }
-  const byName = new Map<string | undefined, number>(Object.entries(capacities));
+  const byName = new Map<string | undefined, number>(sortedEntries(capacities));
   const nodes = layout.nodes.map((node) => {
     const { tier, role } = node;
     const capacity = byName.get(tier) ?? byName.get(role) ?? (role === 'client' ? undefined : byName.get('server'));

@@ -22,11 +22,11 @@ import { type EventQueue, encodeEvent, QueuedEvent } from '../engine/event-queue
 import type { SourceFinder } from '../engine/trace.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import type { SimNode } from '../nodes/node.ts';
+import type { OutgoingPacket } from '../nodes/outgoing-packet.ts';
 import { type Decisions, mix32, uniformBelow } from '../random/index.ts';
 import { CrashedSenders } from './crashed-senders.ts';
 import { FifoLinks } from './fifo-links.ts';
 import type { Clog } from './link-faults.ts';
-import type { OutgoingPacket } from './outgoing-packet.ts';
 import type { Fate, Network } from './packet-fate.ts';
 
 /**

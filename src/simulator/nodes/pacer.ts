@@ -12,7 +12,7 @@
  */
 import { Queue } from '../../base/queue.ts';
 import { type EventQueue, kindOf, QueuedEvent } from '../engine/event-queue.ts';
-import type { OutgoingPacket } from '../network/outgoing-packet.ts';
+import type { OutgoingPacket } from './outgoing-packet.ts';
 import type { ServiceQueue } from './service-queue.ts';
 
 /** What all paced processes of a run have in common. */

@@ -8,8 +8,8 @@ import { defined } from '../../base/assert.ts';
 import type { Queue } from '../../base/queue.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, kindOf, QueuedEvent } from '../engine/event-queue.ts';
-import type { OutgoingPacket } from '../network/outgoing-packet.ts';
 import type { SimNode } from './node.ts';
+import type { OutgoingPacket } from './outgoing-packet.ts';
 import { Pacer, type Saturation } from './pacer.ts';
 import { ServiceQueue } from './service-queue.ts';
 

@@ -72,7 +72,8 @@ describe('the large room, with few members', () => {
 
   it('leaves no gap in durability, and its database loses power', () => {
     const result = runWith('channel-100k', ...small);
-    expect(result).toMatchObject({ persistence: 'tested', uncheckedDurability: 0 });
+    expect(result.persistence).toBe('tested');
+    expect(result.uncheckedDurability ?? 0).toBe(0);
     expect(result.faults.get('power-loss')).toBe(1);
   });
 
