@@ -245,6 +245,15 @@ export class Checker implements Events {
     this.faults.commandEnded(node);
   }
 
+  /** One step of an operation is delayed from now on. Holds may overlap. */
+  holdStarted(): void {
+    this.history.add({ type: 'hold-started' });
+  }
+
+  holdEnded(): void {
+    this.history.add({ type: 'hold-ended' });
+  }
+
   delivered(node: NodeId, room: RoomId, position: number, message: Message): void {
     for (const listener of this.#deliveryListeners) listener.delivered?.(node, room, position, message);
   }

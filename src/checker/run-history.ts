@@ -197,6 +197,7 @@ export class RunHistory implements Property {
           node,
           room: operation.room,
           isProbe: operation.isProbe,
+          isUnderLoad: operation.isUnderLoad,
           ...this.#oversizeOf(operation),
           ...this.#bytes.add(operation.message),
         });

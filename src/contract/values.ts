@@ -70,7 +70,14 @@ export function makeMessage(messageId: MessageId, body: string): Message {
  * - Only unchanged programs get a `ChangeOperation`.
  */
 export type Operation =
-  | { readonly kind: 'broadcast'; readonly room: RoomId; readonly message: Message; readonly isProbe?: true }
+  /** With `isUnderLoad`, the send may fail without a fault, for example at a rate limit. */
+  | {
+      readonly kind: 'broadcast';
+      readonly room: RoomId;
+      readonly message: Message;
+      readonly isProbe?: true;
+      readonly isUnderLoad?: true;
+    }
   | { readonly kind: 'join'; readonly room: RoomId; readonly request: MessageId }
   /** With `isRemoval`, the client does not leave by itself: another client kicks it, with the same `request` id. */
   | { readonly kind: 'leave'; readonly room: RoomId; readonly request: MessageId; readonly isRemoval?: true }

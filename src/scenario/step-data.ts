@@ -1,6 +1,6 @@
 /**
  * The steps of a case as plain data. A step has the notation of its entry in a scenario, with the keys that only tutti
- * writes: `id`, `number`, `recorded`, `trips`, `every-trips`, `through` and `in-startup`.
+ * writes: `id`, `number`, `recorded`, `trips`, `every-trips`, `under-load`, `through` and `in-startup`.
  */
 import { z } from 'zod';
 import { makeMessage, type Operation } from '../contract/index.ts';
@@ -43,11 +43,11 @@ export function printOperation(step: OperationStep): Data {
 export function printRequest({ node, operation }: Pick<PlannedOperation, 'node' | 'operation'>): Data {
   switch (operation.kind) {
     case 'broadcast': {
-      const { room, text, sizeBytes, alphabet, count, everyUs, everyTrips, name, number } = operation;
+      const { room, text, sizeBytes, alphabet, count, everyUs, everyTrips, name, number, isUnderLoad } = operation;
       const body = sizeBytes === undefined ? { text } : { size: formatSize(sizeBytes), alphabet };
       const every = everyUs ? formatDuration(everyUs) : undefined;
       const series = name === undefined && { count, every, 'every-trips': everyTrips || undefined };
-      return { client: node, broadcast: room, number, ...body, ...series, name };
+      return { client: node, broadcast: room, number, ...body, ...series, name, 'under-load': isUnderLoad };
     }
     case 'join':
     case 'leave':
@@ -72,9 +72,9 @@ const decoder = new TextDecoder();
 /** A message is stored as its id, and the rest of its text. */
 function printRecorded(operation: Operation): Data {
   if (operation.kind !== 'broadcast') return { ...operation };
-  const { kind, room, message, isProbe } = operation;
+  const { kind, room, message, isProbe, isUnderLoad } = operation;
   const body = decoder.decode(message.bytes).slice(message.id.length + 1);
-  return { kind, room, messageId: message.id, body, isProbe };
+  return { kind, room, messageId: message.id, body, isProbe, isUnderLoad };
 }
 
 const request = { room: z.string(), request: z.string() };
@@ -87,6 +87,7 @@ const recordedSchema: z.ZodType<Operation> = z
       messageId: z.string().regex(/^[!-~]+$/, 'expected printable ASCII without spaces'),
       body: z.string(),
       isProbe: z.literal(true).exactOptional(),
+      isUnderLoad: z.literal(true).exactOptional(),
     }),
     z.strictObject({ kind: z.enum(['join', 'leave']), ...request }),
     z.strictObject({ kind: z.literal('edit'), ...request, messageId: z.string(), text: z.string() }),
@@ -114,12 +115,22 @@ const recordedOperation: z.ZodType<RecordedOperation> = mapping({
 }).transform(({ at, node, recorded }) => ({ isRecorded: true, atUs: at, node, operation: recorded }));
 
 const plannedOperation: z.ZodType<PlannedOperation> = z
-  .looseObject({ number: ordinal.optional(), trips: trips.optional(), 'every-trips': trips.optional() })
-  .transform(({ number, trips, 'every-trips': everyTrips, ...entry }, context) => {
+  .looseObject({
+    number: ordinal.optional(),
+    trips: trips.optional(),
+    'every-trips': trips.optional(),
+    'under-load': z.literal(true).optional(),
+  })
+  .transform(({ number, trips, 'every-trips': everyTrips, 'under-load': isUnderLoad, ...entry }, context) => {
     const { data: planned, error } = operationSchema.safeParse(entry);
     for (const { message, path } of error?.issues ?? []) addIssue(context, { problem: message }, path);
     if (planned === undefined) return z.NEVER;
-    const operation = { ...planned.operation, ...(everyTrips && { everyTrips }), ...(number && { number }) };
+    const operation = {
+      ...planned.operation,
+      ...(everyTrips && { everyTrips }),
+      ...(number && { number }),
+      ...(isUnderLoad && { isUnderLoad }),
+    };
     return { ...planned, ...(trips && { trips }), operation };
   });
 

@@ -71,6 +71,8 @@ export interface PlannedBroadcasts {
   readonly count?: number | undefined;
   readonly everyUs?: number | undefined;
   readonly everyTrips?: number;
+  /** The sends may fail without a fault, for example at a rate limit. */
+  readonly isUnderLoad?: true;
   /** The number of the first message. Making a case assigns it. Without it, a message takes the run's next number. */
   readonly number?: number;
   /** The name by which a later edit or delete operation refers to this message. */

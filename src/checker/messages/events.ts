@@ -22,6 +22,8 @@ export type HistoryFact =
       readonly node: NodeId | undefined;
       readonly room: RoomId;
       readonly isProbe?: boolean | undefined;
+      /** The message is part of a load, under which its send may fail. */
+      readonly isUnderLoad?: boolean | undefined;
       /** The body size, if it is above the size that the system guarantees to handle. */
       readonly oversizedBytes?: number | undefined;
     } & MessageCopy)
@@ -94,6 +96,8 @@ export type HistoryFact =
       readonly name?: string | undefined;
       readonly stepUs?: number | undefined;
     } & FaultPlace)
+  /** One step of an operation is delayed, or goes on. Holds may overlap. */
+  | { readonly type: 'hold-started' | 'hold-ended' }
   /** The first packet between a client and another node, or between two servers. */
   | { readonly type: 'contact'; readonly scope: 'client' | 'server'; readonly node: NodeId; readonly peer: NodeId }
   /** The client need not receive the message, for a reason that only the system knows, such as retention. */

@@ -52,7 +52,7 @@ interface Row {
   readonly remedy?: string;
   /**
    * Tests whether this exemption applies to a missing delivery. An exemption with the state `tolerated` returns the
-   * fault that explains the loss.
+   * fault that explains the loss, unless it is one of `toleratedWithoutFault`.
    */
   readonly applies?: (miss: Miss, facts: Facts) => Fault | boolean | undefined;
 }
@@ -160,6 +160,13 @@ const rows = {
     applies: (miss, facts) =>
       isUnacknowledged(miss) && !isExpectedByValidity(miss.message, facts) && findFailedSend(miss, facts),
   },
+  // A rate limit or a serialization error needs no fault:
+  // 1. c1 sends m1, as one of hundreds or during a hold. 2. The server answers with an error. 3. Nobody gets m1.
+  contention: {
+    state: 'tolerated',
+    text: 'the send failed under load or during a hold, and was never acknowledged',
+    applies: (miss) => miss.message.mayFail && isGivenUp(miss),
+  },
   // 1. A server loses power, and boots. 2. An idle hour passes. 3. c1's first send fails on the dead connection.
   'first-attempt': {
     state: 'undecided',
@@ -265,6 +272,9 @@ export const exemptions: Readonly<Record<ExemptionReason, Row>> = rows;
 
 export const exemptionReasons = Object.keys(rows) as readonly ExemptionReason[];
 
+/** `outside-model` names no single fault, because several faults together exceed the fault model. */
+const toleratedWithoutFault: readonly ExemptionReason[] = ['contention', 'outside-model'];
+
 export interface Exemption {
   readonly reason: ExemptionReason;
   readonly fault?: Fault;
@@ -277,8 +287,7 @@ export function exemptionOf(miss: Miss, facts: Facts): Exemption | undefined {
     const evidence = applies?.(miss, facts);
     if (typeof evidence === 'object') return exemptionByFault(reason, evidence, miss.message);
     if (evidence !== true) continue;
-    // `outside-model` names no single fault, because several faults together exceed the fault model.
-    assert(state !== 'tolerated' || reason === 'outside-model', 'a tolerated loss has a fault');
+    assert(state !== 'tolerated' || toleratedWithoutFault.includes(reason), 'a tolerated loss has a fault');
     return { reason };
   }
   return undefined;
@@ -411,8 +420,8 @@ function overlaps({ startSeq, endSeq }: Interval, fromSeq: number, untilSeq: num
   return endSeq > fromSeq && startSeq < untilSeq;
 }
 
-function deadlineOf({ message }: Pick<Path, 'message'>, { latencyLimitUs }: Facts): number {
-  return (message.committedUs ?? message.sentUs ?? never) + latencyLimitUs;
+function deadlineOf({ message }: Pick<Path, 'message'>, { faults, latencyLimitUs }: Facts): number {
+  return faults.holds.deadlineUs(message.committedUs ?? message.sentUs ?? never, latencyLimitUs);
 }
 
 /** Returns the receivers that need to get the message only if they were subscribed when it was sent. */

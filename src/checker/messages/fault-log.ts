@@ -14,6 +14,7 @@ import type { NodeId, RoomId } from '../../contract/index.ts';
 import { ClockSteps } from './clock-steps.ts';
 import { Contacts } from './contacts.ts';
 import type { EventOf, FaultPlace, HistoryPosition } from './events.ts';
+import { Holds } from './holds.ts';
 import {
   type Interval,
   type MessageCheckerOptions,
@@ -50,6 +51,8 @@ export class FaultLog {
    */
   finalCrashSeq = never;
   readonly contacts: Contacts;
+  /** Holds are no faults, and no other field counts them. */
+  readonly holds = new Holds();
   /** Invariant: this list and those below are sorted by the start of each fault. */
   readonly crashes: Fault[] = [];
   /** The faults of servers, and of the links between them. */
@@ -308,7 +311,7 @@ export class FaultLog {
 
   /**
    * Whether the recovery deadline expires between the two times. Each fault on the message's route, and each entry of
-   * `progress`, restarts the countdown. With a recovery limit of 60 s:
+   * `progress`, restarts the countdown, and a hold suspends it. With a recovery limit of 60 s:
    *
    * 1. m1 is sent at 0 s, so it is due at 60 s.
    * 2. A partition lasts from 50 s to 70 s. Now m1 is due at 130 s.
@@ -324,9 +327,9 @@ export class FaultLog {
     if (fromUs === undefined || untilUs === undefined) return false;
     if (untilUs - fromUs <= recoveryLimitUs) return false;
     const busy = [...this.on(path).filter(({ isSpontaneous, isCommand }) => !isSpontaneous && !isCommand), ...progress];
-    let dueUs = fromUs + recoveryLimitUs;
+    let dueUs = this.holds.deadlineUs(fromUs, recoveryLimitUs);
     for (const { startUs = 0, endUs = never } of busy.sort(byStart)) {
-      if (startUs <= dueUs) dueUs = Math.max(dueUs, endUs + recoveryLimitUs);
+      if (startUs <= dueUs) dueUs = Math.max(dueUs, this.holds.deadlineUs(endUs, recoveryLimitUs));
     }
     return dueUs < untilUs;
   }

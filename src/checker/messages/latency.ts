@@ -38,7 +38,7 @@ export class LatencyCheck {
     const { checksLatency, reachableSinceUs, isOutsideModel, nameOfNode } = this.#facts;
     const { message, receiver, seq, atUs } = wait;
     const { room, sentUs = never } = message;
-    if (atUs - sentUs <= this.shortestLimitUs) return false;
+    if (atUs <= this.#dueUs(sentUs)) return false;
     let excess: Excess | ExemptionReason | undefined;
     if (reachableSinceUs !== undefined) excess = this.#excessSinceDue(wait);
     else if (message.sentSeq < receiver.joinedSeq) return false;
@@ -78,6 +78,11 @@ export class LatencyCheck {
     return true;
   }
 
+  /** The end of the shortest limit for a wait that begins at this time. Holds extend the limit. */
+  #dueUs(fromUs: number): number {
+    return this.#facts.faults.holds.deadlineUs(fromUs, this.shortestLimitUs);
+  }
+
   get #afterRecovery(): string {
     return `, although nothing on its path had failed for over ${this.#facts.recoveryLimitUs / 1000} ms (heal.within)`;
   }
@@ -100,7 +105,7 @@ export class LatencyCheck {
     const fault = faults.find(path, (each) => {
       if (each.isCommand) return false;
       const isOfConsumer = each.scope === 'client' && !faults.hits(each, message.sender);
-      const beginsInTime = (each.startUs ?? 0) <= sentUs + latencyLimitUs;
+      const beginsInTime = (each.startUs ?? 0) <= this.#dueUs(sentUs);
       if (!beginsInTime) return false;
       return !faults.hasRecovered(isOfConsumer ? path : ownPath, each);
     });
@@ -147,20 +152,18 @@ export class LatencyCheck {
   #excessSinceDue(wait: Wait): Excess | ExemptionReason | undefined {
     const { message, receiver, atUs } = wait;
     const { node, state } = receiver;
-    const { latencyLimitUs } = this.#facts;
     const reachableSinceUs = defined(this.#facts.reachableSinceUs, 'the record of connections');
     const { sender = node, sentUs = never, appliedUs = never, committedUs = never, room } = message;
     const isQueued = this.#isExplainedByQueues(wait);
     const postedUs = isQueued ? Math.max(sentUs, reachableSinceUs(sender, room.name)) : never;
     const dueUs = Math.min(postedUs, appliedUs, committedUs);
-    if (state !== 'member' || atUs - dueUs <= latencyLimitUs) return undefined;
+    if (state !== 'member' || atUs <= this.#dueUs(dueUs)) return undefined;
     const { lastDeliveryUs } = defined(room.receiverOf(node), 'the receiver');
     const backlogUs = isQueued ? dueUs : Math.max(dueUs, lastDeliveryUs);
-    if (atUs - backlogUs <= latencyLimitUs) return 'delayed';
-    const us = atUs - Math.max(backlogUs, reachableSinceUs(node, room.name));
-    return us <= latencyLimitUs
-      ? 'delayed'
-      : { us, although: ', although it was connected and a quorum was reachable' };
+    if (atUs <= this.#dueUs(backlogUs)) return 'delayed';
+    const sinceUs = Math.max(backlogUs, reachableSinceUs(node, room.name));
+    if (atUs <= this.#dueUs(sinceUs)) return 'delayed';
+    return { us: atUs - sinceUs, although: ', although it was connected and a quorum was reachable' };
   }
 
   /**

@@ -34,8 +34,9 @@ export interface LedgerEntry {
   readonly receiver: string | null;
   readonly reason: ExemptionReason;
   /**
-   * The fault that explains the loss. Null if the checker could not judge the loss. Also null if several faults
-   * together exceeded the fault model; the run's `outsideModel` lists those.
+   * The fault that explains the loss. Null if the checker could not judge the loss, or if the send failed under load
+   * or during a hold. Also null if several faults together exceeded the fault model; the run's `outsideModel` lists
+   * those.
    */
   readonly fault: {
     readonly name: string;

@@ -196,6 +196,12 @@ export class MessageChecker {
       case 'recovered':
         this.faults.end(event);
         break;
+      case 'hold-started':
+        this.faults.holds.start(event);
+        break;
+      case 'hold-ended':
+        this.faults.holds.end(event);
+        break;
       case 'contact':
         this.faults.contacts.add(event);
         break;
@@ -378,6 +384,7 @@ export class MessageChecker {
     message.outcome = outcome;
     message.outcomeUs = atUs;
     message.wasUnknown ||= outcome === 'unknown';
+    message.mayFail ||= outcome === 'unknown' && this.faults.holds.wasActiveSince(message.sentSeq);
     if (outcome === 'acknowledged') {
       message.acknowledgedSeq = seq;
       this.#persistence.hasAcknowledgements = true;

@@ -38,6 +38,7 @@ export class MessageStore {
     this.messages.set(id, message);
     message.content = content;
     message.isProbe = isProbe;
+    message.mayFail = event.isUnderLoad === true;
     if (oversizedBytes !== undefined) this.oversized.set(message, oversizedBytes);
     if (node === undefined) return;
     assert((room.messages.at(-2)?.sentSeq ?? -1) <= seq, 'messages are recorded in the order of sending');

@@ -106,6 +106,8 @@ export class MessageRecord {
    * Whether the sender has given up on the request. It may then take effect at any later time, like Jepsen's `info`.
    */
   wasUnknown = false;
+  /** Whether the send may fail without a fault: the message is part of a load, or its sender waited during a hold. */
+  mayFail = false;
   /** The event at which the message was first acknowledged or delivered. */
   committedSeq: number;
   committedUs: number | undefined;

@@ -140,6 +140,7 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
         message: message(),
         content,
         isProbe: recording.isProbe(seq),
+        isUnderLoad: recording.isUnderLoad(seq),
         seq,
         atUs,
       };
@@ -169,6 +170,9 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
     case 'fault': // `scope` is what the fault hits, such as a client or the network.
     case 'recovered':
       return { type, node: node < 0 ? undefined : node, ...faultOf(recording, seq), seq, atUs };
+    case 'hold-started':
+    case 'hold-ended':
+      return { type, seq, atUs };
     case 'contact': {
       const { scope, peer } = recording.detailsOf<typeof type>(seq);
       return { type, scope, node, peer: recording.nodes.numberOf(peer), seq, atUs };

@@ -84,6 +84,10 @@ function describeEvent(recording: Recording, seq: number): string {
       return `the states of ${node} and ${recording.detailsOf<'compared'>(seq).peer} are compared`;
     case 'listed':
       return `the list of ${node} changes`;
+    case 'hold-started':
+      return 'a hold begins';
+    case 'hold-ended':
+      return 'a hold ends';
     case 'declared-lost':
       return 'the test stops waiting for missing messages';
     case 'read':

@@ -49,6 +49,7 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
         room: event.room,
         ...idAndBodyOf(event),
         probe: event.isProbe,
+        underLoad: event.isUnderLoad,
       };
     case 'applied':
       return { event: event.type, node: nameOf(event.node), room: event.room, ...idAndBodyOf(event) };
@@ -93,6 +94,9 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
     case 'fault': // `scope` is what the fault hits, such as a server or the network.
     case 'recovered':
       return faultLineOf(event, nameOf);
+    case 'hold-started':
+    case 'hold-ended':
+      return { event: event.type };
     case 'contact':
       return { event: event.type, scope: event.scope, node: nameOf(event.node), peer: nameOf(event.peer) };
     case 'declared-lost':

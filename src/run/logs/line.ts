@@ -58,6 +58,7 @@ export const lineSchema = z.discriminatedUnion('event', [
       .boolean()
       .optional()
       .describe('the message only tests that the system works, and is not counted as workload'),
+    underLoad: z.boolean().optional().describe('the send may fail without a fault, for example at a rate limit'),
   }),
   line('applied', "a server puts the message into the room's log; the current members, and only they, must get it", {
     node: name,
@@ -131,6 +132,8 @@ export const lineSchema = z.discriminatedUnion('event', [
   }),
   line('fault', 'a fault begins', fault),
   line('recovered', 'the fault with this scope, node and peers ends', fault),
+  line('hold-started', 'the test delays a step of an operation; deadlines wait, and a pending send may fail', {}),
+  line('hold-ended', 'the delayed step goes on', {}),
   line(
     'contact',
     'two nodes exchange packets; if the log has `contact` lines, a fault explains a loss only if the traffic of the sender or receiver reached the faulty node',

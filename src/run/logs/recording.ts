@@ -108,6 +108,7 @@ export class Recording {
   readonly #bodyTexts: string[] = [];
   readonly #bodies = integers();
   readonly #probes = new Set<number>();
+  readonly #underLoad = new Set<number>();
   readonly #timesUs = doubles();
   readonly #positions = doubles();
   /** The positions that are too large for a double to hold exactly, keyed by event index. */
@@ -216,6 +217,10 @@ export class Recording {
     return this.#probes.has(seq);
   }
 
+  isUnderLoad(seq: number): boolean {
+    return this.#underLoad.has(seq);
+  }
+
   roomOf(seq: number): number {
     const room = this.#rooms.get(seq);
     return room === none ? this.roomOfMessage(this.messageOf(seq)) : room;
@@ -283,6 +288,7 @@ export class Recording {
       if (earlier !== undefined) return this.#describeReuse(parsed, earlier);
       this.#broadcasts.set(message, seq);
       if (parsed.probe) this.#probes.add(seq);
+      if (parsed.underLoad) this.#underLoad.add(seq);
     }
     const mistake = 'change' in parsed ? this.#addChange(parsed, message) : undefined;
     if (mistake !== undefined) return mistake;

@@ -43,7 +43,7 @@ export class ScriptedOperations {
   create({ node, operation }: PlannedOperation, test?: string): Operation | undefined {
     switch (operation.kind) {
       case 'broadcast': {
-        const { room, text, sizeBytes, alphabet = this.#options.alphabet } = operation;
+        const { room, text, sizeBytes, isUnderLoad, alphabet = this.#options.alphabet } = operation;
         const messageId = `${node}-${this.#numberOf(operation)}`;
         if (operation.name !== undefined) this.#named.set(`${test} ${operation.name}`, { room, messageId });
         // Derive the body from the test's name and not from its position, so that it is the same in every run with this
@@ -53,7 +53,7 @@ export class ScriptedOperations {
         const key = test === undefined ? messageId : `${series}${nth}`;
         const number = bodyCycleOf(alphabet) > 0 ? nth : hashText(key);
         const body = sizeBytes === undefined ? text : messageBody(number, sizeBytes, alphabet);
-        return { kind: 'broadcast', room, message: makeMessage(messageId, body) };
+        return { kind: 'broadcast', room, message: makeMessage(messageId, body), ...(isUnderLoad && { isUnderLoad }) };
       }
       case 'join':
       case 'leave':

@@ -66,6 +66,12 @@ function withFault(scene: Scene): Events {
   return insert(events, near(scene), faultAt({ ...place, name: 'planted' }));
 }
 
+function withHold(scene: Scene): Events {
+  const [one, other] = [near(scene), near(scene)];
+  const ended = insert(scene.events, Math.max(one, other), [{ type: 'hold-ended' }]);
+  return insert(ended, Math.min(one, other), [{ type: 'hold-started' }]);
+}
+
 /** Removes the deliveries of this client from the send on. */
 function starved(scene: Scene, node: number): Events {
   const from = sendIndexOf(scene);
@@ -121,6 +127,9 @@ export const circumstances: Readonly<Record<string, (scene: Scene) => Events>> =
     events.map((event) => (event.type === 'read' ? { ...event, type: 'read-failed' } : event)),
   'no members': ({ events, choices }) =>
     choices.once(4) ? events.filter(({ type }) => ['sent', 'outcome', 'fault', 'recovered'].includes(type)) : events,
+  load: ({ events, choices }) =>
+    events.map((event) => (event.type === 'sent' && !choices.once(3) ? { ...event, isUnderLoad: true } : event)),
+  holds: (scene) => withHold({ ...scene, events: withHold(scene) }),
 };
 
 /** Each client uses server 9, directly or through 10. Any other link is random. */

@@ -1,6 +1,7 @@
 /** All reasons that excuse a missing, unread or repeated message. The checker may give any one of them. */
 import type { ExemptionReason } from '../../../../src/checker/messages/exemptions.ts';
 import {
+  afterHolds,
   clientsOn,
   earlierOfSender,
   endsInTime,
@@ -27,7 +28,7 @@ export interface Exemption {
 }
 
 export function exemptionsOfMiss(view: View, miss: Miss): readonly Exemption[] {
-  return [ofMembership, ofGuarantees, ofSubscription, ofFailedSend, ofSize, ofUnknowns].flatMap((rules) =>
+  return [ofMembership, ofGuarantees, ofSubscription, ofFailedSend, ofContention, ofSize, ofUnknowns].flatMap((rules) =>
     rules(view, miss),
   );
 }
@@ -70,7 +71,7 @@ function ofGuarantees(view: View, miss: Miss): readonly Exemption[] {
   const lossy = lossyFaults(view, miss).filter(({ from }) => from.seq < skip.seq);
   const isReported = receivers.some(({ subscriptions }) => subscriptions.length > 0);
   const mayDisconnect = ({ scope, from }: Fault) =>
-    from.atUs <= deadlineOf(message) && (!isReported || scope === 'crash' || scope === 'server');
+    from.atUs <= deadlineOf(view, message) && (!isReported || scope === 'crash' || scope === 'server');
   const crashes = recentFaults(view, miss).filter(
     (fault) => fault.from.seq < skip.seq && mayErase(view, message, fault),
   );
@@ -100,8 +101,8 @@ function expiringSteps(view: View, route: Route, until: Position): readonly Faul
   });
 }
 
-function deadlineOf(message: Message): number {
-  return (message.commit === end ? message : message.commit).atUs + latencyLimitUs;
+function deadlineOf(view: View, message: Message): number {
+  return afterHolds(view, (message.commit === end ? message : message.commit).atUs, latencyLimitUs);
 }
 
 /** The receivers that must get only the messages of their subscriptions. */
@@ -133,11 +134,11 @@ function ofSubscription(view: View, miss: Miss): readonly Exemption[] {
     return [{ reason: receivers.every(isSilent) ? 'never-subscribed' : 'not-subscribed', from: message }];
   }
   const faults = recentFaults(view, miss)
-    .filter(({ from, onlyDelays }) => !onlyDelays && from.atUs <= deadlineOf(message) && from.seq < skip.seq)
+    .filter(({ from, onlyDelays }) => !onlyDelays && from.atUs <= deadlineOf(view, message) && from.seq < skip.seq)
     .filter(({ scope, node }) => scope !== 'client' || receivers.some((each) => each.node === node));
   return brokenSubscriptions(view, miss).flatMap(({ from, until }) => {
     const causes = faults.filter((fault) => fault.until.seq > from.seq);
-    const isInTime = until.atUs <= deadlineOf(message);
+    const isInTime = until.atUs <= deadlineOf(view, message);
     const isOfClient = ['left', 'joined', 'restarted'].includes(until.type);
     const hasLeft = to === 'subscribed' || (isInTime && isOfClient);
     return [
@@ -165,6 +166,13 @@ function ofFailedSend(view: View, miss: Miss): readonly Exemption[] {
   return when(isAbandoned && isFirstAttempt(view, miss), 'first-attempt');
 }
 
+/** The sender has given up on a message that is part of a load, or for which it waited during a hold. */
+function ofContention({ holds }: View, { message }: Miss): readonly Exemption[] {
+  const failures = message.outcomes.filter(({ outcome }) => outcome === 'unknown');
+  const isHeld = ({ seq }: Position) => holds.some(({ from, until }) => from.seq < seq && until.seq > message.seq);
+  return when(!message.isAccepted && failures.some((each) => message.isUnderLoad || isHeld(each)), 'contention');
+}
+
 /** Whether no earlier attempt could have shown the sender an old fault. */
 function isFirstAttempt(view: View, miss: Miss): boolean {
   const { message } = miss;
@@ -187,12 +195,12 @@ export function isBlocked(view: View, message: Message): boolean {
 
 function ofSize(view: View, miss: Miss): readonly Exemption[] {
   const { message, receivers, skip } = miss;
-  const isBusy = ({ node }: Session) => blockersOf(view, node).some(({ atUs }) => atUs < deadlineOf(message));
+  const isBusy = ({ node }: Session) => blockersOf(view, node).some(({ atUs }) => atUs < deadlineOf(view, message));
   const isMissing = ({ id }: Message) => receivers.every(({ got }) => got.every((each) => each.message !== id));
   const isDropped = brokenSubscriptions(view, miss).some(({ from, until }) =>
     view.messages
       .filter((large) => large.isOversized && isMissing(large) && from.seq < large.seq && large.seq < until.seq)
-      .some((large) => until.atUs <= Math.min(deadlineOf(large), deadlineOf(message))),
+      .some((large) => until.atUs <= Math.min(deadlineOf(view, large), deadlineOf(view, message))),
   );
   return when(isBlocked(view, message) || (skip === end && receivers.every(isBusy)) || isDropped, 'oversized');
 }

@@ -1,6 +1,6 @@
 /** The faults that can explain the loss, the delay or the repeat of a message, by their place and their time. */
 import { latencyLimitUs, recoveryLimitUs } from './system.ts';
-import type { Fault, Message, Session, View } from './view.ts';
+import { end, type Fault, type Message, type Session, type View } from './view.ts';
 
 /** A message on its way to one member, or to any consumer of a queue. */
 export interface Route {
@@ -57,6 +57,14 @@ export function isAhead(other: Message, message: Message): boolean {
   return other.atUs <= message.atUs + latencyLimitUs;
 }
 
+/** The time at which a limit ends, if the clock stands still during each hold. */
+export function afterHolds(view: View, fromUs: number, limitUs: number): number {
+  const hold = view.holds.find(({ until }) => until.atUs > fromUs);
+  const freeUs = Math.max(0, (hold?.from ?? end).atUs - fromUs);
+  if (hold === undefined || freeUs >= limitUs) return fromUs + limitUs;
+  return afterHolds(view, hold.until.atUs, limitUs - freeUs);
+}
+
 /** Whether the recovery limit has passed between the times, with no fault and no progress of the messages ahead. */
 export function isOverdue(view: View, route: Route, untilUs: number, fromUs = route.message.atUs): boolean {
   const { message, receivers } = route;
@@ -70,7 +78,7 @@ export function isOverdue(view: View, route: Route, untilUs: number, fromUs = ro
   const faults = faultsOn(view, route).filter((fault) => !isOwnExit(view, fault));
   const busy = [...faults, ...progress.map((each) => ({ from: each, until: each }))];
   return busy.some(({ until: { atUs: quietUs } }) => {
-    const dueUs = quietUs + recoveryLimitUs;
+    const dueUs = afterHolds(view, quietUs, recoveryLimitUs);
     const isQuiet = busy.every(({ from, until }) => until.atUs <= quietUs || from.atUs > dueUs);
     return quietUs >= fromUs && dueUs < untilUs && isQuiet;
   });

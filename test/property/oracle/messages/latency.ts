@@ -1,6 +1,6 @@
 /** Whether a wait for a message was too long. */
 import { byFaults, type Exemption, exemptionsOfMiss } from './exemptions.ts';
-import { isAhead, isOverdue, mayLast, type Route, recentFaults } from './faults.ts';
+import { afterHolds, isAhead, isOverdue, mayLast, type Route, recentFaults } from './faults.ts';
 import { latencyLimitUs, recoveryLimitUs } from './system.ts';
 import { end, type Position, type View } from './view.ts';
 
@@ -9,7 +9,7 @@ export function judgeWait(view: View, route: Route, until: Position): 'late' | '
   const { message, receivers } = route;
   if (receivers.every(({ joinedSeq }) => message.seq < joinedSeq)) return [];
   if (!view.setting.checksLatency) return hasMissedRecovery(view, route, until) ? 'overdue' : [];
-  const limitUs = message.atUs + latencyLimitUs;
+  const limitUs = afterHolds(view, message.atUs, latencyLimitUs);
   if (until.atUs <= limitUs) return [];
   // A fault exempts a delay if it began within the latency limit.
   const whole = wholeRouteOf(view, route);

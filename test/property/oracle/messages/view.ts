@@ -68,44 +68,47 @@ export function viewOf(events: readonly HistoryEvent[], setting: Setting) {
 
   const [read] = all('read');
   const mayEcho = !guarantees.order.includes('total') && guarantees.to !== 'one';
-  const messages = sent.map(({ message: id, node: sender, seq, atUs, isProbe = false, oversizedBytes }) => {
-    const reports = all('outcome').filter(({ message }) => message === id);
-    const answer = reports.find(({ outcome }) => outcome !== 'unknown');
-    const outcomes = reports.filter((each) => each.seq <= (answer ?? end).seq);
-    const arrivals = sessions.flatMap(({ node, incarnations }) =>
-      incarnations.flatMap((got) =>
-        got.filter(({ message }) => message === id).slice(mayEcho && node === sender ? 1 : 0),
-      ),
-    );
-    const proofs = [...arrivals, ...outcomes.filter(({ outcome }) => outcome === 'acknowledged')];
-    const isRead = read?.items.some(({ message }) => message === id) === true;
-    return {
-      id,
-      sender,
-      seq,
-      atUs,
-      isProbe,
-      isOversized: oversizedBytes !== undefined,
-      outcomes,
-      arrivals,
-      isRead,
-      /** Its sender got it, which may have been a local echo. */
-      isEchoed:
-        mayEcho && sessions.some(({ node, got }) => node === sender && got.some(({ message }) => message === id)),
-      /** Identifies the incarnation of the sender. */
-      process: `${sender} ${next({ seq, node: sender }, 'restarted').seq}`,
-      hasLivingSender: next({ seq, node: sender }, 'restarted').seq === end.seq,
-      commit: proofs.sort((a, b) => a.seq - b.seq)[0] ?? end,
-      /** Something shows that the system has had the message. */
-      isAccepted: proofs.length > 0 || (isRead && !isProbe),
-      isAcknowledged: answer?.outcome === 'acknowledged',
-      isRejected: answer?.outcome === 'rejected',
-      hasBothAnswers: reports.some(({ outcome }) => outcome !== 'unknown' && outcome !== answer?.outcome),
-      abandonedSeq: (outcomes.find(({ outcome }) => outcome === 'unknown') ?? end).seq,
-      declaredLost: all('declared-lost').find((each) => each.messages.includes(id)) ?? end,
-      exemptNodes: all('exempt').flatMap(({ message, node }) => (message === id ? node : [])),
-    };
-  });
+  const messages = sent.map(
+    ({ message: id, node: sender, seq, atUs, isProbe = false, isUnderLoad = false, oversizedBytes }) => {
+      const reports = all('outcome').filter(({ message }) => message === id);
+      const answer = reports.find(({ outcome }) => outcome !== 'unknown');
+      const outcomes = reports.filter((each) => each.seq <= (answer ?? end).seq);
+      const arrivals = sessions.flatMap(({ node, incarnations }) =>
+        incarnations.flatMap((got) =>
+          got.filter(({ message }) => message === id).slice(mayEcho && node === sender ? 1 : 0),
+        ),
+      );
+      const proofs = [...arrivals, ...outcomes.filter(({ outcome }) => outcome === 'acknowledged')];
+      const isRead = read?.items.some(({ message }) => message === id) === true;
+      return {
+        id,
+        sender,
+        seq,
+        atUs,
+        isProbe,
+        isUnderLoad,
+        isOversized: oversizedBytes !== undefined,
+        outcomes,
+        arrivals,
+        isRead,
+        /** Its sender got it, which may have been a local echo. */
+        isEchoed:
+          mayEcho && sessions.some(({ node, got }) => node === sender && got.some(({ message }) => message === id)),
+        /** Identifies the incarnation of the sender. */
+        process: `${sender} ${next({ seq, node: sender }, 'restarted').seq}`,
+        hasLivingSender: next({ seq, node: sender }, 'restarted').seq === end.seq,
+        commit: proofs.sort((a, b) => a.seq - b.seq)[0] ?? end,
+        /** Something shows that the system has had the message. */
+        isAccepted: proofs.length > 0 || (isRead && !isProbe),
+        isAcknowledged: answer?.outcome === 'acknowledged',
+        isRejected: answer?.outcome === 'rejected',
+        hasBothAnswers: reports.some(({ outcome }) => outcome !== 'unknown' && outcome !== answer?.outcome),
+        abandonedSeq: (outcomes.find(({ outcome }) => outcome === 'unknown') ?? end).seq,
+        declaredLost: all('declared-lost').find((each) => each.messages.includes(id)) ?? end,
+        exemptNodes: all('exempt').flatMap(({ message, node }) => (message === id ? node : [])),
+      };
+    },
+  );
 
   const faults = all('fault').map((from) => {
     const { scope, node, peers, name, onlyDelays = false, stepUs } = from;
@@ -114,7 +117,9 @@ export function viewOf(events: readonly HistoryEvent[], setting: Setting) {
     const until: Position = all('recovered').find((other) => other.seq > from.seq && isAtPlace(other)) ?? end;
     return { scope, node, peers, name, onlyDelays, stepUs, from, until };
   });
+  // The union of the holds does not depend on which end belongs to which start.
+  const holds = all('hold-started').map((from, nth) => ({ from, until: all('hold-ended')[nth] ?? end }));
   const allowsMissedMessages = guarantees.to === 'connected' || guarantees.delivery === 'at-most-once';
-  const lists = { delivered, sessions, messages, faults, restarts, contacts: all('contact') };
+  const lists = { delivered, sessions, messages, faults, holds, restarts, contacts: all('contact') };
   return { events, setting, guarantees, allowsMissedMessages, read, failedRead: all('read-failed')[0], ...lists };
 }

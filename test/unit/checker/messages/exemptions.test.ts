@@ -320,6 +320,35 @@ it('takes a join for a new membership if a late `subscribed` has followed the le
   expect(outcome({ guarantees: { to: 'subscribed' } }, rejoin, works(100, 'm'))).toBe('passed');
 });
 
+describe('a hold or a load', () => {
+  const hold = (fromSeconds: number, toSeconds: number): Line[] => [
+    { event: 'hold-started', time: fromSeconds * 1000 },
+    { event: 'hold-ended', time: toSeconds * 1000 },
+  ];
+  const underLoad = (lines: readonly Line[]) => lines.map((line) => ({ ...line, underLoad: true }));
+
+  it('lets a send fail', () => {
+    expect(outcome({}, underLoad(fails(100)))).toBe('passed contention');
+    expect(outcome({}, fails(100), hold(100.2, 100.4))).toBe('passed contention');
+    expect(outcome({}, fails(100), hold(99, 102), hold(99.2, 99.4))).toBe('passed contention');
+    expect(outcome({}, hold(98, 99), fails(100), hold(102, 103))).toBe('send-failed');
+  });
+
+  it('exempts no loss', () => {
+    const atMostOnce = { guarantees: { delivery: 'at-most-once' } } as const;
+    expect(outcome(atMostOnce, underLoad(acknowledged(100)), hold(99, 101))).toBe('lost');
+    expect(outcome({}, underLoad(fails(100)), hold(99, 101), at(102, 'a delivered m'))).toBe('not-delivered');
+  });
+
+  it('extends a deadline by the time in which any hold was active', () => {
+    const holds = [...hold(100.2, 101), ...hold(100.5, 101.2)];
+    expect(outcome(withinASecond, acknowledged(100), holds, arrives(101.9))).toBe('passed');
+    expect(outcome(withinASecond, acknowledged(100), holds, arrives(102.1))).toBe('late');
+    expect(outcome({}, acknowledged(100), holds, arrives(160.9))).toBe('passed');
+    expect(outcome({}, acknowledged(100), holds, arrives(161.1))).toBe('late');
+  });
+});
+
 describe('a failed send', () => {
   it('is a finding of its own without a fault, unless the message arrives', () => {
     expect(outcome({}, fails(100))).toBe('send-failed');
