@@ -23,6 +23,12 @@ export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => unk
   return [...groups.values()];
 }
 
+/** Returns up to `maxCount` evenly spaced items, which include the last one. */
+export function sampleOf<Item>(items: readonly Item[], maxCount: number): readonly Item[] {
+  const shareOf = (count: number) => Math.floor((count * maxCount) / items.length);
+  return items.filter((_, index) => shareOf(index + 1) > shareOf(index));
+}
+
 const maxMarks = 3;
 
 /** The names at the first few indices, with their neighbors: `[…, c, d, e, …]`. */

@@ -83,8 +83,11 @@ export type Operation =
   | { readonly kind: 'leave'; readonly room: RoomId; readonly request: MessageId; readonly isRemoval?: true }
   | ChangeOperation
   | { readonly kind: 'connect' }
-  /** With `isSilent`, the machine loses every packet, and the process is not notified. Only programs get this. */
-  | { readonly kind: 'disconnect'; readonly isSilent?: true }
+  /**
+   * With `isSilent`, the machine loses every packet, and the process is not notified. With `isVoluntary`, the user
+   * closes the client, which is no fault. Only programs get these two.
+   */
+  | { readonly kind: 'disconnect'; readonly isSilent?: true; readonly isVoluntary?: true }
   | {
       readonly kind: 'read';
       readonly read: number;

@@ -328,7 +328,7 @@ const clockFaults = entriesOf('clock', [
 
 const ruleFaults = faultKinds.map(({ verb, keys: _, decisions, ...description }): CatalogueEntry => {
   const decisionId = [`fault ${verb}-TARGET #n happens`, 'gap', 'target', ...decisions].join(', … ');
-  return { ...description, name: verb, decisionId, isCounted: true };
+  return { isCounted: true, ...description, name: verb, decisionId };
 });
 
 export const catalogue: readonly CatalogueEntry[] = faultCategories.flatMap((category) =>

@@ -6,8 +6,12 @@ import type { Scenario } from './types.ts';
  * Returns the fault class of a scripted operation, or undefined if it is not a fault. An administrative command counts
  * as a deploy.
  */
-export function classOfOperation({ kind }: { readonly kind: string }): FaultClass | undefined {
-  if (kind === 'disconnect' || kind === 'connect') return 'disconnects';
+export function classOfOperation(operation: {
+  readonly kind: string;
+  readonly isVoluntary?: true;
+}): FaultClass | undefined {
+  const { kind, isVoluntary } = operation;
+  if (kind === 'disconnect') return isVoluntary ? undefined : 'disconnects';
   return kind === 'command' ? 'deploys' : undefined;
 }
 
@@ -16,6 +20,9 @@ export function distinctClasses(classes: readonly (FaultClass | undefined)[]): r
   return faultClasses.filter((faultClass) => classes.includes(faultClass));
 }
 
+/** Healthy clocks differ by this much, even with NTP. */
+export const healthySkewUs = 5_000;
+
 export function hasWrongClocks({ clocks }: Scenario): boolean {
-  return clocks.skewUs > 0 || clocks.driftPpm > 0;
+  return clocks.skewUs > healthySkewUs || clocks.driftPpm > 0;
 }

@@ -7,6 +7,7 @@ import { makeMessage, type Operation } from '../contract/index.ts';
 import { ruleIdSchema } from './decision-schema.ts';
 import { actionSchemaWith } from './faults/index.ts';
 import { printFault } from './faults/print.ts';
+import { raceSchema } from './race.ts';
 import {
   type FaultStep,
   isRecordedOperation,
@@ -94,7 +95,11 @@ const recordedSchema: z.ZodType<Operation> = z
     z.strictObject({ kind: z.literal('delete'), ...request, messageId: z.string() }),
     z.strictObject({ kind: z.literal('kick'), ...request, member: z.string() }),
     z.strictObject({ kind: z.literal('connect') }),
-    z.strictObject({ kind: z.literal('disconnect'), isSilent: z.literal(true).exactOptional() }),
+    z.strictObject({
+      kind: z.literal('disconnect'),
+      isSilent: z.literal(true).exactOptional(),
+      isVoluntary: z.literal(true).exactOptional(),
+    }),
     z.strictObject({ kind: z.literal('read'), read: z.int().min(0), room: z.string(), from: z.int(), limit: z.int() }),
     z.strictObject({
       kind: z.literal('command'),
@@ -196,7 +201,7 @@ export function printTest({ name, phases }: TestPlan): Data {
   return { name, phases: phases.map(printPhase) };
 }
 
-function printPhase({ lastsUs, trips, until, patienceUs, operations, faults }: PhasePlan): Data {
+function printPhase({ lastsUs, trips, until, patienceUs, operations, faults, race }: PhasePlan): Data {
   return {
     lasts: lastsUs > 0 ? formatDuration(lastsUs) : undefined,
     trips: trips || undefined,
@@ -204,6 +209,7 @@ function printPhase({ lastsUs, trips, until, patienceUs, operations, faults }: P
     patience: patienceUs === undefined ? undefined : formatDuration(patienceUs),
     operations: operations.length > 0 ? operations.map(printOperation) : undefined,
     faults: faults.length > 0 ? faults.map(printFaultStep) : undefined,
+    race,
   };
 }
 
@@ -220,6 +226,7 @@ const phaseSchema: z.ZodType<PhasePlan> = mapping({
   patience: time.optional(),
   operations: list('operations', plannedOperation).prefault([]),
   faults: list('faults', faultStepSchema).prefault([]),
+  race: raceSchema.exactOptional(),
 }).transform(({ lasts, patience, until, ...rest }) => ({ lastsUs: lasts, patienceUs: patience, until, ...rest }));
 
 export const testSchema: z.ZodType<TestPlan> = mapping({ name: text(), phases: list('phases', phaseSchema) });

@@ -7,6 +7,7 @@ import type { Operation } from '../contract/index.ts';
 import { type FaultId, faultName, type Override, type RuleId, ruleName } from '../simulator/random/index.ts';
 import type { FaultRule } from './faults/index.ts';
 import { wordOf } from './faults/print.ts';
+import type { RacePlan } from './race.ts';
 import type { Path } from './source.ts';
 import type { CutShape, Target } from './values/targets.ts';
 import type { RecordedTiming } from './values/timing.ts';
@@ -53,6 +54,8 @@ export interface PhasePlan {
   readonly patienceUs: number | undefined;
   readonly operations: readonly PlannedOperation[];
   readonly faults: readonly FaultStep[];
+  /** A phase with a race has no other steps, and ends with that race. */
+  readonly race?: RacePlan;
 }
 
 export interface TestPlan {

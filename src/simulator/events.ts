@@ -68,6 +68,8 @@ export const eventKinds = byName({
   detection: event(25, 'detection'),
   /** A node with a capacity gets to the next packet that its process has sent. The `send` follows. */
   departure: event(26, 'departure'),
+  /** A step of a program is delayed. No fault: a healthy machine has such delays too. */
+  hold: event(27, 'hold'),
   send: duringEvent('send'),
   lost: duringEvent('lost', { fault: 'packet' }),
   duplicate: duringEvent('duplicate', { fault: 'packet' }),

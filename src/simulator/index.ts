@@ -29,6 +29,7 @@ export {
   diskArgumentsOf,
   type EffectKind,
   type EntryOf,
+  type HeldStep,
   type HostCall,
   type Interruption,
   isFault,
@@ -42,12 +43,15 @@ export {
   type SocketCall,
   type SourceFinder,
   type SourceLine,
+  type StepKind,
   sidesOf,
+  stepKinds,
   type TraceEntry,
   type Tracer,
   withSources,
 } from './engine/trace.ts';
 export { eventKinds } from './events.ts';
+export { type Holds, isStepSince, type ProgramStep } from './holds.ts';
 export type { LinkFault } from './network/link-faults.ts';
 export type { LinkModel, NetworkModel, RegionModel } from './network/packet-fate.ts';
 export type { PacketWatcher } from './network/transport.ts';

@@ -23,6 +23,7 @@ import type { EventLog, RunObserver } from './engine/event-log.ts';
 import type { EventQueue } from './engine/event-queue.ts';
 import type { EffectKind } from './engine/trace.ts';
 import type { FailureDetector } from './failure-detector.ts';
+import type { Holds } from './holds.ts';
 import type { Transport } from './network/transport.ts';
 import type { HandlerRunner } from './nodes/handler-runner.ts';
 import type { SimNode } from './nodes/node.ts';
@@ -42,6 +43,7 @@ export interface SimulatorServices {
   readonly validator: ObservationValidator;
   readonly detector: FailureDetector | undefined;
   readonly assumesDetector: boolean;
+  readonly holds: Holds;
 }
 
 /**

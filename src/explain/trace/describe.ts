@@ -79,6 +79,8 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `${node}: ${describeStateChanges(stateChanges(undefined, entry.detail))}`;
     case 'preemption':
       return `${node}: ${printable(entry.detail)}`;
+    case 'hold':
+      return describeHold(entry, nameOf);
     case 'signal':
       return `${node} gets ${entry.name}`;
     case 'power-loss':
@@ -332,4 +334,14 @@ function describeInterruption(interruption: Interruption | undefined): string {
   const { sendCount, before } = interruption;
   if (sendCount === 0) return ` just before a ${before}`;
   return ` after ${sendCount} of its sends${before === 'send' ? '' : ', just before a disk call'}`;
+}
+
+function describeHold({ node, name, detail }: EntryOf<'hold'>, nameOf: (node: NodeId) => string): string {
+  const steps = {
+    connection: `one connection from ${nameOf(detail.from ?? node)} to ${nameOf(node)}`,
+    disk: `a disk call of ${nameOf(node)}`,
+    'thread-pool': `a task in the thread pool of ${nameOf(node)}`,
+    timer: `a timer of ${nameOf(node)}`,
+  };
+  return `${steps[name]} is held for ${formatDuration(detail.forUs)}`;
 }

@@ -53,6 +53,8 @@ export interface ThrownError {
 export interface ProcessCalls {
   /** A random number in [0, 1), derived from the seed, `name` and the call count. Shrinking sets it to 0. */
   random(name: string): number;
+  /** The process starts work in its thread pool. Returns `random(name)`, and for how long a hold delays the result. */
+  startWork(name: string): { readonly draw: number; readonly heldUs: number };
   /** Standard output or standard error. */
   print(text: string): void;
   /** Like `print`, but only for the trace. It also works while the process is being killed. */

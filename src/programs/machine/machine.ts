@@ -314,6 +314,7 @@ export class ProgramMachine implements Machine<Packet> {
     const { diagnostics } = this.#options;
     return {
       random,
+      startWork: (name) => ({ draw: random(name), heldUs: this.#host.takeStep('thread-pool') }),
       print: (text) => {
         observe.printed(text);
         diagnostics.printed(text, this.#host.nowUs());

@@ -14,9 +14,9 @@ import type { SimulatorControl } from '../../scenario/faults/control.ts';
 import { FaultDecisions } from '../../scenario/faults/decisions.ts';
 import type { InjectionContext } from '../../scenario/faults/define.ts';
 import type { Extensions } from '../../scenario/faults/extensions.ts';
-import { kindOf } from '../../scenario/faults/index.ts';
+import { type FaultAction, kindOf } from '../../scenario/faults/index.ts';
 import type { TriggerEvent } from '../../scenario/faults/match-event.ts';
-import { type FaultStep, faultsOf, isRepeated, originOf } from '../../scenario/index.ts';
+import { type FaultStep, faultsOf, isRepeated, originOf, withIds } from '../../scenario/index.ts';
 import type { FaultRule, FaultTime, RecordedTiming, Scenario, Target } from '../../scenario/types.ts';
 import { type CrashPoint, packetOf } from '../../simulator/index.ts';
 import {
@@ -240,6 +240,18 @@ export class Nemesis {
     else this.#triggers.reset(rule);
   }
 
+  /** Injects a fault that no rule of the case has, because a test has only just chosen it. It is recorded like any. */
+  injectNow(action: FaultAction): void {
+    const when = { atUs: this.#simulator.nowUs - this.#workloadStartUs };
+    const step = itemAt(
+      withIds([{ ...action, timing: { kind: 'at', ...when }, atLeast: undefined } as const], this.#rules),
+      0,
+    );
+    const fault = { nth: this.#injectedFaults.length + 1, ...step.id };
+    if (this.#mayInject)
+      this.#injectStep(step, fault, when, this.#injectionOf(new FaultDecisions(this.#context, fault)));
+  }
+
   /** Stops a rule, so that it no longer repeats and no event triggers it. */
   stopRule(rule: number): void {
     this.#periods.delete(rule);
@@ -408,11 +420,9 @@ export class Nemesis {
     injection = this.#injectionOf(this.#decisionsOf(rule, nth)),
   ): void {
     if (!this.#mayInject) return;
-    assert(this.#simulator.runningHost === undefined, 'a fault is injected between two handlers');
-    const eventCountBefore = this.#simulator.events;
     const faultRule = itemAt(this.#rules, rule);
     const refusalCountBefore = this.#context.refusalCount;
-    const isInjected = kindOf(faultRule).inject(faultRule, injection);
+    const isInjected = this.#injectStep(faultRule, { nth, ...faultRule.id }, when, injection);
     if (this.#context.refusalCount > refusalCountBefore) this.rulesOutsideModel.add(rule);
     if (!isInjected) return;
     if ('after' in when) {
@@ -420,15 +430,16 @@ export class Nemesis {
       this.#triggeredEndUs = Math.max(this.#triggeredEndUs, this.#simulator.nowUs + longestFaultUs(faultRule, nodes));
     }
     this.#faultCounts[rule] = itemAt(this.#faultCounts, rule) + 1;
-    this.#injectedFaults.push({
-      step: faultRule,
-      fault: { nth, ...faultRule.id },
-      when,
-      atUs: this.#simulator.nowUs,
-      after: eventCountBefore,
-      until: this.#simulator.events,
-    });
     this.onChange();
+  }
+
+  #injectStep(step: FaultStep, fault: FaultId, when: FaultTime, injection: InjectionContext): boolean {
+    const simulator = this.#simulator;
+    assert(simulator.runningHost === undefined, 'a fault is injected between two handlers');
+    const after = simulator.events;
+    if (!kindOf(step).inject(step, injection)) return false;
+    this.#injectedFaults.push({ step, fault, when, atUs: simulator.nowUs, after, until: simulator.events });
+    return true;
   }
 
   get #mayInject(): boolean {

@@ -2,7 +2,9 @@
 import { defined } from '../../base/assert.ts';
 import type { MessageId } from '../../contract/index.ts';
 import { awaitsOwnMessages, type PhasePlan } from '../../scenario/index.ts';
+import { Race } from '../races/race.ts';
 import { isStarting } from '../setup/startup.ts';
+import { runSteps } from '../steps.ts';
 import { type ScriptPlace, timetableOf } from '../workload/scripted.ts';
 import type { ScriptContext } from './context.ts';
 import type { ScriptFault } from './fault.ts';
@@ -44,6 +46,8 @@ export class Phase {
   #isBusy = true;
   #deliveries = { count: 0, atUs: 0 };
   #repeats = { count: 0, atUs: 0 };
+  /** Defined if the phase has a race, which alone decides when the phase ends. */
+  #raceState: PhaseState | undefined;
 
   /** Begins the phase. `faults` includes the faults of earlier phases that last through this phase. */
   constructor(context: ScriptContext, plan: PlannedPhase, faults: readonly ScriptFault[], record: TrafficRecord) {
@@ -69,9 +73,20 @@ export class Phase {
       maxGapUs: this.#patienceUs,
       record,
     });
+    if (plan.race !== undefined) this.#startRace(new Race(context, plan.race, plan.place.test));
+  }
+
+  #startRace(race: Race): void {
+    const { simulator, watch } = this.#context;
+    this.#raceState = { name: 'waiting', nextPollUs: Number.POSITIVE_INFINITY };
+    runSteps(simulator, race.run(), (isComplete) => {
+      this.#raceState = isComplete ? { name: 'ended' } : timedOut('the end of an operation of the race');
+      watch.onEvent();
+    });
   }
 
   poll(): PhaseState {
+    if (this.#raceState !== undefined) return this.#raceState;
     const { simulator, scenario } = this.#context;
     const { nowUs } = simulator;
     this.#advance();

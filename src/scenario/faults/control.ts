@@ -5,6 +5,7 @@ import type {
   Counters,
   DiskControl,
   DueFault,
+  Holds,
   LinkControl,
   NodeControl,
   SimNodeSpec,
@@ -57,6 +58,7 @@ export interface SimulatorControl {
   readonly clocks: Pick<ClockControl, 'step' | 'freeze' | 'unfreeze'>;
   readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end' | 'hasMetTraffic'>;
   readonly tabs: Pick<TabControl, 'begin' | 'end'>;
+  readonly holds: Pick<Holds, 'arm'>;
   readonly disks: Omit<DiskControl, 'heal'>;
   /** Makes a node perform an operation, such as disconnecting. Returns false if the node is down or paused. */
   perform(node: NodeId, operation: Operation): boolean;

@@ -69,6 +69,8 @@ export interface FaultKind<Action extends { readonly verb: string }> extends Fau
    * and `target`.
    */
   readonly decisions: readonly string[];
+  /** False for a delay that is no fault. No report counts it among the faults. */
+  readonly isCounted?: false;
   /** Set if the fault's duration is fixed at injection, so that a test phase cannot extend it. */
   readonly hasFixedLength?: true;
   /**

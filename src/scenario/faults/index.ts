@@ -10,6 +10,7 @@ import type { FaultKind } from './define.ts';
 import { clientFaults } from './kinds/client.ts';
 import { clockFaults } from './kinds/clock.ts';
 import { diskFaults } from './kinds/disk.ts';
+import { hold } from './kinds/hold.ts';
 import { linkFaults } from './kinds/link.ts';
 import { nodeFaults } from './kinds/node.ts';
 import { pageFaults } from './kinds/page.ts';
@@ -23,6 +24,7 @@ const records = [
   ...programFaults,
   ...clientFaults,
   ...slowdownFaults,
+  hold,
   ...pageFaults,
   ...clockFaults,
   ...linkFaults,

@@ -10,6 +10,7 @@ import { fraction } from '../../scenario/values/units.ts';
 import { type Drawn, roundedUs, withDrawn } from './drawn.ts';
 import type { Test } from './generators/combine.ts';
 import { hasSmokeTests, type Kind, keepTests, kindsOf } from './generators/order.ts';
+import { messagesPerRound } from './generators/races.ts';
 import { System } from './generators/system.ts';
 import { singleMessages } from './generators/traffic.ts';
 import { type ChaosInput, isEmptied } from './input.ts';
@@ -36,8 +37,14 @@ export function classesOf({ chaos = 'everything', programs }: Scenario): readonl
   return allowedClasses(chaos).filter((name) => programs !== undefined || appliesToProtocols(name));
 }
 
-function requestCountOf({ operations }: Script): number {
-  return operations.reduce((sum, operation) => sum + (operation.kind === 'broadcast' ? operation.count : 1), 0);
+function requestCountOf(script: Script): number {
+  const counts = script.operations.map((operation) => (operation.kind === 'broadcast' ? operation.count : 1));
+  return counts.reduce((sum, count) => sum + count, raceMessagesOf(script));
+}
+
+/** An estimate, because only the run knows the steps. */
+function raceMessagesOf({ races }: Script): number {
+  return races.reduce((sum, { sample, backlog }) => sum + backlog + (1 + sample) * messagesPerRound, 0);
 }
 
 function hasOutsiders({ topology: { rooms, clients } }: Scenario): boolean {
@@ -208,7 +215,10 @@ export class CaseBuilder {
       if (operation.kind === 'broadcast') return operation.count * costOfMessage(operation.sizeBytes);
       return isAboutMessage(operation) ? costOfMessage(0) : 0;
     };
-    const messages = script.operations.reduce((sum, operation) => sum + costOfMessages(operation), 0);
+    const messages = script.operations.reduce(
+      (sum, operation) => sum + costOfMessages(operation),
+      raceMessagesOf(script) * events.message,
+    );
     const restarts = script.faults.filter(({ fault }) => restartVerbs.includes(fault.verb)).length;
     const idle = (script.endUs / 1_000_000) * events.idleSecond;
     return Math.ceil(
@@ -240,7 +250,7 @@ export class CaseBuilder {
   caseOf(scripts: readonly NamedScript[], environment: Drawn = {}): Case {
     const input = this.#input;
     const { scenario, stated } = this.system;
-    const { rooms: names, clients } = scripts[0]?.script.world ?? {};
+    const { rooms: names, clients, skewUs } = scripts[0]?.script.world ?? {};
     const rooms = names?.map((name) => ({ name, members: undefined })) ?? this.#rooms;
     const small = smallCaseOf(input, rooms);
     const sized = clients === undefined ? small : { ...small, topology: { ...small.topology, clients } };
@@ -254,6 +264,7 @@ export class CaseBuilder {
     const withoutTests = withDrawn(input, sized, {
       ...environment,
       eventOrder: 'random',
+      ...(skewUs !== undefined && { clocks: { skewUs } }),
       workload: {
         ...(!hasOwnMessages && { broadcasts: 0 }),
         // A service may reject messages during any outage.

@@ -7,6 +7,7 @@
 import { groupBy, itemAt } from '../../base/lists.ts';
 import type { CaseBuilder } from './case-builder.ts';
 import type { Kind } from './generators/order.ts';
+import { omittedRaces } from './generators/races.ts';
 import { namedInstancesOf } from './generators/subjects.ts';
 import type { System } from './generators/system.ts';
 import { largestTriedBytes } from './generators/traffic.ts';
@@ -19,6 +20,7 @@ export function omissionsOf(builder: CaseBuilder, kinds: readonly Kind[]): reado
     ...shorteningsOf(system),
     ...omittedSizes(system),
     ...omittedRooms(system),
+    ...omittedRaces(system),
     ...omittedSteps(system),
     ...omittedInstances(system),
     ...(system.pages.length > 0 ? ['browser clients get fewer smoke tests, and no test waits for their timers'] : []),

@@ -51,13 +51,14 @@ export function withTest(given: Case, { name, script }: NamedScript): Case {
   const phasesOfFaults = faults.map(({ phase, trigger }) => (trigger?.isInStartup ? 1 : phase));
   const test: TestPlan = {
     name,
-    phases: phases.map(({ phase, atUs, trips, until, patienceUs }) => ({
+    phases: phases.map(({ phase, atUs, trips, until, patienceUs, race }) => ({
       lastsUs: atUs,
       trips: roundedTrips(trips),
       until,
       patienceUs: patienceUs || undefined,
       operations: operations.filter((each) => each.phase === phase).map(operationStepOf),
       faults: steps.filter((_, index) => phasesOfFaults[index] === phase),
+      ...(race && { race }),
     })),
   };
   return withMessageNumbers({ ...given, tests: [...given.tests, test] });

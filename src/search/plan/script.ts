@@ -10,6 +10,7 @@ import type { Model } from '../../contract/index.ts';
 import { completeAction, lengthOf, type PartialAction, withLength } from '../../scenario/faults/action.ts';
 import { type FaultAction, kindOf } from '../../scenario/faults/index.ts';
 import { type Alphabet, awaitsOwnMessages, type PhaseEnd, type Range } from '../../scenario/index.ts';
+import type { RacePlan } from '../../scenario/race.ts';
 import type { EventPattern } from '../../scenario/values/targets.ts';
 import { exactly } from '../../scenario/values/units.ts';
 import type { UnsyncedLoss } from '../../simulator/index.ts';
@@ -36,6 +37,7 @@ export interface ScriptPhase extends ScriptTime {
   readonly until?: PhaseEnd | undefined;
   /** After this time without progress, the script stops waiting for `until` and continues. */
   readonly patienceUs?: number | undefined;
+  readonly race?: RacePlan;
 }
 
 export interface TimedFault extends ScriptTime {
@@ -92,6 +94,8 @@ export interface World {
   readonly rooms?: readonly string[];
   /** The number of clients, including virtual users. Default: one per program instance. */
   readonly clients?: number;
+  /** The most by which a clock is off. */
+  readonly skewUs?: number;
 }
 
 export interface ScriptOptions {
@@ -218,6 +222,17 @@ export class Script {
   until(until: PhaseEnd | undefined, patienceUs?: number): void {
     this.#phases.push(this.#withPossibleEnd({ ...this.#now, until, patienceUs }));
     this.#now = { phase: this.#phases.length + 1, atUs: 0, trips: 0 };
+  }
+
+  /** Adds a phase that consists of this race. */
+  race(race: RacePlan): void {
+    this.nextPhase();
+    this.#phases.push({ ...this.#now, race });
+    this.#now = { phase: this.#phases.length + 1, atUs: 0, trips: 0 };
+  }
+
+  get races(): readonly RacePlan[] {
+    return this.#phases.flatMap(({ race }) => race ?? []);
   }
 
   /** Starts a new phase, unless the current one is still empty. */

@@ -3,7 +3,7 @@
  * step is a send, or a disk call that changes something. For a client, the arrival of a packet is a step too. Each
  * event type is numbered separately, so an additional database query does not change the names of the write steps.
  */
-import { groupBy, itemAt, lastOf } from '../../base/lists.ts';
+import { groupBy, itemAt, lastOf, sampleOf } from '../../base/lists.ts';
 import { groupOf } from '../../contract/groups.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import { mentions } from '../../explain/trace/mentions.ts';
@@ -89,12 +89,6 @@ export function bootStepsOf(entries: Trace, nodes: readonly RunNode[]): StepSamp
   const steps = stepsOf(entries, nodes).map(({ step }) => step);
   const sample = groupBy(steps, ({ program }) => program).flatMap((own) => sampleOf(own, maxBootSteps));
   return { steps: sample, total: steps.length };
-}
-
-/** Returns up to `maxCount` evenly spaced steps, always including the last one. */
-export function sampleOf<Item>(steps: readonly Item[], maxCount: number): readonly Item[] {
-  const shareOf = (count: number) => Math.floor((count * maxCount) / steps.length);
-  return steps.filter((_, index) => shareOf(index + 1) > shareOf(index));
 }
 
 /** Whether a packet carries application data. For programs, only UDP datagrams and TCP segments with data do. */

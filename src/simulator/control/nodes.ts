@@ -5,7 +5,7 @@ import { missingDetector } from '../../contract/model.ts';
 import { hashString } from '../digest/value-hash.ts';
 import type { FileSystemModel, UnsyncedLoss } from '../disk/context.ts';
 import type { EventLog } from '../engine/event-log.ts';
-import type { EffectKind, LostData, ProgramEnding, Slowdown, SocketCall } from '../engine/trace.ts';
+import type { EffectKind, LostData, ProgramEnding, Slowdown, SocketCall, StepKind } from '../engine/trace.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import type { ProcessExit, ProcessTask } from '../nodes/machine.ts';
 import { isSlowed, nodeWithId, type SimNode, type SimNodes, slowdowns } from '../nodes/node.ts';
@@ -137,6 +137,8 @@ export class NodeControl {
       decidePreemption: (tid: number, draw: (word: number) => number) =>
         this.#services.decisions.decide(ProcessHost.nextDraw(base, 'preemption', `${tid}`), 0, draw),
       passCrashPoint: (effect: EffectKind) => this.#runner.crashPoints.pass(node, effect),
+      takeStep: (kind: StepKind, cause = this.#log.event) =>
+        this.#services.holds.onStep({ kind, node: node.id, cause }),
       observerOf: (id: NodeId) => this.#observerOf(this.#node(id)),
       schedule: (task: ProcessTask) => runQueue.add(task),
       nowUs: () => this.#services.queue.nowUs,

@@ -24,6 +24,9 @@ export interface RunObserver extends Observations, EnvironmentEvents {
   /** An operator's command for a program. Commands may overlap. */
   commandStarted(node: NodeId): void;
   commandEnded(node: NodeId): void;
+  /** A step of a program is delayed. Holds may overlap. */
+  holdStarted(): void;
+  holdEnded(): void;
 }
 
 export class EventLog {

@@ -68,6 +68,7 @@ export type Happening =
   | Unnamed<'boot' | 'pause' | 'resume' | 'retire' | 'upgrade' | 'heal'>
   | ExitReason
   | Unnamed<'preemption', string>
+  | Named<'hold', StepKind, HeldStep>
   | Named<'degrade', Slowdown, { readonly costUs: number }>
   | Named<'slowdown-end', Slowdown>
   | Named<'tab', TabAction>
@@ -97,6 +98,20 @@ type ProcessEnd = { readonly interruption?: Interruption | undefined } & (
   | Named<'power-loss', 'ext4' | 'posix'>
   | Unnamed<'wipe'>
 );
+
+/** What a program can wait for. `holds.ts` describes each. */
+export const stepKinds = ['connection', 'disk', 'thread-pool', 'timer'] as const;
+
+export type StepKind = (typeof stepKinds)[number];
+
+export interface HeldStep {
+  readonly forUs: number;
+  /** The last event before the hold was armed. In a race test, the held operation begins next. */
+  readonly armedEvent: number;
+  /** For a `connection`: the sender of the held direction. */
+  readonly from?: NodeId;
+  readonly connection?: string;
+}
 
 export type EffectKind = 'send' | 'disk call';
 
@@ -294,7 +309,7 @@ export function isFault({ what, name, detail }: TraceEntry): boolean {
   if (what === 'disk') return detail === 'io' || detail === 'full';
   if (what === 'clock') return detail.what !== 'unfreeze';
   if (what === 'tab') return faultBegunBy(name) !== undefined;
-  if (what === 'operation') return ['disconnect', 'command'].includes(detail.kind);
+  if (what === 'operation') return detail.kind === 'command' || (detail.kind === 'disconnect' && !detail.isVoluntary);
   return eventKinds[what].fault !== undefined;
 }
 

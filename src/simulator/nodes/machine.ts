@@ -5,7 +5,7 @@
 import type { ErrorOrigin } from '../../contract/finding-key.ts';
 import type { AnyPacket, Host, NodeId, Observer, Operation, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
-import type { EffectKind, SocketCall } from '../engine/trace.ts';
+import type { EffectKind, SocketCall, StepKind } from '../engine/trace.ts';
 import type { TabAction } from '../tab-faults.ts';
 import type { PageControl } from './page.ts';
 
@@ -53,13 +53,18 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   decidePreemption(tid: number, draw: (word: number) => number): number;
   /** Call this before each effect of the process. False: the process must stop there, and a crash ends the event. */
   passCrashPoint(effect: EffectKind): boolean;
+  /**
+   * The process takes a step to which the event `cause` has led; default: the current event. Returns for how many
+   * microseconds a hold delays the step, which is mostly 0.
+   */
+  takeStep(kind: StepKind, cause?: number): number;
   /** Like `observe`, for any user of the process. */
   observerOf(user: NodeId): Observer;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */
   schedule(task: ProcessTask): void;
   /** Virtual time. It is only for reports, so the digest ignores it. */
   nowUs(): number;
-  /** The number of the current event. Only for reports. */
+  /** The number of the current event. Only for reports, and for the `cause` of a step. */
   event(): number;
   /** Whether any fault has happened in the run, on any node. Only for reports. */
   hasFaultHappened(): boolean;

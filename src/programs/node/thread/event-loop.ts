@@ -99,8 +99,8 @@ const nextTaskDueUs = (): number => pending.peek()?.dueUs ?? Infinity;
 
 /** Like `queueTask`, after a random delay (derived from `name`): thread pool work completes in any order. */
 export function queueWork(name: string, task: Task, extraUs = 0): void {
-  const draw = simulator.process.random(name);
-  queueTask(task, extraUs + minWorkUs + Math.floor(draw * draw * draw * draw * (maxWorkUs - minWorkUs)));
+  const { draw, heldUs } = simulator.process.startWork(name);
+  queueTask(task, extraUs + heldUs + minWorkUs + Math.floor(draw * draw * draw * draw * (maxWorkUs - minWorkUs)));
 }
 
 /** Like `queueTask`, in the close phase. */

@@ -9,6 +9,7 @@ import { type Cause, isOfTabs } from './define.ts';
 import { events } from './events.ts';
 import { injectionPoints } from './injection-points.ts';
 import { type Priority, priorities, smokeRounds } from './priorities.ts';
+import { races } from './races.ts';
 import type { System } from './system.ts';
 import { similarRooms, traffic } from './traffic.ts';
 
@@ -74,13 +75,14 @@ function placeOf(cause: Cause): number {
 }
 
 /**
- * Whether a kind with at most one fault gets a variant in which messages are edited and deleted. Two groups do not:
+ * Whether a kind with at most one fault gets a variant in which messages are edited and deleted. Three groups do not:
  * - tests of requests such as a leave or a kick, because those may remove the sender from its room;
+ * - the races, which have their own edits;
  * - the test with similar room names, because each room would need its own messages to edit.
  */
 function takesChanges({ name }: Kind): boolean {
   const isOfRequest = causes.some((cause) => cause.isRequest && cause.name === name);
-  return !isOfRequest && name !== similarRooms.name;
+  return !isOfRequest && name !== similarRooms.name && races.every((race) => race.name !== name);
 }
 
 function kindWithChanges({ name, rank, tests }: Kind): Kind {

@@ -61,6 +61,8 @@ const firstRound: readonly Priority[] = [
   { kind: 'tab-is-hidden+crashes', smoke: 1, needsPages: true },
   { kind: 'restarts-its-browser', smoke: 'each-program', needsPages: true },
 
+  { kind: 'races', smoke: 'all' },
+  { kind: 'races-with-a-backlog', smoke: 1 },
   { kind: 'all-send-at-once', smoke: 'each-program' },
   { kind: 'all-send-at-once+changes', smoke: 1 },
   { kind: 'hard-texts', smoke: 'each-program' },
@@ -165,6 +167,7 @@ const afterSmoke: readonly Priority[] = [
   { kind: 'reconnects-in-a-reconnect', needsPages: true },
   { kind: 'tab-is-hidden-for-very-long', needsPages: true },
 
+  { kind: 'races-at-other-steps' },
   { kind: 'loses-power' },
   { kind: 'is-away+crashes' },
   { kind: 'reconnects-twice' },

@@ -4,6 +4,7 @@ import { formatDuration } from '../../../scenario/index.ts';
 import { affordableTimers, longestAffordableTimerUs } from '../parameters.ts';
 import { smallBytes } from '../profile.ts';
 import { type Context, defineTraffic, once, onceIf } from './define.ts';
+import { races } from './races.ts';
 import type { System } from './system.ts';
 
 /**
@@ -97,6 +98,7 @@ export const traffic = [
   singleMessages,
   largeMessages,
   similarRooms,
+  ...races,
 
   defineTraffic({
     name: 'all-send-at-once',

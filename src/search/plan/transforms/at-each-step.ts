@@ -4,7 +4,7 @@
  */
 
 import { assert } from '../../../base/assert.ts';
-import { itemAt, lastOf } from '../../../base/lists.ts';
+import { itemAt, lastOf, sampleOf } from '../../../base/lists.ts';
 import { groupOf } from '../../../contract/groups.ts';
 import type { RunNode } from '../../../run/index.ts';
 import type { ScriptPlace } from '../../../run/workload/scripted.ts';
@@ -20,7 +20,7 @@ import { placeOfEvent, targetOf } from '../../../scenario/values/targets.ts';
 import type { TraceEntry } from '../../../simulator/index.ts';
 import { crashVerbs } from '../script.ts';
 import { timingAfter } from '../script-steps.ts';
-import { messageStepsOf, sampleOf } from '../steps.ts';
+import { messageStepsOf } from '../steps.ts';
 import { startOf } from './scale.ts';
 
 const maxSteps = 8;

@@ -16,6 +16,7 @@ interface FakeNode {
 
 /** A simulator that only records what faults do to it, and when. */
 export class FakeSimulator implements SimulatorControl {
+  readonly holds = { arm: () => {} };
   nowUs = 0;
   events = 0;
   runningHost: unknown;

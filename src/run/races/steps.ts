@@ -1,0 +1,77 @@
+/** Lists the steps of an operation, and chooses those at which a race test holds it. */
+import { sampleOf } from '../../base/lists.ts';
+import { latinText } from '../../contract/bytes/text.ts';
+import { groupOf } from '../../contract/groups.ts';
+import type { MessageId, NodeId } from '../../contract/index.ts';
+import type { RacePlan } from '../../scenario/race.ts';
+import type { ProgramStep, SimNode, Simulator, StepKind } from '../../simulator/index.ts';
+
+/** A step as a later round finds it again: the nth of its kind at these nodes. */
+export interface ListedStep {
+  readonly kind: StepKind;
+  readonly nodes: readonly string[];
+  readonly nth: number;
+  /** Whether the step is a disk call, carries the message, or is the answer to a request that carries it. */
+  readonly isWrite: boolean;
+}
+
+interface ListedOperation {
+  readonly client: NodeId;
+  readonly messageId: MessageId | undefined;
+  readonly isQueue: boolean;
+}
+
+export function listSteps(
+  steps: readonly ProgramStep[],
+  operation: ListedOperation,
+  simulator: Simulator,
+): readonly ListedStep[] {
+  const { messageId } = operation;
+  const counts = new Map<string, number>();
+  /** The connections on which the message is a request that has no answer yet, each with the asking node. */
+  const unanswered = new Set<string>();
+  return steps.flatMap(({ kind, node, arrival }) => {
+    const nodes = nodesLike(simulator.node(node), operation, simulator).map(({ name }) => name);
+    if (nodes.length === 0) return [];
+    const nth = (counts.get(`${kind} ${nodes}`) ?? 0) + 1;
+    counts.set(`${kind} ${nodes}`, nth);
+    if (arrival === undefined) return { kind, nodes, nth, isWrite: kind === 'disk' };
+    const isAnswer = unanswered.delete(`${arrival.connection} ${node}`);
+    const hasMessage = messageId !== undefined && textOf(arrival.packet).includes(messageId);
+    if (hasMessage) unanswered.add(`${arrival.connection} ${arrival.from}`);
+    return { kind, nodes, nth, isWrite: hasMessage || isAnswer };
+  });
+}
+
+/**
+ * The instances of a program count as one, because each round may reach another of them. In a chat, the client of the
+ * operation stands for the other clients of its program, which only repeat its steps.
+ */
+function nodesLike(node: SimNode, { client, isQueue }: ListedOperation, simulator: Simulator): readonly SimNode[] {
+  const own = simulator.node(client).runsOn;
+  const group = groupOf(node.spec);
+  if (!isQueue && group === groupOf(own.spec)) return node === own ? [own] : [];
+  return simulator.participants.filter(({ spec }) => groupOf(spec) === group);
+}
+
+function textOf(packet: object): string {
+  return 'bytes' in packet && packet.bytes instanceof Uint8Array ? latinText(packet.bytes, 0, packet.bytes.length) : '';
+}
+
+/** The sample has the writes first, and then other steps, each at even distances. */
+export function stepsToHold(all: readonly ListedStep[], { sample, steps }: RacePlan): readonly ListedStep[] {
+  const writes = sampleOf(
+    all.filter(({ isWrite }) => isWrite),
+    sample,
+  );
+  const sampled = [
+    ...writes,
+    ...sampleOf(
+      all.filter(({ isWrite }) => !isWrite),
+      sample - writes.length,
+    ),
+  ];
+  const others = all.filter((step) => !sampled.includes(step));
+  if (steps === 'all') return [...sampled, ...others];
+  return steps === 'sample' ? sampled : others;
+}

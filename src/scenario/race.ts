@@ -1,0 +1,34 @@
+/** The plan of a race test: two operations, of which the first is held at each of its steps in turn. */
+import { z } from 'zod';
+import { count, keyword, mapping } from './values/fields.ts';
+import { nodeName } from './values/targets.ts';
+
+/**
+ * - `join`: the client comes online, and catches up. `leave`: it goes offline. It stays a member either way.
+ * - `rejoin`: it leaves and joins at once, which also makes it retry an open send.
+ * - `edit` and `delete`: of its own latest message. `read`: of the history.
+ */
+const kinds = ['send', 'join', 'leave', 'rejoin', 'edit', 'delete', 'read'] as const;
+
+export type RaceOperationKind = (typeof kinds)[number];
+
+const operationSchema = mapping({ kind: keyword(kinds), client: nodeName(), room: z.string() });
+
+export type RaceOperation = Readonly<z.output<typeof operationSchema>>;
+
+export const raceSchema = mapping({
+  first: operationSchema,
+  second: operationSchema,
+  /** Sends the messages around the two operations. */
+  sender: nodeName(),
+  /** Whether clients may go offline. If so, all but those of the two operations do. */
+  offline: z.boolean(),
+  /** The size of the sample of steps. */
+  sample: count(0, 1_000),
+  /** The steps at which the first operation is held. */
+  steps: keyword(['sample', 'others', 'all']),
+  /** If more than 0, the first operation is a join that has missed so many messages. It is held at all its steps. */
+  backlog: count(0, 10_000),
+});
+
+export type RacePlan = Readonly<z.output<typeof raceSchema>>;

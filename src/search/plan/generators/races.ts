@@ -1,0 +1,147 @@
+/**
+ * Race tests: pairs of operations, of which the first is held at one step after the other. They inject no fault.
+ * `run/races` finds the steps while the test runs.
+ */
+
+import { healthySkewUs } from '../../../scenario/fault-classes.ts';
+import type { RaceOperation, RaceOperationKind, RacePlan } from '../../../scenario/race.ts';
+import { type Context, defineTraffic } from './define.ts';
+import type { System } from './system.ts';
+
+/** The client of the second operation: that of the first, one on the same servers, or one on other servers. */
+type Partner = 'same' | 'near' | 'far';
+
+type Pair = readonly [first: RaceOperationKind, second: RaceOperationKind, partners: readonly Partner[]];
+
+/** A rejoin during a client's own send makes the client retry that send. */
+const pairs: readonly Pair[] = [
+  ['send', 'send', ['near', 'far']],
+  ['join', 'send', ['near', 'far']],
+  ['send', 'rejoin', ['same']],
+  ['send', 'join', ['near', 'far']],
+  ['join', 'rejoin', ['same']],
+  ['join', 'join', ['near']],
+  ['leave', 'join', ['near']],
+  ['leave', 'rejoin', ['same']],
+  ['join', 'leave', ['near']],
+  ['edit', 'edit', ['same']],
+  ['edit', 'delete', ['same']],
+  ['edit', 'join', ['far']],
+  ['join', 'edit', ['far']],
+  ['join', 'delete', ['far']],
+  ['read', 'send', ['far']],
+  ['send', 'read', ['far']],
+];
+
+/** Above the common page sizes of 20, 25, 50 and 100. */
+const backlog = 110;
+
+/** The CPU time for the sample of one pair. */
+const sampleCostUs = 700_000;
+const sampleSizes = { min: 2, max: 12 };
+
+/** A round costs about as much as this many messages. */
+export const messagesPerRound = 4;
+
+export function sampleSizeOf({ profile }: System): number {
+  const affordable = sampleCostUs / (messagesPerRound * profile.events.message * profile.eventCostUs);
+  return Math.max(sampleSizes.min, Math.min(sampleSizes.max, Math.floor(affordable)));
+}
+
+/** Whether clients may go offline and return. A peer would take a part of the system with it. */
+function mayGoOffline(system: System): boolean {
+  return system.allows('disconnects') && system.peers.length === 0 && system.pages.length === 0;
+}
+
+function canPerform(system: System, { kind, client, room }: RaceOperation): boolean {
+  const node = system.node(client);
+  if (node === undefined) return false;
+  if (kind === 'join' || kind === 'leave') return mayGoOffline(system) && node.hasDelivered;
+  if (kind === 'rejoin') return mayGoOffline(system);
+  const sends = system.allSendersIn(room).some((sender) => sender.client === client);
+  if (kind === 'send') return sends;
+  return node.requests.includes(kind) && (kind === 'read' || sends);
+}
+
+function haveSameServers({ profile }: System, one: string, other: string): boolean {
+  const serversOf = (client: string) => profile.links.flatMap(([from, to]) => (from === client ? to : [])).sort();
+  return serversOf(one).join() === serversOf(other).join();
+}
+
+interface RaceVariant extends Pick<RacePlan, 'first' | 'second'> {
+  readonly label: string;
+}
+
+/** If no client is the wanted partner, any other one takes its place. Failing that, a client sends twice at once. */
+function variantsOf(system: System, [firstKind, secondKind, partners]: Pair): readonly RaceVariant[] {
+  const room = system.senders[0]?.room ?? '';
+  const able = (kind: RaceOperationKind) =>
+    system
+      .membersOf(room)
+      .map((client) => ({ kind, client, room }))
+      .filter((operation) => canPerform(system, operation));
+  const [first] = able(firstKind);
+  if (first === undefined) return [];
+  const own = able(secondKind).find(({ client }) => client === first.client);
+  const others = able(secondKind).filter(({ client }) => client !== first.client);
+  const secondOf = (partner: Partner) => {
+    if (partner === 'same') return own;
+    const wanted = others.find(({ client }) => haveSameServers(system, first.client, client) === (partner === 'near'));
+    return wanted ?? others[0] ?? (firstKind === 'send' && secondKind === 'send' ? own : undefined);
+  };
+  return [...new Set(partners.map(secondOf))].flatMap((second) =>
+    second === undefined ? [] : { label: `${firstKind}-${first.client}/${secondKind}-${second.client}`, first, second },
+  );
+}
+
+/** Two rooms may share a sequence, a cache or a connection. */
+function inTwoRooms({ senders: [sender], secondRoom: [other] }: System): readonly RaceVariant[] {
+  if (sender === undefined || other === undefined) return [];
+  return [{ label: 'two-rooms', first: { kind: 'send', ...sender }, second: { kind: 'send', ...other } }];
+}
+
+function allVariants(system: System): readonly RaceVariant[] {
+  return [...pairs.flatMap((pair) => variantsOf(system, pair)), ...inTwoRooms(system)];
+}
+
+function writeRace(
+  { script, system }: Context,
+  { first, second }: RaceVariant,
+  shape: Pick<RacePlan, 'steps' | 'backlog'>,
+): void {
+  const joiners = [first, second].filter(({ kind }) => kind === 'join').map(({ client }) => client);
+  const senders = system.allSendersIn(first.room).map(({ client }) => client);
+  const sender = senders.find((client) => !joiners.includes(client)) ?? senders[0] ?? first.client;
+  if (system.allows('clocks')) script.world = { skewUs: healthySkewUs };
+  script.race({ first, second, sender, offline: mayGoOffline(system), sample: sampleSizeOf(system), ...shape });
+}
+
+/** The kinds of operations that no race has, because no client may or can perform them. */
+export function omittedRaces(system: System): readonly string[] {
+  const kinds = new Set(allVariants(system).flatMap(({ first, second }) => [first.kind, second.kind]));
+  if (kinds.has('join') || !system.allows('disconnects')) return [];
+  return ['no race has a join: no receiver can go offline while another client sends'];
+}
+
+export const races = [
+  defineTraffic({
+    name: 'races',
+    seededBug: 'a poller skips an id that commits after a higher one',
+    variants: allVariants,
+    write: (context, variant) => writeRace(context, variant, { steps: 'sample', backlog: 0 }),
+  }),
+
+  defineTraffic({
+    name: 'races-with-a-backlog',
+    seededBug: 'a message arrives between two pages of the history, and shifts their offsets',
+    variants: (system) => variantsOf(system, ['join', 'send', ['near']]),
+    write: (context, variant) => writeRace(context, variant, { steps: 'all', backlog }),
+  }),
+
+  defineTraffic({
+    name: 'races-at-other-steps',
+    seededBug: 'a stale cache fill lies between many other queries of a join',
+    variants: allVariants,
+    write: (context, variant) => writeRace(context, variant, { steps: 'others', backlog: 0 }),
+  }),
+] as const;
