@@ -29,6 +29,8 @@ export interface RunDetails extends Pick<RunResult, 'digest' | 'events' | 'virtu
   readonly cutOffEvent: Execution['cutOffEvent'];
   /** Whether all pending deliveries and answers have arrived or timed out. */
   readonly isFinished: boolean;
+  /** How many tests have ended before the first violation. The last test of a run never counts. */
+  readonly passedTestCount: number;
   readonly checkpoints: Checkpoints;
   readonly times: RunTimes;
   /** By node id. */
@@ -162,6 +164,7 @@ export function detailsOf(execution: Execution, { keepsTrace }: ExecutionOptions
     virtualUs: simulator.nowUs,
     deliveries: checker.messages.deliveryCount,
     tests: tests.results(),
+    passedTestCount: tests.passedCount,
     times: { setupStartUs, workloadStartUs, phaseStarts: tests.phaseStarts, recoveryEndUs },
     nodeNames: simulator.nodes.map((node) => node?.name),
     nodeCounts: nodeCountsOf(simulator),

@@ -35,6 +35,8 @@ interface Begun extends TestPlan {
 export class Tests {
   /** Counts the acknowledged edits, deletions and kicks, including those outside tests. */
   readonly changes: ChangeLog;
+  /** How many tests have ended with a recovery before the first violation, so far as it shows during the run. */
+  passedCount = 0;
   readonly #options: TestsOptions;
   readonly #begun: Begun[] = [];
   readonly #operations: TimedOperation[] = [];
@@ -168,6 +170,8 @@ export class Tests {
     const createProbes = () => new Probes({ ...options, requests });
     runSteps(simulator, recoverBetweenTests(options, createProbes), (hasRecovered) => {
       begun.hasRecovered = hasRecovered;
+      const { messages } = options.checker;
+      if (hasRecovered && !messages.hasViolation && !messages.queries.hasDeclaredLosses) this.passedCount++;
       if (hasRecovered) this.#beginNext();
       else this.#onEnd();
     });

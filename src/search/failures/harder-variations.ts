@@ -21,9 +21,11 @@ import { ruleName } from '../../simulator/random/index.ts';
 import {
   afterAnswer,
   atEachStep,
+  holdAtEachStep,
   isSamePlace,
   type PlacedFault,
   placedFaultsOf,
+  raceAtEachStep,
   type TracedMessage,
   withoutFault,
 } from '../plan/transforms/at-each-step.ts';
@@ -53,6 +55,8 @@ const maxUnstatedBytes = 5_000_000;
 
 /** `found` is the run before shrinking, and `shrunk` shows which of its faults the finding needs. */
 export function* harderCasesOf(found: RecordedRun, shrunk: Case, bounds: Bounds, trace: Trace): Iterable<HarderCase> {
+  for (const race of raceAtEachStep(found.case, found.finding.test))
+    yield { change: 'a hold at each step of the race', case: race };
   for (const fault of decidingFaultsOf(found, shrunk)) yield* withMovedFault(found, fault, trace);
   yield* withHigherCounts(found, bounds);
   yield* withLargerMessages(found.case, bounds);
@@ -63,12 +67,16 @@ export function* harderCasesOf(found: RecordedRun, shrunk: Case, bounds: Bounds,
  * because a system that syncs every nth message may happen to protect one of the two.
  */
 export function* withMovedFault(found: RecordedRun, fault: PlacedFault, trace: Trace): Iterable<HarderCase> {
+  const name = nameOfStep(fault.step);
+  if (fault.step.verb === 'hold') {
+    for (const moved of holdAtEachStep(found.case, fault)) yield { change: `${name} at another step`, case: moved };
+    return;
+  }
   // With the same seed, the runs with and without the fault are identical up to the time of the fault.
   const rest = withoutFault(found.case, fault);
   const messages = tracedMessagesOf(trace(rest), fault, found);
   const [aim] = messages;
   if (aim === undefined) return;
-  const name = nameOfStep(fault.step);
   for (const moved of atEachStep(rest, fault, aim))
     yield { change: `${name} during the delivery of ${aim.id}`, case: moved };
   for (const message of messages)
@@ -106,8 +114,8 @@ export function decidingFaultsOf(
   { case: given, finding, injectedRules = [] }: RecordedRun,
   shrunk: Case,
 ): PlacedFault[] {
-  if (finding.faults.length === 0) return [];
   const injected = placedFaultsOf(given)
+    .filter(({ step }) => finding.faults.length > 0 || step.verb === 'hold')
     .filter(({ step }) => isRecordedFault(step) || injectedRules.includes(ruleName(step.id)))
     .filter(({ place }) => (place?.test ?? null) === finding.test)
     .sort(

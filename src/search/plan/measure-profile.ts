@@ -25,6 +25,7 @@ const startEvents = 400;
 /** Rough estimates of the CPU time for one event and one system call. */
 const costsUs = { event: 400, systemCall: 60 };
 
+const idleReconnect = kindAt(reconnects, whenIdle);
 const allCrash = kindAt(crashes, whenIdle);
 
 const maxTimers = 40;
@@ -54,7 +55,7 @@ export function measureProfile(first: RunDetails, further: readonly RunDetails[]
   const [messages = []] = tracesIn(singleMessages.name);
   const [restart = []] = tracesIn(allCrash);
   const path = pathOf(messages, -1)?.entries ?? [];
-  const catchUps = tracesIn(kindAt(reconnects, whenIdle)).map(catchUpOf);
+  const catchUps = tracesIn(idleReconnect).map(catchUpOf);
   const recovery = recoveryOf(restart);
   const bootEndUs = times.setupStartUs ?? times.workloadStartUs ?? 0;
   const startup = itemAt(runs, 0).trace.filter(({ what, atUs }) => what === 'disk' && atUs < bootEndUs);
@@ -83,6 +84,7 @@ export function measureProfile(first: RunDetails, further: readonly RunDetails[]
     timersUs: roundestOf(nodes.filter((node) => !hasBrowser(node)).flatMap(timersOf)),
     maxBytes: pages.length > 0 ? Math.min(deliveredBytes, pageLimits.maxBytes) : deliveredBytes,
     keepsRoomsApart: false,
+    survivesReconnects: scenario.tests.slice(first.passedTestCount).every(({ name }) => kindOf(name) !== idleReconnect),
     eventCostUs,
     events: {
       message: Math.max(5, eventsIn(path)) + Math.ceil((pages.length * pageCostsUs.message) / eventCostUs),

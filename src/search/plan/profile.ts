@@ -79,6 +79,8 @@ export interface Profile {
   readonly maxBytes: number;
   /** True once a run has shown that the service accepts room names chosen by tutti, and keeps the rooms apart. */
   readonly keepsRoomsApart: boolean;
+  /** Whether the first run has passed its tests of a reconnect. */
+  readonly survivesReconnects: boolean;
   /**
    * The estimated CPU time of one simulator event, including its system calls. It is computed from counts rather than
    * measured with a clock, so it is deterministic.
@@ -116,6 +118,7 @@ export function guessProfile(
     timersUs: [],
     maxBytes: smallBytes,
     keepsRoomsApart: false,
+    survivesReconnects: true,
     eventCostUs: 400,
     events: { message: 30, restart: 500, idleSecond: 10 },
   };

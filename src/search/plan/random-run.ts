@@ -4,13 +4,16 @@
  * kinds, because faults mask each other (swarm testing: Groce et al., ISSTA 2012).
  */
 
-import { itemAt } from '../../base/lists.ts';
+import { groupBy, itemAt } from '../../base/lists.ts';
+import { maxHoldUs } from '../../scenario/faults/kinds/hold.ts';
 import type { Case } from '../../scenario/index.ts';
+import { stepKinds } from '../../simulator/index.ts';
 import { RandomStream } from '../../simulator/random/index.ts';
 import type { CaseBuilder } from './case-builder.ts';
 import type { Drawn } from './drawn.ts';
 import type { Test } from './generators/combine.ts';
 import { isBasic, keepTests } from './generators/order.ts';
+import type { System } from './generators/system.ts';
 import { browserStartsOf } from './pages.ts';
 import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/environment.ts';
@@ -36,6 +39,10 @@ const patienceUs = 10_000_000;
 const crashPointPercent = 35;
 const maxCrashPoint = 40;
 
+const holdPercent = 50;
+const maxHeldStep = 20;
+const minHoldUs = 2_000;
+
 /** The budget for the tests of one random run, in simulator events. */
 export function maxRandomRunCost({ system: { profile }, limits }: CaseBuilder): number {
   const affordable = Math.max(maxCostUs / profile.eventCostUs, minCostRestarts * profile.events.restart);
@@ -56,6 +63,7 @@ export function drawProgramRun(builder: CaseBuilder, seed: string): Case {
   const left = { cost: maxRandomRunCost(builder), virtualUs: builder.limits.virtualUs };
   for (let draws = 0; swarm.length > 0 && draws < 3 * maxTests && scripts.length < maxTests; draws++) {
     const { name, script } = drawScript(random, builder, swarm);
+    if (!isFirst) addHolds(random.fork(`holds ${draws}`), script, builder.system);
     if (!builder.system.failures.allowsScript(script)) continue;
     const cost = builder.costOf(script);
     if (cost > left.cost || script.endUs > left.virtualUs) continue;
@@ -141,6 +149,21 @@ function moveIntoSteps(random: RandomStream, { faults, operations }: Script): vo
     if (trigger !== undefined || !hasTraffic || !random.chance(crashPointPercent)) continue;
     const event = { kind: 'crash-point', of: fault.target } as const;
     faults[index] = { ...timed, trigger: { event, nth: random.logUniform(1, maxCrashPoint) } };
+  }
+}
+
+/** Holds a step in some of the phases that have operations. So a race may meet a fault, or a second hold. */
+function addHolds(random: RandomStream, script: Script, system: System): void {
+  const firsts = groupBy(script.operations, ({ phase }) => phase).map((operations) => itemAt(operations, 0));
+  for (const first of firsts.filter(() => random.chance(holdPercent))) {
+    const hold = {
+      verb: 'hold',
+      target: system.instancesOf(random.oneOf(system.profile.nodes).program),
+      'waits-for': random.oneOf(['connection', random.oneOf(stepKinds)] as const),
+      step: random.logUniform(1, maxHeldStep),
+      forUs: random.logUniform(minHoldUs, maxHoldUs),
+    } as const;
+    script.at(first, () => script.optional(() => script.fault(hold)));
   }
 }
 

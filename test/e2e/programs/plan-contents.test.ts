@@ -294,7 +294,13 @@ describe('the plan and the random runs', () => {
   it('spare a reliable program', () => {
     // A fault may wait for an event that involves the program.
     const targetsIn = (rule: Scenario['faults'][number]) => targetsOf(rule).filter(([, [key]]) => key !== 'after');
-    const hitsDb = (all: Scenario[]) => JSON.stringify(all.flatMap(faultsOf).flatMap(targetsIn)).includes('db');
+    const hitsDb = (all: Scenario[]) =>
+      JSON.stringify(
+        all
+          .flatMap(faultsOf)
+          .filter(({ verb }) => verb !== 'hold')
+          .flatMap(targetsIn),
+      ).includes('db');
     expect([hitsDb(usualRuns), hitsDb(chaosWith({}, { reliable: true }).all())]).toEqual([true, false]);
   });
 

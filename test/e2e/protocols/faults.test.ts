@@ -26,7 +26,7 @@ function decisionsIn(name: string) {
   return recordedDecisions(optionsOf(protocolSystem(protocol), scenario, scenario.seed));
 }
 
-const uncounted = catalogue.filter(({ isCounted, name }) => !isCounted && name !== 'region');
+const uncounted = catalogue.filter(({ isCounted, name }) => !isCounted && name !== 'region' && name !== 'hold');
 
 it.each(uncounted)('$name shows in the scenario $scenario', ({ name, scenario }) => {
   expect(decisionsIn(scenario).some(({ decisionId }) => decisionOf.get(name)?.test(decisionId))).toBe(true);

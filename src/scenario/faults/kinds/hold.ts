@@ -11,7 +11,7 @@ export const hold = defineFault({
   verb: 'hold',
   summary: 'One step of a program is delayed, while all else goes on. That is no fault, and excuses no loss.',
   category: 'node',
-  scenario: 'held-answer',
+  scenario: 'held-join',
   onlyFor: { system: 'programs', remedy: 'use `clog` with `packets`' },
   isCounted: false,
   hasFixedLength: true,

@@ -63,7 +63,7 @@ export interface Cause<Name extends string = string> extends PlanGenerator<Name>
   readonly stopsNodes?: true;
   /** The fault can kill a process in the middle of a fan-out, between two sends of the same handler. */
   readonly cutsFanOuts?: true;
-  /** The fault delays messages but loses none. */
+  /** The fault delays messages but loses none. No step triggers it, because the races hold each step. */
   readonly onlyDelays?: true;
   /** The event is a request such as a join, not a fault, so a send or a disk call cannot trigger it. */
   readonly isRequest?: true;

@@ -121,15 +121,8 @@ function stepsOf(injection: Injection, steps: readonly Step[], system: System) {
 }
 
 /**
- * How long a test waits for a later message to overtake a message that a fault delays. The wait is limited because a
- * correct service may prevent overtaking, for example with a lock.
- */
-const overtakingPatienceUs = 2_000_000;
-
-/**
  * Calls `send`, and injects the fault when the resulting traffic causes the send, receive or disk call that `trigger`
- * names. If the fault is a lasting one, all senders send another message while it is active. A fault that only delays
- * traffic ends as soon as those other messages have arrived, because a timeout in the service could hide the race.
+ * names. If the fault is a lasting one, all senders send another message while it is active.
  */
 function beginAtStep(
   context: Context,
@@ -138,23 +131,10 @@ function beginAtStep(
   send: () => void,
 ): void {
   const { script, system } = context;
-  const { role, onlyDelays } = injection.cause;
-  const beginInjection = () => {
-    script.after(trigger, () => begin(context, injection, onlyDelays ? 0 : undefined));
-    send();
-    script.nextPhase();
-  };
-  if (!onlyDelays) {
-    beginInjection();
-    if (role === 'condition') script.send(system.senders);
-    return;
-  }
-  script.keep(beginInjection, () => {
-    script.waitTrips(1);
-    script.send(system.senders);
-    script.until('first-acknowledged', overtakingPatienceUs);
-    script.until('delivered', overtakingPatienceUs);
-  });
+  script.after(trigger, () => begin(context, injection));
+  send();
+  script.nextPhase();
+  if (injection.cause.role === 'condition') script.send(system.senders);
 }
 
 function writeAtStep(context: Context, injection: Injection, step: Step): void {
@@ -236,7 +216,8 @@ export const injectionPoints = [
     name: 'at-each-step',
     seededBug: 'the server stores a message and its idempotency key in separate writes',
     classes: [],
-    variants: (injection, system) => stepsOf(injection, system.profile.messageSteps, system),
+    variants: (injection, system) =>
+      injection.cause.onlyDelays ? [] : stepsOf(injection, system.profile.messageSteps, system),
     write: (context, _, { step, aimed }) => writeAtStep(context, aimed, step),
   }),
 
@@ -272,10 +253,12 @@ export const injectionPoints = [
     // A network stall (`clog`) holds back the reconnect handshake. The recovery then starts when the stall ends,
     // whatever the client's retry timer is.
     name: 'before-a-burst',
-    seededBug: 'a message is lost between reading the history and subscribing',
+    seededBug: 'a restarted client loses a message between reading the history and subscribing',
     classes: ['network'],
     variants(injection) {
-      return onceIf(restartsNodes(injection) && injection.subject.program !== undefined);
+      // The races cover a client that only reconnects.
+      const { cause, subject } = injection;
+      return onceIf(cause !== reconnects && restartsNodes(injection) && subject.program !== undefined);
     },
     write(context, injection) {
       const { script, parameters, system } = context;
@@ -309,7 +292,7 @@ export const injectionPoints = [
       );
       const { hasClient, program } = injection.subject;
       const applies = client !== undefined && hasClient && isRepeatable(injection) && program !== undefined;
-      return applies ? steps.map((step) => ({ label: step.label, step, client })) : [];
+      return applies && !injection.cause.onlyDelays ? steps.map((step) => ({ label: step.label, step, client })) : [];
     },
     write(context, injection, { step: { event, nth }, client }) {
       const { script, parameters, system } = context;

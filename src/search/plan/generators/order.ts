@@ -131,10 +131,13 @@ export function smokeTestsOf(kinds: readonly Kind[], system: System): readonly (
   );
 }
 
-function selectedBy({ smoke, of, hitsDistinctInstances }: Priority, kind: Kind, system: System): readonly Test[] {
-  const fitting = system.profile.nodes.filter((node) => (of === 'clients' ? node.isClient : node.usesDisk));
-  const hitsFitting = (test: Test) => fitting.some(({ program }) => program === test.program);
-  const tests = of === undefined ? kind.tests : kind.tests.filter(hitsFitting);
+function selectedBy(
+  { smoke, needsDisk, hitsDistinctInstances }: Priority,
+  kind: Kind,
+  system: System,
+): readonly Test[] {
+  const hitsDisk = (test: Test) => system.profile.nodes.some((node) => node.usesDisk && node.program === test.program);
+  const tests = needsDisk ? kind.tests.filter(hitsDisk) : kind.tests;
   const distinct = hitsDistinctInstances ? tests.filter(({ hasOwnTraffic }) => hasOwnTraffic) : [];
   return [...new Set([...firstOf(tests, smoke), ...distinct])];
 }

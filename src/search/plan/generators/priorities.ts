@@ -30,8 +30,8 @@ export interface Priority {
   readonly smoke?: number | 'all' | 'each-program' | 'widest' | 'basic-steps';
   /** The smoke tests also hit each instance whose traffic differs, such as a sequencer among peers. */
   readonly hitsDistinctInstances?: true;
-  /** Only tests that hit a client program, or a program with files, can become smoke tests. */
-  readonly of?: 'clients' | 'disks';
+  /** Only tests that hit a program with files can become smoke tests. */
+  readonly needsDisk?: true;
   /** The row applies only if the system has browser clients. */
   readonly needsPages?: true;
 }
@@ -86,7 +86,7 @@ const firstRound: readonly Priority[] = [
 
   { kind: 'loses-power', smoke: 'each-program', hitsDistinctInstances: true },
   { kind: 'loses-power-in-a-write', smoke: 'each-program' },
-  { kind: 'loses-power-twice', smoke: 'each-program', of: 'disks' },
+  { kind: 'loses-power-twice', smoke: 'each-program', needsDisk: true },
 
   { kind: 'runs-commands', smoke: 'each-program' },
   { kind: 'is-deployed', smoke: 'each-program' },
@@ -111,8 +111,6 @@ const firstRound: readonly Priority[] = [
   { kind: 'write-fails', smoke: 'each-program' },
   { kind: 'disk-is-full', smoke: 'each-program' },
 
-  // Lets another client's message overtake that of the paused client.
-  { kind: 'is-paused-at-each-step', smoke: 'all', of: 'clients' },
   { kind: 'is-paused', smoke: 'each-program' },
   { kind: 'clock-steps-back', smoke: 'each-program' },
   { kind: 'is-slow', smoke: 'each-program' },
@@ -135,7 +133,6 @@ const secondRound: readonly Priority[] = [
 
   { kind: 'crashes-at-each-step', smoke: 'basic-steps' },
 
-  { kind: 'reconnects-before-a-burst', smoke: 1 },
   { kind: 'crashes-before-a-hop', smoke: 'all' },
   { kind: 'is-down+is-deployed', smoke: 1 },
 
@@ -174,7 +171,6 @@ const afterSmoke: readonly Priority[] = [
   { kind: 'reconnects-in-a-reconnect' },
   { kind: 'loses-power-at-each-step' },
   { kind: 'reconnects+is-down' },
-  { kind: 'is-paused-at-each-step' },
   { kind: 'crashes-twice' },
   { kind: 'loses-power-on-posix-again-and-again' },
   { kind: 'clock-steps-back+is-away' },
@@ -182,8 +178,6 @@ const afterSmoke: readonly Priority[] = [
   { kind: 'crashes-at-each-step' },
   { kind: 'connection-is-reset-at-each-step' },
   { kind: 'reconnects-at-each-step' },
-  { kind: 'link-stalls-at-each-step' },
-  { kind: 'link-stalls-in-a-reconnect' },
   // The heavy loads and long waits follow the cheap races.
   { kind: 'is-away-with-a-thousand-messages' },
   { kind: 'is-away-for-very-long' },
@@ -197,7 +191,6 @@ const afterSmoke: readonly Priority[] = [
   { kind: 'reconnects+changes' },
   { kind: 'crashes+changes' },
   { kind: 'is-away-with-a-backlog+changes' },
-  { kind: 'reconnects-before-a-burst+changes' },
   { kind: 'restarts-before-a-burst+changes' },
   { kind: 'has-slow-links+changes' },
   { kind: 'is-away+kicks' },

@@ -48,9 +48,19 @@ export function sampleSizeOf({ profile }: System): number {
   return Math.max(sampleSizes.min, Math.min(sampleSizes.max, Math.floor(affordable)));
 }
 
-/** Whether clients may go offline and return. A peer would take a part of the system with it. */
+/** Says why the clients of a race must stay online. Undefined if they may leave and join. */
+function reasonToStayOnline(system: System): string | undefined {
+  const { nodes, survivesReconnects } = system.profile;
+  if (!system.allows('disconnects')) return '`chaos` allows no disconnects';
+  // Each race would report that bug again, as one without a fault.
+  if (!survivesReconnects) return 'the first run has failed before or in its reconnect';
+  if (system.pages.length > 0) return 'a page reconnects by its own timers';
+  if (nodes.some(({ isPeer }) => isPeer)) return 'the clients are peers';
+  return nodes.some(({ isClient, isReliable }) => isClient && isReliable) ? 'a client is `reliable`' : undefined;
+}
+
 function mayGoOffline(system: System): boolean {
-  return system.allows('disconnects') && system.peers.length === 0 && system.pages.length === 0;
+  return reasonToStayOnline(system) === undefined;
 }
 
 function canPerform(system: System, { kind, client, room }: RaceOperation): boolean {
@@ -116,31 +126,31 @@ function writeRace(
   script.race({ first, second, sender, offline: mayGoOffline(system), sample: sampleSizeOf(system), ...shape });
 }
 
-/** The kinds of operations that no race has, because no client may or can perform them. */
+/** `Gaps` already names the operations that no client implements, and the user has chosen the fault classes. */
 export function omittedRaces(system: System): readonly string[] {
-  const kinds = new Set(allVariants(system).flatMap(({ first, second }) => [first.kind, second.kind]));
-  if (kinds.has('join') || !system.allows('disconnects')) return [];
-  return ['no race has a join: no receiver can go offline while another client sends'];
+  const hasJoin = allVariants(system).some(({ first }) => first.kind === 'join');
+  if (hasJoin || !system.allows('disconnects')) return [];
+  return [`no race has a join, because ${reasonToStayOnline(system) ?? 'it needs a receiver and another client'}`];
 }
 
 export const races = [
   defineTraffic({
     name: 'races',
-    seededBug: 'a poller skips an id that commits after a higher one',
+    seededBug: 'a message is lost between reading the history and subscribing',
     variants: allVariants,
     write: (context, variant) => writeRace(context, variant, { steps: 'sample', backlog: 0 }),
   }),
 
   defineTraffic({
     name: 'races-with-a-backlog',
-    seededBug: 'a message arrives between two pages of the history, and shifts their offsets',
+    seededBug: 'a long catch-up fetches a further page, and misses the messages of that time',
     variants: (system) => variantsOf(system, ['join', 'send', ['near']]),
     write: (context, variant) => writeRace(context, variant, { steps: 'all', backlog }),
   }),
 
   defineTraffic({
     name: 'races-at-other-steps',
-    seededBug: 'a stale cache fill lies between many other queries of a join',
+    seededBug: 'a join makes dozens of queries, and a message is lost during one of them',
     variants: allVariants,
     write: (context, variant) => writeRace(context, variant, { steps: 'others', backlog: 0 }),
   }),

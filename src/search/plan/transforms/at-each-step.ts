@@ -78,6 +78,31 @@ export function atEachStep(rest: Case, fault: PlacedFault, message: TracedMessag
   return moved.map((step) => withStep(rest, step, message));
 }
 
+/** A fix may add steps before the one that the hold has hit, or remove some. Empty for a step that is no hold. */
+export function holdAtEachStep(given: Case, { step, place }: PlacedFault): readonly Case[] {
+  if (step.verb !== 'hold') return [];
+  const numbers = Array.from({ length: step.step + maxSteps }, (_, index) => index + 1).slice(-2 * maxSteps);
+  return numbers
+    .filter((nth) => nth !== step.step)
+    .map((nth) =>
+      changeFaultsAt(given, place, (faults) => faults.map((each) => (each === step ? { ...step, step: nth } : each))),
+    );
+}
+
+/** The race of this test alone, with a round for each of its steps instead of a sample. Empty if the test has no race. */
+export function raceAtEachStep(given: Case, test: string | null): readonly Case[] {
+  const races = given.tests.filter(
+    ({ name, phases }) => name === test && phases.some(({ race }) => race !== undefined),
+  );
+  return races.map(({ name, phases }) => {
+    const complete = phases.map(({ race, ...phase }) => ({
+      ...phase,
+      ...(race && { race: { ...race, steps: 'all' } }),
+    }));
+    return { ...given, tests: [{ name, phases: complete }] };
+  });
+}
+
 /**
  * Ends the process just after the sender has its answer. At the step that sends the answer, the fault may take the
  * answer with it, and then nothing was promised. Empty for a fault that ends no process.

@@ -3,6 +3,7 @@
 import { type Message, makeMessage } from '../../../contract/index.ts';
 import { withLength } from '../../../scenario/faults/action.ts';
 import { isLength } from '../../../scenario/faults/decisions.ts';
+import { maxHoldUs } from '../../../scenario/faults/kinds/hold.ts';
 import {
   type Case,
   type FaultStep,
@@ -89,11 +90,11 @@ export function startOf({ timing }: FaultStep): number {
   return timing.kind === 'at' ? timing.atUs : (timing.fromUs ?? 0);
 }
 
-function scaleFault(step: FaultStep, stretch: Stretch): FaultStep {
-  const { factor, longer } = stretch;
+function scaleFault(step: FaultStep, { factor, later, longer: unbounded }: Stretch): FaultStep {
+  const longer = step.verb === 'hold' ? (us: number) => Math.min(unbounded(us), maxHoldUs) : unbounded;
   return {
     ...withLength(step, ({ min, max }) => ({ min: longer(min), max: longer(max) })),
-    timing: scaleTiming(step.timing, stretch),
+    timing: scaleTiming(step.timing, { factor, later, longer }),
     // The delay after a trigger is aimed at a single message, so it stays.
     ...(step.timing.kind !== 'after' && step.trips && { trips: step.trips * factor }),
   };

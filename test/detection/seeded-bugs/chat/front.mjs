@@ -37,10 +37,18 @@ function publish(message) {
 
 async function subscribe(session, { room, after }) {
   if (!session.rooms.includes(room)) return;
+  if (has('races-at-other-steps')) for (let query = 0; query < 30; query++) await flush().catch(() => {});
   const newer = timeline.filter((message) => isIn(room, message) && message.position > after);
   for (const message of missedMessages(newer, session, after)) push(session, room, message);
-  if (has('before-a-burst') && session.isResumed) await flush().catch(() => {});
+  if (hasGap(session, after, newer)) await flush().catch(() => {});
   session.subscriptions.set(room, after);
+}
+
+/** Whether the server waits for the store between the history and the subscription. */
+function hasGap({ isResumed }, after, newer) {
+  if (has('before-a-burst')) return !isResumed && after > 0;
+  if (has('races-with-a-backlog')) return newer.length > 100;
+  return (has('races') || has('races-at-other-steps')) && isResumed;
 }
 
 function forward(message) {
