@@ -6,6 +6,7 @@
  * |---|---|---|
  * | `connection` | data, a FIN or a reset arrives | that direction of that connection |
  * | `disk` | a disk operation completes | its completion |
+ * | `thread` | a Linux thread ends a system call, between a request that it has read since the arming and its answer | that thread, there and after each further call until it answers |
  * | `thread-pool` | Node starts work on another thread | its result |
  * | `timer` | a timer wakes a process that has set it since the arming | that wake-up; any other event still runs the timer |
  */
@@ -142,7 +143,7 @@ function matches(hold: ArmedHold, step: ProgramStep): boolean {
   return hold.kind === step.kind && hold.isAt(step.node) && isStepSince(hold.armedEvent, step);
 }
 
-/** Whether the step may belong to an operation that began after this event. An older timer does not. */
+/** Whether the step may belong to an operation that began after this event. An older timer or request does not. */
 export function isStepSince(event: number, { kind, cause }: ProgramStep): boolean {
-  return kind !== 'timer' || cause > event;
+  return (kind !== 'timer' && kind !== 'thread') || cause > event;
 }

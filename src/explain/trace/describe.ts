@@ -340,6 +340,7 @@ function describeHold({ node, name, detail }: EntryOf<'hold'>, nameOf: (node: No
   const steps = {
     connection: `one connection from ${nameOf(detail.from ?? node)} to ${nameOf(node)}`,
     disk: `a disk call of ${nameOf(node)}`,
+    thread: `a thread of ${nameOf(node)}`,
     'thread-pool': `a task in the thread pool of ${nameOf(node)}`,
     timer: `a timer of ${nameOf(node)}`,
   };

@@ -3,7 +3,7 @@
  * calls until it must wait, and returns its next deadline. The simulator is paused meanwhile.
  */
 
-import type { ExecRequest } from '../../simulator/index.ts';
+import type { ExecRequest, MachineHost } from '../../simulator/index.ts';
 import type { FileCalls, FileEvent } from './files/calls.ts';
 import type { InodeCalls } from './files/inode-calls.ts';
 import type { MovedFiles } from './files/source-tree.ts';
@@ -26,6 +26,7 @@ export interface MachineCalls extends SystemCalls {
   readonly counters: InterfaceCounters;
   readonly link: LinkCalls;
   readonly preemption: PreemptionCalls;
+  readonly steps: Pick<MachineHost, 'takeStep' | 'event'>;
   /** The simulated time at which the machine was powered on. */
   readonly bootUs: number;
 }

@@ -129,6 +129,7 @@ export class ProgramMachine implements Machine<Packet> {
       counters: this.#network.counters,
       link: this.#network.link,
       preemption: this.#preemptionCalls(),
+      steps: this.#host,
       bootUs: this.#bootUs,
       process: this.#processCalls(),
     };

@@ -67,7 +67,7 @@ export class Race {
   }
 
   #onStep(step: ProgramStep): void {
-    if (step.kind !== 'timer') this.#lastStepUs = this.#nowUs;
+    if (step.kind !== 'timer' && step.kind !== 'thread') this.#lastStepUs = this.#nowUs;
     if (step.arrival !== undefined) this.#clients.onArrivalFrom(step.arrival.from);
     if (this.#listing !== undefined && isStepSince(this.#listing.event, step)) this.#listing.steps.push(step);
   }
@@ -161,7 +161,8 @@ export class Race {
 
   /** The hold outlasts the second operation, unless that is blocked. Returns for how long the hold waits for its step. */
   #arm({ kind, nodes, nth }: Pick<ListedStep, 'kind' | 'nodes' | 'nth'>): number {
-    const forUs = Math.min(maxHoldUs, Math.max(minHoldUs, 2 * this.#longestUs));
+    // A thread spreads its hold over many delays.
+    const forUs = kind === 'thread' ? maxHoldUs : Math.min(maxHoldUs, Math.max(minHoldUs, 2 * this.#longestUs));
     const within = minHoldUs + 3 * this.#longestUs;
     this.#context.nemesis.injectNow(
       completeAction({ verb: 'hold', target: nodes, 'waits-for': kind, step: nth, within, forUs }),

@@ -11,9 +11,15 @@ export interface ListedStep {
   readonly kind: StepKind;
   readonly nodes: readonly string[];
   readonly nth: number;
-  /** Whether the step is a disk call, carries the message, or is the answer to a request that carries it. */
+  /**
+   * Whether the step is a disk call, carries the message, or is the answer to a request that carries it. Of the steps
+   * of a thread, only the first after such a request counts, because a held thread stays slow at the later ones.
+   */
   readonly isWrite: boolean;
 }
+
+/** A thread may make hundreds of calls for one request, so only this many steps of threads are held. */
+const maxThreadSteps = { writes: 3, others: 8 };
 
 interface ListedOperation {
   readonly client: NodeId;
@@ -30,15 +36,19 @@ export function listSteps(
   const counts = new Map<string, number>();
   /** The connections on which the message is a request that has no answer yet, each with the asking node. */
   const unanswered = new Set<string>();
+  /** The nodes at which the message has arrived, and no thread has taken a step since. */
+  const reached = new Set<NodeId>();
   return steps.flatMap(({ kind, node, arrival }) => {
     const nodes = nodesLike(simulator.node(node), operation, simulator).map(({ name }) => name);
     if (nodes.length === 0) return [];
     const nth = (counts.get(`${kind} ${nodes}`) ?? 0) + 1;
     counts.set(`${kind} ${nodes}`, nth);
+    if (kind === 'thread') return { kind, nodes, nth, isWrite: reached.delete(node) };
     if (arrival === undefined) return { kind, nodes, nth, isWrite: kind === 'disk' };
     const isAnswer = unanswered.delete(`${arrival.connection} ${node}`);
     const hasMessage = messageId !== undefined && textOf(arrival.packet).includes(messageId);
     if (hasMessage) unanswered.add(`${arrival.connection} ${arrival.from}`);
+    if (hasMessage) reached.add(node);
     return { kind, nodes, nth, isWrite: hasMessage || isAnswer };
   });
 }
@@ -58,20 +68,28 @@ function textOf(packet: object): string {
   return 'bytes' in packet && packet.bytes instanceof Uint8Array ? latinText(packet.bytes, 0, packet.bytes.length) : '';
 }
 
-/** The sample has the writes first, and then other steps, each at even distances. */
+/**
+ * The sample has the writes first, and then other steps, each at even distances. The writes of threads come on top, so
+ * that they take no place from the other kinds.
+ */
 export function stepsToHold(all: readonly ListedStep[], { sample, steps }: RacePlan): readonly ListedStep[] {
-  const writes = sampleOf(
-    all.filter(({ isWrite }) => isWrite),
-    sample,
-  );
+  const ofThreads = all.filter(({ kind }) => kind === 'thread');
+  const rest = all.filter(({ kind }) => kind !== 'thread');
+  const writes = sampleOf(rest.filter(isWrite), sample);
   const sampled = [
     ...writes,
     ...sampleOf(
-      all.filter(({ isWrite }) => !isWrite),
+      rest.filter((step) => !isWrite(step)),
       sample - writes.length,
     ),
+    ...ofThreads.filter(isWrite).slice(0, maxThreadSteps.writes),
   ];
-  const others = all.filter((step) => !sampled.includes(step));
+  const isLeft = (step: ListedStep) => !sampled.includes(step);
+  const others = [...rest.filter(isLeft), ...sampleOf(ofThreads.filter(isLeft), maxThreadSteps.others)];
   if (steps === 'all') return [...sampled, ...others];
   return steps === 'sample' ? sampled : others;
+}
+
+function isWrite(step: ListedStep): boolean {
+  return step.isWrite;
 }

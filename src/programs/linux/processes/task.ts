@@ -12,6 +12,7 @@ import { TracedCall } from '../tracer/traced-call.ts';
 import { BusyWaits } from './busy-waits.ts';
 import type { Hooks } from './hooks.ts';
 import type { Preemptions } from './preemptions.ts';
+import type { Requests } from './requests.ts';
 import type { Yields } from './yields.ts';
 
 /** Each system call takes this long, as the fastest real ones do. */
@@ -24,6 +25,7 @@ export interface TaskContext {
   readonly hooks: Hooks;
   readonly clock: Clock;
   readonly preemptions: Preemptions;
+  readonly requests: Requests;
   readonly yields: Yields;
   /** Records the duration of a timeout. Some generated faults last about as long, to race with the timeout. */
   recordTimeoutDuration(durationUs: number): void;
@@ -151,9 +153,12 @@ export class Task {
     this.#blocked = undefined;
     this.#isRestartable &&= result === -errno.EINTR;
     this.thread.tracee.setResult(result);
-    const { yields } = this.#context;
+    const { yields, requests } = this.#context;
     if (result > 0) yields.onProgress(this.thread);
-    else if (call.name === 'sched_yield') this.#waitInCall(yields.onYield(this.thread));
+    // A wait would lose the restart of an interrupted call.
+    if (this.#isRestartable) return;
+    const wait = call.name === 'sched_yield' ? yields.onYield(this.thread) : requests.delayAfter(call);
+    if (wait !== undefined) this.#waitInCall(wait);
   }
 
   #waitInCall(wait: Wait): void {

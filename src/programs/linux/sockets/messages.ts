@@ -131,7 +131,7 @@ function receive(call: Call, socket: Socket, length: number, flags: number): Blo
   if (flags & MSG_ERRQUEUE) fail('EAGAIN');
   const isPeek = (flags & MSG_PEEK) !== 0;
   const transfer = new Transfer(call, socket, 'read', { neverWaits: (flags & MSG_DONTWAIT) !== 0 });
-  const receivePart = (maxBytes: number) => transfer.whenReady(() => socket.receive(maxBytes, isPeek));
+  const receivePart = (maxBytes: number) => transfer.whenReady(() => socket.receive(call, maxBytes, isPeek));
   return flags & MSG_WAITALL && socket.type === SOCK_STREAM && !isPeek
     ? receiveAll(socket, length, receivePart)
     : receivePart(length);

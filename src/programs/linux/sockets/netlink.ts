@@ -105,7 +105,7 @@ export class NetlinkSocket extends Socket {
     return request.length;
   }
 
-  receive(_length: number, isPeek: boolean): Message | undefined {
+  receive(_call: Call, _length: number, isPeek: boolean): Message | undefined {
     return this.#receiveBuffer.takeDatagram(isPeek);
   }
 

@@ -67,7 +67,7 @@ export abstract class Socket extends OpenDescription {
   /** The number of bytes accepted, or undefined if the buffer is full. */
   abstract send(call: Call, message: Message): number | undefined;
   /** Undefined if nothing has arrived. A datagram is returned whole, even if it is longer than `length`. */
-  abstract receive(length: number, isPeek: boolean): Message | undefined;
+  abstract receive(call: Call, length: number, isPeek: boolean): Message | undefined;
 
   listen(_call: Call): void {
     fail('EOPNOTSUPP');
@@ -95,8 +95,8 @@ export abstract class Socket extends OpenDescription {
 
   protected unacknowledgedBytes?(): number;
 
-  override read(_call: Call, length: number): Uint8Array | undefined {
-    const message = length === 0 ? endOfStream : this.receive(length, false);
+  override read(call: Call, length: number): Uint8Array | undefined {
+    const message = length === 0 ? endOfStream : this.receive(call, length, false);
     releaseRights(message);
     return message === undefined || message.bytes.length <= length ? message?.bytes : message.bytes.subarray(0, length);
   }

@@ -9,6 +9,7 @@ import type { Call, Result } from '../kernel/call.ts';
 import { CallFailure, fail, orFail } from '../kernel/errno.ts';
 import type { Kernel, Subsystem } from '../kernel/kernel.ts';
 import type { Blocking } from '../kernel/wait.ts';
+import { Requests } from '../processes/requests.ts';
 import { AF_INET, decodeInet, encodeInet } from './addresses.ts';
 import { OptionValues } from './option-values.ts';
 import { type Directions, endOfStream, type Message, SOCK_STREAM, Socket } from './socket.ts';
@@ -108,18 +109,20 @@ export class TcpSocket extends Socket {
     return encodeInet(orFail(this.#machine.peerAddress(this.#id)) as InetAddress);
   }
 
-  send(_call: Call, { bytes }: Message): number | undefined {
+  send(call: Call, { bytes }: Message): number | undefined {
+    this.#kernel.get(Requests).onWrite(call);
     const count = unlessWouldBlock(this.#machine.write(this.#id, bytes));
     this.#seen.isWritable &&= count === bytes.length;
     return count;
   }
 
-  receive(length: number, isPeek: boolean): Message | undefined {
+  receive(call: Call, length: number, isPeek: boolean): Message | undefined {
     if (this.#status.state === 'established' && !(this.poll() & POLLIN)) return undefined;
     const bytes = unlessWouldBlock(isPeek ? this.#machine.peek(this.#id, length) : this.#read(length));
     this.#hasReadableEvent &&= this.#status.isReadable;
-    if (bytes !== undefined) return { bytes };
-    return this.isShutDown.read ? endOfStream : undefined;
+    if (bytes === undefined) return this.isShutDown.read ? endOfStream : undefined;
+    if (bytes.length > 0) this.#kernel.get(Requests).onRead(call);
+    return { bytes };
   }
 
   override shutdown(directions: Directions): void {

@@ -69,7 +69,7 @@ export class UdpSocket extends Socket {
     return bytes.length;
   }
 
-  receive(_length: number, isPeek: boolean): Message | undefined {
+  receive(_call: Call, _length: number, isPeek: boolean): Message | undefined {
     const result = this.#machine.receive(this.#id, isPeek);
     if (isFailure(result) && result.errno === 'EAGAIN') return this.isShutDown.read ? endOfStream : undefined;
     const { bytes, from, destination } = orFail(result);

@@ -159,7 +159,7 @@ export class UnixSocket extends Socket {
     return bytes.length;
   }
 
-  receive(length: number, isPeek: boolean): Message | undefined {
+  receive(_call: Call, length: number, isPeek: boolean): Message | undefined {
     if (this.#peer === undefined && this.type !== SOCK_DGRAM) fail(this.type === SOCK_STREAM ? 'EINVAL' : 'ENOTCONN');
     const message =
       this.type === SOCK_STREAM ? this.#inbox.takeBytes(length, isPeek) : this.#inbox.takeDatagram(isPeek);
