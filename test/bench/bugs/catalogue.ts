@@ -3,6 +3,7 @@
 import type { FaultClass } from '../../../src/scenario/index.ts';
 import { blind } from './blind.ts';
 import { checksOf } from './checks.ts';
+import { ordinary } from './ordinary.ts';
 import { unseen } from './unseen.ts';
 
 export interface Bug {
@@ -329,12 +330,15 @@ const fresh: readonly Bug[] = [
   },
 ];
 
+type Section = 'tuned' | 'unseen' | 'blind' | 'sealed';
+
 /**
  * `chaos` is tuned on the bugs under `tuned`. Only the others show how well it generalizes. A group moves to
  * `tuned` once a change of `chaos` has used it.
  */
-export const catalogue: Readonly<Record<'tuned' | 'unseen' | 'blind', Readonly<Record<string, readonly Bug[]>>>> = {
+export const catalogue: Readonly<Record<Section, Readonly<Record<string, readonly Bug[]>>>> = {
   tuned: { packages, planted, limits, timers, servers, fresh, changes, pages },
   unseen: { unseen },
   blind: { blind },
+  sealed: { ordinary },
 };

@@ -1,0 +1,15 @@
+programs:
+  redis:
+    exec: redis-server --protected-mode no --appendonly yes --appendfsync always
+    restart: 500ms
+  scheduler: { run: ../scheduler.mjs, count: 2, after: [redis], restart: 500ms, env: { VARIANT: ok } }
+  producer: { run: ../producer.mjs, role: client, count: 2, after: [redis], env: { VARIANT: ok } }
+  worker: { run: ../worker.mjs, role: client, count: 2, after: [redis], restart: 500ms, env: { VARIANT: ok } }
+topology: { rooms: [emails, reminders] }
+workload: { senders: [producer] }
+guarantees: { to: one, delivery: at-least-once }
+heal: { within: 45s }
+# Two producers add a job in the same millisecond.
+operations:
+  - { at: 1s, client: producer1, broadcast: emails }
+  - { at: 1s, client: producer2, broadcast: emails }

@@ -1,0 +1,2 @@
+/** `ok`, or the name of one seeded bug. README.md describes the bugs. */
+export const variant = process.env.VARIANT ?? 'ok';
