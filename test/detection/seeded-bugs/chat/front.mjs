@@ -46,7 +46,7 @@ async function subscribe(session, { room, after }) {
 
 /** Whether the server waits for the store between the history and the subscription. */
 function hasGap({ isResumed }, after, newer) {
-  if (has('before-a-burst')) return !isResumed && after > 0;
+  if (has('before-a-burst')) return isResumed && after === 0;
   if (has('races-with-a-backlog')) return newer.length > 100;
   return (has('races') || has('races-at-other-steps')) && isResumed;
 }
