@@ -307,7 +307,7 @@ export interface RunResult extends Judgement {
 
 export type RunIdentity = Pick<RunResult, 'seed'> & { readonly planned?: readonly string[] | undefined };
 
-/** Returns the run's seed, or the names of its planned tests: `7`, `crashes/db`, `long-silence and 7 more`. */
+/** Returns the run's seed, or the names of its planned tests: `7`, `crashes/db`, `hard-texts and 7 more`. */
 export function labelOfRun({ seed, planned: [first, ...others] = [] }: RunIdentity): string {
   if (first === undefined) return seed;
   return others.length === 0 ? first : `${first} and ${others.length} more`;

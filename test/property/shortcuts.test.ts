@@ -49,7 +49,7 @@ describe('programs have the same findings without shortcuts', () => {
   const reference = new ReferenceSystem('plain');
   const seededBugs = [
     ['single-messages', 'single-messages'],
-    ['pipelined-sends', 'pipelined-sends'],
+    ['ignores-busy', 'all-send-at-once'],
     ['is-down', 'is-down/store'],
     ['is-away', 'is-away/client'],
     ['loses-power', 'loses-power/store'],

@@ -95,6 +95,7 @@ export class CaseBuilder {
       privateRooms: privateRoomsOf(input.scenario),
       size: statedKeys.has('workload.size'),
       alphabet: statedKeys.has('workload.alphabet'),
+      virtualLimit: statedKeys.has('limits.virtual'),
       clients: input.scenario.topology.clients,
     };
     const isProfiled = ({ name }: { readonly name: string }) => profile.nodes.some((node) => node.name === name);
@@ -122,7 +123,7 @@ export class CaseBuilder {
   get limits(): { readonly virtualUs: number; readonly events: number } {
     const { virtualUs, events } = this.system.scenario.limits;
     return {
-      virtualUs: this.#input.statedKeys.has('limits.virtual') ? virtualUs / 3 : Number.POSITIVE_INFINITY,
+      virtualUs: this.system.stated.virtualLimit ? virtualUs / 3 : Number.POSITIVE_INFINITY,
       events: events / 4,
     };
   }
@@ -207,7 +208,7 @@ export class CaseBuilder {
 
   /** Estimates the script's CPU cost, in simulator events. */
   costOf(script: Script): number {
-    const { events } = this.system.profile;
+    const { events, eventCostUs, silentSecondCostUs } = this.system.profile;
     const users = script.world.clients ?? 0;
     const costOfMessage = (size: number) =>
       events.message + users * virtualUserEvents.delivery + ((1 + users) * size) / bytesPerEvent;
@@ -220,7 +221,8 @@ export class CaseBuilder {
       raceMessagesOf(script) * events.message,
     );
     const restarts = script.faults.filter(({ fault }) => restartVerbs.includes(fault.verb)).length;
-    const idle = (script.endUs / 1_000_000) * events.idleSecond;
+    const silence = ((script.silentUs / 1_000_000) * silentSecondCostUs) / eventCostUs;
+    const idle = ((script.endUs - script.silentUs) / 1_000_000) * events.idleSecond + silence;
     return Math.ceil(
       users * virtualUserEvents.login + messages + restarts * events.restart + idle + this.#costOfPages(script),
     );

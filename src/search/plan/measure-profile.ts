@@ -11,7 +11,7 @@ import { kindAt } from './generators/combine.ts';
 import { crashes, reconnects } from './generators/events.ts';
 import { whenIdle } from './generators/injection-points.ts';
 import { idleGapUs, similarRooms, singleMessages } from './generators/traffic.ts';
-import { pageCostsUs, pageLimits } from './pages.ts';
+import { pageCostsUs } from './pages.ts';
 import { type Profile, type ProfiledNode, smallBytes } from './profile.ts';
 import { answeredIdOf, bootStepsOf, hasPayload, type MessagePath, messageStepsOf, reconnectStepsOf } from './steps.ts';
 
@@ -22,8 +22,11 @@ const secondUs = 1_000_000;
 /** Starting a process costs as much CPU time as this many simulator events, on top of the events that it causes. */
 const startEvents = 400;
 
-/** Rough estimates of the CPU time for one event and one system call. */
-const costsUs = { event: 400, systemCall: 60 };
+/**
+ * Rough estimates of the CPU time for one event and one system call. An event that moves no data, such as an idle
+ * timer or a TCP keepalive, is far cheaper: in the starter chat, it took 10 µs, and an event of a message 240 µs.
+ */
+const costsUs = { event: 400, quietEvent: 30, systemCall: 60 };
 
 const idleReconnect = kindAt(reconnects, whenIdle);
 const allCrash = kindAt(crashes, whenIdle);
@@ -57,6 +60,7 @@ export function measureProfile(first: RunDetails, further: readonly RunDetails[]
   const path = pathOf(messages, -1)?.entries ?? [];
   const catchUps = tracesIn(idleReconnect).map(catchUpOf);
   const recovery = recoveryOf(restart);
+  const idle = idleGapOf(messages);
   const bootEndUs = times.setupStartUs ?? times.workloadStartUs ?? 0;
   const startup = itemAt(runs, 0).trace.filter(({ what, atUs }) => what === 'disk' && atUs < bootEndUs);
   const eventCostUs = costsUs.event + Math.floor((costsUs.systemCall * systemCallCount) / (events || 1));
@@ -82,14 +86,15 @@ export function measureProfile(first: RunDetails, further: readonly RunDetails[]
     links,
     ...sampledStepsOf({ messages, catchUps, startup }, nodes),
     timersUs: roundestOf(nodes.filter((node) => !hasBrowser(node)).flatMap(timersOf)),
-    maxBytes: pages.length > 0 ? Math.min(deliveredBytes, pageLimits.maxBytes) : deliveredBytes,
+    maxBytes: deliveredBytes,
     keepsRoomsApart: false,
     survivesReconnects: scenario.tests.slice(first.passedTestCount).every(({ name }) => kindOf(name) !== idleReconnect),
     eventCostUs,
+    silentSecondCostUs: costOfIdleSecondUs(idle, nodes, eventCostUs),
     events: {
       message: Math.max(5, eventsIn(path)) + Math.ceil((pages.length * pageCostsUs.message) / eventCostUs),
       restart: startEvents + eventsIn(recovery),
-      idleSecond: Math.max(1, idleEventsPerSecond(messages), ...catchUps.map(({ offlineEvents }) => offlineEvents)),
+      idleSecond: Math.max(1, perIdleSecond(eventsIn(idle)), ...catchUps.map(({ offlineEvents }) => offlineEvents)),
     },
   };
 }
@@ -147,7 +152,9 @@ interface Trial {
  */
 export function withTrial(profile: Profile, names: readonly string[], trial: Trial): Profile {
   if (names.includes(similarRooms.name)) return withTriedRooms(profile, trial.result);
-  return { ...profile, maxBytes: trial.profile?.maxBytes ?? profile.maxBytes };
+  // The largest message may be just below a limit, and the encoding of other characters may take twice the bytes.
+  const safeBytes = Math.floor((trial.profile?.maxBytes ?? 0) / 2);
+  return { ...profile, maxBytes: Math.max(profile.maxBytes, safeBytes) };
 }
 
 /** Records whether the service keeps rooms apart. If it does not, using two rooms would make every later run fail. */
@@ -291,10 +298,25 @@ function pathOf(test: Trace, place: number): MessagePath | undefined {
   return { id, entries: path.filter(({ atUs }) => atUs <= lastAnswer.atUs + afterAnswerUs) };
 }
 
-function idleEventsPerSecond(test: Trace): number {
+function idleGapOf(test: Trace): Trace {
   const endUs = withoutProbes(test).findLast((entry) => sentIdOf(entry) !== undefined)?.atUs ?? 0;
-  const idle = test.filter(({ atUs }) => atUs >= endUs - idleGapUs && atUs < endUs);
-  return Math.ceil((eventsIn(idle) * secondUs) / idleGapUs);
+  return test.filter(({ atUs }) => atUs >= endUs - idleGapUs && atUs < endUs);
+}
+
+function perIdleSecond(amount: number): number {
+  return Math.ceil((amount * secondUs) / idleGapUs);
+}
+
+/** `idle` is the trace of the idle gap. Timers that are too slow to show in it count as one event. */
+function costOfIdleSecondUs(idle: Trace, nodes: readonly RunNode[], eventCostUs: number): number {
+  const ofIo = idle.filter(({ what, detail, node }) => {
+    if (what !== 'send' && what !== 'receive') return what === 'disk';
+    return nodes.some((each) => each.id === node && hasPayload(detail, each));
+  });
+  const busyCount = new Set(ofIo.map(({ event }) => event)).size;
+  const quietCount = Math.max(1, eventsIn(idle) - busyCount);
+  const systemCallsUs = eventCostUs - costsUs.event;
+  return perIdleSecond(busyCount * eventCostUs + quietCount * (costsUs.quietEvent + systemCallsUs));
 }
 
 interface CatchUp {

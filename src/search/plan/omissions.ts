@@ -10,8 +10,8 @@ import type { Kind } from './generators/order.ts';
 import { omittedRaces } from './generators/races.ts';
 import { namedInstancesOf } from './generators/subjects.ts';
 import type { System } from './generators/system.ts';
-import { largestTriedBytes } from './generators/traffic.ts';
-import { shorteningsOf } from './parameters.ts';
+import { maxBytesOf } from './generators/traffic.ts';
+import { largeBytesOf, maxLargeBytes, shorteningsOf } from './parameters.ts';
 
 /** Returns one report line for each part of the test plan that was shortened or left out. */
 export function omissionsOf(builder: CaseBuilder, kinds: readonly Kind[]): readonly string[] {
@@ -29,8 +29,8 @@ export function omissionsOf(builder: CaseBuilder, kinds: readonly Kind[]): reado
 }
 
 function omittedSizes(system: System): readonly string[] {
-  const { maxBytes } = system.profile;
-  const wantedBytes = largestTriedBytes(system);
+  const maxBytes = largeBytesOf(system.profile);
+  const wantedBytes = Math.min(maxLargeBytes, maxBytesOf(system));
   return maxBytes < wantedBytes ? [`tests with large messages use ${maxBytes} bytes instead of ${wantedBytes}`] : [];
 }
 

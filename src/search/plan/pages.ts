@@ -15,6 +15,8 @@ export const pageLimits = {
    * 50.
    */
   backlog: 55,
+  /** The number of overlapping messages in a test without faults. */
+  load: 24,
   /** The maximum message size. It is low because the browser lays out a large message again for every later message. */
   maxBytes: 8_300,
 };

@@ -26,6 +26,8 @@ export interface Parameters extends Omit<ScriptOptions, 'limits' | 'model' | 'pa
   readonly count: number;
   /** The number of messages that a receiver must catch up on, chosen to exceed one page of a paginated catch-up. */
   readonly backlog: number;
+  /** The number of overlapping messages in a test without faults. */
+  readonly load: number;
   /** A large message size that the service is known to deliver. */
   readonly largeBytes: number;
   /** Returns how many short messages fit into a budget of `events` simulator events. Expensive events count extra. */
@@ -47,7 +49,14 @@ const maxLongUs = 150 * secondUs;
 const longLadderUs = [maxLongUs, 70 * secondUs, 35 * secondUs, 15 * secondUs];
 const extremeLadderUs = [12_000 * secondUs, 4_000 * secondUs, 1_000 * secondUs];
 
-const fullSizes = { count: 3, backlog: 120 };
+const fullSizes = { count: 3, backlog: 120, load: 300 };
+
+/** The budget for a load, in simulator events, and the number of messages that it has at any cost. */
+const loadEvents = 5_000;
+const minLoad = 60;
+
+/** Tests with large messages need no more than this size, which is just above 64 KiB. */
+export const maxLargeBytes = 66_000;
 
 /** If a simulator event takes more CPU time than this, tests send fewer messages. */
 const cheapEventUs = 800;
@@ -61,8 +70,7 @@ export function usualParameters(profile: Profile, { limits }: Scenario): Paramet
     ladderUs.find((us) => (us / secondUs) * events.idleSecond <= cost) ?? 0;
   const hasPages = countPages(profile) > 0;
   const longUs = Math.max(hasPages ? minLongUs.pages : minLongUs.programs, rungOf(longLadderUs, longEvents));
-  const messageEvents = nearestPowerOfTwo(events.message * Math.max(1, profile.eventCostUs / cheapEventUs));
-  const messagesFor = (cost: number) => Math.ceil(cost / messageEvents);
+  const messagesFor = (cost: number) => Math.ceil(cost / messageEventsOf(profile));
   const withinLimit = (us: number) => Math.min(us, limits.absenceUs);
   return {
     pace: 1,
@@ -77,9 +85,36 @@ export function usualParameters(profile: Profile, { limits }: Scenario): Paramet
     extremeUs: withinLimit(Math.max(5 * longUs, rungOf(extremeLadderUs, extremeEvents))),
     count: events.message * profile.eventCostUs > dearMessageUs ? 2 : fullSizes.count,
     backlog: hasPages ? pageLimits.backlog : Math.min(fullSizes.backlog, messagesFor(4_000)),
-    largeBytes: profile.maxBytes,
+    load: hasPages ? pageLimits.load : Math.max(minLoad, Math.min(fullSizes.load, messagesFor(loadEvents))),
+    largeBytes: largeBytesOf(profile),
     messagesFor,
   };
+}
+
+function messageEventsOf({ events, eventCostUs }: Profile): number {
+  return nearestPowerOfTwo(events.message * Math.max(1, eventCostUs / cheapEventUs));
+}
+
+export function largeBytesOf(profile: Profile): number {
+  return Math.min(profile.maxBytes, largeLimitOf(profile));
+}
+
+function largeLimitOf(profile: Profile): number {
+  return countPages(profile) > 0 ? pageLimits.maxBytes : maxLargeBytes;
+}
+
+const fineStepPercent = 15;
+
+/** If a short message costs more simulator events than this, each size of a sweep is twice the previous one. */
+const maxEventsForFineSteps = 256;
+
+/**
+ * Returns how the test `large-messages` sweeps the sizes. It goes up to twice the size that other tests need, because
+ * they use only half of what it delivers.
+ */
+export function sweepOf(profile: Profile): { readonly maxBytes: number; readonly stepPercent: number } {
+  const isDear = countPages(profile) > 0 || messageEventsOf(profile) > maxEventsForFineSteps;
+  return { maxBytes: 2 * largeLimitOf(profile), stepPercent: isDear ? 100 : fineStepPercent };
 }
 
 function nearestPowerOfTwo(value: number): number {
@@ -92,25 +127,39 @@ function nearestPowerOfTwo(value: number): number {
  * Returns a report line for each duration or count that was reduced because the system is expensive to simulate.
  * Reductions due to the scenario's own `limits` are not listed.
  */
-export function shorteningsOf(system: Timed): readonly string[] {
+export function shorteningsOf(system: Limited): readonly string[] {
   const { profile, scenario } = system;
-  const { longUs, count, backlog } = usualParameters(profile, scenario);
+  const { longUs, count, backlog, load } = usualParameters(profile, scenario);
   const fullLongUs = Math.min(maxLongUs, scenario.limits.absenceUs);
-  const timerUs = Math.max(0, ...timersWithin(Number.POSITIVE_INFINITY, system));
-  const outlivesTimers = timerUs <= Math.max(longestAffordableTimerUs(system), 2 * longUs);
+  const { stepPercent } = sweepOf(profile);
   return [
     ...(longUs < fullLongUs ? [`long faults last ${formatDuration(longUs)}, not ${formatDuration(fullLongUs)}`] : []),
     ...(backlog < fullSizes.backlog
       ? [`a backlog has ${backlog} messages, not ${fullSizes.backlog}, and other loads are smaller too`]
       : []),
     ...(count < fullSizes.count ? [`a short series has ${count} messages, not ${fullSizes.count}`] : []),
-    ...(outlivesTimers ? [] : [`no test stays idle long enough for the timer of ${formatDuration(timerUs)}`]),
+    ...(load < fullSizes.load ? [`the load without faults has ${load} messages, not ${fullSizes.load}`] : []),
+    ...(stepPercent > fineStepPercent ? [`sizes grow in steps of ${stepPercent}%, not ${fineStepPercent}%`] : []),
+    ...shortenedSilence(system),
   ];
+}
+
+function shortenedSilence(system: Limited): readonly string[] {
+  const fullUs = silenceUs(Number.POSITIVE_INFINITY, system);
+  const smokeUs = silenceUs(silenceCostsUs.smoke, system);
+  const laterUs = silenceUs(silenceCostsUs.later, system);
+  if (smokeUs === fullUs) return [];
+  const later = laterUs > smokeUs ? `; a later test waits ${formatDuration(laterUs)}` : '';
+  return [`the silence of the smoke tests lasts ${formatDuration(smokeUs)}, not ${formatDuration(fullUs)}${later}`];
 }
 
 interface Timed {
   readonly profile: Profile;
   readonly scenario: Scenario;
+}
+
+interface Limited extends Timed {
+  readonly stated: { readonly virtualLimit: boolean };
 }
 
 /** Tests with faults use only this many of the system's timers, because each is combined with every fault. */
@@ -139,15 +188,28 @@ function isOutageLength(us: number): boolean {
   return us >= secondUs / 2;
 }
 
-/**
- * The CPU time that a test may spend on simulating its longest idle period. The real cost is lower than the estimate
- * that is compared with this, because the estimate includes the retries of an offline client.
- */
-const maxSilenceCostUs = 40_000_000;
+/** The usual lifetimes of tokens and sessions. */
+const silenceLadderUs = [1_440, 720, 480, 240, 120, 60, 30, 15, 10, 5].map((minutes) => minutes * 60 * secondUs);
 
-/** Returns the longest timer duration that a test can afford to wait for once, or 0 if there is none. */
-export function longestAffordableTimerUs(system: Timed): number {
-  return Math.max(0, ...timersWithin(maxSilenceCostUs / system.profile.eventCostUs, system));
+/** The estimated CPU time that a silence may take in the smoke tests, and after them. */
+const silenceCostsUs = { smoke: 2_000_000, later: 40_000_000 };
+
+/** Returns the length of the silence in the smoke tests and, if more is affordable after them, a longer one. */
+export function silencesUs(system: Limited): readonly number[] {
+  return [...new Set([silenceUs(silenceCostsUs.smoke, system), silenceUs(silenceCostsUs.later, system)])];
+}
+
+function silenceUs(maxCostUs: number, { profile, scenario, stated }: Limited): number {
+  const { absenceUs, virtualUs, events } = scenario.limits;
+  const isAffordable = (us: number) => (us / secondUs) * profile.silentSecondCostUs <= maxCostUs;
+  const isWithinLimits = (us: number) => {
+    const hasTime = !stated.virtualLimit || us <= virtualUs / 4;
+    const hasEvents = (us / secondUs) * profile.events.idleSecond <= events / 4;
+    return us <= absenceUs && hasTime && hasEvents;
+  };
+  // At any cost, the last gap is as long as a long outage.
+  const shortestUs = Math.floor((3 * usualParameters(profile, scenario).longUs) / 2);
+  return silenceLadderUs.find((us) => isAffordable(us) && isWithinLimits(us)) ?? shortestUs;
 }
 
 export function drawParameters(random: RandomStream, usual: Parameters, { timersUs }: Profile): Parameters {

@@ -75,7 +75,7 @@ export interface Profile {
    * Durations with fewer significant digits come first, so 30 s precedes 2.5 s.
    */
   readonly timersUs: readonly number[];
-  /** The largest message body that was delivered, capped if the system has browser clients. */
+  /** The largest message body that the service is known to deliver, whatever its characters are. */
   readonly maxBytes: number;
   /** True once a run has shown that the service accepts room names chosen by tutti, and keeps the rooms apart. */
   readonly keepsRoomsApart: boolean;
@@ -86,6 +86,8 @@ export interface Profile {
    * measured with a clock, so it is deterministic.
    */
   readonly eventCostUs: number;
+  /** The estimated CPU time of one second in which all clients are connected, and nobody sends. */
+  readonly silentSecondCostUs: number;
   /** Costs in simulator events: of one short message, of a restart, and of one idle second. */
   readonly events: { readonly message: number; readonly restart: number; readonly idleSecond: number };
 }
@@ -120,6 +122,7 @@ export function guessProfile(
     keepsRoomsApart: false,
     survivesReconnects: true,
     eventCostUs: 400,
+    silentSecondCostUs: 4_000,
     events: { message: 30, restart: 500, idleSecond: 10 },
   };
 }

@@ -83,10 +83,11 @@ function requestOf(timed: TimedOperation): PlannedOperation['operation'] {
     case 'leave':
       return { kind: timed.kind, room: timed.room };
     case 'broadcast': {
-      const { kind, room, sizeBytes, alphabet, count, everyUs, name } = timed;
+      const { kind, room, sizeBytes, alphabet, count, everyUs, name, isUnderLoad } = timed;
       const everyTrips = roundedTrips(timed.everyTrips);
       const series = count > 1 && { count, ...(everyUs > 0 && { everyUs }), ...(everyTrips > 0 && { everyTrips }) };
-      return { kind, room, text: '', sizeBytes, ...series, ...(alphabet && { alphabet }), ...(name && { name }) };
+      const options = { ...(alphabet && { alphabet }), ...(name && { name }), ...(isUnderLoad && { isUnderLoad }) };
+      return { kind, room, text: '', sizeBytes, ...series, ...options };
     }
   }
 }

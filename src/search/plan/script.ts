@@ -58,9 +58,10 @@ export interface Sender {
   readonly room: string;
 }
 
-export interface Broadcasts extends Sender, Required<Omit<Series, 'alphabet' | 'isLoad'>> {
+export interface Broadcasts extends Sender, Required<Omit<Series, 'alphabet' | 'isLoad' | 'isUnderLoad'>> {
   readonly kind: 'broadcast';
   readonly alphabet: Alphabet | undefined;
+  readonly isUnderLoad?: true | undefined;
   /** Names a single message, so that a later edit or deletion can refer to it. */
   readonly name?: string;
 }
@@ -87,6 +88,8 @@ export interface Series {
    * other clients send too, a browser client still sends at most `maxSeriesOfPage.besidePlain` messages.
    */
   readonly isLoad?: true;
+  /** The sends may fail without a fault, for example at a rate limit. */
+  readonly isUnderLoad?: true | undefined;
 }
 
 /** How a test's setup differs from the default setup. Tests can share a run only if these values are equal. */
@@ -135,6 +138,8 @@ export class Script {
   needsEmptyHistory = false;
   /** Whether the test sends large messages that the service may reject. */
   triesSizes = false;
+  /** The time that the script spends in `keepSilent`, which is cheaper to simulate than an outage. */
+  silentUs = 0;
   #phases: ScriptPhase[] = [];
   /** The script's current time, at which the next operation or fault is added. */
   #now: ScriptTime = { phase: 1, atUs: 0, trips: 0 };
@@ -211,6 +216,12 @@ export class Script {
     this.#now = { ...this.#now, atUs: this.#now.atUs + Math.ceil(Math.min(us, this.#options.limits.absenceUs)) };
   }
 
+  /** Like `wait`, for a time without any fault or message. */
+  keepSilent(us: number): void {
+    this.silentUs += Math.min(us, this.#options.limits.absenceUs);
+    this.wait(us);
+  }
+
   waitTrips(trips: number): void {
     this.#now = { ...this.#now, trips: this.#now.trips + trips * this.#options.pace };
   }
@@ -251,7 +262,7 @@ export class Script {
   send(all: readonly Sender[], series: Series = {}): void {
     const senders = all.filter(({ client }) => !this.#silentClients.has(client));
     const { count: wanted = 1, everyUs = 0, everyTrips = series.everyUs === undefined ? 1 : 0, alphabet } = series;
-    const sizeBytes = this.#sizeWithinLimits(series.sizeBytes);
+    const message = { sizeBytes: this.#sizeWithinLimits(series.sizeBytes), alphabet, isUnderLoad: series.isUnderLoad };
     for (const sender of senders) {
       const count = Math.min(wanted, this.#maxCountOf(sender, senders, series));
       // If the series was shortened, space its messages further apart so that it takes the same time.
@@ -261,7 +272,7 @@ export class Script {
         everyUs: Math.ceil(everyUs * stretch),
         everyTrips: everyTrips * stretch * this.#options.pace,
       };
-      this.operations.push({ ...this.#now, ...spacing, ...sender, kind: 'broadcast', sizeBytes, alphabet });
+      this.operations.push({ ...this.#now, ...spacing, ...sender, kind: 'broadcast', ...message });
     }
   }
 

@@ -23,7 +23,7 @@ interface SeededBug {
 const seededBugs: Readonly<Record<string, SeededBug>> = {
   // Traffic
   'single-messages': { in: 'single-messages', finds: 'not-delivered' },
-  'large-messages': { in: 'large-messages', finds: 'altered' },
+  'large-messages': { in: 'large-messages', finds: 'lost' },
   'rooms-with-similar-names': { in: 'rooms-with-similar-names', finds: 'unexpected' },
   races: { in: 'races/join-c1/send-c2', finds: 'not-delivered' },
   'races-with-a-backlog': { in: 'races-with-a-backlog', finds: 'not-delivered' },
@@ -31,12 +31,10 @@ const seededBugs: Readonly<Record<string, SeededBug>> = {
   'all-send-at-once': { in: 'all-send-at-once', finds: 'unexpected' },
   'hard-texts': { in: 'hard-texts', finds: 'altered' },
   'line-breaks': { in: 'line-breaks', finds: 'altered' },
-  'pipelined-sends': { in: 'pipelined-sends', finds: 'lost' },
   'gaps-around-a-timer': { in: 'gaps-around-a-timer/5s', finds: 'lost' },
   'burst-of-large-messages': { in: 'burst-of-large-messages', finds: 'lost', needsFinalCrash: true },
-  'long-silence': { in: 'long-silence', finds: 'not-delivered' },
+  'growing-silences': { in: 'growing-silences', finds: 'not-delivered' },
   'a-crowd-is-present': { in: 'a-crowd-is-present', finds: 'not-delivered', shape: 'virtual-users' },
-  'outlives-each-timer': { in: 'outlives-each-timer', finds: 'not-delivered' },
   'huge-messages': { in: 'huge-messages', finds: 'lost' },
 
   // Conditions
@@ -154,6 +152,16 @@ it('the smoke tests cut the fan-out of a server', () => {
     system.run(cuts, { mistake: 'in-a-fan-out', seed, hasFinalCrash: false }).findings[0]?.kind === 'not-delivered';
   expect(cuts).toHaveLength(1);
   expect(Array.from({ length: maxSeeds }, (_, index) => index + 1).some(isExposedBy)).toBe(true);
+});
+
+it.each([
+  ['all-send-at-once', 'ignores-busy', 'lost'],
+  ['growing-silences', 'drops-idle', 'not-delivered'],
+  ['growing-silences', 'refresh-unsubscribes', 'not-delivered'],
+])('the smoke test %s also exposes %s', (generator, mistake, kind) => {
+  const system = systemOf('plain');
+  const tests = system.testsOf('smoke').filter((name) => name.split('/')[0] === generator);
+  expect(system.run(tests, { mistake, hasFinalCrash: false }).findings.map((each) => each.kind)).toContain(kind);
 });
 
 it('a removal is followed by an edit of an older message', () => {

@@ -56,9 +56,10 @@ it('shrinking keeps only the extreme value that a finding needs, and the report 
 });
 
 it('explore lists the events of programs that happened, and those that never did', async () => {
-  const folder = chat({ chaos: [], sometimes: ['computed'], workload: { size: '10B', alphabet: 'ascii' } });
-  const { out, code } = await tutti(folder, ['explore', 'chat.yaml', '--test', 'long-silence', '--verbose']);
+  const workload = { size: '10B', alphabet: 'ascii' };
+  const folder = chat({ chaos: [], sometimes: ['computed'], workload, limits: { absence: '5m' } });
+  const { out, code } = await tutti(folder, ['explore', 'chat.yaml', '--test', 'growing-silences', '--verbose']);
   expect(out).toMatch(/Reached +said \d+\n +Unreached .*put.*Open .*computed/s);
-  expect(out).toMatch(/long silence +✓/);
+  expect(out).toMatch(/growing silences +✓/);
   expect(code).toBe(3);
 });

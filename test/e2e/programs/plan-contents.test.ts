@@ -12,6 +12,7 @@ import {
   type TestPlan,
   targetsOf,
 } from '../../../src/scenario/index.ts';
+import { printTest, testSchema } from '../../../src/scenario/step-data.ts';
 import { chaosOf } from '../../../src/search/load/generated.ts';
 import { conditions } from '../../../src/search/plan/generators/conditions.ts';
 import { events } from '../../../src/search/plan/generators/events.ts';
@@ -405,8 +406,8 @@ describe('a plan with pages', () => {
   });
 
   it('has short series, except for a backlog', () => {
-    expect(countSentBy(usual.scenarioOf(['pipelined-sends']), 'c1')).toBeGreaterThan(50);
-    expect(countSentBy(pages.scenarioOf(['pipelined-sends']), 'c1')).toBeLessThan(15);
+    expect(countSentBy(usual.scenarioOf(['all-send-at-once']), 'c1')).toBeGreaterThan(50);
+    expect(countSentBy(pages.scenarioOf(['all-send-at-once']), 'c1')).toBeLessThan(25);
     expect(countSentBy(pages.scenarioOf(['is-away-with-a-backlog/client']), 'c1')).toBeGreaterThan(50);
   });
 
@@ -426,6 +427,16 @@ describe('a plan with pages', () => {
     expect(countSentBy(scenario, page1!)).toBeLessThan(10);
     expect(countSentBy(scenario, bot!)).toBeGreaterThan(50);
   });
+});
+
+it('a failure file keeps the marks of a load, whose run has no later test', () => {
+  const [test] = usual.plan.caseOf(['all-send-at-once'], '1').tests;
+  const read = testSchema.parse(JSON.parse(JSON.stringify(printTest(test!))));
+  const series = read.phases
+    .flatMap(({ operations }) => operations)
+    .filter(({ operation }) => 'isUnderLoad' in operation);
+  expect(series.length).toBeGreaterThan(1);
+  expect(usual.plan.groups.find((names) => names.includes('all-send-at-once'))?.at(-1)).toBe('all-send-at-once');
 });
 
 it('an unstated size gets a run of its own', () => {

@@ -73,8 +73,8 @@ it('a test is the same run in explore and in run', async () => {
 });
 
 it('a misspelt test is an error', async () => {
-  const ended = await tutti(temporaryFolder(files), ['run', '--test', 'long-silense']);
-  expect(ended).toMatchObject({ code: 2, err: expect.stringContaining('did you mean "long-silence"?') });
+  const ended = await tutti(temporaryFolder(files), ['run', '--test', 'growing-silenses']);
+  expect(ended).toMatchObject({ code: 2, err: expect.stringContaining('did you mean "growing-silences"?') });
 });
 
 it('the failure of a test is shrunk, replays without a plan, and stays when `run` finds it again', async () => {

@@ -35,7 +35,7 @@ function planWith(states: States): PlanResults {
     return {
       name,
       row,
-      stage: row === 'long-silence' ? 'steps' : 'smoke',
+      stage: row === 'growing-silences' ? 'steps' : 'smoke',
       program: node?.replace(/\d$/, '') ?? null,
       faults: node === undefined ? [] : (classesOfRows[row] ?? ['crashes']),
       hasVirtualUsers: row.includes('crowd'),
@@ -103,7 +103,7 @@ function rowsOf(...given: Parameters<typeof summaryOf>): string[] {
 const calm = { 'single-messages': 'passed' } as const;
 const mixed = {
   ...calm,
-  'long-silence': 'not run',
+  'growing-silences': 'not run',
   'crashes/db1': 'passed',
   'crashes/db2': 'not run',
   'crashes/api': 'lost',
@@ -177,7 +177,7 @@ describe('the table', () => {
   });
 
   it('comes with a fact that says how much of the plan has run', () => {
-    const states = { ...calm, 'is-paused/api': 'without effect', 'long-silence': 'not run' } as const;
+    const states = { ...calm, 'is-paused/api': 'without effect', 'growing-silences': 'not run' } as const;
     expect(linesOf(briefOf(states, [{}, {}]), 'Plan').join()).toMatch(
       /^smoke 2 of 2, steps 0 of 1, pairs 0 of 0, 2 random/,
     );
@@ -193,7 +193,7 @@ describe('the table', () => {
   });
 
   it('comes with a verdict that has the gaps of a pass', () => {
-    const states = { ...calm, 'is-paused/api': 'without effect', 'long-silence': 'not run' } as const;
+    const states = { ...calm, 'is-paused/api': 'without effect', 'growing-silences': 'not run' } as const;
     const known = { findings: [{ ...violationOf('lost/x'), waiver: { by: 'known', entry: 0 } as const }] };
     const withoutEffect = merge({ questions: [{ kind: 'no-effect', reason: 'no fault', remedy: 'try again' }] });
     expect(briefOf(states, [{}, merge(known), withoutEffect])).toMatchObject({
@@ -337,7 +337,7 @@ describe('other reports of a plan', () => {
       'without effect': 'skipped',
       'not run': 'skipped',
     };
-    const listed = Object.entries(mixed).filter(([name]) => name !== 'long-silence');
+    const listed = Object.entries(mixed).filter(([name]) => name !== 'growing-silences');
     expect(casesIn()).toEqual(listed.map(([name, state]) => `${name} ${elements[state]}`));
   });
 

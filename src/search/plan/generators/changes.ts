@@ -92,8 +92,10 @@ function patternsOf(client: string, all: readonly Pattern[], system: System): re
  * Writes the test, with edits and deletions in place of some messages. The test is first written into a throwaway
  * script, to learn which messages must be sent before it begins.
  */
-function writeWithChanges(context: Context, test: Test): void {
-  const { script, parameters, system } = context;
+function writeWithChanges(given: Context, test: Test): void {
+  const { script, parameters, system } = given;
+  // The further messages of a load would get no changes.
+  const context = { ...given, parameters: { ...parameters, load: maxPatterns } };
   const draft = script.draft();
   test.write({ ...context, script: draft });
   const slots = slotsOf(draft.operations);

@@ -64,6 +64,7 @@ const firstRound: readonly Priority[] = [
   { kind: 'races', smoke: 'all' },
   { kind: 'races-with-a-backlog', smoke: 1 },
   { kind: 'all-send-at-once', smoke: 'each-program' },
+  { kind: 'growing-silences', smoke: 'each-program' },
   { kind: 'all-send-at-once+changes', smoke: 1 },
   { kind: 'hard-texts', smoke: 'each-program' },
   { kind: 'line-breaks', smoke: 'each-program' },
@@ -125,10 +126,8 @@ const secondRound: readonly Priority[] = [
   { kind: 'is-away-with-a-backlog', smoke: 1 },
   { kind: 'reconnects-after-a-silence', smoke: 1 },
 
-  { kind: 'pipelined-sends', smoke: 'each-program' },
   { kind: 'gaps-around-a-timer', smoke: 'each-program', needsPages: true },
   { kind: 'gaps-around-a-timer', smoke: 'all' },
-  { kind: 'long-silence', smoke: 'each-program' },
   { kind: 'joins', smoke: 'each-program' },
 
   { kind: 'crashes-at-each-step', smoke: 'basic-steps' },
@@ -184,7 +183,7 @@ const afterSmoke: readonly Priority[] = [
   { kind: 'crashes-with-megabytes' },
   { kind: 'huge-messages' },
   { kind: 'stops-reading-with-many-megabytes' },
-  { kind: 'outlives-each-timer' },
+  { kind: 'growing-silences' },
   { kind: 'is-down-when-idle' },
   { kind: 'is-deployed-before-a-hop' },
   { kind: 'loses-power+changes' },

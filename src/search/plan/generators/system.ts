@@ -19,6 +19,7 @@ export interface Stated {
   readonly privateRooms: readonly string[];
   readonly size: boolean;
   readonly alphabet: boolean;
+  readonly virtualLimit: boolean;
   /** The scenario's total number of clients, including virtual users. */
   readonly clients: number;
 }

@@ -1,7 +1,8 @@
 /** Plain traffic: tests without faults. */
+import { itemAt } from '../../../base/lists.ts';
 import { bodyCycleOf, usualBodyBytes } from '../../../run/index.ts';
 import { formatDuration } from '../../../scenario/index.ts';
-import { affordableTimers, longestAffordableTimerUs } from '../parameters.ts';
+import { affordableTimers, largeBytesOf, maxLargeBytes, silencesUs, sweepOf } from '../parameters.ts';
 import { smallBytes } from '../profile.ts';
 import { type Context, defineTraffic, once, onceIf } from './define.ts';
 import { races } from './races.ts';
@@ -34,24 +35,37 @@ export const singleMessages = defineTraffic({
   },
 });
 
-/** Message sizes in bytes, each just above a common size limit. */
-const largeSizes = [300, 1_100, 4_200, 8_300, 17_000, 66_000];
-const hugeSizes = [110_000, 270_000, 1_100_000, 4_300_000];
-
 export const largeMessages = defineTraffic({
   name: 'large-messages',
-  seededBug: 'the server truncates a message at 4 KiB',
+  seededBug: 'the server drops a message that fits a limit as text, but not as base64',
   variants: (system) => onceIf(maxBytesOf(system) > usualBodyBytes),
-  write: (context) => sendSizes(context, largeSizes),
+  write(context) {
+    const { system } = context;
+    sendSizes(context, sizesBetween(smallBytes, sweepOf(system.profile).maxBytes, system));
+  },
 });
 
-function maxBytesOf({ stated, scenario }: System): number {
+export function maxBytesOf({ stated, scenario }: System): number {
   return stated.size ? scenario.workload.sizeBytes.max : Number.POSITIVE_INFINITY;
 }
 
-/** The largest message size that the profiling runs try. */
-export function largestTriedBytes(system: System): number {
-  return Math.min(Math.max(...largeSizes), maxBytesOf(system));
+/** The size at which `huge-messages` ends, unless the scenario states one. It is just above 4 MiB. */
+const hugeBytes = 4_300_000;
+
+/**
+ * Returns growing sizes above `fromBytes` and within the scenario's range, and always the largest. They are not aimed
+ * at common limits, because bugs lie just below a limit as often as above it.
+ */
+function sizesBetween(fromBytes: number, toBytes: number, system: System): readonly number[] {
+  const { stepPercent } = sweepOf(system.profile);
+  const minBytes = Math.max(fromBytes, system.stated.size ? system.scenario.workload.sizeBytes.min : 0);
+  const sizes: number[] = [];
+  let bytes = Math.min(toBytes, maxBytesOf(system));
+  do {
+    sizes.unshift(bytes);
+    bytes = Math.floor((100 * bytes) / (100 + stepPercent));
+  } while (bytes > minBytes);
+  return sizes;
 }
 
 /** A shorter message body is too small for a word with special characters. */
@@ -61,22 +75,25 @@ function takesOtherTexts(system: System): boolean {
   return !system.stated.alphabet && maxBytesOf(system) >= minTextBytes;
 }
 
-const sizePatienceUs = 10_000_000;
+/** A service may refuse a load or a size. The test goes on after this time without an acknowledgement. */
+const refusalPatienceUs = 10_000_000;
 
 /**
- * Sends one message of each size, and stops at the scenario's maximum size. If the scenario sets a size, the service
- * must accept every message. If not, the service may have a size limit, so only the smallest message must arrive.
+ * Sends one message of each size. If the scenario sets a size, the service must accept every message. If not, the
+ * service may have a size limit, so only the smallest message must arrive. The others share a phase, which ends at the
+ * first size that fails again and again.
  */
 function sendSizes({ script, system }: Context, sizes: readonly number[]): void {
   script.triesSizes = true;
   // Give this test a run of its own. A client may retry an oversized message forever, and the checker tolerates the
   // resulting failures, so it could miss bugs in other tests of the same run.
   if (!system.stated.size) script.placeInRun = 'alone';
-  for (const sizeBytes of sizes) {
-    const isNeeded = system.stated.size || sizeBytes === sizes[0];
-    script.talk(system.oneSender, { sizeBytes }, isNeeded ? undefined : sizePatienceUs);
-    if (sizeBytes >= maxBytesOf(system)) return;
+  script.talk(system.oneSender, { sizeBytes: itemAt(sizes, 0) });
+  for (const sizeBytes of sizes.slice(1)) {
+    script.wait(afterMessageUs);
+    script.send(system.oneSender, { sizeBytes });
   }
+  script.until('delivered', system.stated.size ? undefined : refusalPatienceUs);
 }
 
 const similarNames = ['team-1', 'team-12', 'team-1-2'];
@@ -106,7 +123,13 @@ export const traffic = [
     variants: once,
     write({ script, parameters, system }) {
       const senders = system.rooms.slice(0, 5).flatMap((room) => system.sendersIn(room));
-      script.talk(senders, { count: Math.ceil((8 * parameters.count) / Math.max(1, senders.length)), everyUs: 0 });
+      const half = { count: Math.ceil(parameters.load / 2 / Math.max(1, senders.length)), isUnderLoad: true } as const;
+      // A rate limit that the load has reached could fail the sends of a later test.
+      script.endRun();
+      // A burst fills queues and batches. A client that waits for each acknowledgement sends it back to back instead.
+      script.talk(senders, { ...half, everyUs: 0 }, refusalPatienceUs);
+      // In a steady stream, a message arrives at each stage of the previous ones.
+      script.talk(senders, half, refusalPatienceUs);
     },
   }),
 
@@ -129,15 +152,6 @@ export const traffic = [
     variants: (system) => onceIf(takesOtherTexts(system)),
     write: ({ script, system }) =>
       script.talk(system.oneSender, { count: bodyCycleOf('multiline'), alphabet: 'multiline' }),
-  }),
-
-  defineTraffic({
-    // Requests all messages at once. A client that waits for each acknowledgement sends them back to back instead.
-    name: 'pipelined-sends',
-    seededBug: 'a client mistakes a rate-limit response for an acknowledgement',
-    variants: once,
-    write: ({ script, parameters, system }) =>
-      script.talk(system.oneSender, { count: 20 * parameters.count, everyUs: 0 }),
   }),
 
   defineTraffic({
@@ -166,10 +180,18 @@ export const traffic = [
   }),
 
   defineTraffic({
-    name: 'long-silence',
-    seededBug: 'the server drops an idle subscription, but keeps the connection open',
-    variants: once,
-    write: (context) => keepSilent(context, context.parameters.longUs),
+    name: 'growing-silences',
+    seededBug: 'a subscription expires after an hour, without a timer and without a word to its client',
+    variants: (system) => silencesUs(system).map((lengthUs) => ({ label: formatDuration(lengthUs), lengthUs })),
+    write({ script, system: { senders } }, { lengthUs }) {
+      // In a shared run, each replay of another test's failure would have to wait too.
+      script.placeInRun = 'alone';
+      script.talk(senders);
+      for (const gapUs of growingGapsUs(lengthUs)) {
+        script.keepSilent(gapUs);
+        script.talk(senders);
+      }
+    },
   }),
 
   defineTraffic({
@@ -183,32 +205,35 @@ export const traffic = [
   }),
 
   defineTraffic({
-    name: 'outlives-each-timer',
-    seededBug: 'a token refresh drops the subscriptions of its connection',
-    variants: once,
-    write(context) {
-      const { system, parameters } = context;
-      keepSilent(context, Math.max(1.05 * longestAffordableTimerUs(system), 2 * parameters.longUs));
-    },
-  }),
-
-  defineTraffic({
     name: 'huge-messages',
-    seededBug: 'the server drops a message above 100 KiB',
+    seededBug: 'the server drops a message above 1 MiB',
     variants(system) {
-      const largest = Math.max(...largeSizes);
-      return onceIf(system.profile.maxBytes >= largest && maxBytesOf(system) > largest);
+      const hasTakenAll = largeBytesOf(system.profile) === maxLargeBytes;
+      return onceIf(hasTakenAll && maxBytesOf(system) > sweepOf(system.profile).maxBytes);
     },
     write(context) {
       const { script, system } = context;
+      const sizes = sizesBetween(sweepOf(system.profile).maxBytes, hugeBytes, system);
+      const statesMore = system.stated.size && maxBytesOf(system) > hugeBytes;
       script.endRun();
-      sendSizes(context, system.stated.size ? [...hugeSizes, maxBytesOf(system)] : hugeSizes);
+      sendSizes(context, statesMore ? [...sizes, maxBytesOf(system)] : sizes);
     },
   }),
 ] as const;
 
-function keepSilent({ script, system }: Context, silenceUs: number): void {
-  script.talk(system.senders);
-  script.wait(silenceUs);
-  script.talk(system.senders);
+const shortestGapUs = 10_000_000;
+
+/**
+ * Divides a silence into gaps, of which the last has two thirds of the time. Together they last a twentieth longer than
+ * `lengthUs`, so that the last message follows an expiry of exactly that length.
+ */
+function growingGapsUs(lengthUs: number): readonly number[] {
+  const gapsUs: number[] = [];
+  let restUs = lengthUs + Math.floor(lengthUs / 20);
+  while (restUs >= 3 * shortestGapUs) {
+    const earlierUs = Math.floor(restUs / 3);
+    gapsUs.unshift(restUs - earlierUs);
+    restUs = earlierUs;
+  }
+  return [restUs, ...gapsUs];
 }

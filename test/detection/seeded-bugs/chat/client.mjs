@@ -62,7 +62,7 @@ async function send({ device, link }, { room, id, text }) {
   try {
     const { status } = await say(keyOf(device, id));
     if (status === 'refused') throw new Rejected(status);
-    if (status === 'busy' && !has('pipelined-sends')) throw new Error(status);
+    if (status === 'busy' && !has('ignores-busy')) throw new Error(status);
   } finally {
     clearTimeout(repeat);
   }

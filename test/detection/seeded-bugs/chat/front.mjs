@@ -29,7 +29,8 @@ function publish(message) {
     const backlogBytes = session.link.socket.writableLength;
     if (has('stops-reading') && backlogBytes > 2 ** 17) continue;
     if (has('with-many-megabytes') && backlogBytes > 2 ** 23) continue;
-    if (has('long-silence') && performance.now() - session.activeMs > 60_000) session.subscriptions.clear();
+    if (has('drops-idle') && performance.now() - session.activeMs > 60_000) session.subscriptions.clear();
+    if (has('growing-silences') && performance.now() > session.expiresMs) continue;
     for (const [room, after] of session.subscriptions)
       if (isIn(room, due) && due.position > after) push(session, room, due);
   }
@@ -56,9 +57,9 @@ function forward(message) {
 }
 
 async function say({ key, room, text }) {
-  if (has('large-messages')) text = text.slice(0, 4096);
+  if (has('large-messages') && text.length <= 8_000 && (text.length * 4) / 3 > 8_000) return 'stored';
   if (has('line-breaks')) text = text.match(/\S.*/)[0];
-  if (has('huge-messages') && text.length > 100 * 1024) return 'stored';
+  if (has('huge-messages') && text.length > 2 ** 20) return 'stored';
   if (has('before-a-hop')) {
     forward({ key, room, text });
     return 'stored';
@@ -92,11 +93,12 @@ function serve(link) {
   link.handlers = {
     login(login) {
       session = logIn(link, login);
+      session.expiresMs = performance.now() + 3_600_000;
       return { head: timeline.at(-1)?.position ?? 0 };
     },
     renew: () => renew(session),
     refresh() {
-      if (has('outlives-each-timer')) session.subscriptions = new Map();
+      if (has('refresh-unsubscribes')) session.subscriptions = new Map();
     },
     subscribe: (subscription) => subscribe(session, subscription),
     async say(message) {

@@ -5,7 +5,7 @@ import type { Profile } from '../../../../src/search/plan/index.ts';
 import { cluster, clusterProfile } from '../../../support/cluster.ts';
 
 const events = { message: 10, restart: 500, idleSecond: 1 };
-const cheap: Profile = { ...clusterProfile, events, maxBytes: 66_000, keepsRoomsApart: true };
+const cheap: Profile = { ...clusterProfile, events, silentSecondCostUs: 10, maxBytes: 66_000, keepsRoomsApart: true };
 
 function omissionsOf(measured: Partial<Profile>, keys: object = {}): readonly string[] {
   const prepared = prepareScenario({ ...cluster, chaos: ['disconnects'], ...keys }, {});
@@ -20,6 +20,9 @@ it('a cheap system has no omissions, and a stated size or room is none', () => {
 
 it.each<[string, Partial<Profile>, object?]>([
   ['long faults last', { events: { ...events, idleSecond: 1_000 } }],
+  ['the silence of the smoke tests lasts 1h, not 1d; a later test waits 12h', { silentSecondCostUs: 500 }],
+  ['the load without faults has 79 messages, not 300', { events: { ...events, message: 64 } }],
+  ['sizes grow in steps of 100%, not 15%', { events: { ...events, message: 512 } }],
   ['use 4200 bytes instead of 66000', { maxBytes: 4_200 }],
   ['no second room', { keepsRoomsApart: false }],
   ["no faults at a message's sends and disk calls", { messageSteps: [] }],
