@@ -190,13 +190,21 @@ const rows = {
     remedy: 'state `workload.size`',
     applies: followsFromSize,
   },
+  // 1. Under load, m1 is acknowledged to c1. 2. A send of c2 fails, so c2 reconnects before m1 arrives.
+  'reconnected-in-contention': {
+    state: 'tolerated',
+    text: 'only connected clients must get it, and the connection ended under load or during a hold',
+    applies: (miss, facts) =>
+      endedInFlight(miss, facts).some(
+        ({ endSeq }) => miss.message.mayFail || facts.faults.holds.wasActive(miss.message.sentSeq, endSeq),
+      ),
+  },
   // 1. c2 subscribes. 2. m1 is acknowledged to c1. 3. No fault happens, but c2's connection ends before m1 arrives.
   'connection-ended': {
     state: 'undecided',
     text: 'the subscription ended without a fault while the message was in flight',
     remedy: 'keep the connection open',
-    applies: (miss, facts) =>
-      brokenSubscriptions(miss, facts).some(({ endUs = 0 }) => endUs <= deadlineOf(miss, facts)),
+    applies: (miss, facts) => endedInFlight(miss, facts).length > 0,
   },
   // 1. m1 is acknowledged to c1. 2. c2 gets none of the probe messages that test recovery, so c2 is reported as stuck.
   // 3. m1 may still arrive once c2 works again.
@@ -273,7 +281,7 @@ export const exemptions: Readonly<Record<ExemptionReason, Row>> = rows;
 export const exemptionReasons = Object.keys(rows) as readonly ExemptionReason[];
 
 /** `outside-model` names no single fault, because several faults together exceed the fault model. */
-const toleratedWithoutFault: readonly ExemptionReason[] = ['contention', 'outside-model'];
+const toleratedWithoutFault: readonly ExemptionReason[] = ['contention', 'reconnected-in-contention', 'outside-model'];
 
 export interface Exemption {
   readonly reason: ExemptionReason;
@@ -468,6 +476,11 @@ function brokenSubscriptions(miss: Miss, facts: Facts) {
     const isBroken = seq <= subscription.endSeq && subscription.endSeq < miss.skippedSeq;
     return isBroken ? subscription : [];
   });
+}
+
+/** Returns the broken subscriptions that ended before the message was due. */
+function endedInFlight(miss: Miss, facts: Facts) {
+  return brokenSubscriptions(miss, facts).filter(({ endUs = 0 }) => endUs <= deadlineOf(miss, facts));
 }
 
 /** Finds a fault that can lose the message, unless the message's route is known to have recovered from that fault. */

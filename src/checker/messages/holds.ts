@@ -25,9 +25,9 @@ export class Holds {
     period.endUs = atUs;
   }
 
-  /** Whether a hold was active at any time since this event. */
-  wasActiveSince(seq: number): boolean {
-    return (this.#periods.at(-1)?.endSeq ?? -1) > seq;
+  /** Whether a hold was active at any time between the two events. */
+  wasActive(fromSeq: number, untilSeq: number): boolean {
+    return this.#periods.some(({ startSeq, endSeq }) => endSeq > fromSeq && startSeq < untilSeq);
   }
 
   /** The time at which `limitUs` have passed since `fromUs`, if the time of holds does not count. */

@@ -34,8 +34,8 @@ export interface LedgerEntry {
   readonly receiver: string | null;
   readonly reason: ExemptionReason;
   /**
-   * The fault that explains the loss. Null if the checker could not judge the loss, or if the send failed under load
-   * or during a hold. Also null if several faults together exceeded the fault model; the run's `outsideModel` lists
+   * The fault that explains the loss. Null if the checker could not judge the loss, or if a load or a hold
+   * explains it. Also null if several faults together exceeded the fault model; the run's `outsideModel` lists
    * those.
    */
   readonly fault: {

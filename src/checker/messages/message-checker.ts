@@ -384,7 +384,7 @@ export class MessageChecker {
     message.outcome = outcome;
     message.outcomeUs = atUs;
     message.wasUnknown ||= outcome === 'unknown';
-    message.mayFail ||= outcome === 'unknown' && this.faults.holds.wasActiveSince(message.sentSeq);
+    message.mayFail ||= outcome === 'unknown' && this.faults.holds.wasActive(message.sentSeq, seq);
     if (outcome === 'acknowledged') {
       message.acknowledgedSeq = seq;
       this.#persistence.hasAcknowledgements = true;

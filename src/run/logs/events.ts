@@ -133,17 +133,7 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
   const atUs = recording.files.length === 1 ? recording.timeUsOf(seq) : undefined;
   switch (type) {
     case 'broadcast':
-      return {
-        type: 'sent',
-        node,
-        room: room(),
-        message: message(),
-        content,
-        isProbe: recording.isProbe(seq),
-        isUnderLoad: recording.isUnderLoad(seq),
-        seq,
-        atUs,
-      };
+      return { type: 'sent', node, room: room(), message: message(), content, ...marksOf(recording, seq), seq, atUs };
     case 'applied':
       return { type, node, room: room(), message: message(), content, seq, atUs };
     case 'peer':
@@ -206,6 +196,10 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
     default:
       return { type, node, room: room(), seq, atUs };
   }
+}
+
+function marksOf(recording: Recording, seq: number) {
+  return { isProbe: recording.isProbe(seq), isUnderLoad: recording.isUnderLoad(seq) };
 }
 
 function faultOf(recording: Recording, seq: number) {

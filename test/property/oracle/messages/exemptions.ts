@@ -141,8 +141,11 @@ function ofSubscription(view: View, miss: Miss): readonly Exemption[] {
     const isInTime = until.atUs <= deadlineOf(view, message);
     const isOfClient = ['left', 'joined', 'restarted'].includes(until.type);
     const hasLeft = to === 'subscribed' || (isInTime && isOfClient);
+    const isContended =
+      message.isUnderLoad || [until, ...failuresOf(message)].some((at) => isHeldBy(view, message, at));
+    const reason = isContended ? 'reconnected-in-contention' : 'connection-ended';
     return [
-      ...(hasLeft ? [byLeave(until)] : when(isInTime && causes.length === 0, 'connection-ended')),
+      ...(hasLeft ? [byLeave(until)] : when(isInTime && causes.length === 0, reason)),
       ...byFaults(view, message, 'not-connected', to === 'connected' ? causes : []),
       ...byFaults(view, message, 'at-most-once', delivery === 'at-most-once' ? causes : []),
     ];
@@ -167,10 +170,18 @@ function ofFailedSend(view: View, miss: Miss): readonly Exemption[] {
 }
 
 /** The sender has given up on a message that is part of a load, or for which it waited during a hold. */
-function ofContention({ holds }: View, { message }: Miss): readonly Exemption[] {
-  const failures = message.outcomes.filter(({ outcome }) => outcome === 'unknown');
-  const isHeld = ({ seq }: Position) => holds.some(({ from, until }) => from.seq < seq && until.seq > message.seq);
-  return when(!message.isAccepted && failures.some((each) => message.isUnderLoad || isHeld(each)), 'contention');
+function ofContention(view: View, { message }: Miss): readonly Exemption[] {
+  const mayFail = (failure: Position) => message.isUnderLoad || isHeldBy(view, message, failure);
+  return when(!message.isAccepted && failuresOf(message).some(mayFail), 'contention');
+}
+
+function failuresOf({ outcomes }: Message): readonly Position[] {
+  return outcomes.filter(({ outcome }) => outcome === 'unknown');
+}
+
+/** Whether a hold was active between the send and this event. */
+function isHeldBy({ holds }: View, message: Message, { seq }: Position): boolean {
+  return holds.some(({ from, until }) => from.seq < seq && until.seq > message.seq);
 }
 
 /** Whether no earlier attempt could have shown the sender an old fault. */

@@ -334,6 +334,14 @@ describe('a hold or a load', () => {
     expect(outcome({}, hold(98, 99), fails(100), hold(102, 103))).toBe('send-failed');
   });
 
+  it('lets a connection end while a message is in flight', () => {
+    const connected = { guarantees: { to: 'connected' } } as const;
+    const missed = [...at(100.1, 'a delivered m'), ...at(100.2, 'b unsubscribed; b subscribed')];
+    expect(outcome(connected, acknowledged(100), missed)).toBe('inconclusive connection-ended');
+    expect(outcome(connected, underLoad(acknowledged(100)), missed)).toBe('passed reconnected-in-contention');
+    expect(outcome(connected, acknowledged(100), hold(99, 100.1), missed)).toBe('passed reconnected-in-contention');
+  });
+
   it('exempts no loss', () => {
     const atMostOnce = { guarantees: { delivery: 'at-most-once' } } as const;
     expect(outcome(atMostOnce, underLoad(acknowledged(100)), hold(99, 101))).toBe('lost');
