@@ -10,6 +10,7 @@ import { Queue } from '../base/queue.ts';
 import { masked, type Secrets } from '../base/secrets.ts';
 import { groupOf } from '../contract/groups.ts';
 import type { NodeId } from '../contract/index.ts';
+import type { Scenario } from '../scenario/index.ts';
 import {
   isFault,
   isPacketEntry,
@@ -43,7 +44,8 @@ export interface Trace {
   readonly lacksRecords?: boolean;
   /** The settings in which the case differs from the system. */
   readonly changedSettings?: readonly ChangedSetting[];
-  readonly hasWrongClocks?: boolean;
+  /** A finding may need even the skew of healthy clocks. */
+  readonly clocks?: Scenario['clocks'];
   /** False for a protocol. */
   readonly runsPrograms?: boolean;
   /** By node id. */

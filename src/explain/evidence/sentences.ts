@@ -1,5 +1,6 @@
 /** The facts that follow the checker's sentence: who has the message, and what the search has changed. */
 import type { Trace } from '../../run/trace.ts';
+import { formatDuration } from '../../scenario/index.ts';
 import type { Commit } from '../conflict/conflict.ts';
 import type { HopGraph, MessagePath } from '../graph/hop-graph.ts';
 import { isAcknowledged, type Subject } from '../subject.ts';
@@ -54,11 +55,12 @@ function describeLoad(graph: HopGraph, { id, sentIndex }: MessagePath): readonly
   return [`${earlier.length} messages with ${countBytes(sizeBytes)} were sent before ${id}`];
 }
 
-function describeChanges({ changedSettings = [], hasWrongClocks }: Trace): readonly string[] {
+function describeChanges({ changedSettings = [], clocks }: Trace): readonly string[] {
   const textOf = (value: number) => (Number.isFinite(value) ? String(value) : 'all');
   const changes = changedSettings.map(({ name, value, ofSystem }) => `${name} ${textOf(ofSystem)} → ${textOf(value)}`);
   return [
     ...(changes.length === 0 ? [] : [`The search has changed these settings: ${changes.join(', ')}`]),
-    ...(hasWrongClocks ? ['The clocks of the nodes have a skew or a drift'] : []),
+    ...(clocks?.skewUs ? [`The clocks of the nodes have a skew of up to ${formatDuration(clocks.skewUs)}`] : []),
+    ...(clocks?.driftPpm ? ['The clocks of the nodes drift'] : []),
   ];
 }
