@@ -12,9 +12,9 @@ import { padEnd, widestOf } from './width.ts';
 export interface LogLine {
   readonly atUs: number;
   readonly event: number;
-  /** `fault` also stands for the end of a fault, an exit and a restart. */
-  readonly kind: 'output' | 'fault' | 'violation';
-  /** The node that printed the line. Null for a fault or a violation. */
+  /** `fault` also stands for the end of a fault, an exit and a restart. An `event` is a hold, a leave or its end. */
+  readonly kind: 'output' | 'event' | 'fault' | 'violation';
+  /** The node that printed the line. Null unless the line is output. */
   readonly node: string | null;
   readonly text: string;
 }
@@ -38,11 +38,17 @@ export function* logLines(
   nameOf: NameOf,
 ): Generator<LogLine> {
   const remaining = [...findings];
+  const absent = new Set<number>();
   for (const logged of entries) {
     const { entry, output } = logged;
     const { atUs, event } = entry;
     yield* remaining.splice(0, remaining.filter((finding) => finding.event < event).length);
-    if (output === undefined) yield { atUs, event, kind: 'fault', node: null, text: describeEvent(entry, nameOf) };
+    const operation = entry.what === 'operation' ? entry.detail : undefined;
+    const isLeave = operation?.kind === 'disconnect' && operation.isVoluntary;
+    if (isLeave) absent.add(entry.node);
+    const isReturn = operation?.kind === 'connect' && absent.delete(entry.node);
+    const kind = isLeave || isReturn || entry.what === 'hold' ? 'event' : 'fault';
+    if (output === undefined) yield { atUs, event, kind, node: null, text: describeEvent(entry, nameOf) };
     for (const text of printableLines(logged)) yield { atUs, event, kind: 'output', node: nameOf(entry.node), text };
   }
   yield* remaining;
@@ -60,6 +66,7 @@ export function logLineFormatter(nodes: readonly string[], endUs: number, colors
     const time = formatTimestamp(atUs).padStart(timeWidth);
     if (node !== null) return `${prefixes.get(node)} ${colors.faint(time)} ${text}`;
     const indent = ' '.repeat(nameWidth);
+    if (kind === 'event') return `${indent}   ${colors.faint(time)} ${text}`;
     return kind === 'fault' ? colors.warn(`${indent} ! ${time} ${text}`) : colors.bad(`${indent} ✗ ${time} ${text}`);
   };
 }

@@ -4,6 +4,7 @@ import { printable } from '../../base/escape.ts';
 import { type AnyPacket, type Message, type NodeId, type Operation, observations } from '../../contract/index.ts';
 import type { NameOf } from '../../run/trace.ts';
 import { formatDuration } from '../../scenario/index.ts';
+import type { PacketStep } from '../../simulator/engine/trace.ts';
 import type {
   ClockChange,
   EntryOf,
@@ -42,15 +43,11 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
   const other = nameOf(entry.other);
   switch (entry.what) {
     case 'receive':
-      return `${node} receives ${describePacket(entry.detail)} from ${other}`;
     case 'send':
-      return `${node} sends ${describePacket(entry.detail)} to ${other}`;
     case 'duplicate':
-      return `the network duplicates ${describePacket(entry.detail)} from ${node} to ${other}`;
     case 'straggler':
-      return `the network delays a duplicate of ${describePacket(entry.detail)} from ${node} to ${other}`;
     case 'corrupt':
-      return `${node} receives ${describePacket(entry.detail)} from ${other} with bits flipped`;
+      return describePacketStep(entry, node, other);
     case 'lost':
       return describeLoss(entry, node, other);
     case 'socket':
@@ -68,7 +65,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'disk':
       return `${node}: ${describeDiskOperation(entry)}`;
     case 'operation':
-      return `${node} is asked to ${describeOperation(entry.detail)}`;
+      return `${node} ${describeRequest(entry.detail)}`;
     case 'crash':
       return `${node} ${describeCrash(entry)}`;
     case 'exit-reason':
@@ -118,6 +115,27 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'observe':
       return `${node} ${describeObservation(entry, nameOf)}`;
   }
+}
+
+function describePacketStep({ what, detail }: EntryOf<PacketStep>, node: string, other: string): string {
+  const packet = describePacket(detail);
+  switch (what) {
+    case 'receive':
+      return `${node} receives ${packet} from ${other}`;
+    case 'send':
+      return `${node} sends ${packet} to ${other}`;
+    case 'duplicate':
+      return `the network duplicates ${packet} from ${node} to ${other}`;
+    case 'straggler':
+      return `the network delays a duplicate of ${packet} from ${node} to ${other}`;
+    case 'corrupt':
+      return `${node} receives ${packet} from ${other} with bits flipped`;
+  }
+}
+
+function describeRequest(operation: Operation): string {
+  const isLeave = operation.kind === 'disconnect' && operation.isVoluntary;
+  return isLeave ? 'goes offline' : `is asked to ${describeOperation(operation)}`;
 }
 
 function describeCrash({ name, interruption }: EntryOf<'crash'>): string {

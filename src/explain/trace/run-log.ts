@@ -86,9 +86,10 @@ function isBetweenLines(entry: TraceEntry): boolean {
     case 'link-restored':
     case 'disk-fault':
     case 'clock':
+    case 'hold':
       return true;
     case 'operation':
-      return entry.detail.kind === 'connect' || isFault(entry);
+      return entry.detail.kind === 'connect' || entry.detail.kind === 'disconnect' || isFault(entry);
     // Skip an exit here, because its `exit-reason` entry has more detail.
     case 'crash':
       return entry.name !== 'exit';

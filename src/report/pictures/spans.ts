@@ -27,7 +27,7 @@ export function spansOf(entries: readonly TraceEntry[], isShown: (entry: TraceEn
 function spanKindOf({ what, name, detail }: TraceEntry): Span['kind'] | undefined {
   if (eventKinds[what].endsProcess) return 'down';
   if (eventKinds[what].fault === 'link') return 'link';
-  if (what === 'operation') return detail.kind === 'disconnect' ? 'slow' : undefined;
+  if (what === 'operation') return detail.kind === 'disconnect' && !detail.isVoluntary ? 'slow' : undefined;
   if (what === 'disk-fault') return name === 'stall' || name === 'full' ? 'slow' : undefined;
   if (what === 'tab') return name === 'hide' || name === 'quit' ? 'slow' : undefined;
   return what === 'pause' || what === 'degrade' ? 'slow' : undefined;
