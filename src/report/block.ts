@@ -49,16 +49,17 @@ function blockUpTo(
   { finding, guarantees, backlogs }: FailureReport,
   evidence: Evidence,
 ): FindingBlock {
-  const { sentences, paths, steps, custody, connections, stateTable, codeFrame, fix, missing } = evidence;
+  const { sentences, paths, race, steps, custody, connections, stateTable, codeFrame, fix, missing } = evidence;
   const { key, kind, property, description, notes = [] } = finding;
   const isKept = ({ rank }: Ranked) => rank <= maxRank;
   const rows = [...(paths?.rows ?? []), ...steps.filter(isKept)].sort((one, other) => one.atUs - other.atUs);
   const faults = new Set(rows.flatMap(({ fault }) => fault ?? []));
   return {
-    title: titleOf(key, guarantees, [...faults]),
+    title: titleOf(key, guarantees, [...faults]) + (race === undefined ? '' : ` when ${race.pair} overlap`),
     guarantee: property,
     sentences: [description, ...sentences, ...notes],
     paths,
+    race,
     steps: steps.filter(isKept),
     omitted: rankedPartsOf(evidence).filter((part) => !isKept(part)).length,
     stateTable: stateTable && {

@@ -6,7 +6,14 @@
 
 import { z } from 'zod';
 import { entryStatuses } from '../judge/gate.ts';
-import { codeFrameSchema, custodySchema, stateTableSchema, stepSchema } from '../search/evidence-schema.ts';
+import {
+  codeFrameSchema,
+  custodySchema,
+  raceSchema,
+  raceStepFields,
+  stateTableSchema,
+  stepSchema,
+} from '../search/evidence-schema.ts';
 import { counterexampleSchema } from '../search/failures/file-schema.ts';
 import { findingKeySchema } from '../search/failures/finding-schema.ts';
 import {
@@ -39,6 +46,7 @@ const extentFields = {
 const stepsSchema = z.array(
   stepSchema.omit({ nodes: true, index: true }).extend({
     cells: textsSchema.optional().describe('in a table of two paths: a time or a word for each column'),
+    ...raceStepFields,
     mark: z.enum(['fault', 'violation']).nullable(),
   }),
 );
@@ -60,12 +68,15 @@ const judgedEntrySchema = entrySchema.extend({
   key: findingKeySchema,
   sentences: textsSchema.describe("the checker's sentence, and then further facts"),
   paths: z.object({ columns: textsSchema, rows: stepsSchema }).optional().describe('two paths side by side'),
+  race: raceSchema.optional().describe('two operations that overlap; their rows are in `steps`'),
   steps: stepsSchema.describe('what else happened; a single path is part of it'),
   omitted: countSchema.describe('the number of rows that did not fit'),
   stateTable: stateTableSchema.optional().describe('the states of the replicas, if they are in conflict'),
   custody: z.array(custodySchema).describe('when the message entered and left the files and the state of each node'),
   connections: z.array(z.object({ text: z.string(), requests: stepsSchema })).describe('facts about ended connections'),
-  codeFrame: codeFrameSchema.optional().describe('a write that a power loss took, or an uncaught exception'),
+  codeFrame: codeFrameSchema
+    .optional()
+    .describe('a write that a power loss took, an uncaught exception, or a held step'),
   fix: z.string().optional().describe('set only if the simulated machine has recorded the cause'),
   missing: z.string().optional().describe('what the evidence lacks, and why'),
   command: z.string().nullable().describe('repeats the failure'),

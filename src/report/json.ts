@@ -76,7 +76,7 @@ function entryJson(entry: JudgedEntry, options: JsonOptions) {
 
 /** The parts of a finding's block, as the terminal shows it. `command` repeats the run. */
 export function findingJson(report: FailureReport, command: string | undefined) {
-  const { title, guarantee, sentences, paths, steps, omitted, stateTable, custody, connections, codeFrame } =
+  const { title, guarantee, sentences, paths, race, steps, omitted, stateTable, custody, connections, codeFrame } =
     blockOf(report);
   return {
     title,
@@ -84,6 +84,7 @@ export function findingJson(report: FailureReport, command: string | undefined) 
     key: report.finding.key,
     sentences,
     paths: paths && { ...paths, rows: stepsJson(paths.rows) },
+    race,
     steps: stepsJson(steps),
     omitted,
     stateTable,
@@ -97,7 +98,7 @@ export function findingJson(report: FailureReport, command: string | undefined) 
 }
 
 export function stepsJson(steps: readonly Step[]) {
-  return steps.map(({ atUs = 0, event = 0, actor, text, cells, source, mark }) => {
-    return { atUs, event, actor, text, cells, source, mark: mark ?? null };
+  return steps.map(({ atUs = 0, event = 0, actor, text, cells, column, isDuringHold, source, mark }) => {
+    return { atUs, event, actor, text, cells, column, isDuringHold, source, mark: mark ?? null };
   });
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Verdict } from '../judge/index.ts';
-import type { ConnectionNote, Custody, Evidence, TimelineStep } from '../run/evidence.ts';
+import type { ConnectionNote, Custody, Evidence, RankedStep, TimelineStep } from '../run/evidence.ts';
 
 /** The fields are in the order in which they are printed. */
 export interface Summary {
@@ -57,7 +57,7 @@ export interface VerdictLine {
   readonly wallMs?: number | undefined;
 }
 
-export interface FindingBlock extends Pick<Evidence, 'paths' | 'stateTable' | 'codeFrame'> {
+export interface FindingBlock extends Pick<Evidence, 'paths' | 'race' | 'stateTable' | 'codeFrame'> {
   /** Such as `A message is lost after a power loss`. */
   readonly title: string;
   /** The guarantee that is violated, such as `persisted`. */
@@ -74,12 +74,16 @@ export interface FindingBlock extends Pick<Evidence, 'paths' | 'stateTable' | 'c
 }
 
 /** A step of a recorded log may lack a time. Its `source` is its line in the log. */
-export type Step = Partial<TimelineStep> &
-  Pick<TimelineStep, 'actor' | 'text'> & { readonly cells?: readonly string[] };
+export type Step = Partial<RankedStep> & Pick<TimelineStep, 'actor' | 'text'> & { readonly cells?: readonly string[] };
 
 /** The rows of the block that show an event, from top to bottom. */
 export function stepsOf({ paths, steps, connections }: FindingBlock): readonly Step[] {
   return [...(paths?.rows ?? []), ...steps, ...connections.flatMap(({ requests }) => requests)];
+}
+
+/** A node is the subject of the text, but a link such as `c1 → c2` is not. */
+export function sentenceOf({ actor, text }: Step): string {
+  return `${actor}${/[→⇄]/.test(actor) ? ':' : ''} ${text}`.trimStart();
 }
 
 export function omissionText({ omitted }: FindingBlock): string | undefined {

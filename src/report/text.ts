@@ -18,6 +18,7 @@ import {
   type ResultTable,
   type Step,
   type Summary,
+  sentenceOf,
   type VerdictLine,
 } from './summary.ts';
 import {
@@ -62,17 +63,19 @@ export function announcementText(verdict: Verdict, name: string, location: strin
 }
 
 export function blockText(block: FindingBlock, colors: Colors, number?: number): string {
-  const { sentences, paths, steps, stateTable, custody, connections, codeFrame, facts } = block;
+  const { sentences, paths, race, steps, stateTable, custody, connections, codeFrame, facts } = block;
   const omission = omissionText(block);
+  const file = race && codeFrame?.source.file;
+  const rows = race === undefined ? stepLines(steps, colors) : raceLines(race.columns, steps, file, colors);
   return paragraphs([
     titleLines(block, colors, number),
     proseLines(paragraphOf(sentences)),
     paths === undefined ? [] : stepLines(paths.rows, colors, paths.columns),
-    [...stepLines(steps, colors), ...(omission === undefined ? [] : [`${indent}${gap}${colors.faint(omission)}`])],
+    [...rows, ...(omission === undefined ? [] : [`${indent}${gap}${colors.faint(omission)}`])],
     stateTableLines(stateTable, colors),
     custodyLines(custody),
     connections.flatMap(({ text, requests }) => [...proseLines(text), ...stepLines(requests, colors)]),
-    codeFrameLines(codeFrame, colors),
+    [...(file === undefined ? [] : proseLines(file)), ...codeFrameLines(codeFrame, colors)],
     factLines(facts, colors),
   ]);
 }
@@ -143,7 +146,6 @@ function stepLines(steps: readonly Step[], colors: Colors, columns: readonly str
   const layout: Column[] = columns.length === 0 ? [{ align: 'right', paint: colors.faint }] : [];
   const startWidth = widths.reduce((sum, width) => sum + (width === 0 ? 0 : width + gap.length), 0);
   const margin = ' '.repeat(`${indent}! `.length + startWidth);
-  const marks = { fault: colors.warn('!'), violation: colors.bad('✗') };
   const rows = steps.flatMap((step) => {
     const { mark, text, source } = step;
     const starts = startsOf(step);
@@ -157,25 +159,53 @@ function stepLines(steps: readonly Step[], colors: Colors, columns: readonly str
           ),
         ]),
     );
-    const start = `${indent}${mark === undefined ? ' ' : marks[mark]} ${formatRow(starts, widths, layout)}${padding}`;
+    const start = `${indent}${markText(mark, colors)} ${formatRow(starts, widths, layout)}${padding}`;
     const width = Math.max(minTextWidth, maxColumns - margin.length);
     const paint = mark === 'fault' ? colors.warn : undefined;
-    const lines = withLocation(wrapData(safe(text), width), source, width, colors, paint);
+    const lines = withLocation(wrapData(safe(text), width), source && shortLocation(source), width, colors, paint);
     return lines.map((line, nth) => ((nth === 0 ? start : margin) + line).trimEnd());
   });
   return heading.length === 0 ? rows : [`${indent}${gap}${colors.strong(formatRow(heading, widths, []))}`, ...rows];
 }
 
+function markText(mark: Step['mark'], colors: Colors): string {
+  if (mark === undefined) return ' ';
+  return mark === 'fault' ? colors.warn('!') : colors.bad('✗');
+}
+
+/** A column for each of the two operations. A source line in `mainFile` has only its number. */
+function raceLines(
+  columns: readonly string[],
+  steps: readonly Step[],
+  mainFile: string | undefined,
+  colors: Colors,
+): string[] {
+  const timeWidth = widestOf(steps.map(({ atUs = 0 }) => formatTime(atUs)));
+  const margin = ' '.repeat(`${indent}! `.length + timeWidth + gap.length);
+  const wholeWidth = maxColumns - margin.length;
+  const columnWidth = Math.floor((wholeWidth - gap.length) / 2);
+  const rows = steps.flatMap(({ mark, atUs = 0, actor, text, source, column, isDuringHold }) => {
+    const bar = isDuringHold ? '┆ ' : '';
+    const left = column === 1 ? padEnd(bar, wholeWidth - columnWidth) : bar;
+    const width = (column === 0 ? columnWidth : wholeWidth) - left.length;
+    const location = source && (source.file === mainFile ? `:${source.line}` : shortLocation(source));
+    const lines = withLocation(wrapData(safe(sentenceOf({ actor, text })), width), location, width, colors);
+    const start = `${indent}${markText(mark, colors)} ${colors.faint(formatTime(atUs).padStart(timeWidth))}${gap}`;
+    return lines.map((line, nth) => ((nth === 0 ? start : margin) + left + line).trimEnd());
+  });
+  const [held = '', other = ''] = columns.map((text) => truncate(safe(text), columnWidth));
+  return [margin + colors.strong(padEnd(held, wholeWidth - columnWidth) + other), ...rows];
+}
+
 /** The source line stands at the right of the last line of text, or below it. */
 function withLocation(
   lines: readonly string[],
-  source: SourceLine | undefined,
+  location: string | undefined,
   width: number,
   colors: Colors,
   paint = (plain: string) => plain,
 ): readonly string[] {
-  if (source === undefined) return lines.map((line) => paint(line));
-  const location = shortLocation(source);
+  if (location === undefined) return lines.map((line) => paint(line));
   const room = width - widestOf([location]);
   const all = widestOf([lastOf(lines) + gap]) <= room ? lines : [...lines, ''];
   return all.map((line, nth) =>

@@ -28,6 +28,17 @@ export interface Ranked {
 export interface RankedStep extends TimelineStep, Ranked {
   /** The name of the fault in a title, such as `a pause`. */
   readonly fault?: string | undefined;
+  /** In a race: 0 for the held operation, and 1 for the other one. A row without a column has the whole width. */
+  readonly column?: number | undefined;
+  readonly isDuringHold?: boolean | undefined;
+}
+
+/** Two operations that overlap, because the first one is held. */
+export interface RaceHeading {
+  /** Such as `a join and a send`. */
+  readonly pair: string;
+  /** Such as `c1 joins, on app2`. */
+  readonly columns: readonly string[];
 }
 
 /** Each statement is a recorded fact. Nothing here affects a verdict. */
@@ -36,6 +47,8 @@ export interface Evidence {
   readonly sentences: readonly string[];
   /** Two paths side by side. A single path is part of `steps`. */
   readonly paths?: PathTable | undefined;
+  /** Replaces `paths`. The rows of its columns are part of `steps`. */
+  readonly race?: RaceHeading | undefined;
   /** What else happened, in order of time. */
   readonly steps: readonly RankedStep[];
   readonly custody: readonly (Custody & Ranked)[];

@@ -18,6 +18,16 @@ export const stepSchema = z.object({
 
 const ranked = { rank: countSchema.describe('a full block leaves out the highest rank first') };
 
+export const raceSchema = z.object({
+  pair: z.string().describe('such as `a join and a send`'),
+  columns: textsSchema.describe('the held operation, and the other one'),
+});
+
+export const raceStepFields = {
+  column: countSchema.optional().describe('in a race: the operation to which the step belongs, from 0'),
+  isDuringHold: z.boolean().optional(),
+};
+
 export const custodySchema = z.object({ node: z.string(), text: z.string() });
 
 export const codeFrameSchema = z.object({
@@ -52,7 +62,8 @@ export const evidenceSchema = z.object({
       rows: z.array(stepSchema.extend({ cells: textsSchema, fault: z.string().optional() })),
     })
     .optional(),
-  steps: z.array(stepSchema.extend({ ...ranked, fault: z.string().optional() })),
+  race: raceSchema.optional(),
+  steps: z.array(stepSchema.extend({ ...ranked, ...raceStepFields, fault: z.string().optional() })),
   custody: z.array(custodySchema.extend(ranked)),
   connections: z.array(z.object({ text: z.string(), requests: z.array(stepSchema), ...ranked })),
   stateTable: stateTableSchema.optional(),

@@ -6,9 +6,10 @@ import { broadcastOf, isFault, isPacketEntry, operationOf, sidesOf, type TraceEn
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import { triggerOf } from '../graph/acts.ts';
 import { answerTo } from '../graph/connections.ts';
+import { endOfHoldUs } from '../graph/operations.ts';
 import { type OutputLine, outputOf } from '../graph/output.ts';
 import { stateDropsOf } from '../graph/states.ts';
-import { beginsFault, endOfFault, nounOfFault } from '../rows/faults.ts';
+import { beginsFault, describeFault, endOfFault, nounOfFault } from '../rows/faults.ts';
 import { type Line, linesAt } from '../rows/lines.ts';
 import { isAcknowledged } from '../subject.ts';
 import { contrast, shapeOf } from '../trace/contrast.ts';
@@ -65,6 +66,24 @@ export function faultsOf(scope: Scope): readonly Candidate[] {
   const own = all.filter(({ index }) => ofPaths.has(index));
   const others = chosen.filter((line) => !main.includes(line));
   return [...candidates(Tier.faultOrError, [...own, ...main]), ...candidates(Tier.far, others)];
+}
+
+/** These are no faults: the holds on the paths, and the times at which the target goes offline by its own choice. */
+export function holdsAndLeavesOf(scope: Scope): readonly Candidate[] {
+  const { graph, target, nodes, path, focusIndex } = scope;
+  const all = linesWhere(scope, ({ what }) => what === 'hold');
+  const sinceUs = graph.timeOf(path?.sentIndex ?? focusIndex);
+  const isNear = ({ index }: Line) => nodes.includes(graph.at(index).node) && endOfHoldUs(graph, index) >= sinceUs;
+  const holds = all.length <= maxRepeats ? all : aroundFocus(scope, all.filter(isNear));
+  const leaves = linesWhere(scope, (entry, index) => {
+    const isLeave = operationOf(entry)?.kind === 'disconnect' && !isFault(entry);
+    return isLeave && entry.node === target && index < graph.finalReadsIndex;
+  });
+  const absences = aroundFocus(scope, leaves).map(({ index }) => ({
+    index,
+    text: describeFault(graph, index, []).text,
+  }));
+  return [...candidates(Tier.faultOrError, holds), ...candidates(Tier.message, absences)];
 }
 
 function shapeOfExit(entry: TraceEntry): string {

@@ -13,10 +13,20 @@ import { type Subject, violatingIndexOf } from '../subject.ts';
 import { alterationLines } from './alteration.ts';
 import { custodyOf, storageLinesOf } from './custody.ts';
 import { connectionNotesOf, endedConnectionsOf } from './ended-connections.ts';
-import { faultsOf, printedLinesOf, rareEventsOf, requestsOf, stateDropsIn, triggersOf } from './events.ts';
+import {
+  faultsOf,
+  holdsAndLeavesOf,
+  printedLinesOf,
+  rareEventsOf,
+  requestsOf,
+  stateDropsIn,
+  triggersOf,
+} from './events.ts';
 import { recordedCauseOf } from './fix.ts';
 import { pathTableOf } from './path-table.ts';
-import { forkPaths, isAboutChange, type Paths, pathsOf } from './paths.ts';
+import { forkPaths, isAboutChange, type Paths, pathsOf, stepsIn } from './paths.ts';
+import { headingOf, heldLineOf, inColumns, type Race, raceOf } from './race.ts';
+import { isDuringRace, raceCandidatesOf } from './race-rows.ts';
 import { type Candidate, type Scope, scopeOf, Tier } from './scope.ts';
 import { sentencesOf } from './sentences.ts';
 import { connectionEventsOf, exchangesOf, mentionsAfterFocus, mentionsOf } from './traffic.ts';
@@ -32,6 +42,8 @@ function rankOf(tier: Tier, nth = 0): number {
 /** The first rows of a state table show the conflict, and the others show how it came about. */
 const mainTableRows = 8;
 
+const noPaths: Paths = { columns: undefined, rows: [] };
+
 export function evidenceOf(subject: Subject): {
   readonly evidence: Evidence;
   readonly timeline: readonly TimelineStep[];
@@ -43,41 +55,51 @@ export function evidenceOf(subject: Subject): {
   const related = finding.kind === 'out-of-order' ? finding.related : undefined;
   const followed = [...new Set([path?.id ?? [], related ?? [], rivals].flat())];
   const hasStates = conflict !== undefined && hasTable(conflict);
-  const paths = hasStates ? { columns: undefined, rows: [] } : pathsToShow(subject, dispute);
+  const paths = hasStates ? noPaths : pathsToShow(subject, dispute);
   // The symptom of a conflict may come much later than the conflict itself.
   const endIndex = hasStates ? graph.endOf(graph.at(conflict.lastIndex).event) : subject.endIndex;
   const scope = scopeOf({ ...subject, endIndex }, paths, followed, hasStates ? focusOf(conflict) : undefined);
   const ofMessage = path && { ...subject, endIndex, path };
 
-  const steps = rankedSteps(scope, candidatesOf(scope, paths, hasStates));
-  const tagOf = connectionTagsOf(scope, [...steps.flatMap(({ index }) => index ?? []), ...scope.shown]);
+  const race = hasStates ? undefined : raceOf(scope);
+  const tabled = race === undefined ? paths : noPaths;
+  const steps = race ? raceStepsOf(scope, paths, race) : rankedSteps(scope, candidatesOf(scope, paths, hasStates));
+  const shown = race === undefined ? [...scope.shown] : [];
+  // The columns of a race are narrow, and they already tell the connections of a pool apart.
+  const isTagged = (index: number) => !race || [graph.at(index).node, graph.at(index).other].some(graph.isClient);
+  const tagOf = connectionTagsOf(scope, [...steps.flatMap(({ index }) => index ?? []).filter(isTagged), ...shown]);
   const violatingIndex = violatingIndexOf(subject);
   const marked = <Step extends TimelineStep>(step: Step): Step =>
     step.index === violatingIndex ? { ...step, mark: 'violation' } : step;
-  const table = pathTableOf(subject, paths, tagOf);
+  const table = pathTableOf(subject, tabled, tagOf);
   const ended = endedConnectionsOf(scope);
   const cause = ofMessage && recordedCauseOf(ofMessage, ended);
-  const source = cause?.source ?? lineOfException(subject);
+  const source = cause?.source ?? lineOfException(subject) ?? (race && heldLineOf(graph, race));
   const hasCustody =
     ofMessage !== undefined &&
     (hasStates || !(isAboutChange(ofMessage) || ['out-of-order', 'altered'].includes(finding.kind ?? '')));
   // A state table with two rivals shows where they enter and leave.
   const tierOfCustody = hasStates && dispute !== undefined ? Tier.near : Tier.faultOrError;
+  // The clients of a race end their connections on purpose. But a fix refers to its note.
+  const notes = race && cause?.fix === undefined ? [] : connectionNotesOf(scope, ended);
+  const tagged = steps.map((step) => marked({ ...step, actor: step.actor + tagOf(step.index ?? -1) }));
   const evidence: Evidence = {
-    sentences: sentencesOf(scope, dispute, paths),
+    sentences: sentencesOf(scope, dispute, tabled),
     paths: table && { ...table, rows: table.rows.map(marked) },
-    steps: steps.map((step) => marked({ ...step, actor: step.actor + tagOf(step.index ?? -1) })),
+    ...(race && { race: headingOf(graph, race) }),
+    steps: race ? inColumns(graph, race, tagged) : tagged,
     custody: (hasCustody ? custodyOf(ofMessage, scope.nodes) : []).map(({ isNotable, ...line }, nth) => {
       return { ...line, rank: rankOf(isNotable ? tierOfCustody : Tier.far, nth) };
     }),
-    connections: connectionNotesOf(scope, ended).map((note, nth) => ({ ...note, rank: rankOf(Tier.message, nth) })),
+    connections: notes.map((note, nth) => ({ ...note, rank: rankOf(Tier.message, nth) })),
     stateTable: conflict && tableOf(graph, conflict, ranksOfTableRow),
     codeFrame: source && codeFrameOf(graph.trace, source),
     fix: cause?.fix,
     between: programsAtFocus(scope, paths),
   };
-  const ofPaths = Array.from(scope.shown, (index) => marked(stepOf(graph, { index }, followed)));
-  return { evidence, timeline: timelineOf(scope, [...evidence.steps, ...ofPaths], evidence) };
+  const ofPaths = shown.map((index) => marked(stepOf(graph, { index }, followed)));
+  const ofEntries = tagged.filter(({ index }) => index !== undefined);
+  return { evidence, timeline: timelineOf(scope, [...ofEntries, ...ofPaths], evidence) };
 }
 
 /** The first loss of a rival from a state, or else the end of the conflict. */
@@ -95,7 +117,7 @@ function ranksOfTableRow(nth: number): Pick<StateRow, 'rank' | 'rankOfCells'> {
 function pathsToShow(subject: Subject, dispute: ReturnType<typeof disputeOf>): Paths {
   const { graph, path } = subject;
   if (dispute !== undefined) return forkPaths(graph, dispute);
-  return path === undefined ? { columns: undefined, rows: [] } : pathsOf({ ...subject, path });
+  return path === undefined ? noPaths : pathsOf({ ...subject, path });
 }
 
 /** A state table shows the packets that matter, so it replaces the paths and the traffic. */
@@ -117,11 +139,50 @@ function candidatesOf(scope: Scope, paths: Paths, hasStates: boolean): readonly 
   const candidates: Candidate[] = [
     { tier: Tier.path, lines: always },
     { tier: hasStates ? Tier.near : Tier.faultOrError, lines: storage },
-    ...[faultsOf, printedLinesOf, requestsOf, ...traffic].flatMap((select) => select(scope)),
+    ...[faultsOf, holdsAndLeavesOf, printedLinesOf, requestsOf, ...traffic].flatMap((select) => select(scope)),
     ...(hasStates ? mentionsAfterFocus(scope) : mentionsOf(scope)),
   ];
   const isInTable = ({ index }: Line) => paths.columns !== undefined && shown.has(index);
   return candidates.map(({ tier, lines }) => ({ tier, lines: lines.filter((line) => !isInTable(line) || line.text) }));
+}
+
+/** The two operations replace the table of two paths and the traffic. A full block keeps the rows nearest to the hold. */
+function raceStepsOf(scope: Scope, paths: Paths, race: Race): readonly RankedStep[] {
+  const { graph, followed } = scope;
+  const violatingIndex = violatingIndexOf(scope);
+  const ofPaths = stepsIn(paths).filter(
+    ({ kind, path }) => (kind === 'write' || kind === 'report') && followed.includes(path.id),
+  );
+  const violation = violatingIndex === undefined ? [] : [violationLine(scope, violatingIndex)];
+  // A client that leaves prints the errors of its closed connections.
+  const isOfAbsentClient = ({ index }: Line) =>
+    ['leave', 'rejoin'].includes(race.operations.at(index)?.kind ?? '') && graph.isOnlyClient(graph.at(index).node);
+  const errors = [faultsOf, printedLinesOf]
+    .flatMap((select) => select(scope))
+    .filter(({ lines }) => lines.some(({ index }) => index === violatingIndex || isDuringRace(scope, race, index)))
+    .map(({ tier, lines }) => ({ tier: lines.some(isOfAbsentClient) ? Tier.far : tier, lines }));
+  const steps = rankedSteps(
+    { ...scope, focusIndex: race.holdIndex, shown: new Set([Math.min(race.releaseIndex, graph.entries.length - 1)]) },
+    [
+      { tier: Tier.path, lines: [...violation, ...alterationLines(scope, paths)] },
+      ...raceCandidatesOf(
+        scope,
+        race,
+        ofPaths.map(({ index }) => index),
+      ),
+      ...errors,
+    ],
+  );
+  const absence = violatingIndex === undefined ? absenceOf(scope) : undefined;
+  return absence === undefined ? steps : [...steps.filter(({ atUs }) => atUs <= absence.atUs), absence];
+}
+
+/** No entry shows that a message has not come, so the last row says it. */
+function absenceOf({ graph, finding, path, target, isMissing }: Scope): RankedStep | undefined {
+  if (!isMissing || path === undefined || !graph.isClient(target)) return undefined;
+  const { atUs, event } = finding;
+  if (path.deliveries.some(({ node, index }) => node === target && graph.timeOf(index) <= atUs)) return undefined;
+  return { atUs, event, actor: graph.nameOf(target), text: `has not got ${path.id}`, mark: 'violation', rank: 0 };
 }
 
 function violationLine({ graph, finding, path, isMissing }: Scope, index: number): Line {

@@ -3,7 +3,7 @@ import { escapeInvisible } from '../../base/escape.ts';
 import type { AnyPacket, Message, MessageId, Outcome } from '../../contract/index.ts';
 import type { TimelineStep } from '../../run/evidence.ts';
 import { unusualCharacters } from '../../run/workload/body.ts';
-import { broadcastOf, type EntryOf, isFault } from '../../simulator/index.ts';
+import { broadcastOf, type EntryOf, isFault, operationOf } from '../../simulator/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { countBytes, describeEvent, describePacket, fileNameOf, truncateText } from '../trace/describe.ts';
 import { describeStateChanges, dropsItem, stateChanges } from '../trace/state-changes.ts';
@@ -51,6 +51,8 @@ export function describeEntry(graph: HopGraph, index: number, followed: readonly
   if (entry.what === 'straggler')
     return { actor: route, text: `${nameOfPacket(entry.detail)}, duplicated with a delay` };
   if (isFault(entry) || entry.what === 'exit-reason') return describeFault(graph, index, followed);
+  if (entry.what === 'hold') return { actor: '', text: describeEvent(entry, graph.nameOf) };
+  if (operationOf(entry)?.kind === 'connect') return { actor, text: 'comes online' };
   if (entry.what === 'state') return { actor, text: describeState(graph, index, followed) };
   if (broadcast !== undefined)
     return { actor, text: `is asked to send ${broadcast.message.id}${describeUnusual(broadcast)}` };

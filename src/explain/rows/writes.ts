@@ -14,7 +14,7 @@ import { packetTextOf } from './packets.ts';
 /** Two or three lines of a row. */
 export const maxTextLength = 140;
 /** A write with more messages gets their count, and less of its text. */
-const maxListedIds = 3;
+export const maxListedIds = 3;
 
 export const lossPhrases: Readonly<Record<EntryOf<'lost'>['name'], string>> = {
   drop: 'dropped by the network',
@@ -80,7 +80,7 @@ function describeEmpty({ content }: Transfer): string {
   return Buffer.from(content).toString() === '0\r\n\r\n' ? 'ends the response' : countBytes(content.length);
 }
 
-function describeLoss(graph: HopGraph, { faults, reads, readIndex }: Transfer): string {
+export function describeLoss(graph: HopGraph, { faults, reads, readIndex }: Transfer): string {
   if (readIndex !== undefined) return '';
   const loss = faults.map((index) => graph.at(index)).find((entry) => entry.what === 'lost');
   if (loss !== undefined) return `, ${lossPhrases[loss.name]}`;

@@ -19,13 +19,13 @@ import { stateTableOf } from './state-table.ts';
 
 /** With `link`, the title leads to the finding's own page. */
 export function blockMarkup(block: FindingBlock, number?: number, link?: string): Markup {
-  const { title, guarantee, sentences, paths, steps, stateTable, custody, connections, codeFrame, facts } = block;
+  const { title, guarantee, sentences, paths, race, steps, stateTable, custody, connections, codeFrame, facts } = block;
   const omission = omissionText(block);
   const notes = connections.map(({ text, requests }) => markup`<p>${text}</p>${stepsMarkup(requests)}`);
   return markup`<article class="block">
 <h2>${number !== undefined && markup`<span class="bad">${number})</span> `}${link === undefined ? title : markup`<a href="${link}">${title}</a>`} <small>(${guarantee})</small></h2>
 <p class="sentences">${paragraphOf(sentences)}</p>
-${paths && stepsMarkup(paths.rows, paths.columns)}${stepsMarkup(steps)}${omission && markup`<p class="faint">${omission}</p>`}
+${paths && stepsMarkup(paths.rows, paths.columns)}${race ? raceMarkup(race.columns, steps) : stepsMarkup(steps)}${omission && markup`<p class="faint">${omission}</p>`}
 ${stateTable && stateTableOf(stateTable)}${factsMarkup(custody.map(({ node, text }) => ({ label: node, lines: [text] })))}
 ${notes}${codeFrame && codeFrameMarkup(codeFrame)}${factsMarkup(facts)}
 </article>\n`;
@@ -42,6 +42,21 @@ export function stepsMarkup(steps: readonly Step[], columns?: readonly string[])
   );
   const heading = columns && markup`<div class="heading">${cellsOf(columns)}</div>`;
   return markup`${items.length > 0 && markup`<ol class="steps${columns && ' paths'}">${heading}${items}</ol>`}`;
+}
+
+function raceMarkup(columns: readonly string[], steps: readonly Step[]): Markup {
+  const items = steps.map(({ mark, atUs = 0, actor, text, source, column, isDuringHold }) => {
+    const location = source && markup`<small>${locationOf(source)}</small>`;
+    const bar = isDuringHold && '┆ ';
+    const cell = markup`${actor !== '' && markup`<b>${actor}</b> `}${text} ${location}`;
+    const cells =
+      column === 1
+        ? markup`<p>${bar}</p><p>${cell}</p>`
+        : markup`<p>${bar}${cell}</p>${column === 0 && markup`<p></p>`}`;
+    return markup`<li class="${mark}"><time>${formatTime(atUs)}</time> ${cells}</li>\n`;
+  });
+  const heading = columns.map((text) => markup`<b>${text}</b> `);
+  return markup`<ol class="steps race"><div class="heading">${heading}</div>${items}</ol>`;
 }
 
 function locationOf({ file, line }: SourceLine): string {

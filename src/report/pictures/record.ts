@@ -21,7 +21,7 @@ import {
 import { eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
 import { blockOf } from '../block.ts';
 import { formatCount, pluralize } from '../format.ts';
-import { stepsOf } from '../summary.ts';
+import { sentenceOf, stepsOf } from '../summary.ts';
 import { type DiagramData, type Level, levels, type Row, type Span } from './diagram-data.ts';
 import { payloadOf } from './payloads.ts';
 import { type Draft, Narrator } from './rows.ts';
@@ -192,9 +192,8 @@ function renumber(placed: readonly Placed[], spans: readonly Span[], nodes: read
  * sent.
  */
 function placeStep(step: TimelineStep, entries: readonly TraceEntry[], narrator: Narrator): Placed {
-  const { index, event, atUs, actor, text, mark } = step;
-  // A node is the subject of the text, but a link such as `c1 ↔ c2` is not.
-  const label = `${actor}${/[→⇄]/.test(actor) ? ':' : ''} ${text}`.trimStart();
+  const { index, event, atUs, mark } = step;
+  const label = sentenceOf(step);
   if (index === undefined) {
     const draft: Draft = { event, atUs, node: 0, kind: mark ?? 'step', level: 'timeline', label, messageIds: [] };
     return { index: entries.findLastIndex((entry) => entry.event <= event) + 0.5, draft, step };

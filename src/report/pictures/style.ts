@@ -76,6 +76,12 @@ td.bad, td.warn { font-weight: bold; }
 .steps .violation::before { content: "✗"; }
 .steps span:last-child { grid-column: 4 / -1; }
 .steps :is(time, small) { text-align: right; }
+.steps.race { grid-template-columns: max-content max-content repeat(2, minmax(0, 1fr)); }
+.steps.race .heading { grid-column: 3 / -1; }
+.steps.race .heading b { padding: 3px 5px; }
+.steps.race p { margin: 0; }
+.steps.race p:only-of-type { grid-column: 3 / -1; }
+.steps.race small { float: right; font-size: inherit; }
 .code-frame { margin: 12px 0; border: 1px solid var(--rule); border-radius: 6px; overflow: hidden; }
 .code-frame figcaption { padding: 3px 8px; background: ${tint('rule', 25)}; }
 .code-frame pre > * { display: block; padding: 1px 8px; color: inherit; }

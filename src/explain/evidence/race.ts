@@ -1,0 +1,115 @@
+/**
+ * Finds the race of a finding: one operation is held, and a second one runs meanwhile. The block then has a column for
+ * each of them. It says that the two overlap, and not that this has caused the finding.
+ */
+import type { NodeId } from '../../contract/index.ts';
+import type { RaceHeading, RankedStep } from '../../run/evidence.ts';
+import type { SourceLine } from '../../simulator/index.ts';
+import type { HopGraph } from '../graph/hop-graph.ts';
+import { type ClientOperation, endOfHoldUs, heldWriteOf, Operations } from '../graph/operations.ts';
+import type { Transfer } from '../trace/transfers.ts';
+import type { Scope } from './scope.ts';
+
+export interface Race {
+  readonly operations: Operations;
+  /** The held operation, and the other one. */
+  readonly pair: readonly [ClientOperation, ClientOperation];
+  readonly holdIndex: number;
+  /** The index just past the last entry during the hold. */
+  readonly releaseIndex: number;
+  /** The target's last join or read before the finding. */
+  readonly catchUp: ClientOperation | undefined;
+}
+
+/**
+ * Returns the last race in which an operation is about a message of the finding, or else the last one with the target's
+ * catch-up. A finding after a fault has no race, because its block must show that fault.
+ */
+export function raceOf({ graph, finding, followed, target }: Scope): Race | undefined {
+  if (finding.faults.length > 0) return undefined;
+  const endIndex = graph.endOf(finding.event);
+  const holds = graph.entries.flatMap(({ what }, index) => (what === 'hold' && index < endIndex ? index : []));
+  if (holds.length === 0) return undefined;
+  const operations = new Operations(graph);
+  const catchUp = operations.all.findLast(
+    ({ kind, client, index }) => client === target && index < endIndex && ['join', 'rejoin', 'read'].includes(kind),
+  );
+  const ids = [...followed, finding.messageId];
+  const ties = [
+    ({ messageId }: ClientOperation) => messageId !== undefined && ids.includes(messageId),
+    (operation: ClientOperation) => operation === catchUp,
+  ];
+  for (const isTied of ties) {
+    for (const holdIndex of holds.toReversed()) {
+      const held = operations.at(holdIndex);
+      if (held === undefined) continue;
+      const releaseIndex = graph.endOfTime(endOfHoldUs(graph, holdIndex) - 1);
+      const running = graph.entries.slice(holdIndex, releaseIndex).map((_, nth) => operations.at(holdIndex + nth));
+      const others = running.filter((each) => each !== undefined).filter((each) => each !== held);
+      const other = others.find(isTied) ?? (isTied(held) ? others[0] : undefined);
+      if (other !== undefined) return { operations, pair: [held, other], holdIndex, releaseIndex, catchUp };
+    }
+  }
+  return undefined;
+}
+
+const words: Readonly<Record<ClientOperation['kind'], { readonly noun: string; readonly verb: string }>> = {
+  send: { noun: 'a send', verb: 'sends' },
+  join: { noun: 'a join', verb: 'joins' },
+  leave: { noun: 'a leave', verb: 'leaves' },
+  rejoin: { noun: 'a rejoin', verb: 'rejoins' },
+  edit: { noun: 'an edit', verb: 'edits' },
+  delete: { noun: 'a delete', verb: 'deletes' },
+  read: { noun: 'a read', verb: 'reads the history' },
+};
+
+export function headingOf(graph: HopGraph, race: Race): RaceHeading {
+  const [held, other] = race.pair;
+  const columns = race.pair.map((operation) => {
+    const { kind, client, messageId } = operation;
+    const server = serverOf(graph, race, operation);
+    const action = [graph.nameOf(client), words[kind].verb, messageId].filter(Boolean).join(' ');
+    return server === undefined ? action : `${action}, on ${graph.nameOf(server)}`;
+  });
+  const pair =
+    held.kind === other.kind ? `two ${held.kind}s` : `${words[held.kind].noun} and ${words[other.kind].noun}`;
+  return { pair, columns };
+}
+
+/** The receiver of the operation's first write. */
+function serverOf(graph: HopGraph, { operations }: Race, operation: ClientOperation): NodeId | undefined {
+  const isFirst = ({ index, from }: Transfer) =>
+    operations.at(index) === operation && graph.isAt(from, operation.client);
+  return graph.transfers.find(isFirst)?.to;
+}
+
+/** Puts each row into its column. The heading names the client and the server, so their requests need no actor. */
+export function inColumns(graph: HopGraph, race: Race, steps: readonly RankedStep[]): readonly RankedStep[] {
+  const { operations, pair, holdIndex, releaseIndex } = race;
+  const servers = pair.map((operation) => serverOf(graph, race, operation));
+  return steps.map((step) => {
+    const { index = -1, mark } = step;
+    const operation = mark === undefined ? operations.at(index) : undefined;
+    const column = operation === undefined ? -1 : pair.indexOf(operation);
+    const write = graph.writtenAt(index);
+    const server = write && (graph.isClient(write.from) ? write.to : write.from);
+    const isNamed = write?.isRequest && server === servers[column];
+    return {
+      ...step,
+      ...(column >= 0 && { column }),
+      ...(isNamed && { actor: '' }),
+      ...(holdIndex <= index && index < releaseIndex && { isDuringHold: true }),
+    };
+  });
+}
+
+/** The line that has sent the request whose answer is held, or that has made the held write or disk call. */
+export function heldLineOf(graph: HopGraph, { operations, holdIndex }: Race): SourceLine | undefined {
+  const write = heldWriteOf(graph, holdIndex);
+  if (write !== undefined) return graph.at((operations.requestOf(write) ?? write).index).source;
+  const { name, node, cause } = graph.at(holdIndex);
+  if (name !== 'disk') return undefined;
+  const calls = graph.indicesOf(node, holdIndex).map((index) => graph.at(index));
+  const [call, another] = calls.filter((entry) => entry.what === 'disk' && entry.cause === cause);
+  return another === undefined ? call?.source : undefined;
+}
