@@ -161,18 +161,16 @@ function raceStepsOf(scope: Scope, paths: Paths, race: Race): readonly RankedSte
     .flatMap((select) => select(scope))
     .filter(({ lines }) => lines.some(({ index }) => index === violatingIndex || isDuringRace(scope, race, index)))
     .map(({ tier, lines }) => ({ tier: lines.some(isOfAbsentClient) ? Tier.far : tier, lines }));
-  const steps = rankedSteps(
-    { ...scope, focusIndex: race.holdIndex, shown: new Set([Math.min(race.releaseIndex, graph.entries.length - 1)]) },
-    [
-      { tier: Tier.path, lines: [...violation, ...alterationLines(scope, paths)] },
-      ...raceCandidatesOf(
-        scope,
-        race,
-        ofPaths.map(({ index }) => index),
-      ),
-      ...errors,
-    ],
-  );
+  const lastIndex = Math.min(race.releaseIndex, violatingIndex ?? graph.entries.length - 1);
+  const steps = rankedSteps({ ...scope, focusIndex: race.holdIndex, shown: new Set([lastIndex]) }, [
+    { tier: Tier.path, lines: [...violation, ...alterationLines(scope, paths)] },
+    ...raceCandidatesOf(
+      scope,
+      race,
+      ofPaths.map(({ index }) => index),
+    ),
+    ...errors,
+  ]);
   const absence = violatingIndex === undefined ? absenceOf(scope) : undefined;
   return absence === undefined ? steps : [...steps.filter(({ atUs }) => atUs <= absence.atUs), absence];
 }

@@ -1,7 +1,7 @@
 /** Selects the rows of a race: the steps of its two operations, and then the way of the target to their messages. */
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
-import { deliveredId, operationOf } from '../../simulator/index.ts';
+import { deliveredId, type EntryOf, operationOf } from '../../simulator/index.ts';
 import { connectionsOf, isRoutine } from '../graph/connections.ts';
 import { endOfHoldUs, heldWriteOf } from '../graph/operations.ts';
 import { describeBriefly } from '../rows/brief.ts';
@@ -49,8 +49,9 @@ export function raceCandidatesOf(scope: Scope, race: Race, ofPaths: readonly num
 }
 
 /** The history that a client asks for may lack the missing message. */
-function describeLack({ path, isMissing }: Scope, { operations }: Race, write: Transfer | undefined) {
+function describeLack({ path, isMissing }: Scope, { operations, releaseIndex }: Race, write: Transfer | undefined) {
   if (write === undefined || path === undefined || !isMissing) return undefined;
+  if (path.sentIndex > Math.max(write.index, releaseIndex)) return undefined;
   const isHistory = operations.at(write.index)?.messageId === undefined && operations.requestOf(write) !== undefined;
   return isHistory && write.ids.length > 0 && !write.ids.includes(path.id) ? `without ${path.id}` : undefined;
 }
@@ -106,8 +107,10 @@ function tierOf(scope: Scope, race: Race, index: number): Tier | undefined {
   const write = tellingWriteAt(scope, index);
   if (write === undefined) return isOfPair ? tierOfStep(scope, race, index) : undefined;
   const isToTarget = graph.isAt(write.to, target) && write.ids.length > 0;
+  if (isToTarget && write.ids.some(isOfRace)) return Tier.faultOrError;
   if (isOfPair && write.isRequest && write.ids.length > 0) return Tier.faultOrError;
-  if (isOfPair && (write.isRequest || isToTarget)) return Tier.message;
+  const isFetched = write.ids.some(isOfRace) && operations.requestOf(write) !== undefined;
+  if (isOfPair && (write.isRequest || isToTarget || isFetched)) return Tier.message;
   if (isOfPair) return graph.isOnlyClient(write.to) ? Tier.far : Tier.near;
   // A poll belongs to no operation, but it may fetch their messages.
   const isEcho = graph.isOnlyClient(write.to) && !isToTarget;
@@ -134,10 +137,20 @@ function tellingWriteAt({ graph }: Scope, index: number): Transfer | undefined {
   return write.ids.length === 0 && isHeartbeat(graph, write) ? undefined : write;
 }
 
+const diskTiers: Partial<Record<EntryOf<'disk'>['name'], Tier>> = {
+  write: Tier.near,
+  rename: Tier.near,
+  sync: Tier.far,
+};
+
 /** The steps other than writes. Of the calls that end a lasting connection, only the first one of a server counts. */
 function tierOfStep({ graph }: Scope, { holdIndex }: Race, index: number): Tier | undefined {
   const entry = graph.at(index);
-  if (entry.what === 'hold' || entry.what === 'disk' || operationOf(entry)?.kind === 'disconnect') return Tier.message;
+  const hold = graph.at(holdIndex);
+  if (entry.what === 'hold' || operationOf(entry)?.kind === 'disconnect') return Tier.message;
+  // A database makes dozens of disk calls for one request.
+  const isOfHeldDisk = hold.name === 'disk' && hold.node === entry.node;
+  if (entry.what === 'disk') return isOfHeldDisk ? Tier.message : diskTiers[entry.name];
   if (entry.what !== 'socket' || graph.isOnlyClient(entry.node)) return undefined;
   const connection = connectionsOf(graph).get(entry.detail.connection);
   const end = connection?.indices.find((each) => {
@@ -145,6 +158,5 @@ function tierOfStep({ graph }: Scope, { holdIndex }: Race, index: number): Tier 
     return node === entry.node && ['close', 'eof', 'error'].includes(name);
   });
   if (connection === undefined || end !== index || isRoutine(graph, connection)) return undefined;
-  const hold = graph.at(holdIndex);
   return hold.what === 'hold' && hold.detail.connection === entry.detail.connection ? Tier.message : Tier.near;
 }
