@@ -10,7 +10,7 @@ import type { TraceEntry } from '../../simulator/index.ts';
 import { kindAt } from './generators/combine.ts';
 import { crashes, reconnects } from './generators/events.ts';
 import { whenIdle } from './generators/injection-points.ts';
-import { idleGapUs, similarRooms, singleMessages } from './generators/traffic.ts';
+import { idleGapUs, largeMessages, similarRooms, singleMessages } from './generators/traffic.ts';
 import { pageCostsUs } from './pages.ts';
 import { type Profile, type ProfiledNode, smallBytes } from './profile.ts';
 import { answeredIdOf, bootStepsOf, hasPayload, type MessagePath, messageStepsOf, reconnectStepsOf } from './steps.ts';
@@ -60,7 +60,6 @@ export function measureProfile(first: RunDetails, further: readonly RunDetails[]
   const path = pathOf(messages, -1)?.entries ?? [];
   const catchUps = tracesIn(idleReconnect).map(catchUpOf);
   const recovery = recoveryOf(restart);
-  const idle = idleGapOf(messages);
   const bootEndUs = times.setupStartUs ?? times.workloadStartUs ?? 0;
   const startup = itemAt(runs, 0).trace.filter(({ what, atUs }) => what === 'disk' && atUs < bootEndUs);
   const eventCostUs = costsUs.event + Math.floor((costsUs.systemCall * systemCallCount) / (events || 1));
@@ -90,11 +89,11 @@ export function measureProfile(first: RunDetails, further: readonly RunDetails[]
     keepsRoomsApart: false,
     survivesReconnects: scenario.tests.slice(first.passedTestCount).every(({ name }) => kindOf(name) !== idleReconnect),
     eventCostUs,
-    silentSecondCostUs: costOfIdleSecondUs(idle, nodes, eventCostUs),
+    silentSecondCostUs: costOfSilenceUs(tracesIn(largeMessages.name)[0] ?? messages, nodes, eventCostUs),
     events: {
       message: Math.max(5, eventsIn(path)) + Math.ceil((pages.length * pageCostsUs.message) / eventCostUs),
       restart: startEvents + eventsIn(recovery),
-      idleSecond: Math.max(1, perIdleSecond(eventsIn(idle)), ...catchUps.map(({ offlineEvents }) => offlineEvents)),
+      idleSecond: Math.max(1, idleEventsPerSecond(messages), ...catchUps.map(({ offlineEvents }) => offlineEvents)),
     },
   };
 }
@@ -148,13 +147,15 @@ interface Trial {
 
 /**
  * Updates the system profile with the result of a trial run, which ran the tests `names`. A trial run shows either
- * whether the service supports several rooms, or the largest message size that it delivers.
+ * whether the service supports several rooms, or the largest message size that it delivers and the cost of a silence.
  */
 export function withTrial(profile: Profile, names: readonly string[], trial: Trial): Profile {
   if (names.includes(similarRooms.name)) return withTriedRooms(profile, trial.result);
+  if (trial.profile === undefined) return profile;
+  const { maxBytes, silentSecondCostUs } = trial.profile;
   // The largest message may be just below a limit, and the encoding of other characters may take twice the bytes.
-  const safeBytes = Math.floor((trial.profile?.maxBytes ?? 0) / 2);
-  return { ...profile, maxBytes: Math.max(profile.maxBytes, safeBytes) };
+  const safeBytes = Math.floor(maxBytes / 2);
+  return { ...profile, maxBytes: Math.max(profile.maxBytes, safeBytes), silentSecondCostUs };
 }
 
 /** Records whether the service keeps rooms apart. If it does not, using two rooms would make every later run fail. */
@@ -298,25 +299,31 @@ function pathOf(test: Trace, place: number): MessagePath | undefined {
   return { id, entries: path.filter(({ atUs }) => atUs <= lastAnswer.atUs + afterAnswerUs) };
 }
 
-function idleGapOf(test: Trace): Trace {
+function idleEventsPerSecond(test: Trace): number {
   const endUs = withoutProbes(test).findLast((entry) => sentIdOf(entry) !== undefined)?.atUs ?? 0;
-  return test.filter(({ atUs }) => atUs >= endUs - idleGapUs && atUs < endUs);
+  const idle = test.filter(({ atUs }) => atUs >= endUs - idleGapUs && atUs < endUs);
+  return Math.ceil((eventsIn(idle) * secondUs) / idleGapUs);
 }
 
-function perIdleSecond(amount: number): number {
-  return Math.ceil((amount * secondUs) / idleGapUs);
-}
-
-/** `idle` is the trace of the idle gap. Timers that are too slow to show in it count as one event. */
-function costOfIdleSecondUs(idle: Trace, nodes: readonly RunNode[], eventCostUs: number): number {
-  const ofIo = idle.filter(({ what, detail, node }) => {
+/**
+ * Estimates the CPU time of one silent second, from the test's longest gap between two messages. The first second of
+ * the gap belongs to the earlier message. An event that moves no data still has its share of the system calls.
+ */
+function costOfSilenceUs(test: Trace, nodes: readonly RunNode[], eventCostUs: number): number {
+  const sendsUs = withoutProbes(test).flatMap((entry) => (sentIdOf(entry) === undefined ? [] : entry.atUs));
+  const gaps = sendsUs.map((endUs, nth) => ({ endUs, lengthUs: endUs - (sendsUs[nth - 1] ?? itemAt(test, 0).atUs) }));
+  const [gap] = gaps.sort((one, other) => other.lengthUs - one.lengthUs);
+  const lengthUs = Math.max(secondUs, (gap?.lengthUs ?? 0) - secondUs);
+  const endUs = gap?.endUs ?? 0;
+  const silence = test.filter(({ atUs }) => atUs >= endUs - lengthUs && atUs < endUs);
+  const movesData = ({ what, detail, node }: TraceEntry) => {
     if (what !== 'send' && what !== 'receive') return what === 'disk';
     return nodes.some((each) => each.id === node && hasPayload(detail, each));
-  });
-  const busyCount = new Set(ofIo.map(({ event }) => event)).size;
-  const quietCount = Math.max(1, eventsIn(idle) - busyCount);
-  const systemCallsUs = eventCostUs - costsUs.event;
-  return perIdleSecond(busyCount * eventCostUs + quietCount * (costsUs.quietEvent + systemCallsUs));
+  };
+  const busyCount = new Set(silence.filter(movesData).map(({ event }) => event)).size;
+  const quietCount = Math.max(1, eventsIn(silence) - busyCount);
+  const quietCostUs = costsUs.quietEvent + eventCostUs - costsUs.event;
+  return Math.ceil(((busyCount * eventCostUs + quietCount * quietCostUs) * secondUs) / lengthUs);
 }
 
 interface CatchUp {

@@ -429,14 +429,14 @@ describe('a plan with pages', () => {
   });
 });
 
-it('a failure file keeps the marks of a load, whose run has no later test', () => {
+it('a failure file keeps the marks of a load, which runs alone', () => {
   const [test] = usual.plan.caseOf(['all-send-at-once'], '1').tests;
   const read = testSchema.parse(JSON.parse(JSON.stringify(printTest(test!))));
   const series = read.phases
     .flatMap(({ operations }) => operations)
     .filter(({ operation }) => 'isUnderLoad' in operation);
   expect(series.length).toBeGreaterThan(1);
-  expect(usual.plan.groups.find((names) => names.includes('all-send-at-once'))?.at(-1)).toBe('all-send-at-once');
+  expect(usual.plan.groups).toContainEqual(['all-send-at-once']);
 });
 
 it('an unstated size gets a run of its own', () => {

@@ -61,13 +61,13 @@ const firstRound: readonly Priority[] = [
   { kind: 'tab-is-hidden+crashes', smoke: 1, needsPages: true },
   { kind: 'restarts-its-browser', smoke: 'each-program', needsPages: true },
 
+  { kind: 'hard-texts', smoke: 'each-program' },
+  { kind: 'line-breaks', smoke: 'each-program' },
   { kind: 'races', smoke: 'all' },
   { kind: 'races-with-a-backlog', smoke: 1 },
   { kind: 'all-send-at-once', smoke: 'each-program' },
   { kind: 'growing-silences', smoke: 'each-program' },
   { kind: 'all-send-at-once+changes', smoke: 1 },
-  { kind: 'hard-texts', smoke: 'each-program' },
-  { kind: 'line-breaks', smoke: 'each-program' },
   { kind: 'kicks', smoke: 'each-program' },
 
   { kind: 'reconnects-at-the-start', smoke: 1 },

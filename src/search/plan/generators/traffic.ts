@@ -35,12 +35,16 @@ export const singleMessages = defineTraffic({
   },
 });
 
+/** Profiling measures the cost of a silence during this pause, which is long enough for most heartbeats and polls. */
+const measuredSilenceUs = 31_000_000;
+
 export const largeMessages = defineTraffic({
   name: 'large-messages',
   seededBug: 'the server drops a message that fits a limit as text, but not as base64',
   variants: (system) => onceIf(maxBytesOf(system) > usualBodyBytes),
   write(context) {
-    const { system } = context;
+    const { script, system } = context;
+    script.keepSilent(measuredSilenceUs);
     sendSizes(context, sizesBetween(smallBytes, sweepOf(system.profile).maxBytes, system));
   },
 });
@@ -125,7 +129,7 @@ export const traffic = [
       const senders = system.rooms.slice(0, 5).flatMap((room) => system.sendersIn(room));
       const half = { count: Math.ceil(parameters.load / 2 / Math.max(1, senders.length)), isUnderLoad: true } as const;
       // A rate limit that the load has reached could fail the sends of a later test.
-      script.endRun();
+      script.placeInRun = 'alone';
       // A burst fills queues and batches. A client that waits for each acknowledgement sends it back to back instead.
       script.talk(senders, { ...half, everyUs: 0 }, refusalPatienceUs);
       // In a steady stream, a message arrives at each stage of the previous ones.
@@ -181,7 +185,7 @@ export const traffic = [
 
   defineTraffic({
     name: 'growing-silences',
-    seededBug: 'a subscription expires after an hour, without a timer and without a word to its client',
+    seededBug: 'a subscription expires without a timer, and its connection stays open',
     variants: (system) => silencesUs(system).map((lengthUs) => ({ label: formatDuration(lengthUs), lengthUs })),
     write({ script, system: { senders } }, { lengthUs }) {
       // In a shared run, each replay of another test's failure would have to wait too.

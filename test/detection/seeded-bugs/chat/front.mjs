@@ -93,7 +93,7 @@ function serve(link) {
   link.handlers = {
     login(login) {
       session = logIn(link, login);
-      session.expiresMs = performance.now() + 3_600_000;
+      session.expiresMs = performance.now() + 600_000;
       return { head: timeline.at(-1)?.position ?? 0 };
     },
     renew: () => renew(session),
