@@ -2,13 +2,13 @@
 import { defined } from '../../base/assert.ts';
 import type { MessageId } from '../../contract/index.ts';
 import { awaitsOwnMessages, type PhasePlan } from '../../scenario/index.ts';
-import { Race } from '../races/race.ts';
 import { isStarting } from '../setup/startup.ts';
 import { runSteps } from '../steps.ts';
 import { type ScriptPlace, timetableOf } from '../workload/scripted.ts';
 import type { ScriptContext } from './context.ts';
 import type { ScriptFault } from './fault.ts';
 import { shortestPhaseUs } from './length.ts';
+import { Race } from './races/race.ts';
 import { backoff, Traffic, type TrafficRecord } from './traffic.ts';
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Race tests: pairs of operations, of which the first is held at one step after the other. They inject no fault.
- * `run/races` finds the steps while the test runs.
+ * `run/script/races` finds the steps while the test runs.
  */
 
 import { healthySkewUs } from '../../../scenario/fault-classes.ts';
@@ -122,7 +122,7 @@ function writeRace(
   const joiners = [first, second].filter(({ kind }) => kind === 'join').map(({ client }) => client);
   const senders = system.allSendersIn(first.room).map(({ client }) => client);
   const sender = senders.find((client) => !joiners.includes(client)) ?? senders[0] ?? first.client;
-  if (system.allows('clocks')) script.world = { skewUs: healthySkewUs };
+  script.world = { skewUs: system.allows('clocks') ? healthySkewUs : 0 };
   script.race({ first, second, sender, offline: mayGoOffline(system), sample: sampleSizeOf(system), ...shape });
 }
 

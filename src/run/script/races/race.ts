@@ -3,12 +3,12 @@
  * preemption (Musuvathi and Qadeer 2007). The first round runs the two in sequence, which lists the steps. Each further
  * round holds one of them. The test only issues operations and holds: the checker alone gives the verdict.
  */
-import { completeAction } from '../../scenario/faults/action.ts';
-import { maxHoldUs } from '../../scenario/faults/kinds/hold.ts';
-import type { RaceOperation, RacePlan } from '../../scenario/race.ts';
-import { isStepSince, type ProgramStep } from '../../simulator/index.ts';
-import type { ScriptContext } from '../script/context.ts';
-import type { Steps } from '../steps.ts';
+import { completeAction } from '../../../scenario/faults/action.ts';
+import { maxHoldUs } from '../../../scenario/faults/kinds/hold.ts';
+import type { RaceOperation, RacePlan } from '../../../scenario/race.ts';
+import { isStepSince, type ProgramStep } from '../../../simulator/index.ts';
+import type { Steps } from '../../steps.ts';
+import type { ScriptContext } from '../context.ts';
 import { RaceClients } from './race-clients.ts';
 import { type ListedStep, listSteps, stepsToHold } from './steps.ts';
 

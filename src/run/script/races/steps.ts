@@ -1,10 +1,10 @@
 /** Lists the steps of an operation, and chooses those at which a race test holds it. */
-import { sampleOf } from '../../base/lists.ts';
-import { latinText } from '../../contract/bytes/text.ts';
-import { groupOf } from '../../contract/groups.ts';
-import type { MessageId, NodeId } from '../../contract/index.ts';
-import type { RacePlan } from '../../scenario/race.ts';
-import type { ProgramStep, SimNode, Simulator, StepKind } from '../../simulator/index.ts';
+import { sampleOf } from '../../../base/lists.ts';
+import { latinText } from '../../../contract/bytes/text.ts';
+import { groupOf } from '../../../contract/groups.ts';
+import type { MessageId, NodeId } from '../../../contract/index.ts';
+import type { RacePlan } from '../../../scenario/race.ts';
+import type { ProgramStep, SimNode, Simulator, StepKind } from '../../../simulator/index.ts';
 
 /** A step as a later round finds it again: the nth of its kind at these nodes. */
 export interface ListedStep {

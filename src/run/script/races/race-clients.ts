@@ -1,12 +1,12 @@
 /** Performs the operations of a race test, and says when the online clients have got all that is due to them. */
-import { defined } from '../../base/assert.ts';
-import type { MessageRecord } from '../../checker/index.ts';
-import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
-import type { PlannedOperation } from '../../scenario/index.ts';
-import type { RaceOperation } from '../../scenario/race.ts';
-import { isUnsubscribed } from '../recovery/probes.ts';
-import type { ScriptContext } from '../script/context.ts';
-import { usualBodyBytes } from '../workload/body.ts';
+import { defined } from '../../../base/assert.ts';
+import type { MessageRecord } from '../../../checker/index.ts';
+import type { MessageId, NodeId, RoomId } from '../../../contract/index.ts';
+import type { PlannedOperation } from '../../../scenario/index.ts';
+import type { RaceOperation } from '../../../scenario/race.ts';
+import { isUnsubscribed } from '../../recovery/probes.ts';
+import { usualBodyBytes } from '../../workload/body.ts';
+import type { ScriptContext } from '../context.ts';
 
 const readLimit = 100;
 
