@@ -129,7 +129,7 @@ describe('within a section', () => {
     ['name: Big Name', '3:7: expected a name of the form [a-z0-9-]+, found "Big Name"'],
     [
       'topology: 3',
-      '3:11: expected a mapping with shards, replicas, gateways, tiers, clients, rooms, members, retention; found 3',
+      '3:11: expected a mapping with shards, replicas, gateways, tiers, capacity, clients, rooms, members, retention; found 3',
     ],
     ['topology: { shards: 1.5 }', '3:21: expected a whole number, found 1.5'],
     ['topology: { shards: "1" }', '3:21: expected a whole number, found "1"'],

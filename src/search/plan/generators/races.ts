@@ -104,10 +104,10 @@ function variantsOf(system: System, [firstKind, secondKind, partners]: Pair): re
   );
 }
 
-/** Two rooms may share a sequence, a cache or a connection. */
+/** Two rooms may share a sequence, a cache or a connection. All other pairs hold an operation in the first room. */
 function inTwoRooms({ senders: [sender], secondRoom: [other] }: System): readonly RaceVariant[] {
   if (sender === undefined || other === undefined) return [];
-  return [{ label: 'two-rooms', first: { kind: 'send', ...sender }, second: { kind: 'send', ...other } }];
+  return [{ label: 'two-rooms', first: { kind: 'send', ...other }, second: { kind: 'send', ...sender } }];
 }
 
 function allVariants(system: System): readonly RaceVariant[] {

@@ -187,13 +187,13 @@ export const traffic = [
     name: 'growing-silences',
     seededBug: 'a subscription expires without a timer, and its connection stays open',
     variants: (system) => silencesUs(system).map((lengthUs) => ({ label: formatDuration(lengthUs), lengthUs })),
-    write({ script, system: { senders } }, { lengthUs }) {
+    write({ script, system: { talkers } }, { lengthUs }) {
       // In a shared run, each replay of another test's failure would have to wait too.
       script.placeInRun = 'alone';
-      script.talk(senders);
+      script.talk(talkers);
       for (const gapUs of growingGapsUs(lengthUs)) {
         script.keepSilent(gapUs);
-        script.talk(senders);
+        script.talk(talkers);
       }
     },
   }),
