@@ -1,10 +1,13 @@
 /** Whole runs of protocols whose nodes have a capacity, and the lessons of scale in the manual. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { explore, replay, reportText, shrink, simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { defineProtocol, type Message } from '../../../src/contract/index.ts';
 import { runWithDetails, traceOf } from '../../../src/run/index.ts';
 import { statedOptions } from '../../support/run-options.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const small = { protocol: 'channel-servers', topology: { clients: 3, rooms: 1 }, workload: { broadcasts: 3 } } as const;
 
@@ -37,9 +40,11 @@ describe('the key `capacity`', () => {
   });
 
   it('leaves each send its source line', () => {
-    const scenario = { ...small, protocol: './test/support/fixtures/protocols/relay.ts' };
+    // Other tests import the fixture, and the source map that vitest keeps for it does not fit tutti's own loader.
+    const folder = temporaryFolder({ 'relay.ts': readFileSync('test/support/fixtures/protocols/relay.ts', 'utf8') });
+    const protocol = join(folder, 'relay.ts');
     const linesWith = (...set: string[]) => {
-      const { details } = runWithDetails(statedOptions(prepareScenario(scenario, { set })), {
+      const { details } = runWithDetails(statedOptions(prepareScenario(small, { protocol, set })), {
         keepsTrace: true,
         describes: true,
       });
