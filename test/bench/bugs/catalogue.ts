@@ -330,15 +330,14 @@ const fresh: readonly Bug[] = [
   },
 ];
 
-type Section = 'tuned' | 'unseen' | 'blind' | 'sealed';
+type Section = 'tuned' | 'unseen' | 'blind';
 
 /**
  * `chaos` is tuned on the bugs under `tuned`. Only the others show how well it generalizes. A group moves to
  * `tuned` once a change of `chaos` has used it.
  */
 export const catalogue: Readonly<Record<Section, Readonly<Record<string, readonly Bug[]>>>> = {
-  tuned: { packages, planted, limits, timers, servers, fresh, changes, pages },
+  tuned: { packages, planted, limits, timers, servers, fresh, changes, pages, ordinary },
   unseen: { unseen },
   blind: { blind },
-  sealed: { ordinary },
 };

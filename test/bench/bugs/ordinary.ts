@@ -1,6 +1,6 @@
 /**
  * Mistakes in two ordinary applications. Each variant differs from `ok` in one place, so any finding that `ok` lacks
- * counts. The group is sealed: if you work on the search, do not read its folders.
+ * counts.
  */
 
 import type { Bug } from './catalogue.ts';

@@ -292,6 +292,13 @@ describe('the plan and the random runs', () => {
     },
   );
 
+  it('hold steps in the random runs, except in that of seed 1', () => {
+    const [first, ...others] = chaosWith()
+      .randomRuns()
+      .map((scenario) => faultsOf(scenario).some(({ verb }) => verb === 'hold'));
+    expect([first, others.includes(true)]).toEqual([false, true]);
+  });
+
   it('spare a reliable program', () => {
     // A fault may wait for an event that involves the program.
     const targetsIn = (rule: Scenario['faults'][number]) => targetsOf(rule).filter(([, [key]]) => key !== 'after');
