@@ -124,11 +124,10 @@ export class Holds {
     return hold.forUs;
   }
 
-  #begin({ forUs, armedEvent, onHeld }: ArmedHold, { kind, node, cause, arrival }: ProgramStep): void {
+  #begin({ forUs, onHeld }: ArmedHold, { kind, node, cause, arrival }: ProgramStep): void {
     const log = this.#log;
     const detail: HeldStep = {
       forUs,
-      armedEvent,
       ...(arrival && { from: arrival.from, connection: arrival.connection }),
     };
     log.recordEvent({ what: 'hold', name: kind, detail }, node, arrival?.from ?? 0, forUs, cause);

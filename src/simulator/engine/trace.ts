@@ -106,8 +106,6 @@ export type StepKind = (typeof stepKinds)[number];
 
 export interface HeldStep {
   readonly forUs: number;
-  /** The last event before the hold was armed. In a race test, the held operation begins next. */
-  readonly armedEvent: number;
   /** For a `connection`: the sender of the held direction. */
   readonly from?: NodeId;
   readonly connection?: string;
