@@ -95,7 +95,7 @@ describe('a plan', () => {
   it('lets each event meet each condition, in both orders', () => {
     const namesOf = (stage: string) =>
       usual.plan.entries.filter((entry) => entry.stage === stage).map(({ name }) => name);
-    const alone = new Set(namesOf('smoke').map((name) => name.split('/')[0]));
+    const alone = new Set([...namesOf('smoke'), ...namesOf('steps')].map((name) => name.split('/')[0]));
     const pairs = new Set([...namesOf('smoke'), ...namesOf('pairs')].map((name) => name.replace(/\/[^+]*/g, '')));
     const applying = (causes: typeof events | typeof conditions) =>
       causes.map(({ name }) => name).filter((name) => alone.has(name));
@@ -139,10 +139,11 @@ describe('a plan', () => {
     expect(test?.phases[0]).toMatchObject({ operations: [], faults: [{ verb: 'crash' }] });
   });
 
-  it('has each condition and each event in its smoke tests', () => {
+  it('has each condition and each event in its smoke tests, except the delays that the races replace', () => {
     const basic = priorities.filter(({ smoke }) => smoke === 'each-program');
     const names = basic.map(({ kind }) => kind.replace('-when-idle', ''));
-    expect([...conditions, ...events].filter(({ name }) => !names.includes(name))).toEqual([]);
+    const others = [...conditions, ...events].map(({ name }) => name).filter((name) => !names.includes(name));
+    expect(others).toEqual(['disk-stalls', 'has-slow-links', 'is-slow']);
   });
 
   it('has long runs in its smoke tests, unless the final reads cover only the newest messages', () => {
@@ -231,13 +232,9 @@ describe('a plan', () => {
     expect(virtualUsers.randomRuns(3).map(({ topology }) => topology.clients)).toEqual([clients, clients, clients]);
   });
 
-  it('checks in its smoke tests that virtual users return after a storm, and after the crash of each server program', () => {
+  it('checks in its smoke tests that virtual users return after a storm', () => {
     const smoke = virtualUsers.plan.entries.filter(({ stage }) => stage === 'smoke').map(({ name }) => name);
-    expect(smoke.filter((name) => name.includes('-in-a-crowd')).sort()).toEqual([
-      'crashes-in-a-crowd/all-servers',
-      'crashes-in-a-crowd/db',
-      'reconnects-in-a-crowd/all-clients',
-    ]);
+    expect(smoke.filter((name) => name.includes('-in-a-crowd')).sort()).toEqual(['reconnects-in-a-crowd/all-clients']);
   });
 
   it('keeps the users that the scenario names', () => {

@@ -144,7 +144,6 @@ function selectedBy(
 
 function firstOf(tests: readonly Test[], smoke: Priority['smoke']): readonly Test[] {
   if (typeof smoke === 'number') return tests.slice(0, smoke);
-  if (smoke === 'widest') return [...tests.filter(({ program }) => program === undefined), ...tests].slice(0, 1);
   const ofFirstInstances = tests.filter(({ isRepeat }) => !isRepeat);
   if (smoke === 'all') return ofFirstInstances;
   if (smoke === 'basic-steps') return ofFirstInstances.filter(({ isAtBasicStep }) => isAtBasicStep);

@@ -2,6 +2,9 @@
  * The table that orders the test plan. Test kinds that are cheap or find many bugs come early. The order is fixed: it
  * is chosen by hand and checked with `npm run bugs`. Kinds that are not listed come last, ordered by the ranks of their
  * generators.
+ *
+ * A kind has smoke tests only if a seeded or public bug needs it. Slow links, slow machines and stalled disks have none,
+ * because the races find their bugs.
  */
 import type { conditions } from './conditions.ts';
 import type { events } from './events.ts';
@@ -22,12 +25,11 @@ export interface Priority {
    * - a number N: the first N tests;
    * - `all`: every test, except repeats on another instance of a program (`isRepeat`);
    * - `each-program`: the first test for each program;
-   * - `widest`: the test that hits the most programs;
    * - `basic-steps`: the tests whose fault is triggered by a program's most important sends and disk calls
    *   (`Step.isBasic`).
    * If unset, the row only gives the kind's position among the tests that follow the smoke tests.
    */
-  readonly smoke?: number | 'all' | 'each-program' | 'widest' | 'basic-steps';
+  readonly smoke?: number | 'all' | 'each-program' | 'basic-steps';
   /** The smoke tests also hit each instance whose traffic differs, such as a sequencer among peers. */
   readonly hitsDistinctInstances?: true;
   /** Only tests that hit a program with files can become smoke tests. */
@@ -77,7 +79,6 @@ const firstRound: readonly Priority[] = [
   // A node that sends data would notice this fault at once, so it is tested while the system is idle.
   { kind: 'is-silently-offline-when-idle', smoke: 'each-program' },
 
-  { kind: 'crashes-at-the-start', smoke: 'widest' },
   { kind: 'crashes', smoke: 'each-program', hitsDistinctInstances: true },
   { kind: 'restarts', smoke: 'each-program' },
   { kind: 'restarts+changes', smoke: 1 },
@@ -97,7 +98,6 @@ const firstRound: readonly Priority[] = [
   { kind: 'link-is-cut', smoke: 'each-program' },
   { kind: 'is-split-off', smoke: 'each-program', hitsDistinctInstances: true },
   { kind: 'link-stalls', smoke: 'each-program' },
-  { kind: 'has-slow-links', smoke: 'each-program' },
   { kind: 'link-fails-one-way', smoke: 'each-program' },
   { kind: 'stops-reading', smoke: 'each-program' },
   { kind: 'one-end-is-reset-when-idle', smoke: 'each-program' },
@@ -108,13 +108,11 @@ const firstRound: readonly Priority[] = [
   { kind: 'loses-power-on-posix-twice', smoke: 'each-program' },
 
   { kind: 'sync-fails', smoke: 'each-program' },
-  { kind: 'disk-stalls', smoke: 'each-program' },
   { kind: 'write-fails', smoke: 'each-program' },
   { kind: 'disk-is-full', smoke: 'each-program' },
 
   { kind: 'is-paused', smoke: 'each-program' },
   { kind: 'clock-steps-back', smoke: 'each-program' },
-  { kind: 'is-slow', smoke: 'each-program' },
   { kind: 'clock-jumps-ahead', smoke: 'each-program' },
 
   { kind: 'never-returns', smoke: 'each-program' },
@@ -123,7 +121,6 @@ const firstRound: readonly Priority[] = [
 /** The second round has further injection points, and the loads. Each is an exposure, or the test of a known bug. */
 const secondRound: readonly Priority[] = [
   { kind: 'reconnects-again-and-again', smoke: 1 },
-  { kind: 'is-away-with-a-backlog', smoke: 1 },
   { kind: 'reconnects-after-a-silence', smoke: 1 },
 
   { kind: 'gaps-around-a-timer', smoke: 'each-program', needsPages: true },
@@ -133,12 +130,9 @@ const secondRound: readonly Priority[] = [
   { kind: 'crashes-at-each-step', smoke: 'basic-steps' },
 
   { kind: 'crashes-before-a-hop', smoke: 'all' },
-  { kind: 'is-down+is-deployed', smoke: 1 },
 
   { kind: 'leaves-and-returns', smoke: 'each-program' },
   { kind: 'reconnects-in-a-crowd', smoke: 1 },
-  // The crash of any server may disconnect all users, and they must return.
-  { kind: 'crashes-in-a-crowd', smoke: 'each-program' },
   { kind: 'a-crowd-is-present', smoke: 'each-program' },
   { kind: 'single-messages', smoke: 'each-program' },
   { kind: 'large-messages', smoke: 'each-program' },
@@ -164,6 +158,13 @@ const afterSmoke: readonly Priority[] = [
   { kind: 'tab-is-hidden-for-very-long', needsPages: true },
 
   { kind: 'races-at-other-steps' },
+  { kind: 'is-away-with-a-backlog' },
+  { kind: 'has-slow-links' },
+  { kind: 'disk-stalls' },
+  { kind: 'is-slow' },
+  { kind: 'crashes-at-the-start' },
+  { kind: 'crashes-in-a-crowd' },
+  { kind: 'is-down+is-deployed' },
   { kind: 'loses-power' },
   { kind: 'is-away+crashes' },
   { kind: 'reconnects-twice' },
