@@ -22,6 +22,7 @@ export const delivers = (node: number, id: string) => report(node, 'delivered', 
 export const operation = (node: number, detail: object): Entry => ({ node, what: 'operation', detail });
 export const asked = (id: string) => operation(c1, { kind: 'broadcast', room: 'general', message: message(id) });
 export const outage = (node: number) => [operation(node, { kind: 'disconnect' }), operation(node, { kind: 'connect' })];
+export const leaves = (node: number) => operation(node, { kind: 'disconnect', isVoluntary: true });
 export const restart = (node: number): Entry[] => [
   { node, what: 'crash' },
   { node, what: 'boot' },

@@ -1,11 +1,13 @@
 /** Selects the events other than traffic: faults, errors and other output, requests of the workload, and reports. */
 import { groupBy, lastOf } from '../../base/lists.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
 import type { StackFrame } from '../../programs/machine/stack-frames.ts';
 import { broadcastOf, isFault, isPacketEntry, operationOf, sidesOf, type TraceEntry } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import { triggerOf } from '../graph/acts.ts';
 import { answerTo } from '../graph/connections.ts';
+import type { HopGraph } from '../graph/hop-graph.ts';
 import { endOfHoldUs } from '../graph/operations.ts';
 import { type OutputLine, outputOf } from '../graph/output.ts';
 import { stateDropsOf } from '../graph/states.ts';
@@ -75,15 +77,40 @@ export function holdsAndLeavesOf(scope: Scope): readonly Candidate[] {
   const sinceUs = graph.timeOf(path?.sentIndex ?? focusIndex);
   const isNear = ({ index }: Line) => nodes.includes(graph.at(index).node) && endOfHoldUs(graph, index) >= sinceUs;
   const holds = all.length <= maxRepeats ? all : aroundFocus(scope, all.filter(isNear));
-  const leaves = linesWhere(scope, (entry, index) => {
-    const isLeave = operationOf(entry)?.kind === 'disconnect' && !isFault(entry);
-    return isLeave && entry.node === target && index < graph.finalReadsIndex;
+  const leaves = leavesOf(graph, target).filter(({ index }) => index < Math.min(scope.endIndex, graph.finalReadsIndex));
+  const absences = aroundFocus(scope, leaves).map(({ index }) => lineOfLeave(graph, index));
+  return candidates(Tier.faultOrError, [...holds, ...absences]);
+}
+
+interface Leave {
+  readonly index: number;
+  readonly untilUs: number;
+}
+
+function leavesOf(graph: HopGraph, node: NodeId): readonly Leave[] {
+  return graph.indicesOf(node, 0, graph.entries.length).flatMap((index) => {
+    const entry = graph.at(index);
+    if (operationOf(entry)?.kind !== 'disconnect' || isFault(entry)) return [];
+    const returnIndex = endOfFault(graph, index);
+    return { index, untilUs: returnIndex === undefined ? Infinity : graph.timeOf(returnIndex) };
   });
-  const absences = aroundFocus(scope, leaves).map(({ index }) => ({
-    index,
-    text: describeFault(graph, index, []).text,
-  }));
-  return [...candidates(Tier.faultOrError, holds), ...candidates(Tier.message, absences)];
+}
+
+function lineOfLeave(graph: HopGraph, index: number): Line {
+  return { index, text: describeFault(graph, index, []).text };
+}
+
+/** A client that returns at once prints the errors of its old connections within this time. */
+const afterReturnUs = 1_000;
+
+/** Returns a function that finds the leave during which a client has printed a line. */
+function leaveFinderOf(graph: HopGraph): (line: OutputLine) => Leave | undefined {
+  const byNode = new Map<NodeId, readonly Leave[]>();
+  return ({ index }) => {
+    const { node, atUs } = graph.at(index);
+    const leave = getOrCreate(byNode, node, () => leavesOf(graph, node)).findLast((each) => each.index < index);
+    return leave !== undefined && atUs <= leave.untilUs + afterReturnUs ? leave : undefined;
+  };
 }
 
 function shapeOfExit(entry: TraceEntry): string {
@@ -100,7 +127,7 @@ const maxOutputLength = 130;
 
 /**
  * Each distinct error of the whole run, and the lines that the nodes on the paths did not print while the system
- * worked.
+ * worked. A client that leaves prints the errors of its closed connections, so such a line only appears with that leave.
  */
 export function printedLinesOf(scope: Scope): readonly Candidate[] {
   const { graph, target, nodes, followed, startIndex, endIndex } = scope;
@@ -111,12 +138,19 @@ export function printedLinesOf(scope: Scope): readonly Candidate[] {
   const isOnPath = ({ index }: OutputLine) => nodes.includes(graph.at(index).node);
   const isOfTarget = ({ index }: OutputLine) => graph.isAt(graph.at(index).node, target);
   const namesMessage = ({ text }: OutputLine) => graph.idsIn(text).some((id) => followed.includes(id));
-  const kinds = groupBy(output, kindOf).flatMap((alike) => groupBy(alike, variantOf).slice(0, maxVariants));
+  const leaveOf = leaveFinderOf(graph);
+  const isTelling = (line: OutputLine) => !leaveOf(line) || (isOfTarget(line) && line.index < endIndex);
+  const kinds = groupBy(output.filter(isTelling), (line) => `${kindOf(line)} ${leaveOf(line) !== undefined}`).flatMap(
+    (alike) => groupBy(alike, variantOf).slice(0, maxVariants),
+  );
   return kinds.flatMap((same) => {
     const [first] = same;
     const preferred = [namesMessage, isOfTarget, isOnPath].map((test) => same.filter(test));
     const line = nearestOf(scope, preferred.find(({ length }) => length > 0) ?? same);
     const lines = [lineOfOutput(scope, line, same)];
+    const leave = leaveOf(line);
+    if (leave !== undefined)
+      return line.isError ? { tier: Tier.near, lines: [lineOfLeave(graph, leave.index), ...lines] } : [];
     const isStartup = lastOf(same).index < workloadIndex;
     if (line.isError) return { tier: isStartup || first.index >= endIndex ? Tier.near : Tier.faultOrError, lines };
     if (namesMessage(line)) return { tier: Tier.message, lines };

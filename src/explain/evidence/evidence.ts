@@ -154,13 +154,9 @@ function raceStepsOf(scope: Scope, paths: Paths, race: Race): readonly RankedSte
     ({ kind, path }) => (kind === 'write' || kind === 'report') && followed.includes(path.id),
   );
   const violation = violatingIndex === undefined ? [] : [violationLine(scope, violatingIndex)];
-  // A client that leaves prints the errors of its closed connections.
-  const isOfAbsentClient = ({ index }: Line) =>
-    ['leave', 'rejoin'].includes(race.operations.at(index)?.kind ?? '') && graph.isOnlyClient(graph.at(index).node);
   const errors = [faultsOf, printedLinesOf]
     .flatMap((select) => select(scope))
-    .filter(({ lines }) => lines.some(({ index }) => index === violatingIndex || isDuringRace(scope, race, index)))
-    .map(({ tier, lines }) => ({ tier: lines.some(isOfAbsentClient) ? Tier.far : tier, lines }));
+    .filter(({ lines }) => lines.some(({ index }) => index === violatingIndex || isDuringRace(scope, race, index)));
   const lastIndex = Math.min(race.releaseIndex, violatingIndex ?? graph.entries.length - 1);
   const steps = rankedSteps({ ...scope, focusIndex: race.holdIndex, shown: new Set([lastIndex]) }, [
     { tier: Tier.path, lines: [...violation, ...alterationLines(scope, paths)] },

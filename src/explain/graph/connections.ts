@@ -1,7 +1,7 @@
 /** The TCP connections of a trace: their requests with the answers, and their ends. */
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { isPacketEntry } from '../../simulator/index.ts';
+import { isPacketEntry, operationOf } from '../../simulator/index.ts';
 import { isTcpPacket } from '../../simulator/network/tcp-packet.ts';
 import { commandsOf, promptUs } from '../trace/transfer-text.ts';
 import type { Transfer } from '../trace/transfers.ts';
@@ -109,7 +109,7 @@ function hasWholeResponse(graph: HopGraph, connection: Connection): boolean {
 export interface ConnectionEnd {
   /** The first close, error, reset or crash at either side. */
   readonly index: number;
-  /** Whether the acceptor's side is gone, and the opener runs on without having received a FIN or a RST. */
+  /** Whether the acceptor's side is gone, and the opener runs on without a FIN, a RST, or a reset by its own kernel. */
   readonly isUnseen: boolean;
 }
 
@@ -132,5 +132,14 @@ export function endOf(graph: HopGraph, connection: Connection, endIndex: number)
   if (index === endIndex) return undefined;
   const isNotice = (each: number) => graph.at(each).what === 'receive' && graph.isAt(graph.at(each).node, opener);
   const isLongAfter = graph.timeOf(endIndex - 1) - graph.timeOf(index) > promptUs;
-  return { index, isUnseen: ownEnd === endIndex && !indices.some(isNotice) && isLongAfter };
+  const isUnseen = ownEnd === endIndex && !indices.some(isNotice) && isLongAfter;
+  return { index, isUnseen: isUnseen && !hasGoneOffline(graph, connection, endIndex) };
+}
+
+/** A machine that goes offline resets its connections, but the trace has the error only if the program asks for it. */
+function hasGoneOffline(graph: HopGraph, { opener, openIndex }: Connection, endIndex: number): boolean {
+  return graph.indicesOf(opener, openIndex, endIndex).some((index) => {
+    const operation = operationOf(graph.at(index));
+    return operation?.kind === 'disconnect' && !operation.isSilent;
+  });
 }

@@ -86,7 +86,7 @@ export function nounOfFault(entry: TraceEntry): string | undefined {
 function nameOfFault(graph: HopGraph, index: number): string {
   const entry = graph.at(index);
   const operation = operationOf(entry);
-  if (operation?.kind === 'disconnect')
+  if (operation?.kind === 'disconnect' && !operation.isVoluntary)
     return `${graph.nameOf(entry.node)} goes offline${operation.isSilent ? ' (its packets vanish)' : ''}`;
   if (entry.what === 'reset')
     return `${graph.nameOf(entry.node)} has its connection to ${graph.nameOf(entry.detail.peer)} reset`;

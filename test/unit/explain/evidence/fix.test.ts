@@ -12,6 +12,7 @@ import {
   disk,
   first,
   idle,
+  leaves,
   losesWrite,
   passed,
   powerCycle,
@@ -107,6 +108,7 @@ describe('a connection whose end one side never saw', () => {
   it.each<[string, Steps]>([
     ['a FIN has arrived', [fin, sent('c1-2'), idle]],
     ['the client has closed the connection', [first.call(c2, 'close'), sent('c1-2'), idle]],
+    ['the client has left', [leaves(c2), sent('c1-2'), idle]],
     ['the client has crashed', [restart(c2), sent('c1-2'), idle]],
     ['the client has sent a heartbeat', [first.write(c2, 'ping'), sent('c1-2'), idle]],
     ['the server has not read the message', [asked('c1-2'), idle]],

@@ -8,6 +8,8 @@ import {
   db,
   delivers,
   first,
+  leaves,
+  operation,
   passed,
   prints,
   restart,
@@ -68,6 +70,17 @@ it('each distinct error is shown once, with its count and the other nodes that p
     expect.stringContaining('error: one'),
     expect.stringContaining('error: two'),
   ]);
+});
+
+it('the error of a client that has left is shown only for the target, and with that leave', () => {
+  const absence = (node: number) => [
+    leaves(node),
+    prints('receive failed: aborted\n', node),
+    operation(node, { kind: 'connect' }),
+  ];
+  const facts = factsAfter([passed('c1-1'), absence(c3), absence(c2), uploaded('c1-2')], missed);
+  expect(facts).toMatch(/^c2 leaves \(goes offline\), until .*\nc2 prints: receive failed: aborted$/m);
+  expect(facts).not.toContain('c3');
 });
 
 it('errors of one shape stay apart if their codes differ', () => {
