@@ -25,6 +25,8 @@ export const raceSchema = mapping({
   offline: z.boolean(),
   /** The size of the sample of steps. */
   sample: count(0, 1_000),
+  /** Whether the locks of a server's threads are steps too. */
+  locks: z.boolean(),
   /** The steps at which the first operation is held. */
   steps: keyword(['sample', 'others', 'all']),
   /** If more than 0, the first operation is a join that has missed so many messages. It is held at all its steps. */

@@ -7,6 +7,7 @@
  * | `connection` | data, a FIN or a reset arrives | that direction of that connection |
  * | `disk` | a disk operation completes | its completion |
  * | `thread` | a Linux thread ends a system call, between a request that it has read since the arming and its answer | that thread, there and after each further call until it answers |
+ * | `lock` | such a thread has run an atomic instruction, while a hold waits for one | that thread, like `thread` |
  * | `thread-pool` | Node starts work on another thread | its result |
  * | `timer` | a timer wakes a process that has set it since the arming | that wake-up; any other event still runs the timer |
  */
@@ -24,6 +25,8 @@ export interface ProgramStep {
   readonly cause: number;
   /** Only for a `connection`. */
   readonly arrival?: { readonly from: NodeId; readonly connection: string; readonly packet: AnyPacket };
+  /** Only for a `lock`: the instructions that a hold must watch to get there. */
+  readonly instructionCount?: number;
 }
 
 export interface HoldRequest {
@@ -42,6 +45,7 @@ interface ArmedHold extends HoldRequest {
   readonly armedEvent: number;
   readonly untilUs: number;
   count: number;
+  instructionCount: number;
 }
 
 export type StepListener = (step: ProgramStep) => void;
@@ -49,11 +53,19 @@ export type StepListener = (step: ProgramStep) => void;
 /** A program notices only these segments. */
 const segmentsOfSteps: readonly string[] = ['data', 'fin', 'rst'];
 
+/**
+ * A lock that is free makes no system call, so only single steps show it. Each takes about 40 µs of CPU time, and a hold
+ * is disarmed after this many. Go's `net/http` needs 29,000 for a small request.
+ */
+const maxInstructions = 32_768;
+
 export class Holds {
   /** False until a hold is armed or a listener is added, which saves the other runs all calls. */
   isUsed = false;
   /** When the latest hold ends. */
   endUs = 0;
+  /** The nodes that can take a step of the kind `lock`. */
+  readonly nodesWithLocks = new Set<NodeId>();
   readonly #queue: EventQueue;
   readonly #log: EventLog;
   readonly #listeners = new Set<StepListener>();
@@ -71,7 +83,7 @@ export class Holds {
   arm(request: HoldRequest): void {
     this.isUsed = true;
     const untilUs = this.#queue.nowUs + request.withinUs;
-    this.#armed = [...this.#armed, { ...request, armedEvent: this.#log.event, untilUs, count: 0 }];
+    this.#armed = [...this.#armed, { ...request, armedEvent: this.#log.event, untilUs, count: 0, instructionCount: 0 }];
   }
 
   /** No further step is held. The holds that have begun still last their time. */
@@ -109,12 +121,21 @@ export class Holds {
     return heldUs;
   }
 
+  /** Whether a hold waits for a lock of the request that this event has read. If so, counts one instruction. */
+  watchInstruction(node: NodeId, cause: number): boolean {
+    if (this.#armed.length === 0) return false;
+    const watching = this.#holdsFor({ kind: 'lock', node, cause });
+    for (const hold of watching) hold.instructionCount++;
+    return watching.length > 0;
+  }
+
   /** Returns for how many microseconds the step is held; mostly 0. */
   onStep(step: ProgramStep): number {
     if (!this.isUsed) return 0;
-    for (const listener of this.#listeners) listener(step);
     const { nowUs } = this.#queue;
-    const matching = this.#armed.filter((hold) => nowUs <= hold.untilUs && matches(hold, step));
+    const matching = this.#holdsFor(step);
+    const instructionCount = step.kind === 'lock' ? matching[0]?.instructionCount : undefined;
+    for (const listener of this.#listeners) listener(instructionCount ? { instructionCount, ...step } : step);
     for (const hold of matching) hold.count++;
     const hold = matching.find(({ count, nth }) => count >= nth);
     if (hold === undefined) return 0;
@@ -122,6 +143,12 @@ export class Holds {
     // A step may be taken inside a handler, where no other event can begin.
     this.#queue.schedule(nowUs, () => this.#begin(hold, step));
     return hold.forUs;
+  }
+
+  #holdsFor(step: ProgramStep): readonly ArmedHold[] {
+    const { nowUs } = this.#queue;
+    const isWaiting = (hold: ArmedHold) => nowUs <= hold.untilUs && hold.instructionCount < maxInstructions;
+    return this.#armed.filter((hold) => isWaiting(hold) && matches(hold, step));
   }
 
   #begin({ forUs, onHeld }: ArmedHold, { kind, node, cause, arrival }: ProgramStep): void {
@@ -144,5 +171,5 @@ function matches(hold: ArmedHold, step: ProgramStep): boolean {
 
 /** Whether the step may belong to an operation that began after this event. An older timer or request does not. */
 export function isStepSince(event: number, { kind, cause }: ProgramStep): boolean {
-  return (kind !== 'timer' && kind !== 'thread') || cause > event;
+  return !['timer', 'thread', 'lock'].includes(kind) || cause > event;
 }

@@ -43,7 +43,7 @@ export function raceOf({ graph, finding, followed, target }: Scope): Race | unde
     for (const holdIndex of holds.toReversed()) {
       const held = operations.at(holdIndex);
       if (held === undefined) continue;
-      const releaseIndex = graph.endOfTime(endOfHoldUs(graph, holdIndex) - 1);
+      const releaseIndex = releaseIndexOf(graph, operations, holdIndex);
       const running = graph.entries.slice(holdIndex, releaseIndex).map((_, nth) => operations.at(holdIndex + nth));
       const others = running.filter((each) => each !== undefined).filter((each) => each !== held);
       const other = others.find(isTied) ?? (isTied(held) ? others[0] : undefined);
@@ -51,6 +51,15 @@ export function raceOf({ graph, finding, followed, target }: Scope): Race | unde
     }
   }
   return undefined;
+}
+
+/** A thread is only slow until it writes, and any event runs a timer that is due. So these holds may end early. */
+function releaseIndexOf(graph: HopGraph, operations: Operations, holdIndex: number): number {
+  const { name = '', node } = graph.at(holdIndex);
+  const endIndex = graph.endOfTime(endOfHoldUs(graph, holdIndex) - 1);
+  if (!['thread', 'lock', 'timer'].includes(name)) return endIndex;
+  const goesOn = (index: number) => graph.writtenAt(index) && operations.at(index) === operations.at(holdIndex);
+  return graph.indicesOf(node, holdIndex, endIndex).find(goesOn) ?? endIndex;
 }
 
 const words: Readonly<Record<ClientOperation['kind'], { readonly noun: string; readonly verb: string }>> = {

@@ -135,7 +135,7 @@ function describePacketStep({ what, detail }: EntryOf<PacketStep>, node: string,
 
 function describeRequest(operation: Operation): string {
   const isLeave = operation.kind === 'disconnect' && operation.isVoluntary;
-  return isLeave ? 'goes offline' : `is asked to ${describeOperation(operation)}`;
+  return isLeave ? 'leaves (goes offline)' : `is asked to ${describeOperation(operation)}`;
 }
 
 function describeCrash({ name, interruption }: EntryOf<'crash'>): string {
@@ -355,12 +355,14 @@ function describeInterruption(interruption: Interruption | undefined): string {
 }
 
 function describeHold({ node, name, detail }: EntryOf<'hold'>, nameOf: (node: NodeId) => string): string {
-  const steps = {
-    connection: `one connection from ${nameOf(detail.from ?? node)} to ${nameOf(node)}`,
-    disk: `a disk call of ${nameOf(node)}`,
-    thread: `a thread of ${nameOf(node)}`,
-    'thread-pool': `a task in the thread pool of ${nameOf(node)}`,
-    timer: `a timer of ${nameOf(node)}`,
+  const length = formatDuration(detail.forUs);
+  const sentences = {
+    connection: `one connection from ${nameOf(detail.from ?? node)} to ${nameOf(node)} is held for ${length}`,
+    disk: `a disk call of ${nameOf(node)} is held for ${length}`,
+    thread: `a thread of ${nameOf(node)} is held after a system call, for up to ${length}`,
+    lock: `a thread of ${nameOf(node)} is held after an atomic instruction, for up to ${length}`,
+    'thread-pool': `a task in the thread pool of ${nameOf(node)} is held for ${length}`,
+    timer: `a timer of ${nameOf(node)} is held for up to ${length}`,
   };
-  return `${steps[name]} is held for ${formatDuration(detail.forUs)}`;
+  return sentences[name];
 }

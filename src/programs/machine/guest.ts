@@ -26,7 +26,7 @@ export interface MachineCalls extends SystemCalls {
   readonly counters: InterfaceCounters;
   readonly link: LinkCalls;
   readonly preemption: PreemptionCalls;
-  readonly steps: Pick<MachineHost, 'takeStep' | 'event'>;
+  readonly steps: Pick<MachineHost, 'takeStep' | 'offerLocks' | 'watchInstruction' | 'event'>;
   /** The simulated time at which the machine was powered on. */
   readonly bootUs: number;
 }

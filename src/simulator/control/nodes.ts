@@ -139,6 +139,8 @@ export class NodeControl {
       passCrashPoint: (effect: EffectKind) => this.#runner.crashPoints.pass(node, effect),
       takeStep: (kind: StepKind, cause = this.#log.event) =>
         this.#services.holds.onStep({ kind, node: node.id, cause }),
+      offerLocks: () => void this.#services.holds.nodesWithLocks.add(node.id),
+      watchInstruction: (cause: number) => this.#services.holds.watchInstruction(node.id, cause),
       observerOf: (id: NodeId) => this.#observerOf(this.#node(id)),
       schedule: (task: ProcessTask) => runQueue.add(task),
       nowUs: () => this.#services.queue.nowUs,

@@ -58,6 +58,10 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
    * microseconds a hold delays the step, which is mostly 0.
    */
   takeStep(kind: StepKind, cause?: number): number;
+  /** Says that the process has threads whose locks a hold can wait for. */
+  offerLocks(): void;
+  /** Whether a hold waits for a lock of the request that the event `cause` has read. Call it before each instruction. */
+  watchInstruction(cause: number): boolean;
   /** Like `observe`, for any user of the process. */
   observerOf(user: NodeId): Observer;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */

@@ -10,7 +10,7 @@ const all = Array.from({ length: 40 }, (_, index): ListedStep => {
 
 function heldBy(steps: RacePlan['steps']): readonly number[] {
   const send = { kind: 'send', client: 'c1', room: 'general' } as const;
-  const plan = { first: send, second: send, sender: 'c1', offline: false, backlog: 0, sample: 4, steps };
+  const plan = { first: send, second: send, sender: 'c1', offline: false, backlog: 0, sample: 4, locks: false, steps };
   return stepsToHold(all, plan).map(({ nth }) => nth);
 }
 

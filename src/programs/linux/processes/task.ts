@@ -99,7 +99,7 @@ export class Task {
 
   #runToStop(): void {
     const { thread } = this;
-    const { hooks, preemptions, yields, runnable } = this.#context;
+    const { hooks, preemptions, requests, yields, runnable } = this.#context;
     hooks.onReturnToUserMode(thread, this.#isRestartable);
     this.#isRestartable = false;
     if (thread.process.isStopped || thread.process.isDying) return;
@@ -107,6 +107,7 @@ export class Task {
     busyWaits.onResume();
     const stop =
       yields.removePauses(thread) ??
+      requests.stepToLock(thread) ??
       preemptions.attempt(thread, busyWaits, ++this.#runsSinceWait, runnable.size > 1) ??
       busyWaits.run();
     busyWaits.onStop();

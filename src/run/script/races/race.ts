@@ -4,9 +4,9 @@
  * round holds one of them. The test only issues operations and holds: the checker alone gives the verdict.
  */
 import { completeAction } from '../../../scenario/faults/action.ts';
-import { maxHoldUs } from '../../../scenario/faults/kinds/hold.ts';
+import { maxHoldUs, maxStepNumber } from '../../../scenario/faults/kinds/hold.ts';
 import type { RaceOperation, RacePlan } from '../../../scenario/race.ts';
-import { isStepSince, type ProgramStep } from '../../../simulator/index.ts';
+import { isStepSince, type ProgramStep, type SimNode } from '../../../simulator/index.ts';
 import type { Steps } from '../../steps.ts';
 import type { ScriptContext } from '../context.ts';
 import { RaceClients } from './race-clients.ts';
@@ -67,7 +67,7 @@ export class Race {
   }
 
   #onStep(step: ProgramStep): void {
-    if (step.kind !== 'timer' && step.kind !== 'thread') this.#lastStepUs = this.#nowUs;
+    if (!['timer', 'thread', 'lock'].includes(step.kind)) this.#lastStepUs = this.#nowUs;
     if (step.arrival !== undefined) this.#clients.onArrivalFrom(step.arrival.from);
     if (this.#listing !== undefined && isStepSince(this.#listing.event, step)) this.#listing.steps.push(step);
   }
@@ -92,6 +92,7 @@ export class Race {
     const { simulator, scenario } = this.#context;
     const { first, second } = this.#plan;
     yield* this.#prepare(1);
+    yield* this.#watchLocks();
     const steps: ProgramStep[] = [];
     this.#listing = { event: simulator.events, steps };
     const messageId = yield* this.#runAlone(first);
@@ -102,11 +103,23 @@ export class Race {
     return listSteps(steps, { client: this.#clients.nodeOf(first.client), messageId, isQueue }, simulator);
   }
 
+  /** Locks are steps only while a hold waits for one, so this hold waits for a step that never comes. */
+  *#watchLocks(): Steps {
+    const { nodesWithLocks } = this.#context.simulator.holds;
+    const nodes = this.#servers.filter(({ id }) => nodesWithLocks.has(id)).map(({ name }) => name);
+    if (!this.#plan.locks || nodes.length === 0) return;
+    this.#arm({ kind: 'lock', nodes, nth: maxStepNumber });
+    yield 1;
+  }
+
+  get #servers(): readonly SimNode[] {
+    return this.#context.simulator.participants.filter(({ spec }) => spec.role !== 'client');
+  }
+
   /** A backlog is expensive, so a single join is held at one step after the other. */
   *#joinWithBacklog(): Steps {
     const { first, second, backlog } = this.#plan;
-    const servers = this.#context.simulator.participants.filter(({ spec }) => spec.role !== 'client');
-    const nextStep = { kind: 'connection', nodes: servers.map(({ name }) => name), nth: 1 } as const;
+    const nextStep = { kind: 'connection', nodes: this.#servers.map(({ name }) => name), nth: 1 } as const;
     yield* this.#runAlone(second);
     yield* this.#prepare(backlog);
     let withinUs = this.#arm(nextStep);
@@ -162,7 +175,8 @@ export class Race {
   /** The hold outlasts the second operation, unless that is blocked. Returns for how long the hold waits for its step. */
   #arm({ kind, nodes, nth }: Pick<ListedStep, 'kind' | 'nodes' | 'nth'>): number {
     // A thread spreads its hold over many delays.
-    const forUs = kind === 'thread' ? maxHoldUs : Math.min(maxHoldUs, Math.max(minHoldUs, 2 * this.#longestUs));
+    const isOfThread = kind === 'thread' || kind === 'lock';
+    const forUs = isOfThread ? maxHoldUs : Math.min(maxHoldUs, Math.max(minHoldUs, 2 * this.#longestUs));
     const within = minHoldUs + 3 * this.#longestUs;
     this.#context.nemesis.injectNow(
       completeAction({ verb: 'hold', target: nodes, 'waits-for': kind, step: nth, within, forUs }),

@@ -16,10 +16,15 @@ export interface ListedStep {
    * of a thread, only the first after such a request counts, because a held thread stays slow at the later ones.
    */
   readonly isWrite: boolean;
+  readonly instructionCount?: number | undefined;
 }
 
 /** A thread may make hundreds of calls for one request, so only this many steps of threads are held. */
 const maxThreadSteps = { writes: 3, others: 8 };
+
+/** A round at a lock counts as one more for each `instructionsPerRound` before it. All take at most a minute of CPU time. */
+const maxLockRounds = 320;
+const instructionsPerRound = 4_096;
 
 interface ListedOperation {
   readonly client: NodeId;
@@ -38,13 +43,13 @@ export function listSteps(
   const unanswered = new Set<string>();
   /** The nodes at which the message has arrived, and no thread has taken a step since. */
   const reached = new Set<NodeId>();
-  return steps.flatMap(({ kind, node, arrival }) => {
+  return steps.flatMap(({ kind, node, arrival, instructionCount }) => {
     const nodes = nodesLike(simulator.node(node), operation, simulator).map(({ name }) => name);
     if (nodes.length === 0) return [];
     const nth = (counts.get(`${kind} ${nodes}`) ?? 0) + 1;
     counts.set(`${kind} ${nodes}`, nth);
     if (kind === 'thread') return { kind, nodes, nth, isWrite: reached.delete(node) };
-    if (arrival === undefined) return { kind, nodes, nth, isWrite: kind === 'disk' };
+    if (arrival === undefined) return { kind, nodes, nth, isWrite: kind === 'disk', instructionCount };
     const isAnswer = unanswered.delete(`${arrival.connection} ${node}`);
     const hasMessage = messageId !== undefined && textOf(arrival.packet).includes(messageId);
     if (hasMessage) unanswered.add(`${arrival.connection} ${arrival.from}`);
@@ -74,7 +79,7 @@ function textOf(packet: object): string {
  */
 export function stepsToHold(all: readonly ListedStep[], { sample, steps }: RacePlan): readonly ListedStep[] {
   const ofThreads = all.filter(({ kind }) => kind === 'thread');
-  const rest = all.filter(({ kind }) => kind !== 'thread');
+  const rest = all.filter(({ kind }) => kind !== 'thread' && kind !== 'lock');
   const writes = sampleOf(rest.filter(isWrite), sample);
   const sampled = [
     ...writes,
@@ -86,8 +91,17 @@ export function stepsToHold(all: readonly ListedStep[], { sample, steps }: RaceP
   ];
   const isLeft = (step: ListedStep) => !sampled.includes(step);
   const others = [...rest.filter(isLeft), ...sampleOf(ofThreads.filter(isLeft), maxThreadSteps.others)];
-  if (steps === 'all') return [...sampled, ...others];
-  return steps === 'sample' ? sampled : others;
+  if (steps === 'sample') return sampled;
+  return [...(steps === 'all' ? sampled : []), ...others, ...locksToHold(all)];
+}
+
+/** The last lock comes first, because the early ones mostly belong to the runtime and to the parser of the request. */
+function locksToHold(all: readonly ListedStep[]): readonly ListedStep[] {
+  const locks = all.filter(({ kind }) => kind === 'lock');
+  if (locks.length === 0) return [];
+  const instructions = locks.reduce((sum, { instructionCount = 0 }) => sum + instructionCount, 0);
+  const roundsPerLock = 1 + instructions / locks.length / instructionsPerRound;
+  return sampleOf(locks, Math.round(maxLockRounds / roundsPerLock)).toReversed();
 }
 
 function isWrite(step: ListedStep): boolean {

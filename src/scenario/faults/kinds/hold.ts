@@ -7,6 +7,8 @@ import { defineFault } from '../define.ts';
 /** A longer delay is no longer one that a healthy machine has. */
 export const maxHoldUs = 1_000_000;
 
+export const maxStepNumber = 1_000_000;
+
 export const hold = defineFault({
   verb: 'hold',
   summary: 'One step of a program is delayed, while all else goes on. That is no fault, and excuses no loss.',
@@ -19,7 +21,7 @@ export const hold = defineFault({
     'waits-for': keyword(stepKinds)
       .prefault('connection')
       .describe(`The kind of step: ${stepKinds.join(', ')}.`),
-    step: count(1, 1_000_000)
+    step: count(1, maxStepNumber)
       .prefault(1)
       .describe('Which step of that kind is held, counted over all nodes of the target.'),
     within: quantity(duration).prefault('10s').describe('Nothing is held if the step has not come within this time.'),

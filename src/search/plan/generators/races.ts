@@ -114,10 +114,16 @@ function allVariants(system: System): readonly RaceVariant[] {
   return [...pairs.flatMap((pair) => variantsOf(system, pair)), ...inTwoRooms(system)];
 }
 
+/** Locks need single steps, so only two pairs hold them, and only after the smoke tests. */
+function holdsLocks(system: System, { label }: RaceVariant): boolean {
+  const variants = (['send', 'join'] as const).flatMap((first) => variantsOf(system, [first, 'send', ['near']]));
+  return variants.some((variant) => variant.label === label);
+}
+
 function writeRace(
   { script, system }: Context,
   { first, second }: RaceVariant,
-  shape: Pick<RacePlan, 'steps' | 'backlog'>,
+  shape: Pick<RacePlan, 'steps' | 'backlog' | 'locks'>,
 ): void {
   const joiners = [first, second].filter(({ kind }) => kind === 'join').map(({ client }) => client);
   const senders = system.allSendersIn(first.room).map(({ client }) => client);
@@ -138,20 +144,21 @@ export const races = [
     name: 'races',
     seededBug: 'a message is lost between reading the history and subscribing',
     variants: allVariants,
-    write: (context, variant) => writeRace(context, variant, { steps: 'sample', backlog: 0 }),
+    write: (context, variant) => writeRace(context, variant, { steps: 'sample', backlog: 0, locks: false }),
   }),
 
   defineTraffic({
     name: 'races-with-a-backlog',
     seededBug: 'a long catch-up fetches a further page, and misses the messages of that time',
     variants: (system) => variantsOf(system, ['join', 'send', ['near']]),
-    write: (context, variant) => writeRace(context, variant, { steps: 'all', backlog }),
+    write: (context, variant) => writeRace(context, variant, { steps: 'all', backlog, locks: false }),
   }),
 
   defineTraffic({
     name: 'races-at-other-steps',
     seededBug: 'a join makes dozens of queries, and a message is lost during one of them',
     variants: allVariants,
-    write: (context, variant) => writeRace(context, variant, { steps: 'others', backlog: 0 }),
+    write: (context, variant) =>
+      writeRace(context, variant, { steps: 'others', backlog: 0, locks: holdsLocks(context.system, variant) }),
   }),
 ] as const;
