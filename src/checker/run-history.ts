@@ -208,6 +208,9 @@ export class RunHistory implements Property {
         this.add({ type, node, change, message, content: operation.kind === 'edit' ? operation.text : undefined });
         break;
       }
+      case 'connect':
+        if (operation.isFresh) this.add({ type: 'restarted', node, isDurable: false });
+        break;
       case 'join':
         this.#requestMembership(node, operation);
         break;

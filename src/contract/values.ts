@@ -82,7 +82,8 @@ export type Operation =
   /** With `isRemoval`, the client does not leave by itself: another client kicks it, with the same `request` id. */
   | { readonly kind: 'leave'; readonly room: RoomId; readonly request: MessageId; readonly isRemoval?: true }
   | ChangeOperation
-  | { readonly kind: 'connect' }
+  /** With `isFresh`, the client has forgotten its cursors, and reads the history again. Only programs get this. */
+  | { readonly kind: 'connect'; readonly isFresh?: true }
   /**
    * With `isSilent`, the machine loses every packet, and the process is not notified. With `isVoluntary`, the user
    * closes the client, which is no fault. Only programs get these two.

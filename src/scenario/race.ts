@@ -5,16 +5,21 @@ import { nodeName } from './values/targets.ts';
 
 /**
  * - `join`: the client comes online, and catches up. `leave`: it goes offline. It stays a member either way.
+ * - `fresh-join`: a join without a cursor, as after a new installation. A server often has other code for it.
  * - `rejoin`: it leaves and joins at once, which also makes it retry an open send.
  * - `edit` and `delete`: of its own latest message. `read`: of the history.
  */
-const kinds = ['send', 'join', 'leave', 'rejoin', 'edit', 'delete', 'read'] as const;
+const kinds = ['send', 'join', 'fresh-join', 'leave', 'rejoin', 'edit', 'delete', 'read'] as const;
 
 export type RaceOperationKind = (typeof kinds)[number];
 
 const operationSchema = mapping({ kind: keyword(kinds), client: nodeName(), room: z.string() });
 
 export type RaceOperation = Readonly<z.output<typeof operationSchema>>;
+
+export function isJoin({ kind }: RaceOperation): boolean {
+  return kind === 'join' || kind === 'fresh-join';
+}
 
 export const raceSchema = mapping({
   first: operationSchema,

@@ -94,7 +94,7 @@ const recordedSchema: z.ZodType<Operation> = z
     z.strictObject({ kind: z.literal('edit'), ...request, messageId: z.string(), text: z.string() }),
     z.strictObject({ kind: z.literal('delete'), ...request, messageId: z.string() }),
     z.strictObject({ kind: z.literal('kick'), ...request, member: z.string() }),
-    z.strictObject({ kind: z.literal('connect') }),
+    z.strictObject({ kind: z.literal('connect'), isFresh: z.literal(true).exactOptional() }),
     z.strictObject({
       kind: z.literal('disconnect'),
       isSilent: z.literal(true).exactOptional(),

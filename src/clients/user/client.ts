@@ -175,6 +175,10 @@ export class Client<Connection, Cursor> {
         this.#held = isOn ? [] : undefined;
         this.#wake();
       });
+      listen(this.#channel, 'forget', () => {
+        this.#cursors.clear();
+        this.#endOnRequest();
+      });
     }
     this.#on('join', ({ room }) => {
       this.#rooms.add(room);

@@ -79,7 +79,11 @@ export function holdsAndLeavesOf(scope: Scope): readonly Candidate[] {
   const holds = all.length <= maxRepeats ? all : aroundFocus(scope, all.filter(isNear));
   const leaves = leavesOf(graph, target).filter(({ index }) => index < Math.min(scope.endIndex, graph.finalReadsIndex));
   const absences = aroundFocus(scope, leaves).map(({ index }) => lineOfLeave(graph, index));
-  return candidates(Tier.faultOrError, [...holds, ...absences]);
+  const freshJoins = linesWhere(scope, (entry) => {
+    const operation = operationOf(entry);
+    return entry.node === target && operation?.kind === 'connect' && operation.isFresh === true;
+  });
+  return candidates(Tier.faultOrError, [...holds, ...absences, ...aroundFocus(scope, freshJoins)]);
 }
 
 interface Leave {

@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../contract/index.ts';
 import type { RaceHeading, RankedStep } from '../../run/evidence.ts';
-import type { SourceLine } from '../../simulator/index.ts';
+import { operationOf, type SourceLine } from '../../simulator/index.ts';
 import type { HopGraph } from '../graph/hop-graph.ts';
 import { type ClientOperation, endOfHoldUs, heldWriteOf, Operations } from '../graph/operations.ts';
 import type { Transfer } from '../trace/transfers.ts';
@@ -77,7 +77,9 @@ export function headingOf(graph: HopGraph, race: Race): RaceHeading {
   const columns = race.pair.map((operation) => {
     const { kind, client, messageId } = operation;
     const server = serverOf(graph, race, operation);
-    const action = [graph.nameOf(client), words[kind].verb, messageId].filter(Boolean).join(' ');
+    const request = operationOf(graph.at(operation.index));
+    const manner = request?.kind === 'connect' && request.isFresh && 'without a cursor';
+    const action = [graph.nameOf(client), words[kind].verb, messageId, manner].filter(Boolean).join(' ');
     return server === undefined ? action : `${action}, on ${graph.nameOf(server)}`;
   });
   const pair =

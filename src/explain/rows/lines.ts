@@ -44,6 +44,7 @@ export function describeEntry(graph: HopGraph, index: number, followed: readonly
   const route = `${actor} → ${graph.nameOf(entry.other)}`;
   const written = graph.writtenAt(index);
   const broadcast = broadcastOf(entry);
+  const operation = operationOf(entry);
   if (written !== undefined) return { actor: route, text: describeWrites(graph, [written], followed) };
   if (entry.what === 'disk') return { actor, text: describeDiskCall(graph, entry, followed) };
   if (entry.what === 'lost') return { actor: route, text: `${nameOfPacket(entry.detail)}, ${lossPhrases[entry.name]}` };
@@ -52,7 +53,8 @@ export function describeEntry(graph: HopGraph, index: number, followed: readonly
     return { actor: route, text: `${nameOfPacket(entry.detail)}, duplicated with a delay` };
   if (isFault(entry) || entry.what === 'exit-reason') return describeFault(graph, index, followed);
   if (entry.what === 'hold') return { actor: '', text: describeEvent(entry, graph.nameOf) };
-  if (operationOf(entry)?.kind === 'connect') return { actor, text: 'comes online' };
+  if (operation?.kind === 'connect')
+    return { actor, text: `comes online${operation.isFresh ? ' without a cursor' : ''}` };
   if (entry.what === 'state') return { actor, text: describeState(graph, index, followed) };
   if (broadcast !== undefined)
     return { actor, text: `is asked to send ${broadcast.message.id}${describeUnusual(broadcast)}` };

@@ -276,6 +276,8 @@ export function describeOperation(operation: Operation): string {
       return `remove ${operation.member} from ${operation.room} (${operation.request})`;
     case 'read':
       return `read ${operation.room} from position ${operation.from}`;
+    case 'connect':
+      return operation.isFresh ? 'connect without a cursor' : 'connect';
     case 'command':
       return `do ${describePacket({ ...operation.arguments, kind: operation.name })}`;
     default:

@@ -241,7 +241,7 @@ export class ProgramMachine implements Machine<Packet> {
   perform(operation: Operation, user = this.#host.id): void {
     this.#options.preemptionBudget.onOperation(this.#host.nowUs());
     if (operation.kind === 'disconnect') this.#disconnect(user, operation.isSilent === true);
-    else if (operation.kind === 'connect') this.#connect(user);
+    else if (operation.kind === 'connect') this.#connect(user, operation.isFresh === true);
     else if (operation.kind === 'command') this.#command(user, operation);
     else this.#users.request(user, operation);
   }
@@ -287,7 +287,8 @@ export class ProgramMachine implements Machine<Packet> {
     if (!isSilent) this.#users.request(user, { kind: 'disconnect' });
   }
 
-  #connect(user: NodeId): void {
+  #connect(user: NodeId, isFresh: boolean): void {
+    if (isFresh) this.#users.forgetCursors(user);
     const link = this.#disconnections.get(user);
     if (link === undefined) return;
     this.#disconnections.delete(user);

@@ -40,6 +40,8 @@ type Action =
       | { readonly kind: 'kick'; readonly name: string }
     ))
   | { readonly kind: 'connect' | 'disconnect' }
+  /** The client drops its cursors and its connection. */
+  | { readonly kind: 'forget' }
   | { readonly kind: 'screen'; readonly action: 'capture'; readonly wanted: readonly WantedMessage[] }
   | { readonly kind: 'screen'; readonly action: 'start-trace' | 'end-trace' }
   /** The fault `slow-handler` begins or ends. */

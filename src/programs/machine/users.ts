@@ -92,6 +92,10 @@ export class Users {
     if (request !== undefined) user.requests.add(request);
   }
 
+  forgetCursors(id: NodeId): void {
+    this.#byId.get(id)?.requests.add({ kind: 'forget' });
+  }
+
   holdMessages(isOn: boolean): void {
     for (const { requests } of this.#byId.values()) requests.add({ kind: 'hold', isOn });
   }

@@ -88,6 +88,7 @@ export function measureProfile(first: RunDetails, further: readonly RunDetails[]
     maxBytes: deliveredBytes,
     keepsRoomsApart: false,
     survivesReconnects: scenario.tests.slice(first.passedTestCount).every(({ name }) => kindOf(name) !== idleReconnect),
+    replaysHistory: replaysHistory(nodesOf(first), itemAt(runs, 0).trace),
     eventCostUs,
     silentSecondCostUs: costOfSilenceUs(tracesIn(largeMessages.name)[0] ?? messages, nodes, eventCostUs),
     events: {
@@ -382,4 +383,18 @@ function roundestOf(durationsUs: readonly number[]): readonly number[] {
   const digits = (us: number) => String(us).replace(/0+$/, '').length;
   const round = [...new Set(durationsUs)].filter((us) => us > 0 && us % 50_000 === 0);
   return round.sort((a, b) => digits(a) - digits(b) || b - a).slice(0, maxTimers);
+}
+
+/** A client that forgets its cursors must still get each message. That is only fair if a fresh client gets them too. */
+function replaysHistory(nodes: readonly RunNode[], trace: Trace): boolean {
+  const reports = trace.filter((entry) => entry.what === 'observe');
+  const hasReads = nodes.some(({ program }) => program?.handledRequests.has('read'));
+  if (hasReads || reports.some(({ name }) => name === 'listed')) return false;
+  const keyOf = (node: number, id: string) => `${nodes.find((each) => each.id === node)?.program?.name} ${id}`;
+  const read = new Set(
+    reports.flatMap(({ name, node, detail }) =>
+      name === 'readReturned' ? detail[2].map(({ id }) => keyOf(node, id)) : [],
+    ),
+  );
+  return reports.every(({ name, node, detail }) => name !== 'delivered' || read.has(keyOf(node, detail[2].id)));
 }

@@ -81,6 +81,8 @@ export interface Profile {
   readonly keepsRoomsApart: boolean;
   /** Whether the first run has passed its tests of a reconnect. */
   readonly survivesReconnects: boolean;
+  /** Whether a fresh client of each program has delivered the whole history in the first run, message by message. */
+  readonly replaysHistory: boolean;
   /**
    * The estimated CPU time of one simulator event, including its system calls. It is computed from counts rather than
    * measured with a clock, so it is deterministic.
@@ -121,6 +123,7 @@ export function guessProfile(
     maxBytes: smallBytes,
     keepsRoomsApart: false,
     survivesReconnects: true,
+    replaysHistory: false,
     eventCostUs: 400,
     silentSecondCostUs: 4_000,
     events: { message: 30, restart: 500, idleSecond: 10 },

@@ -21,7 +21,7 @@ function chatWith(server: string, keys = 'chaos: [disconnects]') {
   server: { run: ./server.mjs }
   client: { run: ${resolve('scenarios/clients/sse.mjs')}, role: client, count: 2, after: [server] }
 topology: { rooms: [general] }
-guarantees: { persisted: false }
+guarantees: { persisted: false, history: all }
 heal: { within: 10s }
 ${keys}
 `,
@@ -41,6 +41,17 @@ it('a race is a finding without a fault, which shrinks to one hold and replays',
   const shrunk = JSON.parse(readFileSync(join(folder, file), 'utf8')).case;
   expect(shrunk.faults).toMatchObject([{ hold: ['server'], 'waits-for': 'thread-pool' }]);
   expect((await run('replay', file)).out).toContain('reproduced');
+});
+
+it('a race that needs a client without a cursor is found by a fresh join', async () => {
+  const { run } = chatWith(
+    racy.replace(
+      wait,
+      `    const session = Number(request.headers['last-event-id']) ? response : await newSessionId();\n`,
+    ),
+  );
+  const { out } = await run('explore', '--test', 'races/fresh-join-c1/send-c2', '-w', '0', '--no-shrink');
+  expect(out).toMatch(/c1 joins without a cursor, on server +c2 sends/);
 });
 
 it('a correct server passes each pair', async () => {

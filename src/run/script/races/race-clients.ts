@@ -1,7 +1,7 @@
 /** Performs the operations of a race test, and says when the online clients have got all that is due to them. */
 import { defined } from '../../../base/assert.ts';
 import type { MessageRecord } from '../../../checker/index.ts';
-import type { MessageId, NodeId, RoomId } from '../../../contract/index.ts';
+import type { MessageId, NodeId, Operation, RoomId } from '../../../contract/index.ts';
 import type { PlannedOperation } from '../../../scenario/index.ts';
 import type { RaceOperation } from '../../../scenario/race.ts';
 import { isUnsubscribed } from '../../recovery/probes.ts';
@@ -61,6 +61,7 @@ export class RaceClients {
     if (kind === 'send') return this.#send(client, room);
     if (kind === 'leave' || kind === 'rejoin') this.leave(node);
     if (kind === 'join' || kind === 'rejoin') this.#join(node);
+    if (kind === 'fresh-join') this.#join(node, { kind: 'connect', isFresh: true });
     if (kind === 'read') return this.#request(client, { kind, room, from: 1, limit: readLimit });
     if (kind === 'edit' || kind === 'delete') this.#changedRooms.add(room);
     if (kind === 'edit') return this.#request(client, { kind, name: client, text: 'edited' });
@@ -83,9 +84,9 @@ export class RaceClients {
     for (const node of [...this.#offline]) this.#join(node);
   }
 
-  #join(node: NodeId): void {
+  #join(node: NodeId, operation: Operation = { kind: 'connect' }): void {
     if (!this.#offline.delete(node)) return;
-    this.#context.perform(node, { kind: 'connect' });
+    this.#context.perform(node, operation);
     if (this.receives(node)) this.#connecting.add(node);
   }
 

@@ -5,7 +5,7 @@
  */
 import { completeAction } from '../../../scenario/faults/action.ts';
 import { maxHoldUs, maxStepNumber } from '../../../scenario/faults/kinds/hold.ts';
-import type { RaceOperation, RacePlan } from '../../../scenario/race.ts';
+import { isJoin, type RaceOperation, type RacePlan } from '../../../scenario/race.ts';
 import { isStepSince, type ProgramStep, type SimNode } from '../../../simulator/index.ts';
 import type { Steps } from '../../steps.ts';
 import type { ScriptContext } from '../context.ts';
@@ -146,7 +146,7 @@ export class Race {
     for (const { kind, client, room } of operations)
       if (kind === 'edit' || kind === 'delete') yield* this.#runAlone({ kind: 'send', client, room });
     if (!offline) return;
-    const joins = operations.filter(({ kind }) => kind === 'join');
+    const joins = operations.filter(isJoin);
     for (const { client } of joins) if (client !== sender) clients.leave(clients.nodeOf(client));
     if (joins.length > 0) {
       for (let count = 0; count < missedCount; count++) this.#begin({ kind: 'send', client: sender, room: first.room });

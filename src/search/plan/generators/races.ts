@@ -4,7 +4,7 @@
  */
 
 import { healthySkewUs } from '../../../scenario/fault-classes.ts';
-import type { RaceOperation, RaceOperationKind, RacePlan } from '../../../scenario/race.ts';
+import { isJoin, type RaceOperation, type RaceOperationKind, type RacePlan } from '../../../scenario/race.ts';
 import { type Context, defineTraffic } from './define.ts';
 import type { System } from './system.ts';
 
@@ -17,6 +17,7 @@ type Pair = readonly [first: RaceOperationKind, second: RaceOperationKind, partn
 const pairs: readonly Pair[] = [
   ['send', 'send', ['near', 'far']],
   ['join', 'send', ['near', 'far']],
+  ['fresh-join', 'send', ['near']],
   ['send', 'rejoin', ['same']],
   ['send', 'join', ['near', 'far']],
   ['join', 'rejoin', ['same']],
@@ -67,6 +68,10 @@ function canPerform(system: System, { kind, client, room }: RaceOperation): bool
   const node = system.node(client);
   if (node === undefined) return false;
   if (kind === 'join' || kind === 'leave') return mayGoOffline(system) && node.hasDelivered;
+  if (kind === 'fresh-join')
+    return (
+      mayGoOffline(system) && node.hasDelivered && node.requests.includes('forget') && system.profile.replaysHistory
+    );
   if (kind === 'rejoin') return mayGoOffline(system);
   const sends = system.allSendersIn(room).some((sender) => sender.client === client);
   if (kind === 'send') return sends;
@@ -125,7 +130,7 @@ function writeRace(
   { first, second }: RaceVariant,
   shape: Pick<RacePlan, 'steps' | 'backlog' | 'locks'>,
 ): void {
-  const joiners = [first, second].filter(({ kind }) => kind === 'join').map(({ client }) => client);
+  const joiners = [first, second].filter(isJoin).map(({ client }) => client);
   const senders = system.allSendersIn(first.room).map(({ client }) => client);
   const sender = senders.find((client) => !joiners.includes(client)) ?? senders[0] ?? first.client;
   script.world = { skewUs: system.allows('clocks') ? healthySkewUs : 0 };
