@@ -77,7 +77,7 @@ export function holdsAndLeavesOf(scope: Scope): readonly Candidate[] {
   const sinceUs = graph.timeOf(path?.sentIndex ?? focusIndex);
   const isNear = ({ index }: Line) => nodes.includes(graph.at(index).node) && endOfHoldUs(graph, index) >= sinceUs;
   const holds = all.length <= maxRepeats ? all : aroundFocus(scope, all.filter(isNear));
-  const leaves = leavesOf(graph, target).filter(({ index }) => index < Math.min(scope.endIndex, graph.finalReadsIndex));
+  const leaves = leavesOf(scope, target).filter(({ index }) => index < Math.min(scope.endIndex, graph.finalReadsIndex));
   const absences = aroundFocus(scope, leaves).map(({ index }) => lineOfLeave(graph, index));
   const freshJoins = linesWhere(scope, (entry) => {
     const operation = operationOf(entry);
@@ -91,10 +91,11 @@ interface Leave {
   readonly untilUs: number;
 }
 
-function leavesOf(graph: HopGraph, node: NodeId): readonly Leave[] {
-  return graph.indicesOf(node, 0, graph.entries.length).flatMap((index) => {
+/** A disconnect after the finding counts too, because no row shows that fault. */
+function leavesOf({ graph, endIndex }: Scope, node: NodeId): readonly Leave[] {
+  return graph.indicesOf(node).flatMap((index) => {
     const entry = graph.at(index);
-    if (operationOf(entry)?.kind !== 'disconnect' || isFault(entry)) return [];
+    if (operationOf(entry)?.kind !== 'disconnect' || (isFault(entry) && index < endIndex)) return [];
     const returnIndex = endOfFault(graph, index);
     return { index, untilUs: returnIndex === undefined ? Infinity : graph.timeOf(returnIndex) };
   });
@@ -108,11 +109,11 @@ function lineOfLeave(graph: HopGraph, index: number): Line {
 const afterReturnUs = 1_000;
 
 /** Returns a function that finds the leave during which a client has printed a line. */
-function leaveFinderOf(graph: HopGraph): (line: OutputLine) => Leave | undefined {
+function leaveFinderOf(scope: Scope): (line: OutputLine) => Leave | undefined {
   const byNode = new Map<NodeId, readonly Leave[]>();
   return ({ index }) => {
-    const { node, atUs } = graph.at(index);
-    const leave = getOrCreate(byNode, node, () => leavesOf(graph, node)).findLast((each) => each.index < index);
+    const { node, atUs } = scope.graph.at(index);
+    const leave = getOrCreate(byNode, node, () => leavesOf(scope, node)).findLast((each) => each.index < index);
     return leave !== undefined && atUs <= leave.untilUs + afterReturnUs ? leave : undefined;
   };
 }
@@ -142,7 +143,7 @@ export function printedLinesOf(scope: Scope): readonly Candidate[] {
   const isOnPath = ({ index }: OutputLine) => nodes.includes(graph.at(index).node);
   const isOfTarget = ({ index }: OutputLine) => graph.isAt(graph.at(index).node, target);
   const namesMessage = ({ text }: OutputLine) => graph.idsIn(text).some((id) => followed.includes(id));
-  const leaveOf = leaveFinderOf(graph);
+  const leaveOf = leaveFinderOf(scope);
   const isTelling = (line: OutputLine) => !leaveOf(line) || (isOfTarget(line) && line.index < endIndex);
   const kinds = groupBy(output.filter(isTelling), (line) => `${kindOf(line)} ${leaveOf(line) !== undefined}`).flatMap(
     (alike) => groupBy(alike, variantOf).slice(0, maxVariants),

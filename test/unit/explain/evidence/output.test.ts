@@ -14,6 +14,7 @@ import {
   prints,
   restart,
   server,
+  start,
   text,
   uploaded,
 } from '../../../support/chat-trace.ts';
@@ -81,6 +82,13 @@ it('the error of a client that has left is shown only for the target, and with t
   const facts = factsAfter([passed('c1-1'), absence(c3), absence(c2), uploaded('c1-2')], missed);
   expect(facts).toMatch(/^c2 leaves \(goes offline\), until .*\nc2 prints: receive failed: aborted$/m);
   expect(facts).not.toContain('c3');
+});
+
+it('the error of a disconnect after the finding is not shown', () => {
+  const later = [operation(c2, { kind: 'disconnect' }), prints('receive failed: aborted\n', c2)];
+  const before = [passed('c1-1'), uploaded('c1-2'), passed('c1-3')];
+  const event = start.length + before.flat().length;
+  expect(factsAfter([...before, later], { ...missed, event, atUs: (event - 1) * 10_000 })).not.toContain('prints');
 });
 
 it('errors of one shape stay apart if their codes differ', () => {
