@@ -29,8 +29,8 @@ export function listTests(files: readonly string[], request: TestsRequest, termi
     throw InputError.of(given.join(' '), `has ${pluralize(scenarios.length, 'scenario')}`, 'give one file');
   const { prepared } = itemAt(scenarios, 0);
   const { name, seed } = prepared.scenario;
-  const onNotice = (text: string) => terminal.log(`${name}: ${text}`);
-  const plan = measurePlan(prepared, 'tutti list tests', { onNotice, onMilestone: firstRunReporter(onNotice) });
+  const onMilestone = firstRunReporter((text) => terminal.log(`${name}: ${text}`));
+  const plan = measurePlan(prepared, 'tutti list tests', { onMilestone });
   const selected = request.test && testsMeant(request.test, plan);
   if (request.json) terminal.print(jsonText(plan, selected));
   else if (selected === undefined) terminal.print(overviewText(plan, terminal));

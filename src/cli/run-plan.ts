@@ -1,12 +1,13 @@
-/** The runs that `tutti run` makes of each scenario: one for each seed or test. */
+/** The runs that `tutti run` makes of each scenario: one for each seed or test, or the short run. */
 
-import { SetupError } from '../run/index.ts';
+import { withInputErrors } from '../api/inputs.ts';
+import { SetupError, shortRunName } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { Case } from '../scenario/index.ts';
 import type { ExploredScenario, ExplorePlan } from '../search/explore.ts';
 import { variationCount } from '../search/failures/variations.ts';
 import type { PlannedRun } from '../search/job.ts';
-import { caseOfSeed, type ProfilingHooks, planOf, testsMeant } from '../search/load/generated.ts';
+import { caseOfSeed, chaosOf, type ProfilingHooks, planOf, testsMeant } from '../search/load/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../search/load/prepare.ts';
 import { type Plan as ChaosPlan, randomStage } from '../search/plan/index.ts';
 import { randomSearchOf } from '../search/random-search.ts';
@@ -38,6 +39,10 @@ export function planRuns({ regressions, scenarios: given }: ExplorePlan, options
 
 function runsOf(prepared: PreparedScenario, { seed: start, seeds: count, test }: RunSelection): readonly PlannedRun[] {
   const { scenario } = prepared;
+  if ((start ?? count ?? test) === undefined && leavesRunOpen(prepared)) {
+    const { seed } = scenario;
+    return [{ seed, planned: [shortRunName], case: withInputErrors(prepared, () => chaosOf(prepared).shortRun(seed)) }];
+  }
   const seedsOf = (length: string | undefined) => batchSeeds(scenario.seed, start, length);
   if (test === undefined) return seedsOf(count).map((seed) => ({ seed }));
   if (test.includes(randomStage))
@@ -48,6 +53,12 @@ function runsOf(prepared: PreparedScenario, { seed: start, seeds: count, test }:
     const plan = measurePlan(prepared, '--test');
     return testsMeant(test, plan).map((name) => ({ seed, planned: [name], case: plan.caseOf([name], seed) }));
   });
+}
+
+/** Whether the scenario has programs, and does not say what happens in a run. */
+function leavesRunOpen({ scenario, statedKeys }: PreparedScenario): boolean {
+  const hasSteps = scenario.operations.length > 0 || scenario.faults.length > 0;
+  return scenario.programs !== undefined && !hasSteps && !statedKeys.has('workload') && !statedKeys.has('seed');
 }
 
 /**

@@ -74,7 +74,6 @@ export class SearchOutput implements ReportRequest {
   async search(plan: ExplorePlan, options: ExplorationOptions): Promise<JudgedReport> {
     const listener: ExplorationOptions['listener'] = {
       ...options.listener,
-      onNotice: (text, { name }) => this.terminal.log(`${name}: ${text}`),
       onBaseSearched: (scenarios) => {
         this.announceWeakerClaims(scenarios);
         options.listener.onBaseSearched?.(scenarios);

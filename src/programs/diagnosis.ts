@@ -7,8 +7,9 @@ import type { NodeId, Violation } from '../contract/index.ts';
 import { allowedExitProperty, type ExitRule, type JudgedExits, type ProgramExit } from '../simulator/diagnosis.ts';
 import type { Diagnosis, NodeOutput, RealUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
 import { cpuClock } from '../simulator/sandbox/time-limit.ts';
+import { ProgramStarts } from './failed-start.ts';
 import type { Crash, Diagnostics } from './machine/diagnostics.ts';
-import { templateOf, withoutRoutine } from './routine-output.ts';
+import { withoutRoutine } from './routine-output.ts';
 
 export interface ProgramNode {
   readonly id: NodeId;
@@ -30,6 +31,7 @@ const maxNodesWithOutput = 4;
 
 export class ProgramDiagnosis implements Diagnosis {
   readonly systemCallCount: () => number;
+  readonly starts: ProgramStarts;
   /** The programs that can be a cause. A final reader starts too late for that, and may exit. */
   readonly #programs: readonly ProgramNode[];
   readonly #nodes: readonly ProgramNode[];
@@ -40,8 +42,6 @@ export class ProgramDiagnosis implements Diagnosis {
   /** Empty until the workload begins. */
   readonly #startupCrashCounts = new Map<NodeId, number>();
   readonly #startupOutput = new Map<NodeId, readonly string[]>();
-  /** The failures that `takeNotices` has returned, without their times and process ids. */
-  readonly #noticed = new Set<string>();
   readonly #startMs = cpuClock.read();
 
   /** `nodes` are in the order of their ids. */
@@ -49,6 +49,7 @@ export class ProgramDiagnosis implements Diagnosis {
     this.systemCallCount = systemCallCount;
     this.#nodes = nodes;
     this.#programs = nodes.filter(({ id, runsOn }) => runsOn === undefined && !finalReaders.includes(id));
+    this.starts = new ProgramStarts(this.#programs);
   }
 
   onWorkloadStart(): void {
@@ -126,11 +127,11 @@ export class ProgramDiagnosis implements Diagnosis {
 
   /** A single failure proves nothing: the service may still be starting. */
   findBrokenClient() {
-    for (const { name, status } of this.#programs) {
+    for (const { id, name, status } of this.#programs) {
       for (const [step, { count, reason }] of status.stepFailures) {
         if (count < 2 || this.#hasEverWorked(status.name, step)) continue;
-        const message = `${step} has never worked in the program ${status.name}: its last attempt in ${name} failed with "${reason}"`;
-        return { message, path: ['programs', status.name] };
+        const message = `${step} has never worked in the program ${status.name}: its last attempt in ${name} failed${reason && ` with "${reason}"`}`;
+        return { node: id, message };
       }
     }
     return undefined;
@@ -148,26 +149,6 @@ export class ProgramDiagnosis implements Diagnosis {
 
   #hasEverWorked(program: string, step: string): boolean {
     return this.#nodes.some(({ status }) => status.name === program && status.hasEverSucceededIn(step));
-  }
-
-  takeNotices(beforeEvent: number): readonly string[] {
-    const notices: string[] = [];
-    const add = ({ name }: Diagnostics, { event, error }: Crash, what: string) => {
-      if (event >= beforeEvent) return;
-      const key = `${name} ${templateOf(error)}`;
-      if (!this.#noticed.has(key)) notices.push(`${name} ${what}: ${error}`);
-      this.#noticed.add(key);
-    };
-    for (const { id, status } of this.#programs) {
-      const { crashes, finalExit, hasSucceeded, hasUsedNetwork } = status;
-      const exits = finalExit === undefined || hasSucceeded ? crashes : [...crashes, finalExit];
-      const startupCount = this.#startupCrashCounts.get(id) ?? exits.length;
-      for (const [index, exit] of exits.entries())
-        add(status, exit, index < startupCount || !hasUsedNetwork ? 'failed at its start' : 'failed without a fault');
-      for (const [step, failure] of status.persistentFailures)
-        if (!this.#hasEverWorked(status.name, step)) add(status, failure, `keeps failing to ${step}`);
-    }
-    return notices;
   }
 
   /** The exit status decides, and the output only explains. The machine itself reports a failure without a supervisor. */

@@ -156,7 +156,6 @@ function layoutOf(
     programs,
   );
   const dependencies = dependenciesOf(instances);
-  hosts.onRoute = (from, to) => dependencies.add(from, to);
   const usages = new Map(programs.map((program) => [program, new Usage()]));
   const finalReaders = instances.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id);
   const clientSetup = clientSetupOf(programs, placed, rooms);
@@ -173,6 +172,7 @@ function layoutOf(
       const { id, name, program } = instance;
       const check = readyCheckOf(program, name);
       const status = new Diagnostics(program.name, (port) => hosts.isListening(id, port), usages.get(program), check);
+      status.mayAwaitOthers = Object.keys(program.shared).length > 0;
       allDiagnostics.push(status);
       // A user with a machine of its own gets the disk of the first instance.
       const setup = setups.get(name) ?? setups.get(itemAt(program.nodes, 0));
@@ -181,6 +181,7 @@ function layoutOf(
       return [id, { status, users, spec: nodeOf(complete, status, instances, { ...shared, users, allDiagnostics }) }];
     }),
   );
+  watchHosts(hosts, dependencies, (id) => defined(machines.get(id), 'a machine').status);
   const machineOf = ({ id, runsOn = id }: Placed<Program>) => defined(machines.get(runsOn), 'the machine of a node');
   const sentTexts = new SentTexts();
   const nodes = placed.map((node) => {
@@ -217,6 +218,18 @@ function layoutOf(
     }),
     dependenciesOf: (server) => dependencies.of(server),
     diagnosis: new ProgramDiagnosis(nodes, finalReaders, () => shared.preemptionBudget.systemCallCount),
+  };
+}
+
+function watchHosts(hosts: Hosts, dependencies: Dependencies, statusOf: (node: NodeId) => Diagnostics): void {
+  hosts.onListen = (node) => {
+    statusOf(node).hasListened = true;
+  };
+  hosts.onRoute = (from, to, transport) => {
+    dependencies.add(from, to);
+    if (from === to) return;
+    statusOf(from).mayAwaitOthers = true;
+    statusOf(to).isSought ||= transport === 'tcp';
   };
 }
 

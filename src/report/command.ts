@@ -1,7 +1,7 @@
 /** Command lines that users can paste into a shell, such as the one that repeats a run. */
 
 import { isWindows, shellQuoted } from '../base/shell.ts';
-import type { RunIdentity } from '../run/index.ts';
+import { isShortRun, type RunIdentity } from '../run/index.ts';
 import type { RunSource } from '../search/failures/failure.ts';
 import type { Suite } from '../search/report.ts';
 
@@ -33,6 +33,7 @@ export function isSeedNumber(seed: string): boolean {
  * each test separately.
  */
 export function repeatCall(file: string, { seed, planned = [] }: RunIdentity, options: OptionValues = {}): CommandCall {
+  if (isShortRun({ planned })) return { command: 'run', file, options };
   const command = planned.length <= 1 ? 'run' : 'explore';
   if (isSeedNumber(seed)) return { command, file, options: { test: planned, seed, ...options } };
   const sets = Array.isArray(options.set) ? options.set : [];

@@ -23,7 +23,7 @@ import { generatedLines } from './generated-text.ts';
 import { isAboutTime, latencyFacts } from './latency.ts';
 import { untestedModelLines } from './model-text.ts';
 import { inconclusiveTestFacts, planFacts } from './plan-facts.ts';
-import { lacksSmokeTests, nextStepOf, outcomeOf, searchVerdict } from './search-verdict.ts';
+import { hasOnlyShortRun, lacksSmokeTests, nextStepOf, outcomeOf, searchVerdict } from './search-verdict.ts';
 import { slowestRunLines, slownessLines } from './slowness.ts';
 import { type Fact, fact, type Summary } from './summary.ts';
 import { countsByClass, resultTable } from './table.ts';
@@ -105,6 +105,7 @@ function coverageFacts(scenarios: readonly JudgedScenario[], isVerbose: boolean)
     // Each scenario has its own figures, so many scenarios would fill the screen.
     ...(scenarios.length === 1 || isVerbose ? mergedFacts(scenarios, ({ counters }) => latencyFacts(counters)) : []),
     ...mergedFacts(scenarios, (scenario) => [
+      ...fact('Gaps', hasOnlyShortRun(scenario) ? [shortRunText(scenario)] : [], 'warning'),
       ...gapFacts(scenario.counters),
       // A written scenario chooses its own faults.
       ...fact('Gaps', scenario.smokeRuns === null ? [] : untestedModelLines(scenario.counters), 'warning'),
@@ -115,6 +116,10 @@ function coverageFacts(scenarios: readonly JudgedScenario[], isVerbose: boolean)
       ...verboseFacts(sumOf(group)),
     ]),
   ];
+}
+
+function shortRunText({ counters: { broadcasts } }: JudgedScenario): string {
+  return `a short run checks only the setup: ${pluralize(broadcasts, 'message')}, one at a time`;
 }
 
 /** The latency and the load help to explain a late message or a stuck system. */

@@ -1,7 +1,7 @@
 /** The last parts of the summary of a search: its next step, and its verdict. */
 
 import { failsSearch } from '../judge/gate.ts';
-import { nameOfRun } from '../run/index.ts';
+import { isShortRun, nameOfRun } from '../run/index.ts';
 import { endedRunsOf, type JudgedReport, type JudgedScenario, joinedByPlace, unitOf } from '../search/verdicts.ts';
 import { type CommandCall, commandLine, isSeedNumber, scenarioOptionsOf } from './command.ts';
 import { isOpen, rerunCall, shownScenarios } from './entries.ts';
@@ -132,8 +132,19 @@ export function lacksSmokeTests(scenario: JudgedScenario, { isTimeLimited }: Jud
 export function nextStepOf(report: JudgedReport): string | undefined {
   const scenarios = shownScenarios(report);
   const ofDoubts = report.verdict === 'failed' ? [] : scenarios.flatMap((scenario) => doubtCalls(scenario, report));
-  const [call] = [...scenarios.flatMap(divergenceCalls), ...ofDoubts];
+  const searches = report.verdict === 'passed' ? scenarios.filter(hasOnlyShortRun).map(searchCall) : [];
+  const [call] = [...scenarios.flatMap(divergenceCalls), ...ofDoubts, ...searches];
   return call && commandLine(call);
+}
+
+export function hasOnlyShortRun({ counters: { firstRun } }: JudgedScenario): boolean {
+  return firstRun !== null && isShortRun(firstRun);
+}
+
+/** Without `chaos`, a search would inject no fault. */
+function searchCall({ suite }: JudgedScenario): CommandCall {
+  const set = suite.hasChaos ? suite.sets : [...suite.sets, 'chaos=everything'];
+  return { command: 'explore', file: suite.file, options: { ...scenarioOptionsOf(suite), set } };
 }
 
 /**

@@ -25,6 +25,7 @@ export {
   findRecorded,
   hasFinding,
   isAboutStuckRun,
+  isShortRun,
   labelOfRun,
   nameOfRun,
   type Percentiles,
@@ -34,10 +35,12 @@ export {
   type RunResult,
   type RunUsage,
   type Stuck,
+  shortRunName,
 } from './result.ts';
 export { type FinishedRun, run, runUnjudged, runWithDetails } from './run.ts';
 export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts';
 export { buildNodeLayout, SetupError } from './setup/layout.ts';
+export { ProgramSetupError } from './setup/program-setup-error.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { scenarioOfRun } from './setup/run-setup.ts';
 export { topologyOf } from './setup/simulator-config.ts';

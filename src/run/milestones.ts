@@ -11,10 +11,6 @@ export interface Milestone {
   readonly text: string;
 }
 
-interface ReachedMilestone extends Milestone {
-  readonly event: number;
-}
-
 /** Returns a callback that prints each kind of milestone only once, even if the run is restarted. */
 export function firstRunReporter(onLine: (text: string) => void): (milestone: Milestone) => void {
   const reported = new Set<Milestone['kind']>();
@@ -32,7 +28,7 @@ export class Milestones implements Property {
   readonly #simulator: Simulator;
   readonly #checker: Checker;
   readonly #reached = new Set<Milestone['kind']>();
-  readonly #unreported: ReachedMilestone[] = [];
+  readonly #unreported: Milestone[] = [];
 
   constructor(simulator: Simulator, checker: Checker) {
     this.#simulator = simulator;
@@ -40,7 +36,7 @@ export class Milestones implements Property {
   }
 
   /** The milestones since the last call, in order. */
-  take(): readonly ReachedMilestone[] {
+  take(): readonly Milestone[] {
     return this.#unreported.splice(0);
   }
 
@@ -62,6 +58,6 @@ export class Milestones implements Property {
   #reach(milestone: Milestone): void {
     if (this.#reached.has(milestone.kind)) return;
     this.#reached.add(milestone.kind);
-    this.#unreported.push({ ...milestone, event: this.#simulator.events });
+    this.#unreported.push(milestone);
   }
 }

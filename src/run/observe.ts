@@ -52,7 +52,7 @@ export function withDescribingTrace(options: RunOptions, details: RunDetails, fo
 }
 
 function repeat(options: RunOptions, observers: ExecutionOptions): RunDetails {
-  const silent = { ...options, onNotice: undefined, onMilestone: undefined, mayBeCutOff: false };
+  const silent = { ...options, onMilestone: undefined, mayBeCutOff: false };
   return detailsOf(execute(silent, observers), observers);
 }
 

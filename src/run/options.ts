@@ -44,19 +44,16 @@ export interface RunOptions {
   readonly cutOffEvent?: number | undefined;
   /** Offers `Progress.cutOff`, because the caller can use the result of an unfinished run. */
   readonly mayBeCutOff?: boolean | undefined;
+  /**
+   * True for the first run of a command: if its programs do not start, that is an error in the setup. False if they have
+   * started in an earlier run: then even a client that never logs in is a finding.
+   */
+  readonly isFirstStart?: boolean | undefined;
   /** Receives every event. */
   readonly tracer?: Tracer | undefined;
   /** Called periodically during the run. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
-  /**
-   * Called immediately if a program fails, or a client keeps failing, before any fault was injected. Each text is
-   * passed only once.
-   */
-  readonly onNotice?: ((text: string) => void) | undefined;
-  /**
-   * Called when a run of real programs reaches a milestone, such as the first delivery. Calls of this and of `onNotice`
-   * are made in event order. If the run is restarted, its milestones are reported again.
-   */
+  /** Called when a run of real programs reaches a milestone, such as the first delivery; again after a restart. */
   readonly onMilestone?: ((milestone: Milestone) => void) | undefined;
   /** If false, the checker stores each delivery separately. This does not change the result. */
   readonly compressesDeliveries?: boolean;

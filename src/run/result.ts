@@ -307,6 +307,13 @@ export interface RunResult extends Judgement {
 
 export type RunIdentity = Pick<RunResult, 'seed'> & { readonly planned?: readonly string[] | undefined };
 
+/** The only test of the run with which `tutti run` checks a setup. No plan has it, so `--test` cannot select it. */
+export const shortRunName = 'short run';
+
+export function isShortRun({ planned = [] }: Pick<RunIdentity, 'planned'>): boolean {
+  return planned[0] === shortRunName;
+}
+
 /** Returns the run's seed, or the names of its planned tests: `7`, `crashes/db`, `hard-texts and 7 more`. */
 export function labelOfRun({ seed, planned: [first, ...others] = [] }: RunIdentity): string {
   if (first === undefined) return seed;

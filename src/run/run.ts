@@ -8,7 +8,7 @@ import { nameOfReceiver } from '../contract/guarantees.ts';
 import { changeKinds } from '../contract/index.ts';
 import { type Finding, judgeRun, type ReachedLimit } from '../judge/index.ts';
 import { classOfFault } from '../scenario/fault-catalogue.ts';
-import { clientNumber, formatDuration, startDateHint } from '../scenario/index.ts';
+import { clientNumber, formatDuration } from '../scenario/index.ts';
 import { locatedSteps } from '../scenario/steps.ts';
 import { describeFullMemory, type SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
@@ -24,6 +24,7 @@ import { recordedAttackOf } from './recorded-case.ts';
 import type { FinalReads, RunResult } from './result.ts';
 import { maskedResult, maskingErrors } from './secrets.ts';
 import { SetupError } from './setup/layout.ts';
+import { ProgramSetupError } from './setup/program-setup-error.ts';
 
 /**
  * Executes one run, from system and case to its verdict. Synchronous, and a pure function of the
@@ -34,7 +35,7 @@ import { SetupError } from './setup/layout.ts';
 export function run(options: RunOptions): RunResult {
   const execution = execute(options, { tracer: options.tracer });
   const result = resultOf(options, execution);
-  maskingErrors(execution.secrets, () => rejectMisuse(result, execution));
+  maskingErrors(execution.secrets, () => rejectMisuse(result, execution, options));
   return maskedResult(execution.secrets, result);
 }
 
@@ -55,7 +56,7 @@ export function runWithDetails(
   const allowedExits = allowedExitsOf(execution);
   const result = resultOf(options, execution);
   const { secrets } = execution;
-  if (executionOptions.rejectsMisuse) maskingErrors(secrets, () => rejectMisuse(result, execution));
+  if (executionOptions.rejectsMisuse) maskingErrors(secrets, () => rejectMisuse(result, execution, options));
   // Only a failure file needs the attack, which costs 4% of a short run.
   const attack = result.findings.length + allowedExits.length > 0 ? recordedAttackOf(execution) : undefined;
   const details = { ...detailsOf(execution, executionOptions), attack };
@@ -119,7 +120,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     ...(found.uncheckedDurability > 0 && { uncheckedDurability: found.uncheckedDurability }),
     ...(phases.saturatedGroups.length > 0 && { saturatedGroups: phases.saturatedGroups }),
     backlogs: phases.backlogs,
-    ...diagnosisOf(execution, findings, judgement.verdict === 'passed' && findings.length === 0),
+    ...diagnosisOf(execution, judgement.verdict === 'passed' && findings.length === 0),
     failedChecks,
     digest: simulator.digest.hex(),
     events: simulator.events,
@@ -171,20 +172,11 @@ function unmetOf(execution: Execution, gaps: Pick<RunCounts, 'isSilent' | 'isPer
   });
 }
 
-/** Whether a program has ended or has not become ready, before any delivery and without a fault in the workload. */
-function hasFailedStart({ scenario, simulator, checker, phases }: Execution, findings: readonly Finding[]): boolean {
-  const followsFault = phases.stage === 'workload' && Number.isFinite(simulator.counters.firstFaultEvent);
-  if (scenario.programs === undefined || followsFault || checker.messages.deliveryCount > 0) return false;
-  const isDown = ['crash-loop', 'exited', 'not-ready'].includes(phases.stuck?.details.cause ?? '');
-  return isDown || findings.some(({ check }) => check === 'threw');
-}
-
-function diagnosisOf(execution: Execution, findings: readonly Finding[], isFlawless: boolean) {
+function diagnosisOf(execution: Execution, isFlawless: boolean) {
   const { diagnosis, scenario, nemesis, simulator } = execution;
   const { warnings: ofPrograms, crashes, uncheckedEntries } = diagnosis.remarks();
   const warnings = [
     ...ofPrograms,
-    ...(hasFailedStart(execution, findings) ? [startDateHint(scenario.startDateUs)] : []),
     ...skippedFaultWarnings(scenario, nemesis),
     ...smallClusterWarnings(scenario, simulator.participants),
   ];
@@ -208,11 +200,11 @@ function withMissedBy(violation: Finding, { scenario, simulator }: Execution): F
  * @throws SetupError if the scenario or its programs misuse tutti's API. A misuse after a fault or another violation
  * stays a violation instead, because a bug in the system may have caused it.
  */
-function rejectMisuse(result: RunResult, execution: Execution): void {
+function rejectMisuse(result: RunResult, execution: Execution, options: RunOptions): void {
   const { findings } = result;
   const { simulator, scenario, diagnosis } = execution;
   rejectTabsWithoutPage(execution);
-  rejectBrokenClient(result, execution);
+  rejectBrokenClient(result, execution, options);
   const violation = findings.find(({ property }) => property === 'contract');
   const node = violation?.check === 'misused' ? simulator.nodes[violation.nodes[0] ?? 0] : undefined;
   if (violation === undefined || node === undefined) return;
@@ -246,7 +238,8 @@ function rejectTabsWithoutPage({ scenario, simulator, nemesis }: Execution): voi
  * Treats a client that has never worked as a setup error, unless a fault, a crash or an unready server may be the
  * cause.
  */
-function rejectBrokenClient({ verdict, findings, questions, stuck, crashes }: RunResult, execution: Execution): void {
+function rejectBrokenClient(result: RunResult, execution: Execution, { isFirstStart }: RunOptions): void {
+  const { verdict, findings, questions, stuck, crashes } = result;
   const hasOtherCause =
     Number.isFinite(execution.simulator.counters.firstFaultEvent) ||
     execution.end === 'resources' ||
@@ -260,11 +253,8 @@ function rejectBrokenClient({ verdict, findings, questions, stuck, crashes }: Ru
   const isFlawless = verdict === 'passed' && findings.length === 0;
   const mistake = isFlawless || hasArrived || hasOtherCause ? undefined : execution.diagnosis.findBrokenClient();
   if (mistake === undefined) return;
-  const remedy = 'The run had no fault, so check the client, and the address and credentials that it uses';
-  throw new SetupError(
-    `${mistake.message}. ${remedy} (${startDateHint(execution.scenario.startDateUs)})`,
-    mistake.path,
-  );
+  const hasLoggedIn = execution.simulator.node(mistake.node).spec.program?.hasLoggedIn;
+  if (hasLoggedIn || isFirstStart !== false) throw new ProgramSetupError(mistake, execution);
 }
 
 function latencyAndLoadOf({ latencies, loads, simulator }: Execution) {

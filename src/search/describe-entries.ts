@@ -1,6 +1,7 @@
 /** Makes the run that describes each entry of a search, and that checks its determinism. */
 
 import { groupBy, itemAt } from '../base/lists.ts';
+import { isShortRun } from '../run/index.ts';
 import { lastEventAround } from '../run/trace.ts';
 import { describeFailures } from './failures/describe.ts';
 import type { ExplainedFailure } from './failures/failure.ts';
@@ -18,12 +19,15 @@ const afterInterruptMs = 500;
 /** Entries that share a run, and whose findings fit into one trace. */
 type SharedRun = readonly [OpenEntry, ...OpenEntry[]];
 
-/** Reports list known, old and allowed entries in one line, so these need a run only if they have no evidence at all. */
+/**
+ * Reports list known, old and allowed entries in one line, and the short run has described its own entries. So these
+ * need a run only if they have no evidence at all.
+ */
 function runsToDescribe({ searches }: SeedLoop): readonly SharedRun[] {
   const entries = searches.flatMap(({ report }, suite) =>
     report.entries.flatMap((entry) => {
       const isListed = ['known', 'old', 'allowed'].includes(judgedEntryOf(entry, report).status);
-      return isListed && entry.report.evidence !== undefined ? [] : { suite, entry };
+      return (isListed || isShortRun(entry.run)) && entry.report.evidence !== undefined ? [] : { suite, entry };
     }),
   );
   return groupBy(entries, ({ suite, entry: { run, failure } }) => {

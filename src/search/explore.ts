@@ -65,8 +65,6 @@ export interface ExplorationOptions extends PoolOptions, SeedLoopOptions, JobOpt
   readonly shrinkRuns: number;
   /** Whether the report gets the hashes of the tested code, which a saved report needs. */
   readonly hashesCode?: boolean;
-  /** Set for the search of a base revision, which needs no descriptions and no determinism check. */
-  readonly onlyCounts?: boolean;
   readonly listener: SeedListener & ShrinkListener & PlanListener & GateListener;
 }
 
@@ -165,6 +163,7 @@ function suiteOf(prepared: PreparedScenario): Suite {
     protocolSpecifier: replacements.protocol ?? null,
     sets,
     seed: scenario.seed,
+    hasChaos: scenario.chaos !== undefined,
     expect: scenario.expect,
     known: scenario.known,
     sometimes: scenario.sometimes,

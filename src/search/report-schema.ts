@@ -86,6 +86,7 @@ const suiteSchema = z.object({
   protocolSpecifier: z.string().nullable(),
   sets: textsSchema,
   seed: z.string(),
+  hasChaos: z.boolean(),
   expect: z.union([
     z.object({ kind: z.literal('passed') }),
     z.object({ kind: z.literal('violated'), names: textsSchema }),

@@ -93,6 +93,7 @@ export interface Suite {
   readonly sets: readonly string[];
   /** The scenario's own seed. */
   readonly seed: string;
+  readonly hasChaos: boolean;
   readonly expect: Expectation;
   readonly known: readonly KnownFinding[];
   /** The coverage points that the scenario expects some seed to reach. */

@@ -27,11 +27,6 @@ const testsPerTimeout = 7;
 
 export interface SeedListener {
   onRunStart?(request: RunRequest, suite: Suite): void;
-  /**
-   * Called during a run with a notice for the user, e.g. that a program failed to start or a client keeps failing.
-   * Each distinct text is reported once.
-   */
-  onNotice?(text: string, suite: Suite): void;
   /** Called when the first run makes progress, such as its first delivery. */
   onMilestone?(text: string): void;
   /** Called even if the run has no result. */
@@ -54,6 +49,8 @@ export interface SeedLoopOptions {
   readonly stopOnFirst: boolean;
   /** Whether the report gets the counters over time. Only for a search with one run of each scenario. */
   readonly keepsSeries?: boolean;
+  /** Set for the search of a base revision, which needs no descriptions and no determinism check. */
+  readonly onlyCounts?: boolean;
   /** Once this deadline is interrupted, no more runs start. */
   readonly deadline: Deadline;
   readonly listener: SeedListener;
@@ -68,6 +65,10 @@ export interface SuiteSearch {
   readonly filesRead: Set<string>;
   /** The error of its earliest job. A suite with an error gets no more runs. */
   setupError?: { readonly jobIndex: number; readonly error: ScenarioError };
+  /** Only for programs: the first job of this command. Other jobs wait for it, because it may show an error in the setup. */
+  firstJob?: Promise<unknown>;
+  /** Whether a run has been sent to a worker. */
+  hasBegun?: boolean;
   /** The last run of its profiling job that has not failed. */
   profilingRun?: RepeatableRun | undefined;
 }
@@ -88,7 +89,6 @@ export class SeedLoop {
   longestRunMs = 0;
   readonly #pool: Pool;
   readonly #options: SeedLoopOptions;
-  readonly #notices = new Set<string>();
 
   constructor(searches: readonly SuiteSearch[], pool: Pool, options: SeedLoopOptions) {
     this.order = new JobOrder(searches.length, options.stopOnFirst);
@@ -124,8 +124,15 @@ export class SeedLoop {
     const search = itemAt(this.searches, job.suite);
     if (search.setupError !== undefined) return;
     const finished: RepeatableRun[] = [];
+    const runJob = () => job.run(this.#runnerOf(worker, job, finished));
     this.order.start(job);
-    await job.run(this.#runnerOf(worker, job, finished));
+    // The jobs of a plan already wait for its profile.
+    if (search.prepared.scenario.programs === undefined || search.hasPlan) await runJob();
+    else if (search.firstJob !== undefined) await search.firstJob.then(() => search.setupError ?? runJob());
+    else {
+      search.firstJob = runJob();
+      await search.firstJob;
+    }
     // A failed run has an entry, or is covered by one. The run that describes that entry is its check.
     const last = finished.findLast(({ hasFailed }) => !hasFailed);
     const { tests, selfCheckPpm } = this.#options;
@@ -187,14 +194,16 @@ export class SeedLoop {
       toolVersion,
       timeoutMs: this.timeoutMsOf(request),
       seen: entries.map(({ key, faults, waiver, run }) => ({ key, faults, waiver, run })),
+      // A base that does not start must not block the change that repairs it.
+      isFirstStart: search.hasBegun !== true && this.#options.onlyCounts !== true,
       reportsMilestones: isFirstScenario && request.beginsPlan === true,
       keepsSeries: this.#options.keepsSeries === true && !suite.isRegression,
       isLastIfFailed: stopOnFirst && job.isOwn && base === null,
     };
+    search.hasBegun = true;
     listener.onRunStart?.(request, suite);
     let found: RanReply | undefined;
     const reply = await this.#pool.run({ kind: 'run', ...task }, worker, (status) => {
-      if (status.kind === 'notice') this.#notify(status.text, suite);
       if (status.kind === 'milestone') listener.onMilestone?.(status.text);
       if (status.kind !== 'found') return;
       found = status.reply;
@@ -271,12 +280,6 @@ export class SeedLoop {
     const usualMs = itemAt(this.searches, suite).prepared.code.cost.timeoutMs;
     const factor = Math.max(1, Math.ceil(planned.length / testsPerTimeout));
     return this.#options.timeoutMs ?? (usualMs === undefined ? undefined : factor * usualMs);
-  }
-
-  #notify(text: string, suite: Suite): void {
-    const key = `${suite.file} ${text}`;
-    if (!this.#notices.has(key)) this.#options.listener.onNotice?.(text, suite);
-    this.#notices.add(key);
   }
 }
 

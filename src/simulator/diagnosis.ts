@@ -34,7 +34,30 @@ interface Mistake {
   readonly screenshot?: string | undefined;
 }
 
+/** A program that does not work in the user's setup. */
+export interface FailedProgram {
+  readonly node: NodeId;
+  readonly message: string;
+  /** The message says what to do, so it needs no further hints. */
+  readonly hasRemedy?: boolean;
+}
+
+/** Finds a program whose start has failed. Each method answers only if more time would not help. */
+export interface StartDiagnosis {
+  watchExits(listener: () => void): void;
+  /** After an exit. */
+  findFinalExit(hasWorkloadBegun: boolean): FailedProgram | undefined;
+  /** When the wait for logins has timed out. */
+  findFailedLogin(nowUs: number): FailedProgram | undefined;
+  /** At the end of the run. */
+  findNeverStarted(firstFaultEvent: number): FailedProgram | undefined;
+  /** Observations and remedies for the failure of this node. */
+  hintsFor(node: NodeId): readonly string[];
+}
+
 export interface Diagnosis {
+  /** Undefined for a protocol. */
+  readonly starts?: StartDiagnosis;
   onWorkloadStart(): void;
   /** Earlier exits are no part of a crash loop. */
   onProgress(): void;
@@ -52,11 +75,9 @@ export interface Diagnosis {
     isListedSender: boolean,
   ): Mistake | undefined;
   /** A client program with a step, such as `send`, that keeps failing and has never succeeded. */
-  findBrokenClient(): Mistake | undefined;
+  findBrokenClient(): FailedProgram | undefined;
   /** The names of the programs that have an instance whose start may have failed. */
   unstartedPrograms(): readonly string[];
-  /** The failures before this event that a user should see at once. Each is returned only once. */
-  takeNotices(beforeEvent: number): readonly string[];
   judgeExits(isAllowed: ExitRule): JudgedExits;
   remarks(): Remarks;
   usage(): RealUsage | undefined;
@@ -120,7 +141,6 @@ export const noDiagnosis: Diagnosis = {
   explainMisuse: () => undefined,
   findBrokenClient: () => undefined,
   unstartedPrograms: () => [],
-  takeNotices: () => [],
   judgeExits: () => ({ fatal: [], allowed: [] }),
   usage: () => undefined,
   systemCallCount: () => 0,

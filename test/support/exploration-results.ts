@@ -30,6 +30,7 @@ export function suiteWith(given: Partial<Suite> = {}): Suite {
     protocol: 'rooms',
     mutant: null,
     protocolSpecifier: null,
+    hasChaos: false,
     sets: [],
     isRegression: false,
     expect: { kind: 'passed' },

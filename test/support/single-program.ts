@@ -1,6 +1,6 @@
 /** Runs one program alone in the simulator, and collects its output. */
 import { join } from 'node:path';
-import { type RunOptions, type RunResult, runWithDetails } from '../../src/run/index.ts';
+import { type RunOptions, type RunResult, runWithDetails, SetupError } from '../../src/run/index.ts';
 import { caseOf } from '../../src/scenario/index.ts';
 import { prepare } from '../../src/search/load/prepare.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
@@ -28,7 +28,7 @@ export interface LoneRun {
   readonly runOptions: RunOptions;
 }
 
-export function runAlone(folder: string, file: string, options: LoneOptions = {}): LoneRun {
+export function runAlone(folder: string, file: string, options: LoneOptions = {}, printed: string[] = []): LoneRun {
   const { seed = 1, key = 'run', program, limits, faults, within = '120s' } = options;
   const text = JSON.stringify({
     summary: 'One program.',
@@ -41,7 +41,6 @@ export function runAlone(folder: string, file: string, options: LoneOptions = {}
   });
   const prepared = prepare({ file: join(folder, 'tutti.yaml'), text });
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
-  const printed: string[] = [];
   const record = (entry: TraceEntry) => {
     const output = outputOf(entry);
     if (output !== undefined) printed.push(output);
@@ -50,6 +49,21 @@ export function runAlone(folder: string, file: string, options: LoneOptions = {}
   const { result } = runWithDetails(runOptions, { tracer: { record }, rejectsMisuse: true });
   const ending = printed.at(-1)?.startsWith('ends with ') ? printed.pop() : undefined;
   return { lines: linesOf(printed.join('')), ending, result, runOptions };
+}
+
+/** Runs a program that makes a call that tutti refuses, and returns the message of that error in the setup. */
+export function runRefused(folder: string, file: string, options?: LoneOptions) {
+  const printed: string[] = [];
+  try {
+    runAlone(folder, file, options, printed);
+  } catch (error) {
+    if (!(error instanceof SetupError)) throw error;
+    return {
+      lines: linesOf(printed.filter((text) => !text.startsWith('ends with ')).join('')),
+      message: error.message,
+    };
+  }
+  throw new Error('tutti has refused nothing');
 }
 
 export function linesOf(output: string): string[] {

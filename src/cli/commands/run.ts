@@ -29,7 +29,10 @@ export const runCommand = defineCommand({
   arguments: [scenariosArgument],
   options: runOptions,
   example: 'tutti run tutti.yaml --protocol ./my-room.ts --seeds 100',
-  details: `To trace or draw one run, use tutti replay SCENARIO:SEED.
+  details: `For programs, it checks the setup in one short run: a few messages and a read of the history. That
+does not apply if the scenario has workload, operations or faults, or if you name a test or a seed.
+
+To trace or draw one run, use tutti replay SCENARIO:SEED.
 
 Exit codes (if several apply, the first of 130, 70, 2, 4, 1, 3, 0 is used):
   0    passed

@@ -6,7 +6,7 @@ import { changeKinds, type MessageId, type NodeId, type RoomId, type Violation }
 import { commandNameOf } from '../../scenario/command.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
 import type { ProgramStatus } from '../../simulator/index.ts';
-import type { Exit } from './guest.ts';
+import type { Exit, Refusal } from './guest.ts';
 import { LastWords, quotable } from './last-words.ts';
 import type { StackFrame } from './stack-frames.ts';
 import { Usage } from './usage.ts';
@@ -35,6 +35,12 @@ export interface Crash extends Pick<Violation, 'event' | 'atUs' | 'where'> {
 interface RestartedCrash extends Crash {
   /** SIGSEGV, or SIGABRT after a stop signal. */
   readonly isNeverAllowed: boolean;
+}
+
+/** Without a `port`, for a program that may listen on any. */
+export function describeClosedPort(port?: number): string {
+  const closed = port === undefined ? 'no port is' : `port ${port} is not`;
+  return `${closed} open to other machines (listening on localhost does not count)`;
 }
 
 export class Diagnostics implements ProgramStatus {
@@ -75,6 +81,12 @@ export class Diagnostics implements ProgramStatus {
   /** The exit after which no supervisor starts it again. */
   finalExit: Crash | undefined;
   hasUsedNetwork = false;
+  /** It has tried to reach another machine, or has a shared volume. */
+  mayAwaitOthers = false;
+  /** Another machine has tried to connect to it. */
+  isSought = false;
+  /** It has had a TCP port that is open to other machines. */
+  hasListened = false;
   /** Its latest process has ended with exit code 0, and no supervisor starts it again. */
   hasSucceeded = false;
   isRunning = false;
@@ -103,12 +115,15 @@ export class Diagnostics implements ProgramStatus {
   /** The URL or the command of `readyCheck` has succeeded for the current process. */
   hasPassedCheck = false;
   connections: () => readonly OpenConnection[] = () => [];
+  /** Called after each exit has been recorded. */
+  onExit: (() => void) | undefined;
   readonly #isListening: (port?: number) => boolean;
   readonly #failureStreaks = new Map<string, { count: number; readonly sinceUs: number }>();
   #checkFailure: string | undefined;
   #hasWarnedOfCrashLoop = false;
   readonly #lastWords = new LastWords();
   #lastWordsOfProcess = new LastWords();
+  readonly #refusalsOfProcess = new Map<string, Refusal>();
 
   constructor(name: string, isListening: (port?: number) => boolean, usage = new Usage(), readyCheck?: ReadyCheck) {
     this.readyCheck = readyCheck;
@@ -134,10 +149,7 @@ export class Diagnostics implements ProgramStatus {
 
   get whyUnready(): string {
     const check = this.readyCheck;
-    if (check === undefined || check.kind === 'port') {
-      const closed = check === undefined ? 'no port is' : `port ${check.port} is not`;
-      return `${closed} open to other machines (listening on localhost does not count)`;
-    }
+    if (check === undefined || check.kind === 'port') return describeClosedPort(check?.port);
     // Failure files store this text, and the arguments of a command may hold a password from a compose file.
     const subject = check.kind === 'url' ? check.url : `\`${commandNameOf(check.command)}\``;
     return `its check ${subject} ${this.#checkFailure ?? 'has not ended yet'}`;
@@ -163,12 +175,29 @@ export class Diagnostics implements ProgramStatus {
     this.isRunning = true;
     this.finalExit = undefined;
     this.#lastWordsOfProcess = new LastWords();
+    this.#refusalsOfProcess.clear();
     this.hasSucceeded = false;
+  }
+
+  refused(refusal: Refusal): void {
+    this.warnings.add(refusal.description);
+    this.#refusalsOfProcess.set(refusal.errorText, refusal);
+  }
+
+  /**
+   * The refusal that the error of this exit names. A program may catch a refusal, and then fail for another reason, so
+   * the time alone proves nothing.
+   */
+  refusalBehind({ code, error }: Exit, atUs: number): Refusal | undefined {
+    const words = this.#lastWordsOfProcess;
+    const printed = code === 0 ? undefined : (words.errorBefore(atUs) ?? words.lineBefore(atUs));
+    const text = error === undefined ? printed : (error.printed ?? error.message);
+    return [...this.#refusalsOfProcess.values()].find(({ errorText }) => text?.includes(errorText));
   }
 
   stepFailed(step: string, reason: string): void {
     this.failureCount++;
-    this.lastFailure = `${step} failed: ${quotable(reason)}`;
+    this.lastFailure = `${step} failed${reason && `: ${quotable(reason)}`}`;
     if (step.startsWith('command ')) {
       this.commandFailures.set(step, quotable(reason));
       this.failedCommandCount++;

@@ -51,6 +51,14 @@ export interface ThrownError {
   readonly isReported?: boolean;
 }
 
+/** Something that tutti does not simulate. The program gets an error, which it may catch. */
+export interface Refusal {
+  /** Follows the name of the program, and includes the remedy: `may not load …; add …`. */
+  readonly description: string;
+  /** A part of the error's message. It identifies the error even if the program wraps or prints it. */
+  readonly errorText: string;
+}
+
 export interface ProcessCalls {
   /** A random number in [0, 1), derived from the seed, `name` and the call count. Shrinking sets it to 0. */
   random(name: string): number;
@@ -70,9 +78,11 @@ export interface ProcessCalls {
   recordChildCrash(signal: string, isLoop: boolean): void;
   /** The program uses something that may differ between runs. Reports show each warning once. */
   warn(description: string): void;
+  /** Reports show the refusal as a warning. If the process ends over it, that is an error in the setup. */
+  recordRefusal(refusal: Refusal): void;
   /**
-   * Fails the run. The program has failed an assertion (`asserted`), used something that cannot be simulated
-   * (`banned`), or used `tutti/user` wrongly (`misused`).
+   * The program has failed an assertion (`asserted`), used something that cannot be simulated (`banned`), or used
+   * `tutti/user` wrongly (`misused`). `banned` is always an error in the setup.
    */
   reportViolation(kind: 'asserted' | 'banned' | 'misused', description: string, error: ThrownError): void;
   /** Ends the run without a finding: the program has reached one of tutti's limits, such as that of CPU time. */

@@ -140,7 +140,10 @@ export class ProgramMachine implements Machine<Packet> {
     this.#signals.clear();
     diagnostics.started();
     for (const user of this.#options.users.values()) user.started();
-    this.#process = new GuestProcess(host, guest, diagnostics, (exit) => this.#onExit(exit));
+    this.#process = new GuestProcess(host, guest, diagnostics, (exit) => {
+      this.#onExit(exit);
+      diagnostics.onExit?.();
+    });
     this.#process.notify({ type: 'start' });
     this.#startReadyChecks(this.#process);
   }
@@ -330,6 +333,7 @@ export class ProgramMachine implements Machine<Packet> {
       },
       recordChildCrash: (signal, isLoop) => diagnostics.childCrashed(signal, isLoop, this.#host.nowUs()),
       warn: (description) => void diagnostics.warnings.add(description),
+      recordRefusal: (refusal) => diagnostics.refused(refusal),
       reportViolation: (kind, description, error) =>
         recordContractViolation(kind, description, this.#withRealPaths(error)),
       endAtLimit: (description, stack = '') => {
@@ -392,6 +396,12 @@ export class ProgramMachine implements Machine<Packet> {
     diagnostics.exitOrigin = origin;
     const frame = where ?? this.#describeFrame(diagnostics.exitFrame);
     host.reportExitReason(`${diagnostics.exitReason}`, frame, exit.code === 0 ? undefined : origin);
+    const refusal = diagnostics.refusalBehind(exit, host.nowUs());
+    if (refusal !== undefined) {
+      const error = exit.error && this.#withRealPaths(exit.error);
+      recordContractViolation('banned', `ends because it ${refusal.description}`, error);
+      return;
+    }
     if (mayExit) {
       // The deliveries of a final reader are its read, so only one without any can begin again.
       const beginsAgain = restartUs !== undefined && diagnostics.deliveredIds.size === 0;

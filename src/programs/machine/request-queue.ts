@@ -9,7 +9,7 @@ import type { UserRequest } from './user-messages.ts';
 const requiredListeners = new Map([
   [
     'broadcast',
-    'cannot send messages; give defineClient a `send` and a `connect` that succeeds, ' +
+    'cannot send messages; give defineClient a `send`, ' +
       "or call user.on('broadcast', …), or list only the programs that send in `workload.senders`",
   ],
   [
@@ -83,6 +83,8 @@ export class RequestQueue {
 
   #requireListener(kind: string): void {
     if (this.#diagnostics.handledRequests.has(kind) || this.#held.length === 0) return;
+    // A client that fails to log in has had no chance to add a listener.
+    if (this.#listened.size === 0 && this.#diagnostics.stepFailures.size > 0) return;
     const description = defined(requiredListeners.get(kind), 'the description of a listener');
     const lastLine = this.#diagnostics.output.at(-1);
     if (this.#wasDisconnected || this.#host.hasFaultHappened()) this.#diagnostics.warnings.add(description);

@@ -3,8 +3,8 @@
  * and it waits until the servers have recovered from earlier faults. A failed setup is never reported as a finding.
  */
 import { formatDuration } from '../../scenario/index.ts';
-import { type ClientSetup, type Diagnosis, OutOfResources, type Simulator } from '../../simulator/index.ts';
-import { SetupError } from './layout.ts';
+import type { FailedProgram } from '../../simulator/diagnosis.ts';
+import { type ClientSetup, OutOfResources, type Simulator } from '../../simulator/index.ts';
 
 const pollIntervalUs = 10_000;
 
@@ -20,8 +20,12 @@ const limit = { baseUs: 60_000_000, perUserUs: 1_000_000 };
  */
 const afterFault = { waitUs: 10_000_000, retryUs: 2_000_000 };
 
-/** @throws SetupError from the simulator's loop if the setup fails in a run without a fault. */
-export function runClientSetup(simulator: Simulator, diagnosis: Diagnosis, setup: ClientSetup, done: () => void): void {
+/** `done` gets a failure if the setup fails in a run without a fault. */
+export function runClientSetup(
+  simulator: Simulator,
+  setup: ClientSetup,
+  done: (failure?: FailedProgram) => void,
+): void {
   const followsFault = () => Number.isFinite(simulator.counters.firstInjectedFaultEvent);
   const limitUs = limit.baseUs + limit.perUserUs * setup.names.length;
   const beginUs = simulator.nowUs + (followsFault() ? afterFault.waitUs : 0);
@@ -38,7 +42,8 @@ export function runClientSetup(simulator: Simulator, diagnosis: Diagnosis, setup
     const problem =
       state.name === 'failed' ? `failed: ${state.error}` : `has not ended within ${formatDuration(limitUs)}`;
     const text = `the setup of the program ${state.program} ${problem}`;
-    throw followsFault() ? errorAfterFault(text) : errorWithCause(text, state.program, simulator, diagnosis);
+    if (followsFault()) throw errorAfterFault(text);
+    done({ node: state.node, message: text });
   };
   const retry = () => (simulator.nowUs < beginUs + limitUs ? attempt() : poll());
   simulator.schedule(beginUs, attempt);
@@ -51,13 +56,4 @@ export function runClientSetup(simulator: Simulator, diagnosis: Diagnosis, setup
 function errorAfterFault(text: string): Error {
   const causes = 'The service has not recovered from the fault in its startup, or the setup cannot be repeated';
   return new OutOfResources(`${text}. ${causes}`);
-}
-
-/** The setup makes the first request of a run, so it meets most mistakes of a new scenario, such as a wrong host. */
-function errorWithCause(text: string, program: string, { participants }: Simulator, diagnosis: Diagnosis): Error {
-  const nodes = participants.filter(({ spec }) => spec.program?.name === program).map(({ id }) => id);
-  const { root, output } = diagnosis.explain({ cause: 'not-ready', nodes, reason: text });
-  const cause = root?.reason ?? 'If the service was still starting, give it a `ready` check, and name it in `after`';
-  const printed = output.flatMap(({ node, lines }) => lines.map((line) => `\n  ${node}: ${line}`));
-  return new SetupError(`${text}. ${cause}${printed.join('')}`, ['programs', program]);
 }

@@ -34,7 +34,7 @@ function uncheckedNodes({ participants }: Simulator): readonly SimNode[] {
 }
 
 /** Returns the clients that have not logged in yet, except those that have exited and will not restart. */
-function clientsLoggingIn({ participants }: Simulator): readonly SimNode[] {
+export function clientsLoggingIn({ participants }: Simulator): readonly SimNode[] {
   return participants.filter(
     ({ state, spec: { role, program } }) =>
       role === 'client' && program?.hasLoggedIn === false && (program.isRunning || state === 'down'),
@@ -87,9 +87,14 @@ export function* awaitStartup(simulator: Simulator, diagnosis: Diagnosis, limitU
   const haveStarted = watchStartup(simulator, limitUs);
   // Reset the crash-loop detection, so that earlier exits of a program do not count.
   diagnosis.onProgress();
+  // A program that has exited until its database was up may now run, and need a long time to become ready.
+  const findCrashLoop = (waitedUs: number) => {
+    const loop = diagnosis.findCrashLoop(waitedUs);
+    return loop?.nodes.some((id) => simulator.node(id).spec.program?.isRunning) ? undefined : loop;
+  };
   while (!haveStarted()) {
     const waitedUs = simulator.nowUs - startUs;
-    const symptom = waitedUs < limitUs ? diagnosis.findCrashLoop(waitedUs) : findNotReady(simulator, limitUs);
+    const symptom = waitedUs < limitUs ? findCrashLoop(waitedUs) : findNotReady(simulator, limitUs);
     if (symptom !== undefined) return symptom;
     yield pollIntervalUs;
   }

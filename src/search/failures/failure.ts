@@ -304,3 +304,11 @@ function expandCheckpoints({ every, digests }: EncodedRunHashes): Checkpoints {
     items: Array.from({ length: count }, (_, n) => ({ event: every * (n + 1), a: bytes.readInt32LE(4 * n), b: 0 })),
   };
 }
+
+/**
+ * Whether the finding came after a successful start. If the programs then do not start in a later command, that is an
+ * error in the setup. For any other finding, the failed start may be the finding itself.
+ */
+export function needsStartedSystem({ finding }: Failure): boolean {
+  return finding.faults.length > 0 || finding.messageId !== undefined;
+}

@@ -29,7 +29,14 @@ import type { DivergenceWindow, Tracer } from '../../simulator/index.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import { type Changes, changesSinceRecording } from './changes.ts';
 import { checksNeededBy } from './checks.ts';
-import { compressCheckpoints, type Failure, firstDifference, lastEventOf, recordedOptionsOf } from './failure.ts';
+import {
+  compressCheckpoints,
+  type Failure,
+  firstDifference,
+  lastEventOf,
+  needsStartedSystem,
+  recordedOptionsOf,
+} from './failure.ts';
 import { asRecordedRun } from './variations.ts';
 
 /**
@@ -64,7 +71,8 @@ export function replayOptionsOf(
   onProgress?: RunOptions['onProgress'],
 ): RunOptions {
   const { cutOffEvent, finding } = failure;
-  const options = { ...recordedOptionsOf(failure, prepared), onProgress };
+  const isFirstStart = needsStartedSystem(failure) && !isUnchanged(failure, prepared);
+  const options = { ...recordedOptionsOf(failure, prepared), isFirstStart, onProgress };
   if (cutOffEvent === undefined) return options;
   const bounded = { ...options, cutOffEvent };
   if (isUnchanged(failure, prepared)) return bounded;

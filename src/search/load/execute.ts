@@ -21,9 +21,11 @@ import { unlessAborted } from './deadline.ts';
 import { completeProfile } from './generated.ts';
 import type { PreparedScenario } from './prepare.ts';
 
-export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'onProgress' | 'onNotice' | 'onMilestone'> {
+export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'onProgress' | 'isFirstStart' | 'onMilestone'> {
   /** Keeps the trace even for a system whose runs do not keep one by default. */
   readonly keepsTrace?: boolean | undefined;
+  /** Records the source lines at once, so that the evidence needs no repetition. */
+  readonly describes?: boolean;
 }
 
 export interface ExecutedRun extends FinishedRun {
@@ -39,12 +41,12 @@ export interface ExecutedRun extends FinishedRun {
 
 /** Runs the case once. @throws SetupError if it does not fit the system. */
 export function executeCase(system: PreparedScenario, given: Case, extra: ExtraRunOptions = {}): ExecutedRun {
-  const { keepsTrace, tracer, onProgress, onNotice, onMilestone } = extra;
+  const { keepsTrace, describes = false, tracer, onProgress, isFirstStart, onMilestone } = extra;
   const options = { system, case: given, onProgress };
   const startedMs = performance.now();
   const finished = runWithDetails(
-    { onNotice, onMilestone, mayBeCutOff: true, ...options },
-    { tracer, keepsTrace, checkpoints: { every: 1 }, rejectsMisuse: true },
+    { isFirstStart, onMilestone, mayBeCutOff: true, ...options },
+    { tracer, keepsTrace, describes, checkpoints: { every: 1 }, rejectsMisuse: true },
   );
   const { result, details } = finished;
   const { cutOffEvent } = details;

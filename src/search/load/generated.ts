@@ -18,7 +18,7 @@ import {
 
 type OnProgress = RunOptions['onProgress'];
 
-export type ProfilingHooks = Pick<RunOptions, 'onProgress' | 'onNotice' | 'onMilestone'>;
+export type ProfilingHooks = Pick<RunOptions, 'onProgress' | 'onMilestone'>;
 
 /** The parts of a prepared scenario that `chaos` needs. */
 type Source = System & Pick<ParsedScenario, 'statedKeys'>;
@@ -41,13 +41,18 @@ export function caseOfSeed(prepared: Source, seed: string, hooks: ProfilingHooks
 
 const profiles = new WeakMap<Scenario, Profile>();
 
+/** Whether this thread has started the programs, to measure their profile. */
+export function hasProfile({ scenario }: Source): boolean {
+  return profiles.has(scenario);
+}
+
 /**
  * Measures the system profile by running the test plan's profiling runs, and caches it for this thread. A search does
  * not need this, because its own first job measures the profile.
  *
  * @throws SetupError if the scenario does not fit its system.
  */
-export function profileOf(prepared: Source, { onProgress, onNotice, onMilestone }: ProfilingHooks = {}): Profile {
+export function profileOf(prepared: Source, { onProgress, onMilestone }: ProfilingHooks = {}): Profile {
   const known = profiles.get(prepared.scenario);
   if (known !== undefined) return known;
   const chaos = chaosOf(prepared);
@@ -56,12 +61,12 @@ export function profileOf(prepared: Source, { onProgress, onNotice, onMilestone 
     case: plan.caseOf(group, prepared.scenario.seed),
     onProgress: whileProfiling(onProgress),
   });
-  const measure = (plan: Plan) => {
+  const measure = (plan: Plan, isFirstStart: boolean) => {
     const options = optionsOf(plan, plan.profilingGroups[0]);
-    return completeProfile(tracedRun({ ...options, onNotice, onMilestone }), options);
+    return completeProfile(tracedRun({ ...options, isFirstStart, onMilestone }), options);
   };
-  const guessed = measure(chaos.firstPlan());
-  const measured = chaos.hasGuessedWrong(guessed) ? measure(chaos.firstPlan(guessed)) : guessed;
+  const guessed = measure(chaos.firstPlan(), true);
+  const measured = chaos.hasGuessedWrong(guessed) ? measure(chaos.firstPlan(guessed), false) : guessed;
   const ofFirstJob = chaos.plan(measured, []);
   let profile = measured;
   for (const names of ofFirstJob.profilingGroups.slice(1)) {

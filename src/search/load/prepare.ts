@@ -5,8 +5,9 @@ import { basename, dirname, extname, resolve } from 'node:path';
 import { defined } from '../../base/assert.ts';
 import { kindOf } from '../../base/files/read.ts';
 import type { ContractViolation, Protocol } from '../../contract/index.ts';
+import { lastAnswersAndOutput } from '../../explain/last-answers.ts';
 import { ProgramError, programSystem, shimWarningsOf } from '../../programs/index.ts';
-import { knownNamesOf, protocolSystem, type SetupError, type System } from '../../run/index.ts';
+import { knownNamesOf, ProgramSetupError, protocolSystem, type SetupError, type System } from '../../run/index.ts';
 import { errorAt, InputError } from '../../scenario/errors.ts';
 import {
   type InvalidScenario,
@@ -253,11 +254,16 @@ function unknownMutantErrors(
  * the protocol's code.
  */
 export function asScenarioError(error: SetupError, source: ErrorSource): ScenarioError {
+  if (error instanceof ProgramSetupError) {
+    const located = source.errorAt(error.path, [error.message, ...lastAnswersAndOutput(error)].join('\n'));
+    const hints = [...source.warnings, ...error.hints];
+    return hints.length === 0 ? located : { ...located, remedy: hints.join('\n') };
+  }
   const { screenshot } = error;
   return { ...locateError(error, source), ...(screenshot && { screenshot }) };
 }
 
-type ErrorSource = Pick<PreparedScenario, 'errorAt' | 'file' | 'protocolSpecifier'>;
+type ErrorSource = Pick<PreparedScenario, 'errorAt' | 'file' | 'protocolSpecifier' | 'warnings'>;
 
 function locateError(
   { path, where, message }: SetupError,

@@ -6,7 +6,7 @@
 import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { groupOf } from '../../contract/groups.ts';
-import { buildNodeLayout, SetupError, scenarioOfRun, topologyOf } from '../../run/index.ts';
+import { buildNodeLayout, SetupError, scenarioOfRun, shortRunName, topologyOf } from '../../run/index.ts';
 import { randomFaultRates } from '../../scenario/fault-catalogue.ts';
 import type { Case, Scenario } from '../../scenario/index.ts';
 import { RandomStream } from '../../simulator/random/index.ts';
@@ -53,6 +53,24 @@ export class Chaos {
     if (plan.entries.length === 0)
       throw new SetupError('these limits are too small for any test that `chaos` generates', ['limits']);
     return plan;
+  }
+
+  /**
+   * Returns the case that checks a setup: a few clients send one after the other, and a fresh client reads the history.
+   * It needs no profile, because a run drops the messages of a client that cannot send.
+   *
+   * @throws SetupError if the scenario does not fit its programs.
+   */
+  shortRun(seed: string): Case {
+    const builder = this.#builderOf(this.#guess());
+    const { talkers } = builder.system;
+    const script = builder.newScript();
+    for (const sender of [...talkers, ...talkers]) script.talk([sender]);
+    const given = builder.caseOf([{ name: shortRunName, script }]);
+    const finalReads = { ...given.finalReads, crash: this.#input.scenario.finalReads.crash };
+    // A few messages need not meet a random fault or a rare branch.
+    const optional = randomFaultRates(this.#input.scenario).flatMap(([name, ppm]) => (ppm === 0 ? [] : name));
+    return withDrawn(this.#input, { ...given, seed, finalReads, sometimes: [], atLeast: {} }, { optional });
   }
 
   /**

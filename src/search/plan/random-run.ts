@@ -51,8 +51,8 @@ export function maxRandomRunCost({ system: { profile }, limits }: CaseBuilder): 
 }
 
 /**
- * Generates the random run for a seed. Seed 1 has no faults, so that a plain `tutti run` checks that the scenario works
- * at all.
+ * Generates the random run for a seed. Seed 1 has no faults, so that `tutti run` adds none to a scenario that states its
+ * own workload or faults.
  */
 export function drawProgramRun(builder: CaseBuilder, seed: string): Case {
   const random = RandomStream.ofSeed(seed);

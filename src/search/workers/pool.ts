@@ -124,7 +124,6 @@ class WorkerThread {
         this.#checksWithoutHeartbeat = 0;
         if (
           message.kind === 'alive' ||
-          message.kind === 'notice' ||
           message.kind === 'milestone' ||
           message.kind === 'found' ||
           message.kind === 'shrink-run' ||

@@ -5,18 +5,18 @@
 
 import { explainFinding } from '../../explain/index.ts';
 import type { Finding } from '../../judge/index.ts';
-import { failureReportOf, type Progress, type RunResult, type SelfCheck } from '../../run/index.ts';
+import { failureReportOf, isShortRun, type Progress, type RunResult, type SelfCheck } from '../../run/index.ts';
 import { firstRunReporter } from '../../run/milestones.ts';
 import type { Case, ScenarioError } from '../../scenario/index.ts';
 import { type Entry, type EntryHead, entryOf, findingsToCount, findingsToRecord } from '../entries.ts';
 import { type Description, describeFailures } from '../failures/describe.ts';
-import { type ExplainedFailure, failureOfRun } from '../failures/failure.ts';
+import { type ExplainedFailure, failureOfRun, needsStartedSystem } from '../failures/failure.ts';
 import type { Regression } from '../failures/regressions.ts';
 import { asRecordedRun, runVariation } from '../failures/variations.ts';
 import { type PlannedRun, type RunRequest, runIdOf } from '../job.ts';
 import { unlessAborted } from '../load/deadline.ts';
-import { type ExecutedRun, type ExtraRunOptions, executeCase } from '../load/execute.ts';
-import { caseOfSeed, type ProfilingHooks } from '../load/generated.ts';
+import { type ExecutedRun, executeCase } from '../load/execute.ts';
+import { caseOfSeed, hasProfile, type ProfilingHooks } from '../load/generated.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import type { CheckedResult } from '../load/self-check.ts';
 import { checkDeterminism } from '../load/self-check.ts';
@@ -25,6 +25,8 @@ import { type CutOff, TimeLimit } from './time-limit.ts';
 
 interface RunTask extends RunRequest {
   readonly kind: 'run';
+  /** Whether this is the first run of its suite. */
+  readonly isFirstStart?: boolean;
   /** Whether a failure ends the search, which then needs no profile. */
   readonly isLastIfFailed?: boolean;
   /** Whether to send a progress notice at each milestone of the run. */
@@ -75,7 +77,7 @@ export type SeedReply =
 /** A loaded scenario or regression. */
 export type LoadedSuite = Regression | { readonly prepared: PreparedScenario };
 
-interface TaskHooks extends Pick<ExtraRunOptions, 'onNotice'> {
+interface TaskHooks {
   onProgress(progress: Progress): void;
   onMilestoneText?(text: string): void;
   /** Reports a run with new entries, before further runs measure the profile. An interrupt may abandon those. */
@@ -130,13 +132,15 @@ function runSeed(task: RunTask, prepared: PreparedScenario, hooks: TaskHooks): E
   const onMilestone =
     task.reportsMilestones && hooks.onMilestoneText ? firstRunReporter(hooks.onMilestoneText) : undefined;
   const given = caseOfRun(prepared, task, hooks);
-  return executeCase(prepared, given, { ...hooks, onMilestone, keepsTrace: task.measuresProfile });
+  const isFirstStart = task.isFirstStart && !hasProfile(prepared);
+  const records = { keepsTrace: task.measuresProfile, describes: isShortRun(task) };
+  return executeCase(prepared, given, { ...hooks, ...records, isFirstStart, onMilestone });
 }
 
 /** Makes one run of a regression test: the recorded run if `nth` is 0, or else its nth variation. */
 function runRegression({ failureFile: { failure }, prepared }: Regression, nth: number, hooks: TaskHooks): ExecutedRun {
   if (nth > 0) return { ...runVariation(failure, prepared, nth, hooks), allowedExits: [] };
-  const ran = executeCase(prepared, failure.case, hooks);
+  const ran = executeCase(prepared, failure.case, { ...hooks, isFirstStart: needsStartedSystem(failure) });
   return { ...ran, result: asRecordedRun(ran, failure, prepared), allowedExits: [] };
 }
 

@@ -77,12 +77,11 @@ export type TaskResult =
 
 /**
  * A status message during a task, which also serves as a heartbeat. `shrink-run`: shrinking has made another run.
- * `smaller`: shrinking has an intermediate result. `notice`: a text for the user, e.g. that a program failed to start.
+ * `smaller`: shrinking has an intermediate result.
  * `milestone`: the progress of the first run. `found`: the result of a run with new entries, before its profile is measured.
  */
 export type TaskStatus =
   | { readonly kind: 'alive' }
-  | { readonly kind: 'notice'; readonly text: string }
   | { readonly kind: 'milestone'; readonly text: string }
   | { readonly kind: 'found'; readonly reply: RanReply }
   | { readonly kind: 'shrink-run' }
@@ -147,10 +146,9 @@ function runTask(
     const side = sideOf(suite.prepared, new TimeLimit(task, () => report({ kind: 'alive' })));
     return { kind: 'tried', count: countFailures(task.failure, side, task.attacks) };
   }
-  const onNotice = (text: string) => report({ kind: 'notice', text });
   const onMilestoneText = (text: string) => report({ kind: 'milestone', text });
   const onFound = (reply: RanReply) => report({ kind: 'found', reply });
-  return wrapTask(task, (hooks) => runSeedTask(task, suite, { onNotice, onMilestoneText, onFound, ...hooks }));
+  return wrapTask(task, (hooks) => runSeedTask(task, suite, { onMilestoneText, onFound, ...hooks }));
 }
 
 function shrink(task: ShrinkTask, { prepared }: LoadedSuite, report: (status: TaskStatus) => void): TaskResult {

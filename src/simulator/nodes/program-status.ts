@@ -29,6 +29,8 @@ export interface ProgramStatus {
   readonly lastFailure: string | undefined;
   /** By step: the failure with which it had failed too often and too long for a server that is only starting. */
   readonly persistentFailures: ReadonlyMap<string, { readonly event: number; readonly error: string }>;
+  /** The last lines that it has printed. */
+  readonly output: readonly string[];
   /** One of its processes has ended with exit code 0. */
   readonly hasCompleted: boolean;
   /** The durations of its timers and timeouts, with three significant digits. Short ones are left out. */

@@ -11,7 +11,8 @@ it.each([
 ])('a program that lists its project does not see the output in %s', async (out, options) => {
   const folder = temporaryFolder({
     'package.json': '{}',
-    'list.cjs': "throw new Error(require('node:fs').readdirSync('.', { recursive: true }).join())",
+    'list.cjs': `require('node:net').createServer().listen(80);
+      throw new Error(require('node:fs').readdirSync('.', { recursive: true }).join())`,
     'tutti.yaml': 'programs: { main: { run: ./list.cjs } }\nworkload: { broadcasts: 0 }',
   });
   mkdirSync(join(folder, 'old'));

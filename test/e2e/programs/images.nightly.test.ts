@@ -85,7 +85,7 @@ describeLinux('images', [...imageTools, 'skopeo', 'docker-registry', 'zstd'], ()
   });
 
   it('are recorded in a failure file', async () => {
-    const main = { image: { build: '.' }, exec: 'false' };
+    const main = { image: { build: '.' }, exec: 'sleep 5.5; false', ready: 'true' };
     const operations = [{ at: '1s', node: 'main', command: 'end' }];
     const scenario = JSON.stringify({ name: 'x', programs: { main }, workload: { broadcasts: 0 }, operations });
     const folder = busyboxContext('', { 'tutti.yaml': scenario });

@@ -38,9 +38,9 @@ async function expectOwnFailure(kind: string, ...given: Parameters<typeof runWit
 }
 
 describe('a Node program that does not start', () => {
-  it('is a finding if the known good program starts', async () => {
+  it('shows its own error if the known good program starts', async () => {
     const result = await runWith('nothing', ['run'], { run: './main.ts' });
-    expect(result).toMatchObject({ code: 1, out: expect.stringContaining('my bug') });
+    expect(result).toMatchObject({ code: 2, err: expect.stringMatching(/server fails at its start.*my bug/) });
   });
 
   it('is no finding if the loader is broken', () =>
@@ -53,8 +53,9 @@ describe('a Node program that does not start', () => {
 });
 
 describeLinux('a Linux program that does not start', [], () => {
-  it('is a finding if the known good program starts', async () => {
-    expect(await runWith('nothing', ['run'], { exec: 'ls /missing' })).toMatchObject({ code: 1 });
+  it('shows its own error if the known good program starts', async () => {
+    const result = await runWith('nothing', ['run'], { exec: 'ls /missing' });
+    expect(result).toMatchObject({ code: 2, err: expect.stringMatching(/server fails at its start.*missing/) });
   });
 
   it('is no finding if no program gets its libraries', () =>

@@ -13,18 +13,19 @@ it('sets the clock and the times of new files', () => {
   const folder = projectWith(`const fs = require('node:fs');
     fs.writeFileSync('new', '');
     for (const date of [new Date(), fs.statSync('new').mtime]) console.log(date.toISOString().slice(0, 16));`);
-  const { lines, result } = runAlone(folder, 'main.cjs', { scenario });
+  const { lines } = runAlone(folder, 'main.cjs', { scenario });
   expect(lines).toEqual(['2040-02-29T00:00', '2040-02-29T00:00']);
-  expect(result.warnings.join()).not.toContain('start-date');
 });
 
 it.each([
   ['process.exit(1)', {}],
   ['process.exit(1)', { restart: '1s', ready: 80 }],
   ['setInterval(() => {}, 1e6)', { ready: 80 }],
-])('is named if the start fails: %s with %j', (source, program) => {
-  const { result } = runAlone(projectWith(source), 'main.cjs', { scenario, program });
-  expect(result.warnings).toContainEqual(expect.stringMatching(/2040-02-29.*`start-date`/));
+])('is named if the start fails: %s with %j', async (source, program) => {
+  const programs = { main: { run: './main.cjs', ...program } };
+  const text = JSON.stringify({ ...scenario, programs, workload: { broadcasts: 0 } });
+  const { err } = await tutti(temporaryFolder({ 'main.cjs': source, 'tutti.yaml': text }), ['run']);
+  expect(err).toMatch(/2040-02-29.*`start-date`/);
 });
 
 it.each([[[]], [['--program']], [['--app', 'main.cjs']]])('is tomorrow after init %j', async (options) => {

@@ -23,7 +23,8 @@ function projects(main = failingProgram) {
     '.git/HEAD': '',
     'package.json': '{}',
     'tutti.yaml': JSON.stringify(scenario),
-    'main.cjs': main,
+    // A program that fails before it listens would be an error in the setup.
+    'main.cjs': `require('node:net').createServer().listen(80); ${main}`,
     'settings.cjs': '',
   };
   const inProject = (name: string) => Object.entries(files).map(([path, text]) => [`${name}/${path}`, text]);

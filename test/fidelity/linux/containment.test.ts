@@ -5,7 +5,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { libc } from '../../../src/programs/linux/tracer/libc.ts';
 import { injection } from '../../../src/programs/linux/tracer/shared-pages.ts';
 import { causesOf, reasonOf } from '../../support/results.ts';
-import { runAlone } from '../../support/single-program.ts';
+import { runAlone, runRefused } from '../../support/single-program.ts';
 import { unwrapped } from '../../support/summary.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { compile, describeLinux } from './compare.ts';
@@ -102,9 +102,9 @@ describeLinux('a Linux guest', ['gcc'], () => {
     execFileSync('mkfifo', [join(folder, 'fifo')]);
     const inherited = libc().memfd_create('secret', 0);
     onTestFinished(() => void libc().close(inherited));
-    const { lines, result } = misbehave(folder, `${injection.start} ${inherited}`);
+    const { lines, message } = runRefused(folder, `main ${injection.start} ${inherited}`, { key: 'exec' });
     expect(lines).toEqual(['fifo ENOENT', 'inherited EBADF']);
-    expect(result.findings[0]?.description).toContain('has overwritten the code that tutti maps into it');
+    expect(message).toContain('has overwritten the code that tutti maps into it');
   });
 
   it.each([

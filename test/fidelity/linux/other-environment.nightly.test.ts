@@ -55,7 +55,7 @@ describeLinux('a run with binaries in other folders', ['node'], () => {
 
 describeLinux('a replay in another environment', [], () => {
   async function recordFailure(change: object) {
-    const folder = projectWith({ exec: 'server 9' });
+    const folder = projectWith({ exec: 'sleep 5.5; server 9', ready: 'true' });
     const command = (...words: string[]) => tutti(folder, words, { environment: process.env });
     install('false', 'server');
     await command('run');

@@ -114,8 +114,9 @@ describeLinux('a shared volume', ['busybox', 'gcc'], () => {
     ['store', 'watch', 'shared memory'],
   ])('fails the run if one machine calls %s and another %s', (first, second, feature) => {
     expect(runBoth(`./main ${first} & sleep 1; ./main ${second}`, 'true').result.findings).toEqual([]);
-    const { findings } = runBoth(`./main ${first}`, `./main ${second}`).result;
-    expect(JSON.stringify(findings)).toMatch(new RegExp(`other .* main .*${feature} does not work .* data`));
+    expect(() => runBoth(`./main ${first}`, `./main ${second}`)).toThrow(
+      new RegExp(`other .* main .*${feature} does not work .* data`),
+    );
   });
 });
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
-import { runAlone } from '../../support/single-program.ts';
+import { runAlone, runRefused } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const fixture = (name: string) => readFileSync(`test/support/fixtures/programs/${name}.cjs`, 'utf8');
@@ -18,18 +18,18 @@ function runSource(source: string, program = {}, files = {}) {
 it('keeps a hostile program from the real machine, and names call, line and remedy', () => {
   const real = temporaryFolder({ 'secret.json': '1' });
   const source = fixture('hostile');
-  const { lines, result } = runSource(source, { args: [real, '9000'], env: { NODE_NO_WARNINGS: '1' } });
+  const program = { args: [real, '9000'], env: { NODE_NO_WARNINGS: '1' } };
+  const { lines, message: violation } = runRefused(temporaryFolder({ 'main.cjs': source }), 'main.cjs', { program });
   expect(lines).toEqual(['read: ENOENT', 'require: MODULE_NOT_FOUND', 'internals: MODULE_NOT_FOUND', 'done']);
   expect(readdirSync(real)).toEqual(['secret.json']);
-  const violation = JSON.stringify(result.findings[0]);
   expect(violation).toContain('child_process.execSync, which cannot be simulated; add the other process to');
   expect(violation).toContain(`main.cjs:${source.split('\n').findIndex((line) => line.includes('execSync')) + 1}:`);
 });
 
 it('leaves the length of stack traces as it was after a refused call', () => {
-  const { lines } = runSource(`Error.stackTraceLimit = 7;
-    try { require('node:child_process').execSync('true') } catch { console.log(Error.stackTraceLimit) }`);
-  expect(lines).toEqual(['7']);
+  const source = `Error.stackTraceLimit = 7;
+    try { require('node:cluster').fork() } catch { console.log(Error.stackTraceLimit) }`;
+  expect(runRefused(temporaryFolder({ 'main.cjs': source }), 'main.cjs').lines).toEqual(['7']);
 });
 
 it('prints the same in another folder, time zone and locale', async () => {
@@ -97,7 +97,7 @@ it('lets a package fall back from an addon that is not allowed', () => {
 });
 
 it('refuses an addon that does I/O, even if it is listed', () => {
-  expect(loadAddon('sqlite3', ['sqlite3']).result.findings[0]?.description).toContain('uses the real disk');
+  expect(() => loadAddon('sqlite3', ['sqlite3'])).toThrow('uses the real disk');
 });
 
 it('runs an addon that computes, and a logger that would start a thread', () => {

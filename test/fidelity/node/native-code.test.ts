@@ -47,5 +47,5 @@ it.each([
     'node_modules/bcrypt/package.json': '{ "name": "bcrypt" }',
     'other.so': '',
   });
-  expect(violationsOf(join(folder, 'main.cjs'))).toEqual([expect.stringContaining('is not allowed')]);
+  expect(violationsOf(join(folder, 'main.cjs'))).toEqual([expect.stringContaining('may not load the native addon')]);
 });

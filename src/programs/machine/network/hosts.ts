@@ -31,7 +31,9 @@ interface Route {
 export class Hosts {
   readonly fences = new Fences();
   /** A machine opens a connection or a UDP flow to another. */
-  onRoute: (from: NodeId, to: NodeId) => void = () => undefined;
+  onRoute: (from: NodeId, to: NodeId, transport: Transport) => void = () => undefined;
+  /** A machine has a TCP port that is open to others. */
+  onListen: (node: NodeId) => void = () => undefined;
   readonly #addresses = new Map<string, readonly string[]>();
   /** In lower case. Instances may share one. */
   readonly #ownNames = new Map<NodeId, string>();
@@ -85,7 +87,7 @@ export class Hosts {
     if (open.length > 0) this.fences.connecting(client, instanceAt(index));
     latest.set(client, index);
     const node = instanceAt(index);
-    this.onRoute(client, node);
+    this.onRoute(client, node, transport);
     if (transport === 'udp') return node;
     if (instances.some((instance) => this.#haveListened.has(instance))) this.#earlyTargets.delete(client);
     else this.#earlyTargets.set(client, route.name);
@@ -96,6 +98,7 @@ export class Hosts {
   setOpenPorts(node: NodeId, transport: Transport, ports: readonly number[]): void {
     this.#openPorts[transport].set(node, ports);
     if (ports.length > 0) this.#haveListened.add(node);
+    if (ports.length > 0 && transport === 'tcp') this.onListen(node);
   }
 
   isOpen(node: NodeId, transport: Transport, port: number): boolean {

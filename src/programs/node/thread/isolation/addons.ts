@@ -61,8 +61,10 @@ function checkAddon(name: string): void {
     : `if it only computes, add \`addons: [${base.startsWith('@') ? `'${base}'` : base}]\` to the program`;
   // An addon that does I/O fails the run if the scenario lists it.
   if (isListed) refuseUnsimulated(`the native addon of ${name}`, advice);
-  simulatorOneWay.process.warn(`may not load the native addon of ${name}; ${advice}`);
-  failToLoad(`the native addon of ${name} is not allowed; ${advice}`);
+  const errorText = `the native addon of ${name} is not allowed`;
+  const description = `may not load the native addon of ${name}; ${advice}`;
+  simulatorOneWay.process.recordRefusal({ description, errorText });
+  failToLoad(`${errorText}; ${advice}`);
 }
 
 function failToLoad(message: string): never {
