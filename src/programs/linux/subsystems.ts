@@ -14,6 +14,7 @@ import { execCalls } from './processes/exec.ts';
 import { ForkBackoff } from './processes/fork-backoff.ts';
 import { identityCalls } from './processes/identity-calls.ts';
 import { Limits, limitCalls } from './processes/limits.ts';
+import { Polls } from './processes/polls.ts';
 import { prctlCalls } from './processes/prctl.ts';
 import { ProcessTree } from './processes/process-tree.ts';
 import { schedulingCalls } from './processes/scheduling-calls.ts';
@@ -64,6 +65,7 @@ export const subsystems: readonly (new (kernel: Kernel) => Subsystem)[] = [
   Limits,
   ForkBackoff,
   Yields,
+  Polls,
   UserDevice, // `/dev/tutti`, through which a client program gets the actions of its simulated user
   ClockJumps,
   SignalTimers,

@@ -14,7 +14,7 @@ import type { Tracee } from '../tracer/tracee.ts';
 import { Calibrations } from './calibrations.ts';
 import { type Cycle, findCycle } from './cycle.ts';
 
-const maxSleepMs = 10;
+export const maxSleepMs = 10;
 /** It is prime, so that the sleep falls on each read of a loop in turn. */
 const readsPerParking = 4093;
 /** A stop costs wall time, so it counts as this many reads through the vDSO. */

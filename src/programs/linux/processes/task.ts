@@ -11,6 +11,7 @@ import { stops } from '../tracer/ptrace.ts';
 import { TracedCall } from '../tracer/traced-call.ts';
 import { BusyWaits } from './busy-waits.ts';
 import type { Hooks } from './hooks.ts';
+import type { Polls, Waiting } from './polls.ts';
 import type { Preemptions } from './preemptions.ts';
 import type { Requests } from './requests.ts';
 import type { Yields } from './yields.ts';
@@ -27,6 +28,7 @@ export interface TaskContext {
   readonly preemptions: Preemptions;
   readonly requests: Requests;
   readonly yields: Yields;
+  readonly polls: Polls;
   /** Records the duration of a timeout. Some generated faults last about as long, to race with the timeout. */
   recordTimeoutDuration(durationUs: number): void;
   /** In the order in which the tasks became runnable. */
@@ -41,6 +43,8 @@ export class Task {
   readonly #busyWaits: BusyWaits;
   /** The call whose handler has yielded. */
   #blocked: { readonly call: TracedCall; readonly steps: Blocking<Result> } | undefined;
+  /** How the current call has waited so far. */
+  #waiting: Waiting = 'none';
   #wait: Wait | undefined;
   #timer: Timer | undefined;
   #wakeup: Wakeup = 'woken';
@@ -74,6 +78,7 @@ export class Task {
   handle(handler?: Handler): void {
     const call = new TracedCall(this.thread);
     this.#wasStopped = false;
+    this.#waiting = 'none';
     this.#context.clock.spend(callNs);
     this.#busyWaits.onSystemCall(call.name);
     let outcome: ReturnType<Handler>;
@@ -142,9 +147,13 @@ export class Task {
     } else {
       call.log();
       const { deadlineNs } = next.value;
-      const { clock, recordTimeoutDuration } = this.#context;
+      const { clock, polls, recordTimeoutDuration } = this.#context;
       if (deadlineNs !== undefined) recordTimeoutDuration((deadlineNs - clock.nowNs) / 1_000);
       this.#context.yields.onProgress(this.thread);
+      if (deadlineNs === undefined || deadlineNs > clock.nowNs) {
+        this.#waiting = 'blocked';
+        polls.onBlock(call);
+      } else if (this.#waiting === 'none') this.#waiting = 'expired';
       this.#waitInCall(next.value);
     }
   }
@@ -153,12 +162,15 @@ export class Task {
     call.log(result);
     this.#blocked = undefined;
     this.#isRestartable &&= result === -errno.EINTR;
+    const { clock, polls, yields, requests } = this.#context;
+    const sleep = polls.sleepAfter(call, result, this.#waiting);
     this.thread.tracee.setResult(result);
-    const { yields, requests } = this.#context;
     if (result > 0) yields.onProgress(this.thread);
     // A wait would lose the restart of an interrupted call.
     if (this.#isRestartable) return;
-    const wait = call.name === 'sched_yield' ? yields.onYield(this.thread) : requests.delayAfter(call);
+    const delay = call.name === 'sched_yield' ? yields.onYield(this.thread) : requests.delayAfter(call);
+    const isDelayed = (delay?.deadlineNs ?? 0) > clock.nowNs;
+    const wait = isDelayed ? delay : (sleep ?? delay);
     if (wait !== undefined) this.#waitInCall(wait);
   }
 

@@ -31,12 +31,16 @@ const { memoryUsage } = process;
 
 const turnsPerMemoryCheck = 64;
 
-/** A busy turn costs 1 µs, and 1 µs more per this many in a row. So a long busy wait takes little wall time. */
+/** A busy turn costs 1 µs, and 1 µs more per this many in a row, until there are `maxBusyTurns`. */
 const turnsPerSlowdown = 10_000;
 
-/** A busy loop is legal and may still end, so these bounds only cause a warning. */
+/** A busy loop is legal and may still end, so these bounds cause a warning, and no finding. */
 const maxBusyTurns = 100_000;
 const maxClockReads = 500_000;
+
+/** After `maxBusyTurns`, the loop sleeps once in this many turns, as if the scheduler had preempted it. */
+const turnsPerSleep = 100;
+const maxSleepUs = 10_000;
 
 /** The virtual run time of the main script. It makes `setTimeout(0)` fire before `setImmediate`, as it usually does. */
 const mainScriptUs = 1_000;
@@ -195,6 +199,14 @@ function reportTimerDurations(): void {
   }
 }
 
+/** An event, a timer or a task ends a sleep. */
+function spendBusyTurn(dueUs: number): void {
+  const nowUs = monotonicUs();
+  if (busyTurnCount <= maxBusyTurns) spendTime(Math.ceil(busyTurnCount / turnsPerSlowdown));
+  else if (busyTurnCount % turnsPerSleep > 0) spendTime(1);
+  else block(Math.min(dueUs > nowUs ? dueUs : Infinity, nowUs + maxSleepUs));
+}
+
 function poll(): void {
   const dueUs = Math.min(timersDueUs, nextTaskDueUs());
   const isBusy = inbox.length + closing.length > 0 || hasImmediates() || dueUs <= monotonicUs();
@@ -205,7 +217,7 @@ function poll(): void {
       `runs ${maxBusyTurns} turns of its event loop without waiting; look for a loop of setImmediate`,
     );
   }
-  if (isBusy) spendTime(Math.ceil(busyTurnCount / turnsPerSlowdown));
+  if (isBusy) spendBusyTurn(dueUs);
   else {
     reportTimerDurations();
     block(dueUs);
