@@ -28,6 +28,7 @@ import type { OptionValues } from './options.ts';
 import { inputFilesOf, pictureFiles, type pictureOptions, requireDistinctFiles, writePictures } from './pictures.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
 import { traceFiles, type traceOptions, withTrace } from './trace-file.ts';
+import type { RunWatch } from './watch-runs.ts';
 
 type Tools = OptionValues<typeof inspectOptions & typeof pictureOptions & typeof traceOptions>;
 type ReplayRequest = RunChoice & Tools & { readonly json?: boolean; readonly verbose?: boolean };
@@ -36,18 +37,19 @@ export async function replaySeed(
   file: string,
   request: ReplayRequest,
   filter: EventFilter,
+  watch: RunWatch,
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { test, protocol, set, json, verbose: isVerbose } = request;
-  const opened = openRun(file, request);
+  const opened = watch.unlessInterrupted(() => openRun(file, request));
   const { prepared, options } = opened;
   const outputs = [...traceFiles(request), ...pictureFiles(request)];
   requireDistinctFiles(outputs, inputFilesOf(prepared));
   for (const [, output] of outputs) markOutputFile(output, prepared.code.projects ?? []);
   await inspectIfAsked({ file, prepared }, request, terminal);
-  terminal.progress(`${file}  replaying`);
-  const result = opened.withErrors(() => execute(opened, request));
-  const listing = listEvents(options, result.finding?.event, filter, terminal);
+  const result = opened.withErrors(() => execute(opened, request, watch));
+  const listing = watch.unlessInterrupted(() => listEvents(options, result.finding?.event, filter, terminal));
+  watch.stop();
   const command = commandLine({ command: 'replay', file, options: { test, protocol, set } });
   const exitCode = exitCodeOf(result);
   if (!json) {
@@ -67,12 +69,13 @@ export async function replaySeed(
   return exitCode;
 }
 
-function execute({ options }: OpenedRun, request: ReplayRequest): RunResult & RunReport {
+function execute({ options }: OpenedRun, request: ReplayRequest, watch: RunWatch): RunResult & RunReport {
   const { result, details } = withTrace(request, options, (tracer) =>
-    runWithDetails(options, { tracer, keepsTrace: true }),
+    watch.unlessInterrupted(() => runWithDetails(options, { tracer, keepsTrace: true })),
   );
   const judged = { ...result, ...judgeRun(result, { kind: 'passed' }) };
   const finding = findingToShow(judged);
-  const trace = traceOf(finding === undefined ? details : withDescribingTrace(options, details, finding.event));
+  const described = finding && watch.unlessInterrupted(() => withDescribingTrace(options, details, finding.event));
+  const trace = traceOf(described ?? details);
   return explainRun(trace, judged, finding);
 }

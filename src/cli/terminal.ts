@@ -1,5 +1,5 @@
 import { subscribe } from 'node:diagnostics_channel';
-import { fstatSync, writeFileSync } from 'node:fs';
+import { fstatSync, writeFileSync, writeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { format } from 'node:util';
 import chalk from 'chalk';
@@ -21,6 +21,8 @@ export interface Terminal {
   print(text: string): void;
   /** Prints errors and hints to stderr. */
   log(text: string): void;
+  /** Prints during a run, and returns only when the text is written. A signal may abort the call without harm. */
+  printAtOnce(stream: StreamName, text: string): void;
   /** Prints one workflow command for GitHub Actions. `print` and `log` escape such commands. */
   annotate(stream: StreamName, command: string): void;
   /**
@@ -62,6 +64,15 @@ export function processTerminal(): Terminal {
     colors: withTokens(colorsAt(isEnabled('NO_COLOR') ? 0 : chalk.level)),
     print: (text) => write('stdout', `${safeOutput(text)}\n`),
     log: (text) => write('stderr', `${safeOutput(text)}\n`),
+    printAtOnce(stream, text) {
+      const output = `${safeOutput(text)}\n`;
+      // Only Node's stream converts text for the console of Windows, and keeps the order with the text that it has queued.
+      if (process.platform === 'win32' || process[stream].writableLength > 0) write(stream, output);
+      else if (!closedStreams.has(stream)) {
+        clear();
+        writeBlocking(stream, Buffer.from(output));
+      }
+    },
     annotate: (stream, command) => write(stream, `${escapeLineBreaks(escapeControls(command))}\n`),
     fileWriter: (stream) => (fstatSync(process[stream].fd).isFile() ? (bytes) => write(stream, bytes) : undefined),
     progress(text) {
@@ -137,6 +148,27 @@ function writeResults(text: string | Uint8Array): void {
     writeFileSync(fd, text);
   } catch (error) {
     onWriteError('stdout', error as NodeJS.ErrnoException);
+  }
+}
+
+const fullPipeWaitMs = 5;
+
+/**
+ * Node's stream would queue the text for a full pipe until the run has ended. It would also write nothing more after a
+ * signal has aborted one of its writes.
+ */
+function writeBlocking(stream: StreamName, bytes: Uint8Array): void {
+  for (let offset = 0; offset < bytes.length; ) {
+    try {
+      offset += writeSync(process[stream].fd, bytes, offset);
+    } catch (thrown) {
+      const error = thrown as NodeJS.ErrnoException;
+      if (error.code !== 'EAGAIN') {
+        onWriteError(stream, error);
+        return;
+      }
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, fullPipeWaitMs);
+    }
   }
 }
 

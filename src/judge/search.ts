@@ -8,7 +8,7 @@ export function noResult(reason: string): OpenQuestion {
   return {
     kind: 'no-result',
     reason,
-    remedy: 'raise --timeout, lower --workers, or see where it hangs with `tutti run`',
+    remedy: 'raise --timeout, lower --workers, or see where it hangs with `tutti run --logs`',
   };
 }
 

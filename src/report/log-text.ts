@@ -38,32 +38,37 @@ export function* logLines(
   nameOf: NameOf,
 ): Generator<LogLine> {
   const remaining = [...findings];
-  const absent = new Set<number>();
+  const linesOf = logLineReader(nameOf);
   for (const logged of entries) {
+    yield* remaining.splice(0, remaining.filter(({ event }) => event < logged.entry.event).length);
+    yield* linesOf(logged);
+  }
+  yield* remaining;
+}
+
+/** Returns a function that gives the lines of each entry. It must get the entries in order. */
+export function logLineReader(nameOf: NameOf): (logged: LogEntry) => readonly LogLine[] {
+  const absent = new Set<number>();
+  return (logged) => {
     const { entry, output } = logged;
     const { atUs, event } = entry;
-    yield* remaining.splice(0, remaining.filter((finding) => finding.event < event).length);
+    if (output !== undefined)
+      return printableLines(logged).map((text) => ({ atUs, event, kind: 'output', node: nameOf(entry.node), text }));
     const operation = entry.what === 'operation' ? entry.detail : undefined;
     const isLeave = operation?.kind === 'disconnect' && operation.isVoluntary;
     if (isLeave) absent.add(entry.node);
     const isReturn = operation?.kind === 'connect' && absent.delete(entry.node);
     const kind = isLeave || isReturn || entry.what === 'hold' ? 'event' : 'fault';
-    if (output === undefined) yield { atUs, event, kind, node: null, text: describeEvent(entry, nameOf) };
-    for (const text of printableLines(logged)) yield { atUs, event, kind: 'output', node: nameOf(entry.node), text };
-  }
-  yield* remaining;
+    return [{ atUs, event, kind, node: null, text: describeEvent(entry, nameOf) }];
+  };
 }
 
-/**
- * Returns a formatter that aligns the columns. `nodes` names the nodes that print output, and `endUs` is the time of
- * the last line.
- */
-export function logLineFormatter(nodes: readonly string[], endUs: number, colors: Colors): (line: LogLine) => string {
+/** Returns a formatter that aligns the columns. `nodes` names the nodes that may print output. */
+export function logLineFormatter(nodes: readonly string[], colors: Colors): (line: LogLine) => string {
   const nameWidth = nodes.reduce((width, { length }) => Math.max(width, length), 0);
-  const timeWidth = formatTimestamp(endUs).length;
   const prefixes = new Map(nodes.map((name, nth) => [name, colors.ofNode(nth, `${name.padEnd(nameWidth)} |`)]));
   return ({ atUs, kind, node, text }) => {
-    const time = formatTimestamp(atUs).padStart(timeWidth);
+    const time = formatTimestamp(atUs);
     if (node !== null) return `${prefixes.get(node)} ${colors.faint(time)} ${text}`;
     const indent = ' '.repeat(nameWidth);
     if (kind === 'event') return `${indent}   ${colors.faint(time)} ${text}`;

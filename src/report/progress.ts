@@ -1,4 +1,4 @@
-import { nameOfRun, type Progress, type RunResult } from '../run/index.ts';
+import { nameOfRun, type Progress, type RunResult, type Stuck } from '../run/index.ts';
 import type { PlanResults } from '../search/report.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
 
@@ -185,7 +185,7 @@ function timeLeft(leftMs: number): string[] {
 /** A line stays visible for at least this long. */
 const minShownMs = 100;
 
-/** The progress line of one run: virtual time, events, speed. */
+/** The progress line of one run: virtual time, what tutti waits for, events, speed. */
 export class RunProgress {
   readonly #nowMs: () => number;
   readonly #show: (text: string) => void;
@@ -200,7 +200,7 @@ export class RunProgress {
   }
 
   /** May be called at any rate; most calls print nothing. */
-  update({ virtualUs, events, deliveries }: Progress): void {
+  update({ virtualUs, events, deliveries, waitsFor }: Progress): void {
     const atMs = this.#nowMs();
     const isNewRun = events <= this.#events;
     this.#events = events;
@@ -211,6 +211,22 @@ export class RunProgress {
     const speed =
       elapsedMs <= 0 ? '' : `, ${formatCount(Math.round(((events - this.#from.events) * 1000) / elapsedMs))}/s`;
     const counts = [`${pluralize(events, 'event')}${speed}`, pluralize(deliveries, 'delivery', 'deliveries')];
-    this.#show([shortDuration(virtualUs), ...counts].join('  '));
+    this.#show([shortDuration(virtualUs), ...(waitsFor ? [`waiting for ${waitsFor()}`] : []), ...counts].join('  '));
   }
+}
+
+/** Describes a run that a signal has aborted. With `hasLog`, the user has already seen the programs' output. */
+export function interruptionLines(
+  { virtualUs, waitsFor, activities, lastOutput }: Progress,
+  hasLog: boolean,
+): string[] {
+  return [
+    `at ${shortDuration(virtualUs)} of virtual time${waitsFor ? `, while tutti was waiting for ${waitsFor()}` : ''}`,
+    ...(activities?.() ?? []),
+    ...lastOutputLines(hasLog ? [] : (lastOutput?.() ?? [])),
+  ];
+}
+
+export function lastOutputLines(output: Stuck['output']): string[] {
+  return output.flatMap(({ node, lines }) => [`last output of ${node}:`, ...lines.map((line) => `  ${line}`)]);
 }

@@ -23,6 +23,7 @@ import { generatedLines } from './generated-text.ts';
 import { isAboutTime, latencyFacts } from './latency.ts';
 import { untestedModelLines } from './model-text.ts';
 import { inconclusiveTestFacts, planFacts } from './plan-facts.ts';
+import { lastOutputLines } from './progress.ts';
 import { hasOnlyShortRun, lacksSmokeTests, nextStepOf, outcomeOf, searchVerdict } from './search-verdict.ts';
 import { slowestRunLines, slownessLines } from './slowness.ts';
 import { type Fact, fact, type Summary } from './summary.ts';
@@ -171,7 +172,9 @@ function openFacts(report: JudgedReport, isVerbose: boolean): Fact[] {
       .filter((question) => !(isExplained && question === incomplete))
       .filter(({ kind }) => !(isOutOfTime && kind === 'no-smoke-tests'));
     const needsTime = verdict === 'inconclusive' && ended !== 'interrupted';
-    const cutOff = unfinished.filter(({ isAtDeadline }) => !isAtDeadline || needsTime || isVerbose);
+    // An interrupt ends a run on each worker. The oldest is most likely the one that the user has waited for.
+    const interrupted = ended === 'interrupted' && unfinished.find(({ activities = [] }) => activities.length > 0);
+    const cutOff = unfinished.filter((run) => !run.isAtDeadline || run === interrupted || needsTime || isVerbose);
     const facts = [
       ...questionFacts({ verdict, questions }),
       ...(verdict !== 'failed' || isVerbose ? inconclusiveTestFacts(scenario) : []),
@@ -205,11 +208,13 @@ function inconclusiveRunLines({ counters, questions }: JudgedScenario): string[]
 
 /** With `hasQuestion`, an open question has already named a run without a result. */
 function cutOffLines(run: UnfinishedRun, hasQuestion: boolean): string[] {
-  const { why, isAtDeadline, output = [], traffic = [], spent } = run;
+  const { why, isAtDeadline, waitsFor, activities = [], output = [], traffic = [], spent } = run;
   return [
     ...(hasQuestion && !isAtDeadline ? [] : [`${nameOfRun(run)}: ${why}`]),
+    ...(waitsFor === undefined ? [] : [`tutti was waiting for ${waitsFor}`]),
+    ...activities,
     ...traffic,
     ...(spent ? slownessLines(spent) : []),
-    ...output.flatMap(({ node, lines }) => [`last output of ${node}:`, ...lines.map((line) => `  ${line}`)]),
+    ...lastOutputLines(output),
   ];
 }

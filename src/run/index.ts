@@ -11,6 +11,7 @@ export {
   traceOf,
 } from './details.ts';
 export type { Evidence, TimelineStep } from './evidence.ts';
+export { type RunInProgress, takeAbortedRun, withWatcher } from './in-progress.ts';
 export type { SelfCheck } from './non-determinism.ts';
 export { describingRun, observe, withDescribingTrace } from './observe.ts';
 export type { LiveRun, Progress, RunOptions, System } from './options.ts';
@@ -38,6 +39,7 @@ export {
   shortRunName,
 } from './result.ts';
 export { type FinishedRun, run, runUnjudged, runWithDetails } from './run.ts';
+export { SecretsSoFar } from './secrets.ts';
 export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts';
 export { buildNodeLayout, SetupError } from './setup/layout.ts';
 export { ProgramSetupError } from './setup/program-setup-error.ts';

@@ -15,6 +15,10 @@ export interface Progress {
   readonly deliveries: number;
   /** Whether the workload and all faults have ended. */
   readonly isHealed?: boolean;
+  /** Such as `c1 to log in`. */
+  readonly waitsFor?: () => string;
+  /** Says what each program is doing. */
+  readonly activities?: () => readonly string[];
   /** The last lines that the programs have printed. */
   readonly lastOutput?: () => Stuck['output'];
   readonly usage?: Diagnosis['usage'];

@@ -5,7 +5,7 @@
  */
 
 import { lazySecrets, masked, type Secrets, tokensInHeaders } from '../base/secrets.ts';
-import type { SystemUnderTest, TraceEntry } from '../simulator/index.ts';
+import type { SystemUnderTest, TraceEntry, Tracer } from '../simulator/index.ts';
 import type { RunResult } from './result.ts';
 import { SetupError } from './setup/layout.ts';
 import type { TraceRecorder } from './trace.ts';
@@ -32,6 +32,41 @@ export function secretsOf(
   );
 }
 
+/** Follows a run, for output that leaves it before its end. `secretsOf` would search the whole trace for each line. */
+export class SecretsSoFar implements Tracer {
+  readonly #findCredentials: SystemUnderTest['findCredentials'];
+  readonly #filesRead: ReadonlySet<string>;
+  readonly #tokens = new Set<string>();
+  readonly #messageIds = new Set<string>();
+  /** `count` is the number of files and tokens that it knows. */
+  #latest: { readonly secrets: Secrets; readonly count: number } | undefined;
+
+  constructor({ findCredentials }: SystemUnderTest, filesRead: ReadonlySet<string>) {
+    this.#findCredentials = findCredentials;
+    this.#filesRead = filesRead;
+  }
+
+  get areMasked(): boolean {
+    return this.#findCredentials !== undefined;
+  }
+
+  get current(): Secrets | undefined {
+    if (this.#findCredentials === undefined) return undefined;
+    const count = this.#filesRead.size + this.#tokens.size;
+    if (this.#latest?.count !== count) {
+      const values = [...this.#findCredentials(this.#filesRead), ...this.#tokens];
+      this.#latest = { secrets: { values, messageIds: this.#messageIds }, count };
+    }
+    return this.#latest.secrets;
+  }
+
+  record(entry: TraceEntry): void {
+    if (!this.areMasked) return;
+    addTokens(this.#tokens, entry);
+    for (const id of messageIdsIn([entry])) this.#messageIds.add(id);
+  }
+}
+
 function messageIdsIn(entries: readonly TraceEntry[]): readonly string[] {
   return entries.flatMap(({ what, detail }) =>
     what === 'operation' && detail.kind === 'broadcast' ? detail.message.id : [],
@@ -40,13 +75,15 @@ function messageIdsIn(entries: readonly TraceEntry[]): readonly string[] {
 
 function tokensIn(entries: readonly TraceEntry[]): ReadonlySet<string> {
   const tokens = new Set<string>();
-  for (const { what, name, detail } of entries) {
-    if (what !== 'socket' || name !== 'write' || tokens.size >= maxTokens) continue;
-    const { buffer, byteOffset, length } = detail.bytes;
-    const head = Buffer.from(buffer, byteOffset, Math.min(length, maxHeadBytes));
-    if (head.includes('HTTP/1.')) for (const token of tokensInHeaders(head.toString('latin1'))) tokens.add(token);
-  }
+  for (const entry of entries) addTokens(tokens, entry);
   return tokens;
+}
+
+function addTokens(tokens: Set<string>, { what, name, detail }: TraceEntry): void {
+  if (what !== 'socket' || name !== 'write' || tokens.size >= maxTokens) return;
+  const { buffer, byteOffset, length } = detail.bytes;
+  const head = Buffer.from(buffer, byteOffset, Math.min(length, maxHeadBytes));
+  if (head.includes('HTTP/1.')) for (const token of tokensInHeaders(head.toString('latin1'))) tokens.add(token);
 }
 
 /** Masks the fields of a result that may quote a program's output. */

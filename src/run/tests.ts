@@ -73,6 +73,10 @@ export class Tests {
     return this.#begun.at(-1)?.script.lastStartUs ?? 0;
   }
 
+  get latestName(): string | undefined {
+    return this.#begun.at(-1)?.name;
+  }
+
   get phaseStarts(): readonly PhaseStart[] {
     return this.#begun.flatMap(({ script }) => script.phaseStarts);
   }

@@ -132,6 +132,8 @@ export const planSchema = z.object({
 const unfinishedSchema = runSchema.extend({
   isAtDeadline: z.boolean().describe('whether --for or an interrupt has cut the run off, so that it counts as not run'),
   why: z.string(),
+  waitsFor: z.string().optional(),
+  activities: textsSchema.optional(),
   output: outputSchema.optional(),
   traffic: textsSchema.optional(),
   spent: usageSchema.optional(),

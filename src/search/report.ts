@@ -107,6 +107,10 @@ export interface UnfinishedRun extends RunId {
   readonly isAtDeadline: boolean;
   /** Such as `out of memory`. */
   readonly why: string;
+  /** Such as `c1 to log in`. */
+  readonly waitsFor?: string | undefined;
+  /** Report lines that say what each program was doing. */
+  readonly activities?: readonly string[] | undefined;
   /** The last lines that its programs printed. */
   readonly output?: Stuck['output'] | undefined;
   /** Report lines that describe the run's most frequent network traffic. */

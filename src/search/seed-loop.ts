@@ -285,13 +285,14 @@ export class SeedLoop {
 
 function unfinishedRunOf(request: RunRequest, reply: TaskResult, ran: RanReply | undefined): UnfinishedRun | undefined {
   const run = runIdOf(request);
-  if (reply.kind === 'no-result') return { ...run, isAtDeadline: false, why: reply.why };
-  if (reply.kind === 'given-up' && ran === undefined) return { ...run, isAtDeadline: true, why: 'unfinished' };
+  if (reply.kind === 'no-result') return { ...run, isAtDeadline: false, why: reply.why, ...reply.cutOff?.state };
+  if (reply.kind === 'given-up' && ran === undefined)
+    return { ...run, isAtDeadline: true, why: reply.cutOff?.why ?? 'unfinished', ...reply.cutOff?.state };
   if (ran?.cutOff === undefined) return undefined;
-  const { by, why, output, traffic } = ran.cutOff;
+  const { by, why, state, traffic } = ran.cutOff;
   const { wallMs, events, usage } = ran.result;
   const spent = { wallMs, events, usage };
-  return { ...run, isAtDeadline: by === 'deadline', why, spent, ...(by === 'timeout' && { output, traffic }) };
+  return { ...run, isAtDeadline: by === 'deadline', why, spent, ...state, ...(by === 'timeout' && { traffic }) };
 }
 
 /** Whether a job gets a determinism check: always the first job, then the given fraction of jobs, spread evenly. */

@@ -9,6 +9,7 @@ export function fakeTerminal(watch: (progress: string) => void = () => {}) {
     colors: colorsAt(0),
     print: (text) => printed.push(text),
     log: (text) => logged.push(text),
+    printAtOnce: (stream, text) => (stream === 'stdout' ? printed : logged).push(text),
     annotate: (stream, command) => (stream === 'stdout' ? printed : logged).push(command),
     fileWriter: (stream) => (bytes) => (stream === 'stdout' ? printed : logged).push(Buffer.from(bytes).toString()),
     progress: watch,

@@ -52,6 +52,7 @@ import { replaySeed } from '../replay-seed.ts';
 import { shrinkFailure } from '../replay-shrink.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 import { traceFiles, traceOptions, withTrace } from '../trace-file.ts';
+import { type RunWatch, watchReplay } from '../watch-runs.ts';
 
 const replayOptions = {
   ...optionGroup('Run:', {
@@ -69,7 +70,7 @@ const replayOptions = {
     logs: {
       value: 'program',
       isValueOptional: true,
-      help: 'print only the output of all programs, or of one program or node, with the faults; exits with 0',
+      help: 'print only the output of all programs, or of one program or node, with the faults, as it happens',
     },
   }),
   ...optionGroup('Machines, at the violation or at --until:', machineOptions),
@@ -148,7 +149,7 @@ export async function replayFailures(
 }
 
 export async function replayFailure(given: string, options: ReplayRequest, terminal: Terminal): Promise<ExitCode> {
-  const { until, follow, found, protocol, set, json = false } = options;
+  const { until, follow } = options;
   const listingOptions: EventFilter = { until: until === undefined ? undefined : parseUntil(until), follow };
   if (options.shrink) return shrinkFailure(given, options, terminal);
   if (options.logs !== undefined) return replayLogs(given, options, listingOptions.until, terminal);
@@ -156,12 +157,25 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   if (options.copy) return copyFromMachine(given, options, listingOptions.until, terminal);
   if (options.screens) return writeScreens(given, options, listingOptions.until, terminal);
   if (options.playwright) return writeTraces(given, options, listingOptions.until, terminal);
+  return watchReplay(given, {}, terminal, (watch) => replayRun(given, options, listingOptions, watch, terminal));
+}
+
+async function replayRun(
+  given: string,
+  options: ReplayRequest,
+  listingOptions: EventFilter,
+  watch: RunWatch,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const { found, protocol, set, json = false } = options;
+  // The wait for a debugger needs the default effect of signals.
+  if (options.inspect !== undefined) watch.stop();
   let openedFailure: PreparedFailure;
   try {
-    openedFailure = openFailure(given, options);
+    openedFailure = watch.unlessInterrupted(() => openFailure(given, options));
   } catch (error) {
     if (!(error instanceof NoFailureError)) throw error;
-    return replaySeed(given, options, listingOptions, terminal);
+    return replaySeed(given, options, listingOptions, watch, terminal);
   }
   const { file, failure, prepared } = openedFailure;
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
@@ -169,12 +183,12 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   requireDistinctFiles(outputs, [file, ...givenFiles, ...inputFilesOf(prepared)]);
   for (const [, output] of outputs) markOutputFile(output, prepared.code.projects ?? []);
   await inspectIfAsked(openedFailure, options, terminal);
-  terminal.progress(`${file}  replaying`);
-  const runOptions = withErrorsInFile(openedFailure, () => replayOptionsOf(failure, prepared));
-  const result = withErrorsInFile(openedFailure, () =>
-    withTrace(options, runOptions, (tracer) => replay(failure, prepared, tracer)),
-  );
-  const listing = listEvents(runOptions, result.finding?.event, listingOptions, terminal);
+  const watched = <Value>(action: () => Value) =>
+    watch.unlessInterrupted(() => withErrorsInFile(openedFailure, action));
+  const runOptions = watched(() => replayOptionsOf(failure, prepared));
+  const result = withTrace(options, runOptions, (tracer) => watched(() => replay(failure, prepared, tracer)));
+  const listing = watched(() => listEvents(runOptions, result.finding?.event, listingOptions, terminal));
+  watch.stop();
   const exitCode = exitCodeOf(result);
   const command = commandLine({ command: 'replay', file, options: { found, protocol, set } });
   if (!json) {

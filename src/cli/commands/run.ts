@@ -10,7 +10,7 @@ import { largeRunFlags } from '../../search/workers/engine-options.ts';
 import { caseOfRun } from '../../search/workers/seed-tasks.ts';
 import { rerunWithMoreHeap } from '../heap.ts';
 import { orOwnScenarios, type Plan, planScenarios } from '../inputs.ts';
-import { type InterruptibleRuns, watchInterruptsDuringRuns } from '../interruptible-runs.ts';
+import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import { defineCommand, type OptionValues, optionGroup, runAndExploreOptions, scenariosArgument } from '../options.ts';
 import { inputFilesOf, requireDistinctFiles } from '../pictures.ts';
 import { type Environment, reporterOption, reportFiles, writeReports } from '../reporters.ts';
@@ -19,9 +19,19 @@ import { planRuns, type ScenarioRuns } from '../run-plan.ts';
 import { writeScreensOfFailures } from '../screens.ts';
 import { SearchOutput } from '../search.ts';
 import type { Terminal } from '../terminal.ts';
-import { watchRuns } from '../watch-runs.ts';
+import { RunWatch, watchTasks } from '../watch-runs.ts';
 
-const runOptions = { ...runAndExploreOptions, ...optionGroup('Output:', { reporter: reporterOption }) } as const;
+const runOptions = {
+  ...runAndExploreOptions,
+  ...optionGroup('Output:', {
+    logs: {
+      value: 'program',
+      isValueOptional: true,
+      help: 'print the output of all programs, or of one program or node, as it happens',
+    },
+    reporter: reporterOption,
+  }),
+} as const;
 
 export type RunRequest = OptionValues<typeof runOptions>;
 
@@ -61,7 +71,7 @@ export async function runScenarios(
   const v8Flags = flagsIfLarge([...plan.regressions, ...plan.scenarios].map(({ prepared }) => prepared));
   const rerunExitCode = v8Flags && (await rerun(v8Flags));
   if (rerunExitCode !== undefined) return rerunExitCode;
-  const interrupts = await watchInterruptsDuringRuns();
+  const interrupts = new RunWatch(await watchInterruptsDuringRuns(), terminal, options);
   try {
     return await runAndReport(plan, options, interrupts, searchOutput);
   } finally {
@@ -72,7 +82,7 @@ export async function runScenarios(
 async function runAndReport(
   given: Plan,
   options: RunRequest,
-  interrupts: InterruptibleRuns,
+  interrupts: RunWatch,
   searchOutput: SearchOutput,
 ): Promise<ExitCode> {
   const { output, terminal, reporters, json } = searchOutput;
@@ -98,7 +108,7 @@ async function runAndReport(
     timeoutMs: Number.POSITIVE_INFINITY,
     deadline,
     withInterrupts,
-    wrapTask: watchRuns(plan, terminal),
+    wrapTask: watchTasks(plan, interrupts, options.logs),
     listener: { onRun: (ran) => (result = only && ran) },
   });
   const screens = writeScreensOfFailures(report, searchOutput, interrupts, terminal);

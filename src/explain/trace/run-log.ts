@@ -37,7 +37,30 @@ export class RunLog implements Tracer {
     return [...this.#entries];
   }
 
+  /** Removes and returns the entries that neither this event nor a later one can extend or move. */
+  takeComplete(event: number): readonly LogEntry[] {
+    const complete: LogEntry[] = [];
+    for (const logged of this.#entries) {
+      if (logged === this.#lastKill && logged.entry.event >= event) break;
+      if (this.#isUnfinished(logged)) continue;
+      this.#entries.delete(logged);
+      complete.push(logged);
+    }
+    return complete;
+  }
+
+  takeAll(): readonly LogEntry[] {
+    this.#unfinished.clear();
+    return this.takeComplete(Number.POSITIVE_INFINITY);
+  }
+
+  #isUnfinished(logged: LogEntry): boolean {
+    return [...(this.#unfinished.get(logged.entry.node)?.values() ?? [])].includes(logged);
+  }
+
   record(entry: TraceEntry): void {
+    // An output without a name comes after the end of the process.
+    if (entry.what === 'output' && entry.name === undefined) this.#unfinished.get(entry.node)?.delete('process');
     if (isObservation(entry, 'printed')) this.#addOutput(entry, 'process', entry.detail[0]);
     else if (entry.what === 'output') this.#addOutput(entry, `command ${entry.name}`, entry.detail);
     else if (entry.what === 'boot' && !this.#booted.has(entry.node)) this.#booted.add(entry.node);
@@ -70,7 +93,7 @@ export class RunLog implements Tracer {
     this.#entries.add(logged);
     this.#hasFault ||= eventKinds[what].fault !== undefined;
     if (eventKinds[what].endsProcess) this.#lastKill = logged;
-    if (what === 'boot') this.#unfinished.delete(node);
+    if (eventKinds[what].endsProcess || what === 'exit-reason' || what === 'boot') this.#unfinished.delete(node);
     if (what === 'operation' && detail.kind === 'command') this.#unfinished.get(node)?.delete(`command ${detail.name}`);
   }
 }

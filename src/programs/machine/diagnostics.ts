@@ -117,6 +117,7 @@ export class Diagnostics implements ProgramStatus {
   connections: () => readonly OpenConnection[] = () => [];
   /** Called after each exit has been recorded. */
   onExit: (() => void) | undefined;
+  activity: () => string = () => 'starts';
   readonly #isListening: (port?: number) => boolean;
   readonly #failureStreaks = new Map<string, { count: number; readonly sinceUs: number }>();
   #checkFailure: string | undefined;

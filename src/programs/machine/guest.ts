@@ -140,10 +140,18 @@ export interface Guest {
   step(event: MachineEvent, clocks: ClockReadings): GuestState;
   /** A later `step` gets this event. May be called during a system call, and must run no code of the guest. */
   onEventQueued?(event: MachineEvent): void;
+  /** For reports only. `isInStep`: a signal has aborted the current step, and the guest may still be running. */
+  activity(isInStep: boolean): Activity;
   /** The real CPU time of the guest's own threads so far, for reports only. Never throws. */
   cpuMs(): number;
   /** SIGKILL: no more code of the guest runs. Also called after an exit. */
   kill(): void;
+}
+
+export interface Activity {
+  /** Such as `waits in epoll_wait`. */
+  readonly text: string;
+  readonly stack?: string;
 }
 
 export interface Account {

@@ -108,6 +108,7 @@ export class ProgramMachine implements Machine<Packet> {
     const beforeSend = () => this.#process?.passCrashPoint('send');
     this.#network = new NetworkStack({ host, hosts, diagnostics, notify, socketFiles, beforeSend });
     diagnostics.connections = () => this.#network.connections();
+    diagnostics.activity = () => this.#describeActivity();
   }
 
   get connectionCount(): number {
@@ -460,6 +461,12 @@ export class ProgramMachine implements Machine<Packet> {
     const { exitFrame } = this.#options.diagnostics;
     const frame = error === undefined ? exitFrame && originOf(exitFrame) : callOrigin(this.#withRealPaths(error));
     return { status: signal ?? code, ...frame };
+  }
+
+  #describeActivity(): string {
+    const { text, stack = '' } = this.#process?.activity ?? { text: 'starts' };
+    const where = callSite(this.#withRealPaths({ stack }));
+    return where === undefined ? text : `${text} at ${where}`;
   }
 
   #describeFrame(frame: StackFrame | undefined): string | undefined {

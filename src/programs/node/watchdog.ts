@@ -77,7 +77,7 @@ export class Watchdog {
     if (usedMs > Math.min(this.#nextReportMs, this.#limitMs) || grownBytes > this.#nextReportBytes) {
       this.#nextReportMs *= 2;
       this.#nextReportBytes *= 2;
-      this.#sampleStack(usedMs > this.#limitMs ? maxReportsAtLimit : maxReports);
+      this.#stack = sampleStack(this.#threadId, usedMs > this.#limitMs ? maxReportsAtLimit : maxReports) ?? this.#stack;
     }
     if (usedMs > this.#limitMs)
       this.#end(`does not become idle within ${this.#limitMs / 1_000} s of CPU time (limits.handler)`);
@@ -97,15 +97,15 @@ export class Watchdog {
       return this.#end(exceedsMemory(this.#memoryMb));
     }
   }
+}
 
-  #sampleStack(maxTries: number): void {
-    for (let tries = 0; tries < maxTries; tries++) {
-      const stack = stackOf(this.#threadId);
-      if (callSite({ stack }) === undefined) continue;
-      this.#stack = stack;
-      return;
-    }
+/** Undefined unless one of the tries finds the thread in the user's code. */
+export function sampleStack(threadId: number, maxTries = maxReports): string | undefined {
+  for (let tries = 0; tries < maxTries; tries++) {
+    const stack = stackOf(threadId);
+    if (callSite({ stack }) !== undefined) return stack;
   }
+  return undefined;
 }
 
 /** The stack of a thread as the text of an error. */

@@ -5,6 +5,7 @@
 import { defined } from '../../base/assert.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { ClientSetup, Diagnosis, SimNode, Simulator } from '../../simulator/index.ts';
+import { namesOf } from '../activities.ts';
 import type { Steps } from '../steps.ts';
 import type { Symptom } from '../stuck.ts';
 
@@ -15,6 +16,19 @@ const loginLimitUs = 30_000_000;
 
 export function hasStartup(simulator: Simulator): boolean {
   return [waitingNodes, uncheckedNodes, clientsLoggingIn].some((nodesOf) => nodesOf(simulator).length > 0);
+}
+
+/** Names the nodes that the startup waits for, such as `db to be ready`. */
+export function awaitedAtStartup(simulator: Simulator): string {
+  const waiting = waitingNodes(simulator);
+  const dependencies = waiting.flatMap(({ id }) => simulator.nodeControl.unmetDependenciesOf(id));
+  const awaited = dependencies.filter(({ node }) => !waiting.includes(node));
+  const unfinished = awaited.filter(({ condition }) => condition !== 'ready').map(({ node }) => node);
+  const unready = [...awaited.map(({ node }) => node), ...uncheckedNodes(simulator)];
+  const clients = clientsLoggingIn(simulator);
+  if (unfinished.length > 0) return `${namesOf([...new Set(unfinished)])} (see \`after\`)`;
+  if (unready.length > 0) return `${namesOf([...new Set(unready)])} to be ready`;
+  return clients.length > 0 ? `${namesOf(clients)} to log in` : 'the nodes to start';
 }
 
 /** Returns the nodes that cannot start yet, because a dependency (`after`) is not met. */

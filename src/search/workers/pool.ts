@@ -7,10 +7,13 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { assert } from '../../base/assert.ts';
 import { shippedPath } from '../../base/installation/shipped-files.ts';
+import { takeAbortedRun } from '../../run/index.ts';
 import type { Deadline } from '../load/deadline.ts';
+import { nowMs } from '../load/deadline.ts';
 import { availableHeapMb } from './memory.ts';
 import type { TaskWrapper } from './seed-tasks.ts';
 import { openTaskRunner, type SuiteSource, type Task, type TaskResult, type TaskStatus } from './tasks.ts';
+import { cutOffOf } from './time-limit.ts';
 
 export interface PoolOptions {
   /** Number of threads. 0 runs tasks in the main thread. */
@@ -48,7 +51,11 @@ function singleThreadPool(sources: readonly SuiteSource[], options: PoolOptions)
     async run(task, _worker, onStatus = () => undefined) {
       // Lets the process handle signals between tasks.
       await nextTurn();
-      return withInterrupts(() => taskRunner.run(task, onStatus)) ?? { kind: 'given-up' };
+      const startedMs = nowMs();
+      const result = withInterrupts(() => taskRunner.run(task, onStatus));
+      if (result !== undefined) return result;
+      const progress = takeAbortedRun()?.progress();
+      return { kind: 'given-up', cutOff: progress && cutOffOf('deadline', nowMs() - startedMs, progress, true) };
     },
     close: async () => undefined,
   };

@@ -15,7 +15,7 @@ import type { Regression } from '../failures/regressions.ts';
 import { asRecordedRun, runVariation } from '../failures/variations.ts';
 import { type PlannedRun, type RunRequest, runIdOf } from '../job.ts';
 import { unlessAborted } from '../load/deadline.ts';
-import { type ExecutedRun, executeCase } from '../load/execute.ts';
+import { type ExecutedRun, type ExtraRunOptions, executeCase } from '../load/execute.ts';
 import { caseOfSeed, hasProfile, type ProfilingHooks } from '../load/generated.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
 import type { CheckedResult } from '../load/self-check.ts';
@@ -67,9 +67,9 @@ export type SeedReply =
   | { readonly kind: 'checked'; readonly selfCheck: SelfCheck | undefined }
   | ({ readonly kind: 'described' } & Description)
   /** The deadline or an interrupt came before the task had a result. */
-  | { readonly kind: 'given-up' }
+  | { readonly kind: 'given-up'; readonly cutOff?: CutOff | undefined }
   /** The worker thread died, or a run that prepares or repeats the task's run reached a limit. */
-  | { readonly kind: 'no-result'; readonly why: string }
+  | { readonly kind: 'no-result'; readonly why: string; readonly cutOff?: CutOff | undefined }
   /** A mistake in the scenario or the protocol. */
   | { readonly kind: 'setup-error'; readonly error: ScenarioError }
   | { readonly kind: 'bug'; readonly message: string; readonly stack: string };
@@ -77,7 +77,7 @@ export type SeedReply =
 /** A loaded scenario or regression. */
 export type LoadedSuite = Regression | { readonly prepared: PreparedScenario };
 
-interface TaskHooks {
+interface TaskHooks extends Pick<ExtraRunOptions, 'tracer'> {
   onProgress(progress: Progress): void;
   onMilestoneText?(text: string): void;
   /** Reports a run with new entries, before further runs measure the profile. An interrupt may abandon those. */
@@ -97,7 +97,9 @@ export function runSeedTask(task: SeedTask, suite: LoadedSuite, hooks: TaskHooks
   });
   const { reached } = limit;
   if (reply === undefined)
-    return reached?.by === 'timeout' ? { kind: 'no-result', why: reached.why } : { kind: 'given-up' };
+    return reached?.by === 'timeout'
+      ? { kind: 'no-result', why: reached.why, cutOff: reached }
+      : { kind: 'given-up', cutOff: reached };
   if (reply.kind !== 'ran') return reply;
   const lacksProfile = task.measuresProfile === true && reply.profile === undefined;
   return reply.result.limit?.key === 'cut-off' || lacksProfile ? { ...reply, cutOff: reached } : reply;

@@ -4,16 +4,17 @@
  */
 
 import { frequentTrafficLines } from '../../explain/frequent-traffic.ts';
-import type { Progress, Stuck } from '../../run/index.ts';
+import type { Progress } from '../../run/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import { type Deadline, nowMs, type TimeLimits } from '../load/deadline.ts';
+import type { UnfinishedRun } from '../report.ts';
 
 export interface CutOff {
   /** An interrupt counts as `deadline`. */
   readonly by: 'timeout' | 'deadline';
   readonly why: string;
-  /** The last lines that the programs have printed. */
-  readonly output: Stuck['output'];
+  /** Set at a timeout and at an interrupt, when the user asks where the run was. */
+  readonly state?: Pick<UnfinishedRun, 'waitsFor' | 'activities' | 'output'> | undefined;
   readonly traffic: readonly string[] | undefined;
 }
 
@@ -39,7 +40,7 @@ export class TimeLimit {
     const ofRun = this.#deadline.within(timeoutMs - wallMs);
     if (!ofRun.hasPassed) return;
     const isTimeout = wallMs >= timeoutMs || !this.#deadline.hasPassed;
-    this.reached ??= cutOffOf(isTimeout ? 'timeout' : 'deadline', wallMs, progress);
+    this.reached ??= cutOffOf(isTimeout ? 'timeout' : 'deadline', wallMs, progress, isTimeout || ofRun.isInterrupted);
     if (progress.cutOff === undefined) ofRun.abortIfPassed();
     else progress.cutOff();
   };
@@ -50,13 +51,14 @@ export class TimeLimit {
   };
 }
 
-function cutOffOf(by: CutOff['by'], wallMs: number, { virtualUs, traffic, lastOutput }: Progress): CutOff {
+export function cutOffOf(by: CutOff['by'], wallMs: number, progress: Progress, hasState: boolean): CutOff {
+  const { virtualUs, traffic, waitsFor, activities, lastOutput } = progress;
   const reached = formatDuration(virtualUs - (virtualUs % 1000));
   const why = `unfinished after ${Math.round(wallMs / 1000)}s, at ${reached} of virtual time`;
   return {
     by,
     why: by === 'timeout' ? `${why}; --timeout sets this limit` : why,
-    output: lastOutput?.() ?? [],
+    state: hasState ? { waitsFor: waitsFor?.(), activities: activities?.(), output: lastOutput?.() } : undefined,
     traffic: traffic && frequentTrafficLines(traffic()),
   };
 }

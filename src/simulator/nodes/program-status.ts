@@ -12,6 +12,8 @@ export interface ProgramStatus {
   readonly subscribedRooms: ReadonlySet<RoomId>;
   /** False between an exit and the next start. */
   readonly isRunning: boolean;
+  /** For a user who interrupts the run, such as `waits in epoll_wait`. Only while it is running. */
+  activity(): string;
   /** Defined if the scenario says how to tell that the program is ready. */
   readonly readyCheck: object | undefined;
   /** Its check has passed, or without one it listens on a port. Or it was a one-off job and has succeeded. */

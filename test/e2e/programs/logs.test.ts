@@ -46,7 +46,7 @@ it('selects a program or a node, ends at --until, and suggests a name', async ()
   const logs = (...words: string[]) => tutti('replay', join(projectWith(''), 'tutti.yaml'), '--logs', ...words);
   expect((await logs('db')).out.match(/^\w+/gm)).toEqual(['db1', 'db2']);
   expect((await logs('db2')).out.match(/^\w+/gm)).toEqual(['db2']);
-  expect((await logs('api', '--until', '5ms')).out).toMatch(/^api \| 0\.000\d+s hel\n(?!.*api)/s);
+  expect((await logs('api', '--until', '5ms')).out).toMatch(/^(?: +! .*\n)*api \| 0\.000\d+s hel$/);
   expect(await logs('apu')).toMatchObject({ code: 2, err: expect.stringContaining('did you mean "api"?') });
   expect(await logs('--follow', 'api')).toMatchObject({ code: 2, err: expect.stringContaining('cannot be used with') });
 });

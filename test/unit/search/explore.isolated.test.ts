@@ -228,7 +228,10 @@ describe('a run that does not finish', () => {
       if (task.seed !== '2') return passed(task.seed);
       advance(240_000);
       const result = resultWith({ seed: '2', wallMs: 113_000, usage, findings });
-      return { ...replyOf(result, 1), cutOff: { by, why: 'unfinished after 113s', output, traffic: undefined } };
+      return {
+        ...replyOf(result, 1),
+        cutOff: { by, why: 'unfinished after 113s', state: { output }, traffic: undefined },
+      };
     };
     const summary = await exploredWith(answer, { forMs: 240_000 });
     return { summary: searchSummary(summary, { out: 'failures' }), exitCode: exitCodeOf(summary) };

@@ -42,6 +42,10 @@ export class Scheduler implements Subsystem {
     return defined(this.#tasks.get(thread), 'the task of a thread');
   }
 
+  get tasks(): readonly Task[] {
+    return [...this.#tasks.values()];
+  }
+
   get currentThread(): Thread | undefined {
     return this.#current?.thread;
   }

@@ -45,6 +45,7 @@ export class Task {
   #blocked: { readonly call: TracedCall; readonly steps: Blocking<Result> } | undefined;
   /** How the current call has waited so far. */
   #waiting: Waiting = 'none';
+  #lastCall: string | undefined;
   #wait: Wait | undefined;
   #timer: Timer | undefined;
   #wakeup: Wakeup = 'woken';
@@ -68,6 +69,12 @@ export class Task {
     thread.process.stops.add(this.#onStop);
   }
 
+  /** Such as `waits in futex`. A thread that tutti has parked in a loop counts as running. */
+  get activity(): string {
+    if (this.#blocked !== undefined) return `waits in ${this.#blocked.call.name}`;
+    return this.#lastCall === undefined ? 'is running' : `is running (last system call: ${this.#lastCall})`;
+  }
+
   advance(): void {
     this.hasWaited = false;
     if (this.#blocked !== undefined) this.#continueCall();
@@ -79,6 +86,7 @@ export class Task {
     const call = new TracedCall(this.thread);
     this.#wasStopped = false;
     this.#waiting = 'none';
+    this.#lastCall = call.name;
     this.#context.clock.spend(callNs);
     this.#busyWaits.onSystemCall(call.name);
     let outcome: ReturnType<Handler>;

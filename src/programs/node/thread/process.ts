@@ -14,6 +14,7 @@ import {
   type NodeInternal,
   processSpec,
   replace,
+  simulator,
   simulatorOneWay,
 } from './system.ts';
 
@@ -62,7 +63,8 @@ function outputStream(fd: number): object {
   const decoder = new (internal('string_decoder').StringDecoder)();
   const stream = new Writable({
     write(chunk: Buffer, _encoding, done) {
-      simulatorOneWay.process.print(decoder.write(chunk));
+      // A queued line would not appear if the program hangs after it.
+      simulator.process.print(decoder.write(chunk));
       done();
     },
     // Node's standard streams stay open, also after a failed `pipeline`.

@@ -137,7 +137,7 @@ export function receiveProcessSpec(): TimedEvent {
   return channel.receive() as TimedEvent;
 }
 
-/** Bounds the queue of a program that prints without end. */
+/** Bounds the queue of a program that never waits. */
 const maxQueuedCalls = 1_000;
 let queuedCallCount = 0;
 

@@ -119,7 +119,7 @@ describe('tutti run', () => {
     expect(await runScenarios([fileWith(small)], { seeds: '2', verbose: true }, watching)).toBe(0);
     expect(printed.join('\n')).toMatch(/Repeated +1 run/);
     expect(progress).toContainEqual(
-      expect.stringMatching(/^small {2}seed 1 again {2}\S+s {2}\d+ events {2}8 deliveries$/),
+      expect.stringMatching(/^small {2}seed 1 again {2}\S+s {2}waiting for .* \d+ events/),
     );
     expect(await runScenarios([fileWith(small)], {}, fakeTerminal().terminal)).toBe(0);
   });

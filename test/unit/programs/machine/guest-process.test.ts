@@ -6,7 +6,12 @@ import type { MachineHost, ProcessTask } from '../../../../src/simulator/nodes/m
 it('a socket has one waiting read at a time, so a large message does not use up a capacity', () => {
   const tasks: ProcessTask[] = [];
   const host = { schedule: (task: ProcessTask) => tasks.push(task), monotonicUs: () => 0, wallClockUs: () => 0 };
-  const guest = { step: () => ({ type: 'waiting', deadlineUs: undefined }) as const, kill() {}, cpuMs: () => 0 };
+  const guest = {
+    step: () => ({ type: 'waiting', deadlineUs: undefined }) as const,
+    kill() {},
+    activity: () => ({ text: 'waits' }),
+    cpuMs: () => 0,
+  };
   const process = new GuestProcess(host as unknown as MachineHost, guest, new Diagnostics('db', () => false), () => {});
   const arrive = (socket: number) => process.notify({ type: 'socket', socket, readiness: 'readable' });
   for (const socket of [1, 1, 2, 1]) arrive(socket);
