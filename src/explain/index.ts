@@ -28,8 +28,9 @@ export function explainFinding(trace: Trace, result: ReportedFacts, finding: Fin
 
 const tooLong = 'all events, because the run is too long to trace; `tutti replay --shrink` shortens it';
 
-function missingIn({ lacksRecords, runsPrograms, firstEvent }: Trace): string | undefined {
+function missingIn({ lacksRecords, differsIfRecorded, runsPrograms, firstEvent }: Trace): string | undefined {
   const records = runsPrograms ? 'source lines' : 'source lines and states';
+  if (differsIfRecorded) return `${records}, because the system behaves differently while tutti records them`;
   if (lacksRecords) return `${records}, because the run that records them was interrupted or has differed`;
   return firstEvent > 0 ? `the traffic before event ${firstEvent}, because the run is long` : undefined;
 }

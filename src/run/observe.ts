@@ -23,8 +23,8 @@ export function observe(options: RunOptions, digest: string, observers: Executio
 
 /**
  * Repeats a run with the `state()` of each process and with source lines. Both may change the run: `state()` is user
- * code, and a program can notice the hooks that follow its promises. So a difference counts only if a second repetition
- * without them differs too.
+ * code, and a program with V8's own promise hooks sees further promises. So a difference counts only if a second
+ * repetition without them differs too.
  */
 export function describingRun(options: RunOptions, isSame: IsSame, settings: ExecutionOptions): Repetition {
   const plain = { ...settings, keepsTrace: true };
@@ -32,10 +32,11 @@ export function describingRun(options: RunOptions, isSame: IsSame, settings: Exe
   const first = compared(described, isSame);
   if (first.outcome === 'same' || !(described.hasStates || options.system.code.hasSources)) return first;
   const second = compared(repeat(options, plain), isSame);
-  if (second.details?.trace === undefined || !second.details.hasStates) return second;
-  const { trace } = second.details;
-  const entries = trace.entries.flatMap(withNoticeAfterBoot);
-  return { outcome: 'same', details: { ...second.details, trace: { ...trace, entries } } };
+  if (second.details?.trace === undefined) return second;
+  const { trace, hasStates } = second.details;
+  const entries = hasStates ? trace.entries.flatMap(withNoticeAfterBoot) : trace.entries;
+  const differsIfRecorded = first.outcome === 'different';
+  return { outcome: 'same', details: { ...second.details, trace: { ...trace, entries, differsIfRecorded } } };
 }
 
 /**

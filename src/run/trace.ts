@@ -42,6 +42,8 @@ export interface Trace {
   readonly endsEarly?: boolean;
   /** Whether the system has source lines or states that this run has not recorded. */
   readonly lacksRecords?: boolean;
+  /** Set if it lacks them because recording them has changed the run. */
+  readonly differsIfRecorded?: boolean;
   /** The settings in which the case differs from the system. */
   readonly changedSettings?: readonly ChangedSetting[];
   /** A finding may need even the skew of healthy clocks. */

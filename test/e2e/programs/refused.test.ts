@@ -20,8 +20,6 @@ function violationsOf(source: string, limits: { handlerMs?: number } = {}): read
 
 describe('a program cannot', () => {
   it.each([
-    ['child_process.execSync', 'add the other process to the scenario as a separate program'],
-    ['child_process.spawn', 'add the other process to the scenario as a separate program'],
     ['cluster.fork', 'set `count` on the program to run several instances'],
     ['inspector.open', 'turn this feature off in tests'],
     ['worker_threads.Worker', 'do the work in the main thread, or in another program of the scenario'],

@@ -4,10 +4,13 @@ import { join, resolve } from 'node:path';
 import { transformSync } from '@swc/wasm';
 import { describe, expect, it } from 'vitest';
 import { runUnjudged, traceOf } from '../../../src/run/index.ts';
-import { prepare } from '../../../src/search/load/prepare.ts';
+import { runCase } from '../../../src/search/load/execute.ts';
+import { type PreparedScenario, prepare } from '../../../src/search/load/prepare.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { statedOptions } from '../../support/run-options.ts';
+import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { outputOf } from '../../support/trace.ts';
 
 /** By marker: the name of the file if the write has the line of its marker, or else `none` or the wrong line. */
 function linesOfWrites(folder: string, programs: object): Record<string, string> {
@@ -73,6 +76,22 @@ it('each kind of write has its line or none, and the run stays the same', () => 
     'stream-queued': 'none',
     'behind-backpressure': 'none',
   });
+});
+
+it('a program cannot tell whether its source lines are recorded', () => {
+  const { lines, result, runOptions } = runAlone('test/support/fixtures/programs/source-lines', 'observer.cjs');
+  expect(lines.at(-1), result.findings[0]?.description).toMatch(/done$/);
+  const outputWith = (describes: boolean) =>
+    traceOf(runUnjudged(runOptions, { describes, keepsTrace: true })).entries.flatMap((entry) => outputOf(entry) ?? []);
+  expect(outputWith(true)).toEqual(outputWith(false));
+});
+
+it('a finding says why it lacks source lines', () => {
+  const source = `(async () => await null)();
+    require('node:v8').promiseHooks.onBefore(() => console.log('a promise that V8 has made for a hook'));
+    setTimeout(() => process.exit(1), 5);`;
+  const { system, case: given } = runAlone(temporaryFolder({ 'main.cjs': source }), 'main.cjs').runOptions;
+  expect(runCase(system as PreparedScenario, given).evidence?.missing).toMatch(/^source lines, .* behaves differently/);
 });
 
 describe('compiled code', () => {

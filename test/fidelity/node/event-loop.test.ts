@@ -5,6 +5,10 @@ it('runs callbacks in the order and context of real Node, and exits when nothing
   expect(expectSameOutput('event-loop.cjs', { seeds: [1, 2] }).at(-3)).toMatch(/^main thread/);
 });
 
+it('fails to start a child process as real Node does without the command', () => {
+  expectSameOutput('child-processes.cjs');
+});
+
 it('treats standard output as a stream of bytes that stays open', () => {
   const source = `process.stdout.write('6869', 'hex');
     for (const byte of Buffer.from('é')) process.stdout.write(Buffer.of(byte));

@@ -20,10 +20,16 @@ it('keeps a hostile program from the real machine, and names call, line and reme
   const source = fixture('hostile');
   const program = { args: [real, '9000'], env: { NODE_NO_WARNINGS: '1' } };
   const { lines, message: violation } = runRefused(temporaryFolder({ 'main.cjs': source }), 'main.cjs', { program });
-  expect(lines).toEqual(['read: ENOENT', 'require: MODULE_NOT_FOUND', 'internals: MODULE_NOT_FOUND', 'done']);
+  expect(lines).toEqual([
+    'read: ENOENT',
+    'require: MODULE_NOT_FOUND',
+    'internals: MODULE_NOT_FOUND',
+    'exec: ENOENT',
+    'done',
+  ]);
   expect(readdirSync(real)).toEqual(['secret.json']);
-  expect(violation).toContain('child_process.execSync, which cannot be simulated; add the other process to');
-  expect(violation).toContain(`main.cjs:${source.split('\n').findIndex((line) => line.includes('execSync')) + 1}:`);
+  expect(violation).toContain('cluster.fork, which cannot be simulated; set `count` on the program');
+  expect(violation).toContain(`main.cjs:${source.split('\n').findIndex((line) => line.includes('node:cluster')) + 1}:`);
 });
 
 it('leaves the length of stack traces as it was after a refused call', () => {
@@ -51,13 +57,24 @@ it('draws other random values with another seed', () => {
   expect(new Set([1, 2].flatMap((seed) => runAlone(folder, 'main.cjs', { seed }).lines)).size).toBe(4);
 });
 
-it.each([
-  ['ed25519', ['generates a key pair']],
-  ['ec', ['generates a key pair', 'signs with real randomness']],
-])('warns about the real randomness of %s', (type, warnings) => {
+it('warns about the real randomness of a rare curve, and of an encrypted key', () => {
   const { result } = runSource(`const { generateKeyPairSync, sign } = require('node:crypto');
-    sign(null, Buffer.alloc(1), generateKeyPairSync('${type}', { namedCurve: 'P-256' }).privateKey);`);
+    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'brainpoolP256r1' });
+    sign(null, Buffer.alloc(1), privateKey);
+    privateKey.export({ format: 'pem', type: 'pkcs8', cipher: 'aes-128-cbc', passphrase: 'secret' });`);
+  const warnings = ['generates a key pair', 'signs with real randomness', 'encrypts a private key'];
   expect(result.warnings).toEqual(warnings.map((text) => expect.stringContaining(text)));
+});
+
+it('names each command that it has refused, without arguments that may be secret', () => {
+  const { result } = runSource(`const { exec, fork, spawnSync } = require('node:child_process');
+    exec('git rev-parse HEAD', () => {});
+    exec('PGPASSWORD=secret psql postgres://me:secret@db', () => {});
+    spawnSync('mysql', ['-p', 'secret']);
+    fork('./worker.js').on('error', () => {});`);
+  const commands = ['git rev-parse HEAD', 'psql …', 'mysql …', 'node ./worker.js'];
+  const warnings = commands.map((command) => expect.stringContaining(`main may not start \`${command}\``));
+  expect(result).toMatchObject({ findings: [], warnings });
 });
 
 it.each([

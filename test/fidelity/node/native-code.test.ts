@@ -20,8 +20,8 @@ it.for([
   ['ffi', `m.dlopen('/x.so')`],
   ['worker_threads', `new m.Worker.prototype.constructor('', { eval: true })`],
   ['process', `m._linkedBinding('x')`],
-  ['process', `m.binding('spawn_sync').spawn({})`],
-  ['process', `({ ...m.binding('spawn_sync'), ...m.binding('spawn_sync').__proto__ }).spawn({})`],
+  ['process', `m.binding('signal_wrap').Signal()`],
+  ['process', `({ ...m.binding('signal_wrap'), ...m.binding('signal_wrap').__proto__ }).Signal()`],
 ])('refuses native code through %s: %s', ([module, call], { skip }) => {
   skip(!isBuiltin(`node:${module}`));
   expect(violationsOf(`const m = require('node:${module}');\n${call};`)).toEqual([

@@ -4,6 +4,7 @@
  * the hooks `beforeBuiltinLoads` and `whenLoaded`.
  */
 import './linux-platform.ts';
+import { installChildProcesses } from './child-processes.ts';
 import { installClocks } from './clocks.ts';
 import { runEventLoop } from './event-loop.ts';
 import { installFiles } from './files/index.ts';
@@ -27,6 +28,7 @@ function start(): void {
   installFiles();
   installNetwork();
   installProcess();
+  installChildProcesses();
   installClocks();
   installThreadPool();
   installMessagePorts();

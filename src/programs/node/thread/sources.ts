@@ -2,22 +2,25 @@
  * Finds the line of the project that causes a write, in a run that records source lines. It is the innermost frame of
  * the project's own code. If a library writes later, the write inherits the line that called the library, through
  * promises, ticks and immediates. Timers and I/O callbacks inherit nothing, because they serve many callers.
+ *
+ * Recording must not change the run. So each replacement that the program can see is also made in all other runs.
  */
 import { getOrCreate } from '../../../base/maps.ts';
 import type { SourceLine } from '../../../simulator/index.ts';
 import { type FrameOwner, libraryOf } from '../modules/calls.ts';
+import { currentCallbackNumber, currentContinuation, watchContinuations } from './continuations.ts';
 import { internal, type NodeInternal, processSpec, replace, simulator, simulatorOneWay, whenLoaded } from './system.ts';
 
 const { overrideStackTrace } = internal('internal/errors');
-const { createHook, executionAsyncResource } = internal('async_hooks');
 const { owner_symbol: ownerSymbol } = internal('internal/async_hooks').symbols;
+// A program may replace the global.
+const RealError = Error;
 const { captureStackTrace } = Error;
 
 /** An ORM, its driver and Node's streams may all lie above the project's frame. */
 const stackDepth = 60;
 
-const inheritingTypes = new Set(['PROMISE', 'TickObject', 'Immediate', 'Microtask']);
-const hookFiles = /^node:internal\/(?:async|promise)_hooks/;
+const hookFiles = /^node:internal\/(?:promise_hooks|fixed_queue)/;
 
 /** The innermost frame of the project. `source` is undefined if its line is in doubt. */
 interface Caller {
@@ -59,11 +62,9 @@ const latestSeries = new Map<string, CallSeries>();
 const latestWrites = new WeakMap<object, LatestWrite>();
 /** By socket: the line of the HTTP chunks that it has not got yet. Undefined if they have several, or none. */
 const heldChunks = new WeakMap<object, SourceLine | undefined>();
-let callbackCount = 0;
 
 export function installSources(): void {
-  if (!processSpec.recordsSources) return;
-  createHook({ init: noteOrigin, before: () => callbackCount++ }).enable();
+  watchContinuations(processSpec.recordsSources ? noteOrigin : undefined);
   whenLoaded('net', ({ Socket }) => {
     for (const name of ['write', 'end']) watchWrites(Socket.prototype, name, noteWrite);
   });
@@ -80,7 +81,7 @@ export function sourceOfFileCall(): SourceLine | undefined {
   if (!processSpec.recordsSources) return undefined;
   const caller = findCaller();
   if (caller !== undefined) return caller.source;
-  const series = origins.get(executionAsyncResource())?.series;
+  const series = currentOrigin()?.series;
   return series?.library === 'node:internal/fs/promises' ? series.source : undefined;
 }
 
@@ -95,34 +96,35 @@ export function callFrom<Value>(source: SourceLine | undefined, action: () => Va
   }
 }
 
-function noteOrigin(_id: number, type: string, _triggerId: number, resource: object): void {
-  if (!inheritingTypes.has(type)) return;
+function currentOrigin(): Origin | undefined {
+  const continuation = currentContinuation();
+  return continuation && origins.get(continuation);
+}
+
+function noteOrigin(continuation: object): void {
   const caller = findCaller();
-  const origin = caller === undefined ? origins.get(executionAsyncResource()) : originOf(caller);
-  if (origin !== undefined) origins.set(resource, origin);
+  const origin = caller === undefined ? currentOrigin() : originOf(caller);
+  if (origin !== undefined) origins.set(continuation, origin);
 }
 
 function originOf({ source, library }: Caller): Origin | undefined {
   if (library === undefined) return undefined;
   if (!isSameLine(latestSeries.get(library)?.source, source)) latestSeries.delete(library);
   if (source === undefined) return undefined;
-  return { series: getOrCreate(latestSeries, library, () => ({ source, library })), callback: callbackCount };
+  return { series: getOrCreate(latestSeries, library, () => ({ source, library })), callback: currentCallbackNumber() };
 }
 
 function watchWrites(prototype: NodeInternal, name: string, note: (stream: NodeInternal) => void): void {
-  const write = prototype[name];
+  // An inherited method stays inherited, and follows a later patch of the parent class.
+  const isOwn = Object.hasOwn(prototype, name);
+  const owner = isOwn ? { [name]: prototype[name] } : Object.getPrototypeOf(prototype);
   function watched(this: NodeInternal, ...args: unknown[]): unknown {
-    if (args[0] && typeof args[0] !== 'function') note(this);
-    // Stack traces hide this frame, but the limit counts it. A printed error must be the same as in other runs.
-    const { stackTraceLimit } = Error;
-    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit + 1);
-    try {
-      return write.apply(this, args);
-    } finally {
-      Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
-    }
+    if (processSpec.recordsSources && args[0] && typeof args[0] !== 'function') note(this);
+    return Reflect.apply(owner[name], this, args);
   }
-  replace(prototype, { [name]: watched });
+  Object.defineProperties(watched, { name: { value: owner[name].name }, length: { value: owner[name].length } });
+  if (isOwn) replace(prototype, { [name]: watched });
+  else Object.setPrototypeOf(prototype, Object.assign(Object.create(owner), { [name]: watched }));
 }
 
 /** Since Node 24, an HTTP message holds its chunks back, and a later call passes them to the socket. */
@@ -137,13 +139,17 @@ function noteChunk({ socket }: NodeInternal): void {
 function noteWrite(socket: NodeInternal): void {
   const latest = latestWrites.get(socket);
   const caller = findCaller();
-  const origin = caller === undefined ? origins.get(executionAsyncResource()) : undefined;
+  const origin = caller === undefined ? currentOrigin() : undefined;
   const own = origin !== undefined && isOnlyCause(origin, latest) ? origin.series.source : caller?.source;
   const followsOtherWrite = socket.writableLength > 0 && !isSameLine(latest?.source, own);
   const hasOtherChunks = heldChunks.has(socket) && !isSameLine(heldChunks.get(socket), own);
   const isMixed = followsOtherWrite || hasOtherChunks;
   heldChunks.delete(socket);
-  latestWrites.set(socket, { source: isMixed ? undefined : own, callback: callbackCount, origin: own && origin });
+  latestWrites.set(socket, {
+    source: isMixed ? undefined : own,
+    callback: currentCallbackNumber(),
+    origin: own && origin,
+  });
 }
 
 /**
@@ -155,7 +161,7 @@ function noteWrite(socket: NodeInternal): void {
 function isOnlyCause(origin: Origin, latest: LatestWrite | undefined): boolean {
   if (latestSeries.get(origin.series.library) !== origin.series) return false;
   if (latest === undefined || latest.callback < origin.callback) return true;
-  return latest.origin === origin && latest.callback === callbackCount;
+  return latest.origin === origin && latest.callback === currentCallbackNumber();
 }
 
 function isSameLine(one: SourceLine | undefined, other: SourceLine | undefined): boolean {
@@ -163,15 +169,19 @@ function isSameLine(one: SourceLine | undefined, other: SourceLine | undefined):
 }
 
 function findCaller(): Caller | undefined {
-  const holder: { stack?: readonly NodeJS.CallSite[] } = {};
+  const holder: { stack?: readonly NodeJS.CallSite[] | string } = {};
   // A program's `Error.prepareStackTrace` must not run: it may read files, which changes the run.
   overrideStackTrace.set(holder, keepFrames);
-  const { stackTraceLimit } = Error;
-  Reflect.set(Error, 'stackTraceLimit', stackDepth);
+  // The program may have deleted the limit, or made it an accessor.
+  const limit = Object.getOwnPropertyDescriptor(RealError, 'stackTraceLimit');
+  if (limit?.writable) RealError.stackTraceLimit = stackDepth;
   captureStackTrace(holder, findCaller);
-  Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
+  if (limit?.writable) RealError.stackTraceLimit = limit.value;
+  const { stack = [] } = holder;
+  // While a program's `Error.prepareStackTrace` runs, V8 gives only text.
+  if (typeof stack === 'string') return undefined;
   let library: string | undefined;
-  for (const frame of holder.stack ?? []) {
+  for (const frame of stack) {
     const file = frame.getFileName();
     const kind = file ? getOrCreate(fileKinds, file, () => kindOf(file)) : 'hook';
     if (kind === 'hook') continue;

@@ -20,13 +20,15 @@ const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 
 /** Each name includes its submodules, such as `fs/promises` and `_http_agent`. */
 const allowedModules =
-  words(`assert async_hooks buffer console constants crypto dgram diagnostics_channel dns domain events fs
-  http http2 https module net os path perf_hooks process punycode querystring readline sea stream string_decoder sys test timers
+  words(`assert async_hooks buffer child_process console constants crypto dgram diagnostics_channel dns domain events
+  fs http http2 https module net os path perf_hooks process punycode querystring readline sea stream string_decoder sys test timers
   tls tty url util vm zlib`);
 
-/** The allowed functions of other modules. */
+/** The allowed functions of other modules and bindings. */
 const allowedFunctions: Readonly<Record<string, ReadonlySet<string>>> = {
   inspector: words('url close'),
+  process_wrap: words('Process getEnvPairs'),
+  spawn_sync: words('spawn'),
   trace_events: words('getEnabledCategories'),
   v8: words(`serialize deserialize Serializer Deserializer DefaultSerializer DefaultDeserializer cachedDataVersionTag
     getHeapStatistics getHeapSpaceStatistics getHeapCodeStatistics setFlagsFromString`),
@@ -42,7 +44,6 @@ const allowedBindings =
   types udp_wrap url url_pattern util uv v8 wasm_web_api zlib`);
 
 const remedies: Readonly<Record<string, string>> = {
-  child_process: 'add the other process to the scenario as a separate program',
   cluster: 'set `count` on the program to run several instances',
   module: 'its hooks need a thread; leave it out in tests, as tutti loads TypeScript itself',
   sqlite: 'it would use the real disk; use a database in WebAssembly, such as PGlite or sql.js',
@@ -75,20 +76,14 @@ function refuseCalls(owner: NodeInternal, moduleName: string, names: readonly st
   }
 }
 
-/** The public module that each binding implements. */
-const modulesOfBindings: Readonly<Record<string, string>> = {
-  process_wrap: 'child_process',
-  spawn_sync: 'child_process',
-  worker: 'worker_threads',
-};
-
 /** Wraps a binding so that its calls are refused, unless allowed. Calls pass while the importing module loads. */
 function checkedBinding(name: string, real: NodeInternal, isLoading?: () => boolean): NodeInternal {
   if (allowedBindings.has(name)) return real;
   // A copy, because a program could reach a prototype.
   const checked = Object.fromEntries(Object.getOwnPropertyNames(real).map((key) => [key, real[key]]));
+  const moduleName = name === 'worker' ? 'worker_threads' : name;
   for (const call of functionsOf(real).filter((each) => !allowedFunctions[name]?.has(each))) {
-    replace(checked, { [call]: refusing(real[call], modulesOfBindings[name] ?? name, call, isLoading) });
+    replace(checked, { [call]: refusing(real[call], moduleName, call, isLoading) });
   }
   return checked;
 }

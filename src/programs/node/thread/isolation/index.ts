@@ -9,6 +9,7 @@ import { beforeEachWaitForEvent, binding, internal, type NodeInternal, replace, 
 import { installAddons } from './addons.ts';
 import { restrictModules } from './allow-list.ts';
 import { fixLocale, fixTimeZone } from './locale.ts';
+import { installPublicKeyCrypto } from './public-key/index.ts';
 import { installRandomness, seedMath } from './random.ts';
 import { hideGarbageCollection, installResources } from './resources.ts';
 import { installStacks } from './stacks.ts';
@@ -17,6 +18,7 @@ import { warnOnUse } from './warnings.ts';
 export function installIsolation(): void {
   watchTimeZone();
   installRandomness();
+  installPublicKeyCrypto();
   installResources();
   installAddons();
   installStacks();

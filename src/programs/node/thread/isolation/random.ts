@@ -1,19 +1,14 @@
-/**
- * Randomness from the seed of the process: `Math.random`, random bytes and secret keys. OpenSSL's own generator cannot
- * be seeded, so key pairs, primes and randomized signatures stay real and cause a warning.
- */
+/** Randomness from the seed of the process: `Math.random`, random bytes and secret keys. */
 import { queueWork } from '../event-loop.ts';
 import {
   beforeBindingUse,
   binding,
-  internal,
   type NodeInternal,
   processSpec,
   replace,
   simulatorOneWay,
   whenLoaded,
 } from '../system.ts';
-import { warnOnUse } from './warnings.ts';
 
 /** PractRand's sfc32. With its 128 bits of state, the sequences of two processes do not overlap. */
 function generator(stream: number): () => number {
@@ -39,10 +34,7 @@ let nextForBytes: () => number;
 export function installRandomness(): void {
   nextForMath = generator(1);
   nextForBytes = generator(2);
-  beforeBindingUse('crypto', () => {
-    replaceJobs(binding('crypto'));
-    warnAboutOpenSsl(binding('crypto'));
-  });
+  beforeBindingUse('crypto', () => replaceJobs(binding('crypto')));
   whenLoaded('internal/crypto/random', checkSeeding);
   whenLoaded('internal/crypto/webcrypto', ({ SubtleCrypto }) => replaceWebKeys(SubtleCrypto.prototype));
 }
@@ -54,6 +46,10 @@ export function seedMath(global: typeof globalThis): void {
 function fill(bytes: Uint8Array): Uint8Array {
   for (let index = 0; index < bytes.length; index++) bytes[index] = nextForBytes();
   return bytes;
+}
+
+export function seededBytes(sizeBytes: number): Uint8Array {
+  return fill(new Uint8Array(sizeBytes));
 }
 
 function fillRange(target: NodeInternal, offset: number, size: number): void {
@@ -88,7 +84,7 @@ function replaceJobs(crypto: NodeInternal): void {
   crypto.randomFillSync &&= fillRange;
   replaceJob('SecretKeyGenJob', (bits) => {
     const handle = new crypto.KeyObjectHandle();
-    handle.init(crypto.kKeyTypeSecret, fill(new Uint8Array(bits >>> 3)));
+    handle.init(crypto.kKeyTypeSecret, seededBytes(bits >>> 3));
     return handle;
   });
 }
@@ -101,42 +97,9 @@ function replaceWebKeys(subtle: NodeInternal): void {
     async generateKey(...args: unknown[]) {
       const key = await generateKey.apply(this, args);
       if (key.type !== 'secret') return key;
-      const bytes = fill(new Uint8Array(Math.ceil((key.algorithm.length ?? 256) / 8)));
+      const bytes = seededBytes(Math.ceil((key.algorithm.length ?? 256) / 8));
       const format = /^(?:HMAC|AES-(?!OCB))/.test(key.algorithm.name) ? 'raw' : 'raw-secret';
       return importKey.call(this, format, bytes, key.algorithm, key.extractable, key.usages);
     },
   });
-}
-
-function warnAboutOpenSsl(crypto: NodeInternal): void {
-  const warning = (action: string, advice: string) => `${action}, so runs with the same seed may differ; ${advice}`;
-  const keys = warning('generates a key pair or a prime with real randomness', 'load a fixed key instead');
-  const keyJobs = Object.keys(crypto).filter((name) => name.endsWith('KeyPairGenJob'));
-  warnOnUse(crypto, [...keyJobs, 'RandomPrimeJob'], keys);
-  warnOnUse(crypto, ['DiffieHellman'], keys, ([sizeOrPrime]) => typeof sizeOrPrime === 'number');
-  for (const name of ['ECDH', 'DiffieHellman', 'DiffieHellmanGroup']) {
-    warnOnUse(crypto[name].prototype, ['generateKeys'], keys);
-  }
-  const padding = warning('encrypts for a public key with real randomness', 'use a secret key in tests');
-  warnOnUse(crypto, ['publicEncrypt', 'KEMEncapsulateJob'], padding);
-  warnOnUse(crypto, ['RSACipherJob'], padding, ([, mode]) => mode === crypto.kWebCryptoCipherEncrypt);
-  const signature = warning('signs with real randomness', 'HMAC, Ed25519 and RSA without PSS need no randomness');
-  warnOnUse(crypto.Sign.prototype, ['sign'], signature, isRandomSignature);
-  warnOnUse(
-    crypto,
-    ['SignJob'],
-    signature,
-    ([, mode, ...rest]) => mode === crypto.kSignJobModeSign && isRandomSignature(rest),
-  );
-}
-
-/** The arguments begin with the key, as a handle or in an encoding. The padding is among the others. */
-function isRandomSignature([key, ...rest]: NodeInternal[]): boolean {
-  const { createPrivateKey, constants } = internal('crypto');
-  try {
-    const type = key.getAsymmetricKeyType?.() ?? createPrivateKey({ key, passphrase: rest[2] }).asymmetricKeyType;
-    return type === 'rsa' ? rest.includes(constants.RSA_PKCS1_PSS_PADDING) : !type.startsWith('ed');
-  } catch {
-    return true;
-  }
 }

@@ -1,6 +1,7 @@
 /** The `Pipe` of Node's binding `pipe_wrap`: a Unix socket, after libuv's src/unix/pipe.c. */
 
 import { posix } from 'node:path';
+import { queueTask } from '../event-loop.ts';
 import { invalidateChangedPaths } from '../files/source.ts';
 import { binding, internal, simulator } from '../system.ts';
 import { SocketHandle } from './socket-handle.ts';
@@ -10,6 +11,7 @@ const { constants } = binding('pipe_wrap');
 
 export class Pipe extends SocketHandle {
   #socketFile: string | undefined;
+  #lacksPeer = false;
 
   constructor(type: number) {
     super(type === constants.SERVER ? 'PIPESERVERWRAP' : 'PIPEWRAP');
@@ -36,9 +38,27 @@ export class Pipe extends SocketHandle {
     return this.#useFile((fs, file) => fs.chmodSync(file, fs.statSync(file).mode | added));
   }
 
+  /** Becomes the pipe to a child process that has failed to start. */
+  openWithoutPeer(): void {
+    this.#lacksPeer = true;
+  }
+
+  override readStart(): number {
+    if (!this.#lacksPeer) return super.readStart();
+    queueTask(() => {
+      if (this.#lacksPeer) this.emitStatus(uvError('EOF'));
+    });
+    return 0;
+  }
+
+  protected override write(request: Request, bytes: Uint8Array): number | 'pending' {
+    return this.#lacksPeer ? uvError('EPIPE') : super.write(request, bytes);
+  }
+
   override close(callback?: () => void): void {
     this.#useFile((fs, file) => fs.unlinkSync(file));
     this.#socketFile = undefined;
+    this.#lacksPeer = false;
     super.close(callback);
   }
 
