@@ -1,11 +1,11 @@
 /** Formats results as text for API users. Control characters are escaped, as in the output of the commands. */
 
 import { type Colors, colorsAt } from '../report/format.ts';
-import { failingReports, replaySummary } from '../report/replay-summary.ts';
+import { replaySummary } from '../report/replay-summary.ts';
 import { runSummary } from '../report/run-summary.ts';
 import { summaryText } from '../report/text.ts';
 import { hasFinding } from '../run/index.ts';
-import type { Replay } from '../search/failures/replay.ts';
+import { failingReports, type Replay } from '../search/failures/replay.ts';
 import { safeOutput, withTokens } from './safe-output.ts';
 import type { Run } from './simulate.ts';
 

@@ -3,9 +3,8 @@
 import { markOutputFile } from '../base/files/output-marker.ts';
 import { removeIfPossible, requireWritable } from '../base/files/write.ts';
 import { ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
-import { commandLine } from '../report/command.ts';
 import { pluralize, shortDuration } from '../report/format.ts';
-import { failingReports, replaySummary, shrinkSummary, unshrunkSummary } from '../report/replay-summary.ts';
+import { commandAfterReplay, replaySummary, shrinkSummary, unshrunkSummary } from '../report/replay-summary.ts';
 import { summaryText } from '../report/text.ts';
 import { formatError } from '../scenario/index.ts';
 import { changesSinceRecording } from '../search/failures/changes.ts';
@@ -13,7 +12,7 @@ import { describeFailures } from '../search/failures/describe.ts';
 import type { Failure } from '../search/failures/failure.ts';
 import { withErrorsInFile } from '../search/failures/file.ts';
 import { failureText } from '../search/failures/file-text.ts';
-import { replay } from '../search/failures/replay.ts';
+import { failingReports, replay } from '../search/failures/replay.ts';
 import type { ShrinkResult } from '../search/failures/shrink/index.ts';
 import { shrinkAndSave } from '../search/failures/shrink-and-save.ts';
 import { type FileChoice, openFailure, type PreparedFailure } from './inputs.ts';
@@ -89,8 +88,12 @@ function reportReplay(
     printJson({ toolVersion, file, changes, exitCode, answer, counterexample: null }, terminal);
   } else {
     const shown = failingReports(replayed).map((report) => ({ report }));
-    const keep = commandLine({ command: 'keep', file, options: { protocol: options.protocol, set: options.set } });
-    terminal.print(summaryText(replaySummary(replayed, { shown, keep }), terminal.colors));
+    const next = commandAfterReplay(replayed, file, {
+      found: options.found,
+      protocol: options.protocol,
+      set: options.set,
+    });
+    terminal.print(summaryText(replaySummary(replayed, { shown, next }), terminal.colors));
   }
   return exitCode;
 }

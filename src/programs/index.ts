@@ -5,6 +5,7 @@ export {
   cwdOnRealMachine,
   findBinary,
   installationRemedy,
+  isScript,
   shimWarningsOf,
 } from './binaries.ts';
 export { imageOfProgram } from './container.ts';
@@ -12,7 +13,7 @@ export { imageOfBase, pathsOfImage } from './images/store.ts';
 export { pullableNameOf, pullCommands } from './images/tools.ts';
 export { whyLinuxIsUnavailable } from './linux/availability.ts';
 export { browserFilesOf } from './linux/files/browser.ts';
-export { debianReleaseOf } from './linux/files/debian-packages.ts';
+export { debianPackageOf, debianReleaseOf } from './linux/files/debian-packages.ts';
 export { visibleNamesIn } from './machine/files/overlay.ts';
 export { ProgramError } from './program-error.ts';
 export { isInProjectOf, locate, mountsOf } from './project.ts';

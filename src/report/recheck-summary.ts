@@ -1,50 +1,73 @@
-/** The summary of `tutti replay` without a file: one line for each open failure. */
+/** The summary of `tutti replay` for several files: one line for each open failure. */
 
-import { itemAt } from '../base/lists.ts';
-import type { Verdict } from '../judge/index.ts';
-import type { RecheckChoices } from '../search/failures/recheck.ts';
+import { groupBy, itemAt } from '../base/lists.ts';
+import { nameOfEntry, type Verdict } from '../judge/index.ts';
+import type { RecheckChoices, ReplayedFailure } from '../search/failures/recheck.ts';
 import type { RecheckedFile } from '../search/recheck-files.ts';
+import { changeFacts } from './change-facts.ts';
 import { commandLine } from './command.ts';
 import { pluralize } from './format.ts';
 import { tally } from './replay-summary.ts';
-import { fact, type Summary } from './summary.ts';
+import { type Fact, fact, type Summary } from './summary.ts';
 
 interface OpenFailure {
   readonly file: string;
   readonly result: 'passed' | 'failed' | 'failed with another finding' | 'inconclusive' | 'not replayed';
-  /** Why the file has no result. */
-  readonly reason?: string;
+  /** Says which finding occurs. Default: `result`. */
+  readonly text?: string;
+  /** Why the file has no result, or why its result is in doubt. */
+  readonly reason?: string | undefined;
 }
 
 export function recheckSummary(files: readonly RecheckedFile[], verdict: Verdict, choices: RecheckChoices): Summary {
   const open = files.flatMap((each) => openFailureOf(each) ?? []);
   const closed = files.map(({ state }) => state).filter((state) => state === 'kept' || state === 'accepted');
-  const edits = new Set(files.flatMap((each) => (each.state === 'replayed' ? each.changes.editedKeys : [])));
-  const changed = edits.size === 0 ? [] : [`the scenario: ${[...edits].join(', ')}`];
-  const reasons = open.flatMap(({ file, reason }) => (reason === undefined ? [] : `${nameOfFile(file)}: ${reason}`));
-  const results = `${pluralize(open.length, 'open failure')} (${tally(open.map(({ result }) => result))})`;
+  const isOneFolder = new Set(open.map(({ file }) => folderOf(file))).size === 1;
+  const nameOf = (file: string) => (isOneFolder ? file.slice(folderOf(file).length) : file);
+  const reasons = open.flatMap(({ file, reason }) => (reason === undefined ? [] : `${nameOf(file)}: ${reason}`));
+  const results = `${pluralize(open.length, 'file')} (${tally(open.map(({ result }) => result))})`;
   const outcome = [open.length === 0 ? 'no open failures' : results, tally(closed)].filter(Boolean).join(', ');
   return {
     findings: [],
-    counts: open.map(({ file, result }) => ({ name: nameOfFile(file), text: result })),
-    facts: [...fact('Changed', changed, 'warning'), ...fact('Why', reasons, 'warning')],
+    counts: open.map(({ file, result, text = result }) => ({ name: nameOf(file), text })),
+    facts: [...changesOf(files), ...fact('Why', reasons, 'warning')],
     next: nextCommand(open, choices),
     verdict: { verdict, subject: 'replay', outcome },
   };
 }
 
-function nameOfFile(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
+function folderOf(file: string): string {
+  return file.slice(0, file.lastIndexOf('/') + 1);
+}
+
+/** Files of one search have the same changes, so each line appears once. */
+function changesOf(files: readonly RecheckedFile[]): readonly Fact[] {
+  const all = files.flatMap((each) => (each.state === 'replayed' ? changeFacts(each.changes, each.recorded) : []));
+  return groupBy(all, ({ label }) => label).map((facts) => ({
+    ...itemAt(facts, 0),
+    lines: [...new Set(facts.flatMap(({ lines }) => lines))],
+  }));
+}
+
+function resultOfReplay(replayed: ReplayedFailure): Omit<OpenFailure, 'file'> {
+  const { verdict, questions, findings, answer, recorded, reports } = replayed;
+  if (answer === 'occurs') return { result: 'failed', text: `its finding occurs: ${nameOfEntry(recorded.finding)}` };
+  if (verdict === 'inconclusive') return { result: verdict, reason: itemAt(questions, 0).reason };
+  if (verdict === 'passed')
+    return { result: verdict, text: findings.length === 0 ? 'no finding occurs' : 'only accepted findings occur' };
+  const names = reports.map(({ finding }) => nameOfEntry(finding));
+  return {
+    result: 'failed with another finding',
+    text: `${names.length > 1 ? 'other findings occur' : 'another finding occurs'}: ${names.join('; ')}`,
+    reason: questions.find(({ kind }) => kind === 'diverged')?.reason,
+  };
 }
 
 function openFailureOf(rechecked: RecheckedFile): OpenFailure | undefined {
   const { file } = rechecked;
   switch (rechecked.state) {
-    case 'replayed': {
-      const { verdict, questions, answer } = rechecked;
-      if (verdict === 'inconclusive') return { file, result: verdict, reason: itemAt(questions, 0).reason };
-      return { file, result: verdict === 'passed' || answer === 'occurs' ? verdict : 'failed with another finding' };
-    }
+    case 'replayed':
+      return { file, ...resultOfReplay(rechecked) };
     case 'invalid':
     case 'cannot-run':
       return { file, result: 'not replayed', reason: itemAt(rechecked.errors, 0).message };
@@ -57,7 +80,7 @@ function openFailureOf(rechecked: RecheckedFile): OpenFailure | undefined {
   }
 }
 
-function nextCommand(open: readonly OpenFailure[], { protocol, set }: RecheckChoices): string | undefined {
+function nextCommand(open: readonly OpenFailure[], { found, protocol, set }: RecheckChoices): string | undefined {
   const [first] = open;
   if (first === undefined) return commandLine({ command: 'explore', file: [] });
   const passed = open.filter(({ result }) => result === 'passed').map(({ file }) => file);
@@ -65,5 +88,5 @@ function nextCommand(open: readonly OpenFailure[], { protocol, set }: RecheckCho
   if (passed.length > 0 && set === undefined)
     return commandLine({ command: 'keep', file: passed, options: { protocol } });
   const { file } = open.find(({ result }) => result !== 'passed') ?? first;
-  return commandLine({ command: 'replay', file, options: { protocol, set } });
+  return commandLine({ command: 'replay', file, options: { found, protocol, set } });
 }

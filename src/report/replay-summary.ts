@@ -12,9 +12,9 @@ import {
   nameOfEntry,
   occursIn,
 } from '../judge/index.ts';
-import type { FailureReport } from '../run/index.ts';
 import type { Changes } from '../search/failures/changes.ts';
 import type { Counterexample, ExplainedFailure } from '../search/failures/failure.ts';
+import type { RecheckChoices } from '../search/failures/recheck.ts';
 import type { Replay } from '../search/failures/replay.ts';
 import { boundsOf, type PassedBounds, type TriedVariation } from '../search/failures/variations.ts';
 import { sumOfCounters } from '../search/totals/counters.ts';
@@ -30,13 +30,12 @@ interface ReplayParts {
   readonly shown: readonly ShownFinding[];
   /** The command of this replay. */
   readonly command?: string | undefined;
-  /** The command that tests a fix. */
-  readonly keep?: string | undefined;
+  readonly next?: string | undefined;
   readonly isVerbose?: boolean | undefined;
 }
 
 export function replaySummary(replay: Replay, parts: ReplayParts): Summary {
-  const { shown, command, keep, isVerbose } = parts;
+  const { shown, command, next, isVerbose } = parts;
   const { failure, answer, changes } = replay;
   const isUnexplained = changes.changed === 'nothing';
   const facts = [
@@ -46,14 +45,26 @@ export function replaySummary(replay: Replay, parts: ReplayParts): Summary {
     ...fact('Differs', isUnexplained || isVerbose ? divergenceLines(replay) : [], 'warning'),
     ...(isVerbose ? neededFacts(failure.counterexample) : []),
   ];
-  const next = isInDoubt(replay) || replay.verdict === 'failed' ? undefined : keep;
   const run = { ...replay.result, ...judgementOf(replay) };
   return runSummary(run, { shown, facts, next, outcome: outcomeOfReplay(replay), isVerbose });
 }
 
-/** The findings that get a block: the recorded one, or else all that fail the run. */
-export function failingReports({ report, otherReports }: Replay): readonly FailureReport[] {
-  return report?.verdict === 'failed' ? [report, ...otherReports] : [];
+/**
+ * The next step after the replay of one file. `keep` tests a fix, and a search gives another finding its own file, which
+ * `keep` and `accept` need. If a change has not helped, the run's details may show why.
+ */
+export function commandAfterReplay(replay: Replay, file: string, choices: RecheckChoices): string | undefined {
+  const { answer, changes, failure, finding, result, verdict } = replay;
+  const { protocol, set } = choices;
+  if (isInDoubt(replay)) return undefined;
+  if (verdict !== 'failed') return commandLine({ command: 'keep', file, options: { protocol, set } });
+  if (answer !== 'occurs') {
+    const options = { protocol: protocol ?? failure.protocol, mutant: failure.mutant, set };
+    return failure.scenario && commandLine({ command: 'explore', file: failure.scenario, options });
+  }
+  if (changes.changed !== 'system') return undefined;
+  const details = result.protocol === 'programs' ? { logs: true } : { until: `${finding?.event}` };
+  return commandLine({ command: 'replay', file, options: { ...choices, ...details } });
 }
 
 const onlyAnotherFinding = 'the recorded finding does not occur, but another one does';

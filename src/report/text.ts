@@ -232,7 +232,7 @@ function codeFrameLines(frame: FindingBlock['codeFrame'], colors: Colors): strin
 }
 
 function countLines(counts: Summary['counts']): string[] {
-  const nameOf = (name: string) => truncate(safe(name), maxColumns / 2);
+  const nameOf = (name: string) => truncateMiddle(safe(name), maxColumns / 2);
   const nameWidth = widestOf(counts.map(({ name }) => nameOf(name)));
   const digitsOf = (text: string) => /^[\d,]*/.exec(text)?.[0] ?? '';
   const digits = widestOf(counts.map(({ text }) => digitsOf(text)));

@@ -1,7 +1,7 @@
-/** Rechecks the files of a failures folder on all workers. */
+/** Rechecks failure files on all workers. */
 
 import { assert } from '../base/assert.ts';
-import type { Recheck, RecheckChoices } from './failures/recheck.ts';
+import type { FileToRecheck, Recheck, RecheckChoices } from './failures/recheck.ts';
 import type { Deadline } from './load/deadline.ts';
 import { onEachWorker, openPool, type PoolOptions } from './workers/pool.ts';
 import type { TaskResult } from './workers/tasks.ts';
@@ -22,12 +22,12 @@ interface RecheckOptions extends PoolOptions {
 const interrupted: Outcome = { state: 'unfinished', why: 'interrupted' };
 
 /** Returns one result for each file, in the given order, even after an interrupt. */
-export async function recheckFiles(files: readonly string[], options: RecheckOptions): Promise<RecheckedFile[]> {
+export async function recheckFiles(files: readonly FileToRecheck[], options: RecheckOptions): Promise<RecheckedFile[]> {
   const { choices, deadline } = options;
   const pool = openPool([], { ...options, workers: Math.min(options.workers, files.length) });
   const queue = [...files];
-  const outcomes = new Map<string, Outcome>();
-  const recheckOn = async (worker: number, file: string) => {
+  const outcomes = new Map<FileToRecheck, Outcome>();
+  const recheckOn = async (worker: number, file: FileToRecheck) => {
     options.onProgress(outcomes.size);
     outcomes.set(file, outcomeOf(await pool.run({ kind: 'recheck', file, choices, deadline }, worker)));
   };
@@ -39,7 +39,7 @@ export async function recheckFiles(files: readonly string[], options: RecheckOpt
   } finally {
     await pool.close();
   }
-  return files.map((file) => ({ file, ...(outcomes.get(file) ?? interrupted) }));
+  return files.map((each) => ({ file: each.file, ...(outcomes.get(each) ?? interrupted) }));
 }
 
 function outcomeOf(reply: TaskResult): Outcome {

@@ -1,5 +1,5 @@
 import { dirname, join, relative } from 'node:path';
-import { exists, kindOf, readText } from '../../base/files/read.ts';
+import { exists, readText } from '../../base/files/read.ts';
 import { createFolder, removeIfPossible, writeAtomically } from '../../base/files/write.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import { ExitCode } from '../../judge/exit-codes.ts';
@@ -8,10 +8,12 @@ import { InputError } from '../../scenario/errors.ts';
 import { pickOne, usageError } from '../errors.ts';
 import { servers, skeletons } from '../init/clients.ts';
 import { composeFilesFor } from '../init/compose-files.ts';
+import { languageIn } from '../init/dependencies.ts';
 import { projectStart } from '../init/project-start.ts';
 import { manualPage, type Start, shippedText, startDateLine, type Template } from '../init/template.ts';
-import { githubWorkflow } from '../init/workflow.ts';
-import { filesIn, scenarioIn } from '../inputs.ts';
+import { githubWorkflow, workflowPath } from '../init/workflow.ts';
+import { needsOf } from '../init/workflow-needs.ts';
+import { findScenarioFiles, scenarioIn } from '../inputs.ts';
 import { conflictError, defineCommand, type OptionValues } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -143,11 +145,11 @@ function programStart(folder: string): Start {
 const initOptions = {
   app: {
     value: 'file|service',
-    help: 'the application: its entry file, or its service in the compose file (default: from package.json)',
+    help: 'the application: its entry file, or its service in the compose file (default: from the project)',
   },
   client: {
     value: 'kind',
-    help: `the client to adapt: ${Object.keys(skeletons).join(', ')} (default: from package.json, or sse); or that of a server, such as redis`,
+    help: `the client to adapt: ${Object.keys(skeletons).join(', ')} (default: by the language and the dependencies); or that of a server, such as redis`,
   },
   file: {
     short: 'f',
@@ -180,14 +182,11 @@ export const initCommand = defineCommand({
       throw InputError.of(existing, 'there is a scenario already, so init writes nothing', remedy);
     }
     const start = existing === undefined ? await startIn(folder, isProject, options, terminal) : undefined;
-    const templates = [...(start?.templates ?? [])];
-    const next = start === undefined ? [] : [start.next];
-    if (options.ci !== undefined) {
-      const scenario = existing ?? join(folder, 'tutti.yaml');
-      templates.push(githubWorkflow(folder, relative(folder, scenario)));
-      next.push(workflowSteps(scenario, templates));
-    }
+    const templates = start?.templates ?? [];
+    requireMissing([...templates.map(({ path }) => path), ...(options.ci === undefined ? [] : [workflowPath(folder)])]);
     writeTemplates(templates, terminal);
+    const next = start === undefined ? [] : [start.next];
+    if (options.ci !== undefined) next.push(writeWorkflow(folder, existing ?? join(folder, 'tutti.yaml'), terminal));
     terminal.print(`\n${next.join('\n\n')}`);
     return ExitCode.ok;
   },
@@ -198,7 +197,7 @@ function isProjectIn(folder: string, options: InitOptions): boolean {
   const projectOption = (['app', 'client', 'file'] as const).find((name) => options[name] !== undefined);
   if (options.program && projectOption !== undefined) throw conflictError(optionFlag(projectOption), '--program');
   if (options.program) return false;
-  const hasPackage = exists(join(folder, 'package.json'));
+  const hasPackage = exists(join(folder, 'package.json')) || languageIn(folder) !== undefined;
   return projectOption !== undefined || hasPackage || composeFilesFor(folder, undefined) !== undefined;
 }
 
@@ -207,29 +206,36 @@ async function startIn(folder: string, isProject: boolean, options: InitOptions,
   return options.program ? programStart(folder) : protocolStart(folder);
 }
 
-function workflowSteps(scenario: string, templates: readonly Template[]): string {
-  const files = kindOf(scenario) === 'folder' ? filesIn(scenario) : [scenario];
-  const textOf = (file: string) => templates.find(({ path }) => path === file)?.text ?? readText(file);
-  const hasChaos = files.some((file) => /^chaos:/m.test(textOf(file)));
+/** Reads the scenario and the files of its programs, so they must be written first. Returns the next steps. */
+function writeWorkflow(folder: string, scenario: string, terminal: Terminal): string {
+  const { files } = findScenarioFiles([scenario]);
+  const needs = needsOf(folder, files);
+  writeTemplates([githubWorkflow(folder, relative(folder, scenario), needs)], terminal);
+  const hasChaos = files.some((file) => /^chaos:/m.test(readText(file)));
+  const list = (title: string, lines: readonly string[]) =>
+    lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
   return [
-    `The workflow runs ${scenario}, with Node 24 and npm ci. Edit it if your project needs more.`,
+    `The workflow runs ${scenario} on Ubuntu 24.04, with Node 24.`,
+    `It installs ${needs.packages.join(', ')}.`,
+    ...list('It builds with:', needs.build),
+    ...list('It does not provide all that the scenario needs. Complete PACKAGES or BUILD:', needs.gaps),
     ...(hasChaos ? [] : [`Add \`chaos: everything\` to ${scenario}: without chaos, the job for pull requests fails.`]),
     'Commit the workflow, your lock file and the archive of tutti.',
     `Manual: ${manualPage('ci')}`,
   ].join('\n');
 }
 
-/** Writes all files or none. @throws InputError if one of them exists already. */
+/** @throws InputError if one of the files exists already. */
+function requireMissing(paths: readonly string[]): void {
+  const remedy = 'move or delete the file, and repeat the command';
+  const errors = paths
+    .filter(exists)
+    .map((path) => usageError(path, 'this file exists already, and init does not overwrite files', remedy));
+  if (errors.length > 0) throw new InputError(errors);
+}
+
+/** Writes all files or none. */
 function writeTemplates(files: readonly Template[], { colors, print }: Terminal): void {
-  const existing = files.filter(({ path }) => exists(path));
-  if (existing.length > 0) {
-    const remedy = 'move or delete the file, and repeat the command';
-    throw new InputError(
-      existing.map(({ path }) =>
-        usageError(path, 'this file exists already, and init does not overwrite files', remedy),
-      ),
-    );
-  }
   try {
     for (const { path, text } of files) {
       createFolder(dirname(path));
@@ -240,5 +246,5 @@ function writeTemplates(files: readonly Template[], { colors, print }: Terminal)
     for (const { path } of files) removeIfPossible(path);
     throw error;
   }
-  print(files.map(({ path, about }) => `${colors.good('✓')} ${shellQuoted(path)}  ${about}`).join('\n'));
+  for (const { path, about } of files) print(`${colors.good('✓')} ${shellQuoted(path)}  ${about}`);
 }

@@ -6,7 +6,7 @@ import { ExitCode, exitCodeOf, mostSevere } from '../../judge/exit-codes.ts';
 import { covers, isInDoubt, type Judgement, judgeFix, occursIn } from '../../judge/index.ts';
 import { commandLine } from '../../report/command.ts';
 import { findingJson } from '../../report/json.ts';
-import { failingReports, keepSummary } from '../../report/replay-summary.ts';
+import { keepSummary } from '../../report/replay-summary.ts';
 import { replayFact, type ShownFinding } from '../../report/run-summary.ts';
 import { fact } from '../../report/summary.ts';
 import { summaryText } from '../../report/text.ts';
@@ -16,7 +16,7 @@ import { prepareFailure, scenarioFileOf, withErrorsInFile } from '../../search/f
 import { availableFileName } from '../../search/failures/file-names.ts';
 import { failureText } from '../../search/failures/file-text.ts';
 import { asRegression, folderToKeepIn, isInstalled, regressionFolderName } from '../../search/failures/regressions.ts';
-import { replay } from '../../search/failures/replay.ts';
+import { failingReports, replay } from '../../search/failures/replay.ts';
 import { boundsOf, type PassedBounds, type TriedVariation, tryVariations } from '../../search/failures/variations.ts';
 import type { PreparedScenario } from '../../search/load/prepare.ts';
 import { keyOfSetting, partHashesOf } from '../../search/load/system-parts.ts';

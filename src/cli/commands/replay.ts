@@ -2,20 +2,21 @@ import { InputError } from '../../api/inputs.ts';
 import { markOutputFile } from '../../base/files/output-marker.ts';
 import { kindOf } from '../../base/files/read.ts';
 import type { EventFilter } from '../../explain/trace/event-list.ts';
-import { ExitCode, exitCodeOf, mostSevere } from '../../judge/exit-codes.ts';
+import { type ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';
 import { judgementOf } from '../../judge/index.ts';
 import { commandLine, optionFlag } from '../../report/command.ts';
 import { findingJson, stepsJson } from '../../report/json.ts';
-import { failingReports, replaySummary } from '../../report/replay-summary.ts';
+import { commandAfterReplay, replaySummary } from '../../report/replay-summary.ts';
 import { summaryText } from '../../report/text.ts';
 import type { TimelineStep } from '../../run/index.ts';
 import { duration, readQuantity } from '../../scenario/values/units.ts';
 import { withErrorsInFile } from '../../search/failures/file.ts';
-import { type Replay, replay, replayOptionsOf } from '../../search/failures/replay.ts';
+import { failingReports, type Replay, replay, replayOptionsOf } from '../../search/failures/replay.ts';
 import {
   findScenarioFiles,
   NoFailureError,
   openFailure,
+  orOwnScenarios,
   type PreparedFailure,
   parseScenarioAndSeed,
   scenarioRunSyntax,
@@ -32,6 +33,7 @@ import {
   jsonOption,
   type OptionValues,
   optionGroup,
+  parseSeed,
   protocolOption,
   setOption,
   showSecretsOption,
@@ -46,7 +48,7 @@ import {
   requireDistinctFiles,
   writePictures,
 } from '../pictures.ts';
-import { replayFolder } from '../replay-folder.ts';
+import { replayFiles } from '../replay-files.ts';
 import { replayLogs } from '../replay-logs.ts';
 import { replaySeed } from '../replay-seed.ts';
 import { shrinkFailure } from '../replay-shrink.ts';
@@ -58,10 +60,11 @@ const replayOptions = {
   ...optionGroup('Run:', {
     found: { help: 'repeat the failure as it was found, before it was shrunk' },
     shrink: { help: 'reduce the failure to the faults and operations that it needs, and write it to NAME-shrunk.json' },
+    seed: { short: 's', value: 'number', help: 'for a scenario: run this seed, like SCENARIO:SEED' },
     test: { value: 'name', help: 'for a scenario: run this test of its test plan' },
     protocol: protocolOption,
     set: { ...setOption, help: 'change the system, for example --set programs.db.env.SYNC=on (repeatable)' },
-    workers: { ...workersOption, help: `for a folder: ${workersOption.help}` },
+    workers: { ...workersOption, help: `for several files: ${workersOption.help}` },
     ...inspectOptions,
   }),
   ...optionGroup('Events:', {
@@ -90,14 +93,15 @@ export const replayCommand = defineCommand({
   arguments: [
     {
       syntax: '[files...]',
-      help: `failure files, saved runs of tutti play, ${scenarioRunSyntax}, or one folder (default: ${defaultFolder})`,
+      help: `failure files or their folders, or one saved run of tutti play, or one ${scenarioRunSyntax} (default: ${defaultFolder})`,
     },
   ],
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
   details: `A replay is one run, with the current code, programs, settings and node counts. All else comes from the file.
 If it passes after a change, test the fix with tutti keep.
-For a folder, replay prints one line for each open failure: each one that is neither kept nor accepted.
+For several files, replay prints one line each: whether the file's finding occurs, another one, or none.
+A folder stands for its open failures: those that are neither kept nor accepted.
 A kept failure is open again if it no longer passes.
 If you give a scenario and its run passes, replay shows each fault and the messages sent around that time.
 --shrink overwrites no file, and saves its progress. After Ctrl-C, shrink the result to continue.
@@ -116,36 +120,45 @@ Exit codes (if several apply, the first of 130, 70, 2, 4, 1, 3, 0 is used):
   action: replayFailures,
 });
 
-/** The options that are allowed with several failure files. All other options need a single run. */
-const optionsOfSeveralFiles = ['found', 'protocol', 'set', 'verbose', 'workers'];
-const optionsOfFolder = ['protocol', 'set', 'workers', 'json', 'showSecrets'];
+/** All other options need a single run. */
+const optionsOfSeveralFiles = ['found', 'protocol', 'set', 'workers', 'json', 'showSecrets'];
 
-/** Replays each file, since one bug often has several failure files. Returns the most severe exit code. */
+/** One run gets its blocks. Several files, such as the failure files of one bug, get one line each. */
 export async function replayFailures(
-  files: readonly string[],
-  options: ReplayRequest,
+  given: readonly string[],
+  { seed, ...options }: ReplayRequest,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const [folder = defaultFolder] = files;
-  if (files.length === 0 || (files.length === 1 && kindOf(folder) === 'folder')) {
-    const ofFile = Object.keys(options).find((name) => !optionsOfFolder.includes(name));
-    if (ofFile === undefined) return replayFolder(folder, options, terminal);
-    throw InputError.of(optionFlag(ofFile), 'needs a failure file', 'name one; tutti replay lists the open failures');
-  }
+  if (seed !== undefined) return replayFailure(`${scenarioForSeed(given)}:${parseSeed(seed)}`, options, terminal);
+  const [first, second] = given;
+  if (first !== undefined && second === undefined && kindOf(first) !== 'folder')
+    return replayFailure(first, options, terminal);
+  const scenario = given.find((path) => parseScenarioAndSeed(path) !== undefined);
+  if (scenario !== undefined)
+    throw InputError.of(scenario, 'this is neither a failure file nor a folder', 'replay a scenario alone');
   const ofOneRun = Object.keys(options).find((name) => !optionsOfSeveralFiles.includes(name));
-  if (files.length > 1 && ofOneRun !== undefined)
+  if (ofOneRun === undefined) return replayFiles(given, options, terminal);
+  const flag = optionFlag(ofOneRun);
+  if (second === undefined)
+    throw InputError.of(flag, 'needs a failure file', 'name one; tutti replay lists the open failures');
+  throw InputError.of(flag, `needs one failure file, found ${given.length}`, `name one, such as ${first}`);
+}
+
+/** Like `tutti run`, takes the scenario of this folder by default. @throws InputError unless there is exactly one. */
+function scenarioForSeed(given: readonly string[]): string {
+  const paths = orOwnScenarios(given).flatMap((path) =>
+    kindOf(path) === 'folder' ? findScenarioFiles([path]).files : path,
+  );
+  const [path] = paths;
+  if (path === undefined || paths.length > 1)
     throw InputError.of(
-      optionFlag(ofOneRun),
-      `needs one failure file, found ${files.length}`,
-      `name one, such as ${files[0]}`,
+      '--seed',
+      `needs one scenario, found ${paths.length}`,
+      `name one, such as ${path ?? 'tutti.yaml'}`,
     );
-  const codes: ExitCode[] = [];
-  for (const file of files) {
-    if (codes.includes(ExitCode.interrupted)) break;
-    if (codes.length > 0) terminal.print('');
-    codes.push(await replayFailure(file, options, terminal));
-  }
-  return mostSevere(codes);
+  const run = parseScenarioAndSeed(path);
+  if (run !== undefined && run.seed === undefined) return path;
+  throw InputError.of('--seed', `${path} has its own seed`, 'leave the option out, or name a scenario');
 }
 
 export async function replayFailure(given: string, options: ReplayRequest, terminal: Terminal): Promise<ExitCode> {
@@ -193,8 +206,8 @@ async function replayRun(
   const command = commandLine({ command: 'replay', file, options: { found, protocol, set } });
   if (!json) {
     const shown = failingReports(result).map((report) => ({ report, hasAllRows: options.verbose }));
-    const keep = commandLine({ command: 'keep', file, options: { protocol, set } });
-    const summary = replaySummary(result, { shown, command, keep, isVerbose: options.verbose });
+    const next = commandAfterReplay(result, file, { found, protocol, set });
+    const summary = replaySummary(result, { shown, command, next, isVerbose: options.verbose });
     printEvents(listing ?? [], terminal);
     terminal.print(summaryText(summary, terminal.colors));
   }

@@ -1,4 +1,4 @@
-/** Decides what the client talks to: the entry file of `package.json`, a service of the compose file, or `--app`. */
+/** Decides what the client talks to: the entry file of a project in Node, Python or Go, a service of the compose file, or `--app`. */
 import { dirname, join, relative, resolve } from 'node:path';
 import { unlessFileError } from '../../base/files/file-error.ts';
 import { ancestorsOf, nearestWith } from '../../base/files/folders.ts';
@@ -8,7 +8,10 @@ import { InputError } from '../../scenario/errors.ts';
 import { didYouMean } from '../../scenario/values/wording.ts';
 import type { Terminal } from '../terminal.ts';
 import { servers } from './clients.ts';
+import { languageIn } from './dependencies.ts';
 import { type Entry, entryIn, isNodeFile, plainEntry } from './entry.ts';
+import { goEntry, goEntryIn } from './go.ts';
+import { pythonEntry, pythonEntryIn } from './python.ts';
 import { isDatabase, membersOf, type Services, serverOf } from './services.ts';
 
 export type Application = { readonly entry: Entry } | { readonly service: TranslatedService };
@@ -29,9 +32,9 @@ export async function applicationIn(
   const found = wishes.app === undefined ? evidentApplication(folder, all, wishes) : named(wishes.app, all);
   if (found !== undefined) return found;
   const services = all.filter((service) => !isDatabase(service)).map(({ service }) => service);
-  const choices = `its JavaScript or TypeScript file${services.length > 0 ? `, or its service: ${services.join(', ')}` : ''}`;
+  const choices = `its entry file in JavaScript, TypeScript, Python or Go${services.length > 0 ? `, or its service: ${services.join(', ')}` : ''}`;
   if (wishes.app !== undefined) {
-    const problem = `${wishes.app} is neither a file for Node nor a service${didYouMean(wishes.app, services)}`;
+    const problem = `${wishes.app} is neither an entry file nor a service${didYouMean(wishes.app, services)}`;
     throw InputError.of('--app', problem, `name the application by ${choices}`);
   }
   while (ask !== undefined) {
@@ -39,7 +42,7 @@ export async function applicationIn(
     if (answer === '') break;
     const chosen = named(answer, all);
     if (chosen !== undefined) return chosen;
-    log(`${answer} is neither a file for Node nor a service.`);
+    log(`${answer} is neither an entry file nor a service.`);
   }
   const database = all.find((service) => serverOf(service) !== undefined)?.service;
   const alone = database === undefined ? '' : `. To test ${database} without an application: --app ${database}`;
@@ -58,6 +61,10 @@ function evidentApplication(folder: string, all: Services, { client }: Wishes): 
   // Beside a package.json, an image from another folder is a proxy or a database with its own settings.
   const isOfPackage = !exists(join(folder, 'package.json')) || built?.definition.build?.context === resolve(folder);
   if (built !== undefined) return others.length === 0 && isOfPackage ? { service: built } : undefined;
+  if (languageIn(folder) !== undefined) {
+    const other = goEntryIn(folder) ?? pythonEntryIn(folder);
+    return other && { entry: other };
+  }
   const [kind, ...otherKinds] = new Set(all.flatMap((service) => serverOf(service) ?? []));
   const isServerAlone = all.every(isDatabase) && otherKinds.length === 0 && !hasPackage(folder, 2);
   const [service] = membersOf(kind, all);
@@ -78,6 +85,8 @@ function hasPackage(folder: string, depth: number): boolean {
 function named(word: string, all: Services): Application | undefined {
   const service = all.find(({ service, name }) => service === word || name === word);
   if (service !== undefined) return { service };
+  const other = goEntry(word) ?? pythonEntry(word);
+  if (other !== undefined) return { entry: other };
   if (!isNodeFile(word)) return undefined;
   const packageFolder = nearestWith('package.json', ancestorsOf(dirname(resolve(word))));
   const entry = packageFolder === undefined ? undefined : entryIn(relative('.', packageFolder) || '.');

@@ -8,14 +8,27 @@ import { z } from 'zod';
 import { withForwardSlashes } from '../../base/files/folders.ts';
 import { kindOf, readText } from '../../base/files/read.ts';
 
-/** A Node application, and how its script starts it. */
+/** An application, and how it starts. */
 export interface Entry {
   /** Relative to the working directory. */
   readonly file: string;
+  /** Undefined for Node, whose file runs with `run`. */
+  readonly linux?: LinuxStart;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /** A task for each part of the script that the scenario does not repeat. */
   readonly todos: readonly string[];
+}
+
+interface LinuxStart {
+  readonly language: 'python' | 'go';
+  /** The folder that lists the dependencies, relative to the working directory. The commands run in it. */
+  readonly root: string;
+  exec(port: number): string;
+  /** The commands that install the dependencies, or that build the binary. */
+  readonly prepare: readonly string[];
+  /** The Python of the application's virtual environment, relative to `root`. */
+  readonly python?: string | undefined;
 }
 
 /** Treats a malformed value as missing. npm will report it better than `init` could. */

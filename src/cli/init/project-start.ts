@@ -4,18 +4,20 @@ import { stringify } from 'yaml';
 import { ancestorsOf, contains, nearestWith, withForwardSlashes } from '../../base/files/folders.ts';
 import { exists, readText } from '../../base/files/read.ts';
 import { shellQuoted } from '../../base/shell.ts';
+import { findBinary, installationRemedy } from '../../programs/index.ts';
 import type { Translation } from '../../scenario/compose/translate.ts';
 import { formatError, InputError } from '../../scenario/errors.ts';
 import { faultClasses } from '../../scenario/index.ts';
 import { readCompose } from '../../search/load/compose.ts';
 import { type Terminal, version } from '../terminal.ts';
-import { applicationIn, type Wishes } from './application.ts';
+import { type Application, applicationIn, type Wishes } from './application.ts';
 import { skeletons } from './clients.ts';
 import type { ComposeFiles } from './compose-files.ts';
+import { languageIn } from './dependencies.ts';
 import { manifestIn } from './entry.ts';
 import { freeName, type Proposal, proposalFor } from './proposal.ts';
-import { serverOf } from './services.ts';
-import { manualPage, type Start, shippedText, startDateLine } from './template.ts';
+import { isDatabase, serverOf } from './services.ts';
+import { inFolder, manualPage, type Start, shippedText, startDateLine } from './template.ts';
 
 interface Project {
   readonly folder: string;
@@ -23,6 +25,12 @@ interface Project {
   /** The services that run. Undefined without a compose file. */
   readonly translation: Translation | undefined;
 }
+
+const clientNames: Readonly<Record<string, string>> = {
+  sse: 'HTTP and server-sent events (sse)',
+  python: 'Python, and polls over HTTP',
+  go: 'Go, and polls over HTTP',
+};
 
 export async function projectStart(
   folder: string,
@@ -32,7 +40,7 @@ export async function projectStart(
 ): Promise<Start> {
   const all = translated(compose, [])?.programs ?? [];
   const application = await applicationIn(folder, all, wishes, terminal);
-  const kind = wishes.client ?? ('entry' in application ? clientKindIn(folder) : undefined);
+  const kind = wishes.client ?? clientKindOf(application, folder);
   const proposal = proposalFor(application, all, kind);
   const project = { folder, compose, translation: translated(compose, [...proposal.leftOut.keys()]) };
   const about = proposal.isSkeleton ? 'a simulated user: it sends and receives messages' : 'a complete client';
@@ -50,7 +58,7 @@ export async function projectStart(
   ];
   const kinds = Object.keys(skeletons).filter((each) => each !== (kind ?? 'sse'));
   const otherClients = [
-    `The client uses ${kind ?? 'HTTP and server-sent events (sse)'}. For another kind, delete both files, and`,
+    `The client uses ${clientNames[kind ?? 'sse'] ?? kind}. For another kind, delete these files, and`,
     `repeat init with --client ${kinds.slice(0, -1).join(', ')} or ${kinds.at(-1)}.`,
   ];
   const next = [
@@ -66,7 +74,13 @@ export async function projectStart(
   return { templates, next: next.join('\n') };
 }
 
-function clientKindIn(folder: string): string | undefined {
+/** The client is in the language of the application. */
+function clientKindOf(application: Application, folder: string): string | undefined {
+  if ('service' in application) {
+    const context = application.service.definition.build?.context;
+    return context === undefined || isDatabase(application.service) ? undefined : languageIn(context);
+  }
+  if (application.entry.linux !== undefined) return application.entry.linux.language;
   const { dependencies = {} } = manifestIn(folder);
   if ('socket.io' in dependencies) return 'socketio';
   return 'ws' in dependencies ? 'websocket' : undefined;
@@ -79,7 +93,10 @@ function translated(compose: ComposeFiles | undefined, leftOut: readonly string[
   return translation;
 }
 
-function stepsOf({ client, todos }: Proposal, { folder, translation }: Project): readonly string[] {
+function stepsOf(
+  { client, todos, program, databases = [] }: Proposal,
+  { folder, translation }: Project,
+): readonly string[] {
   const { dependencies, devDependencies } = manifestIn(folder);
   const packages = Object.entries(client.packages)
     .filter(([name]) => !(name in { ...dependencies, ...devDependencies }))
@@ -90,11 +107,17 @@ function stepsOf({ client, todos }: Proposal, { folder, translation }: Project):
   const commands = [
     ...(folder === '.' ? [] : [`cd ${shellQuoted(folder)}`]),
     ...(missing.length > 0 ? [`npm install --save-dev ${missing.join(' ')}`] : []),
+    ...(program?.linux?.prepare ?? []).map((command) =>
+      inFolder(relative(folder, program?.linux?.root ?? '.'), command),
+    ),
     ...(client.prepare === undefined ? [] : [client.prepare]),
     'npx tutti explore',
   ];
   const steps = [
     ...(translation?.errors ?? []).map((error) => formatError(error).replaceAll('\n', '\n   ')),
+    ...databases
+      .filter(({ binary }) => findBinary(binary, folder) === undefined)
+      .map(({ binary }) => `${binary} is not on the PATH: ${installationRemedy(binary)}`),
     ...todos.map((todo) => `${todo.charAt(0).toUpperCase()}${todo.slice(1)}`),
     ...dockerignoreSteps(folder, translation),
     ...(todos.length > 0 ? ['Delete the key todo in tutti.yaml'] : []),
@@ -126,11 +149,14 @@ function envLines(env: Readonly<Record<string, string>>): readonly string[] {
 }
 
 function scenarioOf(proposal: Proposal, { folder, compose, translation }: Project, clientName: string): string {
-  const { program, leftOut, client, todos, guarantees, chaos } = proposal;
+  const { program, databases = [], leftOut, client, todos, guarantees, chaos } = proposal;
   const pathOf = (file: string) => {
     const path = withForwardSlashes(relative(folder, file));
     return path.startsWith('../') || isAbsolute(path) ? path : `./${path}`;
   };
+  const linux = program?.linux;
+  // In the application's environment, the client can import the same packages.
+  const python = linux?.python === undefined ? 'python3' : shellQuoted(pathOf(join(linux.root, linux.python)));
   const unsupervised = (translation?.programs ?? []).filter((service) => serverOf(service) && !service.keys.restart);
   const lines = [
     '# yaml-language-server: $schema=node_modules/tutti/scenarios/scenario.schema.json',
@@ -147,18 +173,22 @@ function scenarioOf(proposal: Proposal, { folder, compose, translation }: Projec
     chaos.includes('disk-errors')
       ? unsupervised.map(({ name }) => `  ${name}: { restart: 1s }  # it exits on a disk error, by design`)
       : [],
+    databases.map(({ name, lines }) => [`  ${name}:`, ...lines.map((line) => `    ${line}`), '    restart: 1s']),
     program === undefined
       ? []
       : [
           `  ${program.name}:`,
-          `    run: ${inline(pathOf(program.file))}`,
+          linux === undefined
+            ? `    run: ${inline(pathOf(program.file))}`
+            : `    exec: ${inline(linux.exec(program.port))}`,
+          linux === undefined || relative(folder, linux.root) === '' ? [] : `    cwd: ${inline(pathOf(linux.root))}`,
           program.args.length === 0 ? [] : `    args: ${inline(program.args)}`,
           program.after.length === 0 ? [] : `    after: ${inline(program.after)}`,
           '    restart: 1s  # after it exits, as a supervisor does in production',
           envLines(program.env),
         ],
     `  ${clientName}:`,
-    Object.entries(client.start).map(([key, value]) => `    ${key}: ${value}`),
+    Object.entries(client.start).map(([key, value]) => `    ${key}: ${value.replace(/^python3/, python)}`),
     '    role: client',
     '    count: 2',
     `    after: ${inline(proposal.names)}`,

@@ -7,19 +7,24 @@ import { InputError } from '../../scenario/errors.ts';
 import type { Application } from './application.ts';
 import { type Client, endpointOf, except, nodeClient, type Server, servers, skeletons } from './clients.ts';
 import { connectionsOf, envFileIn, isLocal, missingAddresses } from './connections.ts';
+import { type Database, installedDatabases } from './databases.ts';
+import { dependenciesIn } from './dependencies.ts';
 import type { Entry } from './entry.ts';
 import { containerOf, isDatabase, membersOf, portsOf, type Services, serverOf, withDependents } from './services.ts';
 
 /** The program that runs the application's entry file. */
-interface NodeProgram extends Omit<Entry, 'todos'> {
+interface EntryProgram extends Omit<Entry, 'todos'> {
   readonly name: string;
+  readonly port: number;
   readonly after: readonly string[];
 }
 
 /** The programs that the client talks to. */
 interface Target {
   readonly names: readonly string[];
-  readonly program?: NodeProgram;
+  readonly program?: EntryProgram;
+  /** The databases that the dependencies name, and that no service provides. */
+  readonly databases?: readonly Database[];
   /** The services that do not run, each with the reason. */
   readonly leftOut: ReadonlyMap<string, string>;
   readonly todos: readonly string[];
@@ -38,7 +43,7 @@ type HttpTarget = Target & { readonly port: number };
 
 /** `kind` is the value of `--client`. */
 export function proposalFor(application: Application, all: Services, kind: string | undefined): Proposal {
-  if ('entry' in application) return withSkeleton(nodeTarget(application.entry, all), all, kind);
+  if ('entry' in application) return withSkeleton(entryTarget(application.entry, all), all, kind);
   const { service } = application;
   const server = kind ?? serverOf(service);
   if (server !== undefined && server in servers) return withServerClient(server, service, all);
@@ -54,20 +59,21 @@ export function freeName(name: string, all: Services): string {
 
 const defaultPort = 3000;
 
-function nodeTarget(entry: Entry, all: Services): HttpTarget {
+function entryTarget(entry: Entry, all: Services): HttpTarget {
   const name = freeName('app', all) === 'app' ? 'app' : freeName('server', all);
   const container = containerOf(entry.file, all);
   const leftOut = container === undefined ? [] : withDependents(container, all);
   const running = all.filter((service) => !leftOut.includes(service));
-  const packageFolder = nearestWith('package.json', ancestorsOf(dirname(resolve(entry.file)))) ?? dirname(entry.file);
-  const envFile = envFileIn(relative('.', packageFolder));
+  const root = relative('.', rootOf(entry));
+  const envFile = envFileIn(root);
   // The variables of the container name the services already.
   const inherited = Object.entries(container?.definition.environment ?? {}).filter(
     (variable): variable is [string, string] => Boolean(variable[1]),
   );
   const references = inherited.flatMap(([key]) => (key in entry.env ? [] : [[key, `\${${container?.name}.${key}}`]]));
   const variables = { ...envFile.variables, ...Object.fromEntries(inherited), ...entry.env };
-  const connections = connectionsOf(variables, running);
+  const installed = installedDatabases(dependenciesIn(root, entry.linux?.language), variables, running);
+  const connections = connectionsOf(installed.otherVariables, running);
   const statedPort = Number(variables.PORT) || (container && portsOf(container)[0]);
   const port = statedPort ?? defaultPort;
   const needs = running.filter(
@@ -78,27 +84,40 @@ function nodeTarget(entry: Entry, all: Services): HttpTarget {
     ...entry.env,
     ...connections.env,
     ...Object.fromEntries(references),
+    ...installed.env,
     // Other machines cannot reach a server that listens on localhost.
     ...(isLocal(variables.HOST ?? '') && { HOST: '0.0.0.0' }),
     PORT: String(port),
   };
-  const after = needs.map((service) => service.name);
+  const services = needs.map((service) => service.name);
+  const after = [...services, ...installed.databases.map((database) => database.name)];
   const reasonOf = (service: TranslatedService) =>
     service === container ? `${name} runs in its place` : `it depends on ${container?.name}`;
   return {
     names: [name],
     port,
-    program: { name, file: entry.file, args: entry.args, env, after },
+    program: { ...entry, name, port, env, after },
+    databases: installed.databases,
     leftOut: new Map(leftOut.map((service) => [service.name, reasonOf(service)])),
     todos: [
       ...(statedPort === undefined ? [`check that the application listens on port ${port}, and on 0.0.0.0`] : []),
       ...envFile.todos,
       ...connections.todos,
+      ...installed.todos,
       ...missingAddresses(connections.reached, running),
       ...entry.todos,
     ],
-    summary: `The application is ${entry.file}${after.length > 0 ? `, with ${after.join(', ')} from the compose file` : ''}.`,
+    summary: [
+      `The application is ${entry.file}${services.length > 0 ? `, with ${services.join(', ')} from the compose file` : ''}.`,
+      ...installed.databases.map(
+        ({ name, dependency }) => `It depends on ${dependency}, so the scenario runs ${name}.`,
+      ),
+    ].join('\n'),
   };
+}
+
+function rootOf({ file, linux }: Entry): string {
+  return linux?.root ?? nearestWith('package.json', ancestorsOf(dirname(resolve(file)))) ?? dirname(file);
 }
 
 function serviceTarget(service: TranslatedService): HttpTarget {

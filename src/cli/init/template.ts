@@ -1,5 +1,7 @@
-import { readText } from '../../base/files/read.ts';
+import { withForwardSlashes } from '../../base/files/folders.ts';
+import { kindOf, readText } from '../../base/files/read.ts';
 import { shippedPath } from '../../base/installation/shipped-files.ts';
+import { shellQuoted } from '../../base/shell.ts';
 import { formatDate } from '../../scenario/index.ts';
 
 /** A file that `init` writes. */
@@ -26,6 +28,11 @@ export function manualPage(name: string): string {
   return `node_modules/tutti/scenarios/manual/${name}.md`;
 }
 
+/** A shell command that runs in a folder, and leaves the working directory as it is. */
+export function inFolder(folder: string, command: string): string {
+  return folder === '' ? command : `(cd ${shellQuoted(withForwardSlashes(folder))} && ${command})`;
+}
+
 const dayMs = 86_400_000;
 
 /**
@@ -35,4 +42,9 @@ const dayMs = 86_400_000;
 export function startDateLine(): string {
   const tomorrow = formatDate((Date.now() + dayMs) * 1_000);
   return `start-date: ${tomorrow}  # each run begins on this date; your certificates must be valid then`;
+}
+
+/** A file that the project lacks counts as empty. */
+export function textOrNothing(path: string): string {
+  return kindOf(path) === 'file' ? readText(path) : '';
 }

@@ -1,16 +1,21 @@
 /**
- * The workflow for GitHub Actions: a short comparison of each pull request with its base, and a nightly search. Only the
- * path of the scenario varies. The user adapts the rest, such as the package manager.
+ * The workflow for GitHub Actions: a short comparison of each pull request with its base, and a nightly search. Both
+ * jobs install and build what the scenario's commands need.
  */
 import { join, relative, resolve } from 'node:path';
 import { repositoryOf, withForwardSlashes } from '../../base/files/folders.ts';
 import { shellQuoted } from '../../base/shell.ts';
 import type { Template } from './template.ts';
+import type { Needs } from './workflow-needs.ts';
 
 /** The inputs of the cache actions. `BASE` ends with a slash. */
 const baseReport = `{ path: "\${{ env.BASE }}.tutti-cache", key: "tutti-base-\${{ env.BASE_COMMIT }}" }`;
 
-const setUp = `      - uses: actions/setup-node@v7
+const setUpGo = `      - uses: actions/setup-go@v6
+        with: { go-version: stable }
+`;
+
+const setUp = ({ usesGo }: Needs) => `${usesGo ? setUpGo : ''}      - uses: actions/setup-node@v7
         with: { node-version: 24 }
       # Linux programs run in user namespaces, which AppArmor restricts since Ubuntu 24.04.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
@@ -33,9 +38,17 @@ const setUpBase = (scenario: string) => `      - name: Check out and build the b
         if: env.BASE
         with: ${baseReport}`;
 
+function rootOf(folder: string): string {
+  return repositoryOf(resolve(folder)) ?? resolve('.');
+}
+
+export function workflowPath(folder: string): string {
+  return relative('.', join(rootOf(folder), '.github/workflows/tutti.yml'));
+}
+
 /** The jobs run in `folder`. `path` names a scenario or a folder of scenarios, relative to `folder`. */
-export function githubWorkflow(folder: string, path: string): Template {
-  const root = repositoryOf(resolve(folder)) ?? resolve('.');
+export function githubWorkflow(folder: string, path: string, needs: Needs): Template {
+  const root = rootOf(folder);
   const inRepository = (name: string) => JSON.stringify(withForwardSlashes(relative(root, join(folder, name))) || '.');
   const scenario = shellQuoted(withForwardSlashes(path));
   const keepFailures = `      - uses: actions/upload-artifact@v7
@@ -53,13 +66,12 @@ concurrency:
   cancel-in-progress: true
 defaults: { run: { working-directory: ${inRepository('.')} } }
 env:
-  # Add the Ubuntu packages that your exec: lines need, such as redis-server.
-  PACKAGES: bubblewrap
+  # The Ubuntu packages that the scenario's commands need.
+  PACKAGES: ${needs.packages.join(' ')}
   # Runs in each checkout. Add the commands that build your programs, and keep their output inside the checkout.
-  # With pnpm or Yarn, replace npm ci with: corepack enable && pnpm install, or corepack enable && yarn install
   # tutti builds each image that has a build: key. For another image of yours: docker build -t "app:latest$TAG_SUFFIX" .
   BUILD: |
-    npm ci
+${needs.build.map((command) => `    ${command}`).join('\n')}
 jobs:
   pull-request:
     if: github.event_name == 'pull_request'
@@ -69,7 +81,7 @@ jobs:
       # Checks out the merge commit, whose first parent is the base.
       - uses: actions/checkout@v7
         with: { fetch-depth: 2 }
-${setUp}
+${setUp(needs)}
 ${setUpBase(scenario)}
       # Fails for a regression, and for findings that are new or worse than in the base.
       - run: npx tutti explore ${scenario} --test smoke \${BASE:+--base "$BASE"} --reporter html
@@ -83,13 +95,13 @@ ${keepFailures}
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
-${setUp}
+${setUp(needs)}
       # Fails for each finding that tutti accept has not added to known.
       - run: npx tutti explore ${scenario} --for 1h --reporter html
 ${keepFailures}
 `;
   return {
-    path: relative('.', join(root, '.github/workflows/tutti.yml')),
+    path: workflowPath(folder),
     text,
     about: 'a workflow for pull requests, and a nightly search',
   };

@@ -276,7 +276,7 @@ export function verbSchema<Entry>(noun: string, verbs: VerbSchemas<Entry>) {
     }
     const keys = sortedKeys(value);
     const [first, second] = keys.filter((key) => verbs.has(key));
-    if (first === undefined) return missingVerb(noun, keys, words);
+    if (first === undefined) return missingVerb(noun, keys, verbs);
     if (second === undefined) return defined(verbs.get(first), 'the schema of a verb');
     return {
       problem: `two verbs in one entry, "${first}" and "${second}"`,
@@ -286,14 +286,22 @@ export function verbSchema<Entry>(noun: string, verbs: VerbSchemas<Entry>) {
   });
 }
 
-function missingVerb(noun: string, keys: readonly string[], words: readonly string[]) {
+/** Blames a key that no entry can have. `restart` is a key of `crash`, so it is no misspelling of `reset`. */
+function missingVerb(noun: string, keys: readonly string[], verbs: VerbSchemas<unknown>) {
+  const words = [...verbs.keys()];
   const remedy = `an entry has one of ${words.join(', ')}`;
-  for (const key of keys) {
-    const suggestion = nearest(key, words);
-    if (suggestion !== undefined)
-      return { problem: `unknown verb "${key}"; did you mean "${suggestion}"?`, remedy, key };
-  }
-  return { problem: `${noun} without a verb`, remedy };
+  const known = [...words, ...[...verbs.values()].flatMap(keysOfMapping)];
+  const unknown = keys.filter((key) => !known.includes(key));
+  const key =
+    unknown.find((each) => verbs.has(nearest(each, known) ?? '')) ??
+    unknown.find((each) => nearest(each, known) === undefined);
+  if (key === undefined) return { problem: `${noun} without a verb`, remedy };
+  return { problem: `unknown verb "${key}"${didYouMean(key, words)}`, remedy, key };
+}
+
+function keysOfMapping(schema: z.core.$ZodType): readonly string[] {
+  if (schema instanceof z.ZodPipe) return keysOfMapping(schema.in);
+  return schema instanceof z.ZodObject ? keysOf(schema.shape) : [];
 }
 
 export function flag() {

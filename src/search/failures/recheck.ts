@@ -1,5 +1,5 @@
 /**
- * Rechecks one file of a failures folder. A failure is closed if its scenario lists it as known, or if `tutti keep` has
+ * Rechecks one failure file. A failure is closed if its scenario lists it as known, or if `tutti keep` has
  * saved its run and it still passes. All this is read from the project, so there is no state that could be out of date.
  */
 
@@ -12,22 +12,31 @@ import type { FailureReport } from '../../run/index.ts';
 import { CannotRunError, errorAt, InputError } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import type { PreparedScenario } from '../load/prepare.ts';
-import { asFound, isSameOriginalRun } from './failure.ts';
+import { asFound, type Failure, isSameOriginalRun } from './failure.ts';
 import { type FailureFile, prepareFailure, scenarioFileOf, withErrorsInFile } from './file.ts';
 import { isOtherJson, readFailure, tryReadFailure } from './file-text.ts';
 import { jsonFilesIn } from './folders.ts';
 import { folderToKeepIn } from './regressions.ts';
-import { type Replay, replay } from './replay.ts';
+import { failingReports, type Replay, replay } from './replay.ts';
+
+export interface FileToRecheck {
+  readonly file: string;
+  /** A file that the user has named is replayed even if it is closed. */
+  readonly isNamed: boolean;
+}
 
 export interface RecheckChoices {
+  /** Chooses each failure as it was before shrinking. */
+  readonly found?: boolean | undefined;
   readonly protocol?: string | undefined;
   readonly set?: readonly string[] | undefined;
 }
 
 export interface ReplayedFailure extends Judgement, Pick<Replay, 'answer' | 'changes'> {
   readonly state: 'replayed';
-  /** Undefined unless the replay fails. */
-  readonly report: FailureReport | undefined;
+  readonly recorded: Pick<Failure, 'finding' | 'toolVersion'>;
+  /** The recorded finding if it occurs, or else each other one that fails the replay. */
+  readonly reports: readonly FailureReport[];
 }
 
 export type Recheck =
@@ -38,7 +47,7 @@ export type Recheck =
   | { readonly state: 'kept' | 'accepted' | 'no-failure' };
 
 /** Replays the file if it is an open failure. A mistake in the file is a result, so that it stops no other file. */
-export function recheck(file: string, choices: RecheckChoices, onProgress: () => void): Recheck {
+export function recheck(file: FileToRecheck, choices: RecheckChoices, onProgress: () => void): Recheck {
   try {
     return recheckFile(file, choices, onProgress);
   } catch (error) {
@@ -49,15 +58,15 @@ export function recheck(file: string, choices: RecheckChoices, onProgress: () =>
   }
 }
 
-function recheckFile(file: string, choices: RecheckChoices, onProgress: () => void): Recheck {
+function recheckFile({ file, isNamed }: FileToRecheck, choices: RecheckChoices, onProgress: () => void): Recheck {
   const text = readText(file);
-  if (isOtherJson(text)) return { state: 'no-failure' };
+  if (!isNamed && isOtherJson(text)) return { state: 'no-failure' };
   const failure = readFailure(text, file);
   if (!('case' in failure)) throw new InputError([failure]);
-  if (isAllowedExit(failure.finding)) return { state: 'no-failure' };
-  const failureFile = { file, text, failure };
+  if (!isNamed && isAllowedExit(failure.finding)) return { state: 'no-failure' };
+  const failureFile = { file, text, failure: choices.found ? asFound(failure) : failure };
   // A regression test is replayed, because the user has named its folder.
-  if (failure.expect === 'passed') return replayFile(open(failureFile, choices), onProgress);
+  if (isNamed || failure.expect === 'passed') return replayFile(open(failureFile, choices), onProgress);
   const regression = regressionOf(failureFile);
   if (regression && stillPasses(replayFile(open(regression, choices), onProgress))) return { state: 'kept' };
   const opened = open(failureFile, choices);
@@ -92,12 +101,14 @@ function open(failureFile: FailureFile, choices: RecheckChoices): OpenedFile {
 
 function replayFile(opened: OpenedFile, onProgress: () => void): ReplayedFailure {
   const replayed = withErrorsInFile(opened, () => replay(opened.failure, opened.prepared, undefined, onProgress));
-  const { answer, changes, verdict, report } = replayed;
+  const { answer, changes } = replayed;
+  const { finding, toolVersion } = opened.failure;
   return {
     state: 'replayed',
     ...judgementOf(replayed),
     answer,
     changes,
-    report: verdict === 'failed' ? report : undefined,
+    recorded: { finding, toolVersion },
+    reports: failingReports(replayed),
   };
 }

@@ -61,6 +61,11 @@ export interface Replay extends Judgement {
   readonly divergence: DivergenceWindow | undefined;
 }
 
+/** The findings that get a block: the recorded one, or else all that fail the run. */
+export function failingReports({ report, otherReports }: Replay): readonly FailureReport[] {
+  return report?.verdict === 'failed' ? [report, ...otherReports] : [];
+}
+
 /**
  * A replay ends where the recorded run was cut off. After a change, the finding may only come later. So if a trial
  * lacks the finding up to that event, the replay runs to its own end.

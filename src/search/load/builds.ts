@@ -115,7 +115,7 @@ function imageBuild(program: ProgramPlan, folder: string): Build | undefined {
   };
 }
 
-function isPage(program: ProgramPlan, folder: string): boolean {
+export function isPage(program: ProgramPlan, folder: string): boolean {
   const mayBePage = program.role === 'client' && program.image === undefined;
   return mayBePage && entryFilesOf(program, folder).some((file) => readFileSync(file).includes('tutti/browser'));
 }

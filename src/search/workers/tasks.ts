@@ -11,7 +11,7 @@ import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
 import { OutOfResources } from '../../simulator/index.ts';
 import type { Failure } from '../failures/failure.ts';
 import { misfitErrorIn } from '../failures/file.ts';
-import { type Recheck, type RecheckChoices, recheck } from '../failures/recheck.ts';
+import { type FileToRecheck, type Recheck, type RecheckChoices, recheck } from '../failures/recheck.ts';
 import { loadRegression, type Regression } from '../failures/regressions.ts';
 import type { ShrinkResult } from '../failures/shrink/index.ts';
 import { shrinkAndSave } from '../failures/shrink-and-save.ts';
@@ -60,7 +60,7 @@ interface TrialTask extends TimeLimits {
 
 interface RecheckTask {
   readonly kind: 'recheck';
-  readonly file: string;
+  readonly file: FileToRecheck;
   readonly choices: RecheckChoices;
   readonly deadline: Deadline;
 }

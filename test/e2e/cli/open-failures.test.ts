@@ -158,6 +158,26 @@ it('a failure and its regression follow the protocol of the scenario', async () 
   expect((await command('replay', 'moved/regressions', '--workers', '0')).code).toBe(1);
 });
 
+it('says for each file which finding occurs, also for a named file that is closed', async () => {
+  const { command, failures, write } = echoProject('./bad.mjs');
+  const replay = (...paths: string[]) => command('replay', ...paths, '--workers', '0');
+  write('sub/b.yaml', scenarioOf('./bad.mjs'));
+  await command('run', 'sub');
+  const [a = '', b = ''] = failures();
+  await command('accept', a, '--reason', 'later');
+  expect((await replay(a, b)).out.match(/its finding occurs: duplicated without a fault/g)).toHaveLength(2);
+  expect((await replay('failures')).out).toContain('1 file (1 failed), 1 accepted');
+  write('sub/bad.mjs', echo(0));
+  expect(await replay(a, b)).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/other findings occur: lost without a fault; stuck/),
+  });
+  expect((await replay(b)).out).toMatch(/Next +npx tutti explore sub\/b.yaml\n/);
+  write('sub/bad.mjs', echo(1));
+  expect(await replay(a, b)).toMatchObject({ code: 0, out: expect.stringContaining(`npx tutti keep ${a} ${b}`) });
+  expect((await replay(a, 'package.json')).code).toBe(2);
+});
+
 it('a kept failure is closed only for its scenario, and only while that scenario passes', async () => {
   const { command, failures, write, recheck } = echoProject('./bad.mjs');
   write('sub/b.yaml', scenarioOf('./bad.mjs'));

@@ -169,8 +169,9 @@ describe('tutti replay', () => {
   it('replays several files, and exits with the most severe code', async () => {
     const files = [written(repaired), written(failure)];
     const { terminal, printed } = fakeTerminal();
-    expect(await replayFailures(files, {}, terminal)).toBe(1);
-    expect(printed.join('\n').match(/^[✓✗?]/gm)).toEqual(['✓', '✗']);
+    expect(await replayFailures(files, { workers: '0' }, terminal)).toBe(1);
+    expect(printed.join('\n')).toMatch(/no finding occurs\n.*its finding occurs: lost after/);
+    expect(printed.join('\n').match(/^[✓✗?]|Next/gm)).toEqual(['Next', '✗']);
     await expect(replayFailures(files, { logs: true }, terminal)).rejects.toThrow('needs one failure file, found 2');
   });
 

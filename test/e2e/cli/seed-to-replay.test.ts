@@ -40,6 +40,13 @@ it('replay takes a scenario with a seed', async () => {
   expect(shrunk).toMatchObject({ exitCode: 0, out: file.replace('.json', '-shrunk.json') });
 });
 
+it('replay takes --seed, but not for a failure file', async () => {
+  const folder = temporaryFolder({ 'tutti.yaml': lossy });
+  const { seed, file } = JSON.parse((await tuttiIn(folder, ['replay', '--seed', '3', '--json'])).out);
+  expect(seed).toBe('3');
+  expect((await tuttiIn(folder, ['replay', file, '--seed', '4'])).err).toContain('has its own seed');
+});
+
 it('run writes the failure and the page to --out', async () => {
   const folder = temporaryFolder({ 'lossy.yaml': lossy });
   const { code, out } = await tuttiIn(folder, ['run', 'lossy.yaml', '--seed', '3', '--reporter', 'html', '--out', 'o']);

@@ -1,5 +1,6 @@
 /** `tutti init` in a Node project whose compose file has only the database. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
@@ -12,6 +13,23 @@ const project = {
   'package.json': '{ "scripts": { "start": "node server.mjs" } }',
   'server.mjs': '',
 };
+const pythonServer = `
+import http.server, json, os, socket, urllib.parse
+redis = urllib.parse.urlparse(os.environ["REDIS_URL"])
+socket.create_connection((redis.hostname, redis.port))
+messages = []
+class Chat(http.server.BaseHTTPRequestHandler):
+    def answer(self, value):
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(json.dumps(value).encode())
+    def do_POST(self):
+        messages.append({"id": len(messages) + 1, **json.loads(self.rfile.read(int(self.headers["content-length"])))})
+        self.answer({})
+    def do_GET(self):
+        self.answer(messages[int(self.path.split("=")[1]):])
+http.server.HTTPServer(("", int(os.environ["PORT"])), Chat).serve_forever()
+`;
 const yamlIn = (folder: string, file: string) => parse(readFileSync(join(folder, file), 'utf8'));
 
 describeLinux('init beside a compose file', ['docker-compose'], () => {
@@ -52,6 +70,18 @@ it.each([
   expect(JSON.stringify(jobs['pull-request'])).toContain(`tutti explore ${path} `);
   expect(readFileSync(join(folder, file), 'utf8')).toBe(scenario);
   expect(existsSync(join(folder, 'tutti/client.mjs'))).toBe(false);
+});
+
+describeLinux('init in a Python project', ['redis-server', 'python3'], () => {
+  it('writes a database, an application and a client that run', async () => {
+    const folder = temporaryFolder({ '.git': '', 'requirements.txt': 'Redis==5', 'server.py': pythonServer });
+    expect((await tuttiIn(folder, ['init', '--ci', 'github'])).out).not.toContain('does not provide');
+    expect(yamlIn(folder, '.github/workflows/tutti.yml').env.PACKAGES).toBe('bubblewrap python3-venv redis-server');
+    execFileSync('python3', ['-m', 'venv', '--without-pip', '.venv'], { cwd: folder });
+    const { todo, chaos, ...scenario } = yamlIn(folder, 'tutti.yaml');
+    writeFileSync(join(folder, 'tutti.yaml'), JSON.stringify({ ...scenario, workload: { broadcasts: 2 } }));
+    expect(await tuttiIn(folder, ['run'])).toMatchObject({ code: 0 });
+  });
 });
 
 it('a new folder in a project gets the example of a protocol', async () => {

@@ -149,6 +149,39 @@ describe('the settings of .env', () => {
   });
 });
 
+describe('the dependencies', () => {
+  const npm = (...names: string[]) => ({
+    'server.js': '',
+    'package.json': JSON.stringify({ dependencies: Object.fromEntries(names.map((name) => [name, '1'])) }),
+  });
+  const goModule = 'require (\n\tgithub.com/jackc/pgx/v5 v5.1.0\n\tgithub.com/gomodule/redigo v1.0.0 // indirect\n)';
+  const pyproject = '[project]\ndependencies = [\n  "celery[redis]>=5", # "pymongo"\n  "psycopg2_binary",\n]';
+
+  it.each<[string[], Files, Services?]>([
+    [['postgres', 'redis'], npm('ioredis', 'pg', 'pg-format')],
+    [['mysql'], { ...npm('pg', 'mysql2'), '.env': 'DB=mysql://localhost/chat' }],
+    [['cache', 'postgres'], npm('ioredis', 'pg'), { cache: redis }],
+    [['mongodb'], { 'app.py': '', 'requirements.txt': '# redis\n-r base.txt', 'base.txt': 'PyMongo==4' }],
+    [['postgres', 'redis'], { 'main.py': '', 'pyproject.toml': pyproject }],
+    [['postgres'], { 'cmd/chat/main.go': 'func main() {}', 'go.mod': goModule }],
+  ])('name %j', async (names, files, services = {}) => {
+    expect((await proposal(services, files)).program?.after).toEqual(names);
+  });
+
+  it('get the variables of .env, and keep the driver of SQLAlchemy', async () => {
+    const { program } = await proposal(
+      {},
+      {
+        'app/main.py': 'api = FastAPI()',
+        'requirements.txt': 'asyncpg',
+        '.env': 'DB=postgresql+asyncpg://me:hunter@localhost/chat',
+      },
+    );
+    expect(program?.env).toEqual({ DB: 'postgresql+asyncpg://postgres@postgres:5432/postgres', PORT: '3000' });
+    expect(program?.linux?.exec(80)).toBe('.venv/bin/python -m uvicorn app.main:api --host 0.0.0.0 --port 80');
+  });
+});
+
 it('the first scenario of an application has no disk errors and no POSIX power loss', async () => {
   const { chaos } = await proposal({ chat, db });
   expect(chaos).toEqual(['network', 'disconnects', 'tabs', 'deploys', 'crashes', 'power-loss', 'clocks']);

@@ -1,13 +1,16 @@
 /** Executes the shell steps of the workflow in a repository, with an npm that only prints its calls. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { githubWorkflow } from '../../../src/cli/init/workflow.ts';
+import { type Needs, needsOf } from '../../../src/cli/init/workflow-needs.ts';
 import { describeLinux } from '../../fidelity/linux/compare.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const workflow = () => githubWorkflow(temporaryFolder({ '.git': '' }), 'tutti.yaml').text;
+const needs = { packages: ['bubblewrap'], build: ['npm ci'], usesGo: true, gaps: [] };
+const workflow = () => githubWorkflow(temporaryFolder({ '.git': '' }), 'tutti.yaml', needs).text;
 
 /** The base has only `baseFiles`. */
 function callsOf(job: string, baseFiles: string): readonly string[] {
@@ -22,7 +25,7 @@ function callsOf(job: string, baseFiles: string): readonly string[] {
   };
   const commit = 'git -c user.name=a -c user.email=a@example.com commit -m a';
   shell(`git init; git add ${baseFiles}; ${commit}; git add .; ${commit}`);
-  const { jobs, env, defaults } = parse(githubWorkflow(`${root}/change/chat`, 'tutti.yaml').text);
+  const { jobs, env, defaults } = parse(githubWorkflow(`${root}/change/chat`, 'tutti.yaml', needs).text);
   const runner = `set -a; . "$GITHUB_ENV"; sudo() { :; }; xargs() { :; }
     npx() { echo "$@"; }
     npm() { echo npm "$@" in "$PWD" $TAG_SUFFIX; }`;
@@ -60,6 +63,42 @@ it('cancels the superseded job of a pull request, but no nightly job', () => {
   expect(parse(workflow()).concurrency).toEqual({
     group: expect.stringContaining('github.event.pull_request.number || github.run_id'),
     'cancel-in-progress': true,
+  });
+});
+
+function needsFor(exec: string, files: Readonly<Record<string, string>> = {}) {
+  const scenario = JSON.stringify({ todo: 'later', programs: { app: { exec, role: 'client' } } });
+  const folder = temporaryFolder({ '.git': '', 'tutti.yaml': scenario, ...files });
+  return needsOf(folder, [join(folder, 'tutti.yaml')]);
+}
+
+describe.skipIf(process.platform === 'win32')('the needs of a scenario', () => {
+  it.each<[string, Partial<Needs>, Record<string, string>?]>([
+    ['if true; then env A=1 postgres; fi', { packages: expect.arrayContaining(['postgresql']) }],
+    ["sh -c 'cd /; redis-server'", { packages: ['bubblewrap', 'redis-server'], gaps: [] }],
+    ['node a.js', { build: ['corepack enable && pnpm install'], gaps: [] }, { 'pnpm-lock.yaml': '' }],
+    [
+      'api/.venv/bin/uvicorn',
+      {
+        build: ['npm ci', '(cd api && python3 -m venv .venv)', '(cd api && .venv/bin/pip install -r requirements.txt)'],
+      },
+      { 'api/requirements.txt': '' },
+    ],
+    [
+      'bin/chat',
+      { usesGo: true, build: ['npm ci', 'go build -o ./bin/chat ./cmd/chat'] },
+      { 'go.mod': '', 'cmd/chat/main.go': 'func main() {}' },
+    ],
+  ])('provide %s', (exec, expected, files) => expect(needsFor(exec, files)).toMatchObject(expected));
+
+  it.each(['no-such-command', './start.sh', 'target/server'])('name %s as missing', (exec) => {
+    expect(needsFor(exec).gaps).toEqual([expect.stringContaining(exec)]);
+  });
+});
+
+describeLinux("dpkg's database", ['dpkg', 'redis-cli'], () => {
+  it('gives the package of a command, unless every system has it', () => {
+    expect(needsFor('sleep 1; redis-cli ping')).toMatchObject({ packages: ['bubblewrap', 'redis-tools'], gaps: [] });
   });
 });
 

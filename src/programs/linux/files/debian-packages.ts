@@ -24,6 +24,8 @@ interface Package {
   readonly name: string;
   readonly version: string | undefined;
   readonly source: string;
+  /** Every installation of the distribution has an essential package. */
+  readonly isEssential: boolean;
   readonly dependencies: readonly string[];
   /** The MD5 hash of each configuration file, as the package ships it. */
   readonly hashes: ReadonlyMap<string, string>;
@@ -89,9 +91,14 @@ function packagesOf(binaries: readonly string[]): readonly Package[] {
   return installed.filter((each) => related.includes(each) || common.includes(each.name));
 }
 
+/** The installed package that has this path. */
+export function debianPackageOf(binary: string): Pick<Package, 'name' | 'version' | 'isEssential'> | undefined {
+  return installedPackages().find((each) => hasAny(each, [binary]));
+}
+
 /** `PACKAGE=VERSION`, as apt-get(8) takes it. Undefined if no package has the binary. */
 export function debianReleaseOf(binary: string): string | undefined {
-  const owner = installedPackages().find((each) => hasAny(each, [binary]));
+  const owner = debianPackageOf(binary);
   return owner?.version && `${owner.name}=${owner.version}`;
 }
 
@@ -112,6 +119,7 @@ function installedPackages(): readonly Package[] {
       name,
       version: field('Version'),
       source: field('Source')?.split(' ')[0] ?? name,
+      isEssential: field('Essential') === 'yes',
       dependencies: field('Depends')?.split(/[\s,]+/) ?? [],
       hashes: new Map(Array.from(conffiles, ([, path, hash]) => [defined(path, 'a path'), defined(hash, 'a hash')])),
       info: join(database, 'info', field('Multi-Arch') === 'same' ? `${name}:${field('Architecture')}` : name),

@@ -1,4 +1,4 @@
-/** `tutti replay` without a file: rechecks the open failures of a folder. */
+/** `tutti replay` of several files: rechecks each named file, and the open failures of each folder. */
 
 import { availableParallelism } from 'node:os';
 import { withForwardSlashes } from '../base/files/folders.ts';
@@ -11,27 +11,33 @@ import { recheckSummary } from '../report/recheck-summary.ts';
 import { summaryText } from '../report/text.ts';
 import { defaultOptions } from '../search/explore.ts';
 import { jsonFilesIn } from '../search/failures/folders.ts';
-import type { RecheckChoices } from '../search/failures/recheck.ts';
+import type { FileToRecheck, RecheckChoices } from '../search/failures/recheck.ts';
 import { type RecheckedFile, recheckFiles } from '../search/recheck-files.ts';
 import { bugReport, errorJson } from './errors.ts';
 import { watchInterruptsOfSearch } from './interruptible-runs.ts';
-import { maxWorkers, parseCount } from './options.ts';
+import { defaultFolder, maxWorkers, parseCount } from './options.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
 
-interface FolderRequest extends RecheckChoices {
+interface FilesRequest extends RecheckChoices {
   readonly workers?: string;
   readonly json?: boolean;
 }
 
-export async function replayFolder(folder: string, request: FolderRequest, terminal: Terminal): Promise<ExitCode> {
-  const choices = { protocol: request.protocol, set: request.set };
+export async function replayFiles(
+  given: readonly string[],
+  request: FilesRequest,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const choices = { found: request.found, protocol: request.protocol, set: request.set };
   const workers =
     request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers);
-  if (kindOf(folder) !== 'folder') {
-    terminal.log(`there is no folder ${folder} here, so nothing was replayed; tutti explore writes failure files`);
+  if (given.length === 0 && kindOf(defaultFolder) !== 'folder') {
+    terminal.log(
+      `there is no folder ${defaultFolder} here, so nothing was replayed; tutti explore writes failure files`,
+    );
     if (!request.json) return ExitCode.ok;
   }
-  const files = jsonFilesIn(folder).map(withForwardSlashes);
+  const files = given.length === 0 ? filesInFolder(defaultFolder) : given.flatMap(filesAt);
   const { deadline, withInterrupts, stop } = await watchInterruptsOfSearch(workers);
   const rechecked = await recheckFiles(files, {
     choices,
@@ -40,7 +46,7 @@ export async function replayFolder(folder: string, request: FolderRequest, termi
     withInterrupts,
     heartbeatTimeoutMs: defaultOptions.heartbeatTimeoutMs,
     onOutput: (text) => terminal.log(text.trimEnd()),
-    onProgress: (done) => terminal.progress(`${folder}  replaying, ${done} of ${files.length} files done`),
+    onProgress: (done) => terminal.progress(`replaying, ${done} of ${files.length} files done`),
   }).finally(stop);
   for (const each of rechecked) if (each.state === 'bug') terminal.log(bugReport(each));
   const exitCode = deadline.isInterrupted ? ExitCode.interrupted : mostSevere(rechecked.map(exitCodeOfFile));
@@ -51,6 +57,14 @@ export async function replayFolder(folder: string, request: FolderRequest, termi
     terminal.print(JSON.stringify(report, undefined, 2));
   } else terminal.print(summaryText(recheckSummary(rechecked, verdict, choices), terminal.colors));
   return exitCode;
+}
+
+function filesAt(path: string): readonly FileToRecheck[] {
+  return kindOf(path) === 'folder' ? filesInFolder(path) : [{ file: withForwardSlashes(path), isNamed: true }];
+}
+
+function filesInFolder(folder: string): readonly FileToRecheck[] {
+  return jsonFilesIn(folder).map((file) => ({ file: withForwardSlashes(file), isNamed: false }));
 }
 
 const exitCodesByState = {
@@ -73,11 +87,11 @@ function filesJson(rechecked: readonly RecheckedFile[], choices: RecheckChoices)
     .map((each) => ({ ...fileJson(each, choices), exitCode: exitCodeOfFile(each) }));
 }
 
-function fileJson(rechecked: RecheckedFile, { protocol, set }: RecheckChoices): object {
+function fileJson(rechecked: RecheckedFile, choices: RecheckChoices): object {
   if ('errors' in rechecked) return { ...rechecked, errors: rechecked.errors.map(errorJson) };
   if (rechecked.state !== 'replayed') return rechecked;
-  const { file, state, verdict, questions, answer, report } = rechecked;
-  const command = commandLine({ command: 'replay', file, options: { protocol, set } });
-  const failures = report === undefined ? [] : [findingJson(report, command)];
+  const { file, state, verdict, questions, answer, reports } = rechecked;
+  const command = commandLine({ command: 'replay', file, options: { ...choices } });
+  const failures = reports.map((report) => findingJson(report, command));
   return { file, state, verdict, questions, answer, failures };
 }

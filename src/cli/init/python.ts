@@ -1,0 +1,60 @@
+/** Finds the entry file of a Python application, and the commands that create its virtual environment. */
+import { dirname, join, relative, resolve } from 'node:path';
+import { ancestorsOf, withForwardSlashes } from '../../base/files/folders.ts';
+import { exists, kindOf, readText } from '../../base/files/read.ts';
+import { shellQuoted } from '../../base/shell.ts';
+import { type Entry, plainEntry } from './entry.ts';
+import { textOrNothing } from './template.ts';
+
+export const pythonManifests = ['requirements.txt', 'pyproject.toml'];
+
+const usualFiles = ['manage.py', 'server.py', 'app.py', 'main.py', 'app/main.py', 'src/main.py'];
+
+/** Undefined unless exactly one file has a usual name. */
+export function pythonEntryIn(folder: string): Entry | undefined {
+  const [file, other] = usualFiles.map((name) => join(folder, name)).filter(exists);
+  return file === undefined || other !== undefined ? undefined : pythonEntry(file);
+}
+
+export function pythonEntry(file: string): Entry | undefined {
+  if (!file.endsWith('.py') || kindOf(file) !== 'file') return undefined;
+  const project = pythonProjectAbove(dirname(resolve(file)));
+  const root = relative('.', project ?? dirname(file)) || '.';
+  const existing = ['.venv', 'venv', 'env'].find((name) => exists(join(root, name, 'pyvenv.cfg')));
+  const environment = existing ?? (project && '.venv');
+  const python = environment && `${environment}/bin/python`;
+  const path = withForwardSlashes(relative(root, file));
+  const exec = (port: number) => `${python ?? 'python3'} ${argumentsOf(path, readText(file), port)}`;
+  const prepare = existing === undefined && project !== undefined ? environmentCommands('.venv', project) : [];
+  return { ...plainEntry(file), linux: { language: 'python', root, exec, prepare, python } };
+}
+
+/** The nearest folder that lists requirements, within the repository. */
+export function pythonProjectAbove(folder: string): string | undefined {
+  const has = (each: string, names: readonly string[]) => names.some((name) => exists(join(each, name)));
+  const nearest = ancestorsOf(folder).find((each) => has(each, [...pythonManifests, '.git']));
+  return nearest !== undefined && has(nearest, pythonManifests) ? nearest : undefined;
+}
+
+/** A module without `__main__` only defines the application, so the framework's server must run it. */
+function argumentsOf(path: string, source: string, port: number): string {
+  if (path.endsWith('manage.py')) return `${shellQuoted(path)} runserver 0.0.0.0:${port} --noreload`;
+  const [, variable, framework] = /^(\w+)(?:: *\w+)? *= *(?:\w+\.)?(FastAPI|Starlette|Flask)\(/m.exec(source) ?? [];
+  const module = path.slice(0, -'.py'.length).replaceAll('/', '.');
+  if (framework === undefined || source.includes('__main__')) return shellQuoted(path);
+  const application = shellQuoted(`${module}:${variable}`);
+  const server = framework === 'Flask' ? `flask --app ${application} run` : `uvicorn ${application}`;
+  return `-m ${server} --host 0.0.0.0 --port ${port}`;
+}
+
+/** pip cannot install the dependencies of a `pyproject.toml` without building the project, which may be no package. */
+const printDependencies = `import tomllib; print(*tomllib.load(open("pyproject.toml", "rb"))["project"].get("dependencies", []), sep="\\n")`;
+
+/** The commands run in the folder `project`, and `environment` is relative to it. */
+export function environmentCommands(environment: string, project: string): readonly string[] {
+  const install = `${shellQuoted(`${environment}/bin/pip`)} install`;
+  const create = `python3 -m venv ${shellQuoted(environment)}`;
+  if (exists(join(project, 'requirements.txt'))) return [create, `${install} -r requirements.txt`];
+  if (/^\[build-system]/m.test(textOrNothing(join(project, 'pyproject.toml')))) return [create, `${install} -e .`];
+  return [create, `python3 -c '${printDependencies}' | ${install} -r /dev/stdin`];
+}

@@ -1,0 +1,188 @@
+/**
+ * Finds what a fresh Ubuntu needs to run the commands of some scenarios: system packages, and the commands that build a
+ * checkout. It does not look into the project's own scripts, and names each command that it cannot provide.
+ */
+import { realpathSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { ancestorsOf, contains, repositoryOf, withForwardSlashes } from '../../base/files/folders.ts';
+import { exists, readText } from '../../base/files/read.ts';
+import {
+  basePythonOf,
+  binariesOf,
+  commandsOf,
+  cwdOnRealMachine,
+  debianPackageOf,
+  findBinary,
+  isScript,
+} from '../../programs/index.ts';
+import { knownNamesOf } from '../../run/index.ts';
+import { simpleCommandsOf } from '../../scenario/command.ts';
+import { formatError } from '../../scenario/errors.ts';
+import { type ProgramPlan, parseScenario } from '../../scenario/index.ts';
+import { debianPackages } from '../../scenario/packages.ts';
+import { versionsOf } from '../../scenario/programs.ts';
+import { readSource, SourceDocument } from '../../scenario/source.ts';
+import { isPage } from '../../search/load/builds.ts';
+import { readCompose } from '../../search/load/compose.ts';
+import { hasPrograms } from '../../search/load/own-protocol.ts';
+import { skeletons } from './clients.ts';
+import { goBuildOf } from './go.ts';
+import { environmentCommands, pythonProjectAbove } from './python.ts';
+import { inFolder } from './template.ts';
+
+export interface Needs {
+  readonly packages: readonly string[];
+  /** Shell commands, which run in the folder of the workflow. */
+  readonly build: readonly string[];
+  readonly usesGo: boolean;
+  /** One line for each thing that the workflow does not provide. */
+  readonly gaps: readonly string[];
+}
+
+/** The real folders of a program. */
+interface Place {
+  /** The jobs run here. */
+  readonly folder: string;
+  readonly cwd: string;
+}
+
+/** `folder` is the folder in which the jobs run. */
+export function needsOf(folder: string, scenarios: readonly string[]): Needs {
+  const parts: readonly Partial<Needs>[] = [
+    { packages: ['bubblewrap'], build: [nodeInstallationIn(resolve(folder))] },
+    ...scenarios.flatMap((file) => needsOfScenario(file, resolve(folder))),
+  ];
+  const union = (key: 'packages' | 'build' | 'gaps') => [...new Set(parts.flatMap((part) => part[key] ?? []))];
+  const usesGo = parts.some((part) => part.usesGo);
+  return { packages: union('packages'), build: union('build'), usesGo, gaps: union('gaps') };
+}
+
+const installations = new Map([
+  ['package-lock.json', 'npm ci'],
+  ['pnpm-lock.yaml', 'corepack enable && pnpm install'],
+  ['yarn.lock', 'corepack enable && yarn install'],
+]);
+
+function nodeInstallationIn(folder: string): string {
+  const repository = repositoryOf(folder) ?? folder;
+  const folders = ancestorsOf(folder).filter((each) => contains(repository, each));
+  const lock = folders.flatMap((each) => [...installations.keys()].map((name) => join(each, name))).find(exists);
+  return installations.get(basename(lock ?? '')) ?? 'npm ci';
+}
+
+function needsOfScenario(file: string, folder: string): readonly Partial<Needs>[] {
+  const text = readText(file);
+  if (!hasPrograms({ file, text })) return [];
+  const source = readSource(text, file);
+  // The key is an error until the user has done its tasks.
+  if (source instanceof SourceDocument) source.document.delete('todo');
+  const parsed = parseScenario(source instanceof SourceDocument ? source : text, file, knownNamesOf([]), {
+    absolutePath: resolve(file),
+    readCompose: (request) => readCompose(request, dirname(file)),
+  });
+  if ('errors' in parsed) {
+    const errors = parsed.errors.slice(0, 1).map(({ remedy, ...error }) => formatError(error));
+    return [{ gaps: [`the commands of ${file} are unknown, because it has an error:`, ...errors] }];
+  }
+  const programs = (parsed.scenario.programs ?? []).flatMap(versionsOf);
+  return programs.flatMap((program) => needsOfProgram(program, dirname(file), folder));
+}
+
+function needsOfProgram(program: ProgramPlan, scenarioFolder: string, folder: string): readonly Partial<Needs>[] {
+  const place = { folder, cwd: cwdOnRealMachine(program, scenarioFolder) };
+  const stated = commandsOf(program).flatMap(namesOf);
+  // An installed tool brings its interpreter, but a script of the project does not.
+  const hasScript = stated.some((name) => name.includes('/') && !isAbsolute(name) && !environmentOf(name, place));
+  const interpreters = hasScript
+    ? [...binariesOf(program, scenarioFolder).keys()].flatMap((name) => namesOf([name]))
+    : [];
+  const browser = isPage(program, scenarioFolder) ? skeletons.page?.prepare : undefined;
+  return [
+    ...[...new Set([...stated, ...interpreters])].map((name) => needsOfCommand(name, place)),
+    { build: browser === undefined ? [] : [browser] },
+  ];
+}
+
+/** These words come before the name of another command. */
+const prefix =
+  /^(if|then|elif|else|while|until|do|!|\{|exec|command|env|nohup|time|timeout|nice|-.*|\d[\d.]*[smh]?|\w+=.*)$/;
+const shellWord =
+  /^(fi|for|done|case|esac|\.|break|cd|continue|echo|eval|exit|export|kill|printf|read|set|shift|source|test|trap|ulimit|umask|unset|wait)$/;
+
+/** The commands that these words start, also through `env` or `sh -c`. */
+function namesOf(words: readonly string[]): readonly string[] {
+  const start = words.findIndex((word) => !prefix.test(word));
+  const [name = '', option = '', script] = start < 0 ? [] : words.slice(start);
+  if (!/^[\w./$"][^<>]*$/.test(name) || shellWord.test(name)) return [];
+  const hasScript = /^(ba)?sh$/.test(basename(name)) && /^-\w*c$/.test(option) && script !== undefined;
+  return [name, ...(hasScript ? simpleCommandsOf(['/bin/sh', '-c', script]).flatMap(namesOf) : [])];
+}
+
+function gap(name: string, reason: string): Partial<Needs> {
+  return { gaps: [`${name}: ${reason}`] };
+}
+
+function needsOfCommand(name: string, place: Place): Partial<Needs> {
+  const { folder, cwd } = place;
+  if (name.includes('$')) return gap(name, 'its name depends on a variable');
+  if (!name.includes('/') || isAbsolute(name)) return needsOfSystemCommand(name, place);
+  if (/(^|\/)node_modules\/\.bin\//.test(name)) return {};
+  const environment = environmentOf(name, place);
+  if (environment !== undefined) return needsOfEnvironment(environment, place);
+  const path = resolve(cwd, name);
+  const mayBeBinary = !/\.(sh|py|rb|[cm]?js)$/.test(name) && !isScript(path);
+  const go = mayBeBinary ? goBuildOf(path) : undefined;
+  if (go !== undefined) return { usesGo: true, build: [inFolder(relative(folder, go.module), go.command)] };
+  return gap(
+    name,
+    mayBeBinary ? 'the workflow does not build this file' : 'init does not look for the commands of this script',
+  );
+}
+
+/** The virtual environment that has this command. A fresh clone lacks the folder, so its name counts too. */
+function environmentOf(name: string, { cwd }: Place): string | undefined {
+  const bin = dirname(resolve(cwd, name));
+  const environment = dirname(bin);
+  const isEnvironment = exists(join(environment, 'pyvenv.cfg')) || /venv|^\.?env$/.test(basename(environment));
+  return basename(bin) === 'bin' && isEnvironment ? environment : undefined;
+}
+
+function needsOfEnvironment(environment: string, { folder, cwd }: Place): Partial<Needs> {
+  const project = pythonProjectAbove(dirname(environment)) ?? pythonProjectAbove(cwd);
+  const name = relative(folder, environment);
+  if (!contains(repositoryOf(folder) ?? folder, environment)) return gap(name, 'it is outside of the repository');
+  if (project === undefined) return gap(name, 'there is no requirements.txt or pyproject.toml for this environment');
+  const commands = environmentCommands(withForwardSlashes(relative(project, environment)), project);
+  return { packages: ['python3-venv'], build: commands.map((each) => inFolder(relative(folder, project), each)) };
+}
+
+/** The version in `postgresql-client-15`, `php8.2-cli` or `python3.11-minimal`, which differs between distributions. */
+const versionInName = /-\d+(\.\d+)?(?=-|$)|(?<=python3)\.\d+|\d+\.\d+/;
+
+/** Servers that only the repository of their vendor has. */
+const vendorPackage =
+  /^(mongodb|elasticsearch|opensearch|cassandra|scylla|couchdb|clickhouse|emqx|confluent|mysql-community)/;
+
+function needsOfSystemCommand(name: string, { cwd }: Place): Partial<Needs> {
+  if (['node', 'npm', 'npx', 'sh', '/bin/sh'].includes(name)) return {};
+  const binary = findBinary(name, cwd);
+  if (binary !== undefined && basePythonOf(binary) !== undefined)
+    return gap(name, 'it comes from a virtual environment; write its path in the project, such as .venv/bin/NAME');
+  const wellKnown = debianPackages.get(name.replace(/^\/usr\/s?bin\//, ''));
+  if (wellKnown !== undefined) {
+    const lacksPackages = wellKnown.startsWith('python') && pythonProjectAbove(cwd) !== undefined;
+    const reason = "it lacks your project's Python packages; if it needs them, write .venv/bin/python";
+    return { packages: [wellKnown], ...(lacksPackages && gap(name, reason)) };
+  }
+  if (binary === undefined) return gap(name, 'it is not installed here, so its package is unknown');
+  // A link may have its own package: redis-server links to a binary of redis-tools.
+  const paths = [join(realpathSync(dirname(binary)), basename(binary)), realpathSync(binary)];
+  const owner = paths.map(debianPackageOf).find(Boolean);
+  if (owner === undefined) return gap(name, `no Debian package owns ${binary}`);
+  if (owner.isEssential) return {};
+  if (vendorPackage.test(owner.name)) return gap(name, `it belongs to ${owner.name}, which Ubuntu 24.04 does not have`);
+  if (versionInName.test(owner.name) && /\d/.test(name))
+    return gap(name, `it belongs to ${owner.name}, and Ubuntu 24.04 may have another version`);
+  const unversioned = owner.name.replace(/^openjdk-\d+/, 'default').replace(versionInName, '');
+  return { packages: [unversioned] };
+}
