@@ -128,6 +128,33 @@ it('runs an addon that computes, and a logger that would start a thread', () => 
   expect(runAlone(folder, 'main.cjs').lines).toEqual(lines);
 });
 
+it('takes the salts of native password hashes from the seed', () => {
+  const folder = temporaryFolder({
+    'main.mjs': `import bcrypt from '@node-rs/bcrypt';
+      import argon2 from '@node-rs/argon2';
+      const cheap = { memoryCost: 64, timeCost: 1 };
+      for (const hash of [bcrypt.hashSync('a', 4), await bcrypt.hash('a', 4)])
+        console.log('hash', bcrypt.verifySync('a', hash), hash);
+      for (const hash of [argon2.hashSync('a', cheap), await argon2.hash('a', cheap)])
+        console.log('hash', argon2.verifySync(hash, 'a'), hash);
+      for (const hash of [argon2.hashRawSync('a', cheap), await argon2.hashRaw('a', cheap)])
+        console.log('raw', hash.toString('hex'));
+      for (const setting of [bcrypt.genSaltSync(4, '2a'), await bcrypt.genSalt(4, '2a')]) console.log(setting);
+      console.log(bcrypt.hashSync('a', 4, Buffer.alloc(16)));`,
+  });
+  symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
+  const { lines } = runAlone(folder, 'main.mjs');
+  expect(lines).toEqual([
+    ...Array(4).fill(expect.stringMatching(/^hash true \$/)),
+    ...Array(2).fill(expect.stringMatching(/^raw \w{64}$/)),
+    ...Array(2).fill(expect.stringMatching(/^\$2a\$04\$[./A-Za-z0-9]{22}==$/)),
+    // Real Node prints this hash for the program's own salt.
+    '$2y$04$......................ab4uk7zdS0i/IlhKXBIf8klDpk4gLJu',
+  ]);
+  expect(new Set(lines).size).toBe(lines.length);
+  expect(runAlone(folder, 'main.mjs').lines).toEqual(lines);
+});
+
 it('lets a program end whose addon has queued native work', () => {
   // A full garbage collection queues the finalizers of the addon.
   const garbage = 'const kept = []; for (let i = 0; i < 100; i++) kept[i % 20] = new Array(100_000).fill(i);';

@@ -15,6 +15,7 @@ import {
   simulatorOneWay,
 } from '../system.ts';
 import { afterRealPromise, afterRealWork } from '../thread-pool.ts';
+import { seedSalts } from './addon-salts.ts';
 
 const pureAddons = ['bcrypt', 'argon2', 'bufferutil', 'utf-8-validate', '@node-rs/crc32'];
 
@@ -29,13 +30,15 @@ export function installAddons(): void {
       // Only a file of the project that the program has not changed exists on the real disk.
       const found = findIfUnchanged(file, true);
       const source = found === undefined || isFailure(found) ? undefined : found;
-      checkAddon((source && installedNameOf(source.path)) ?? file);
+      const name = (source && installedNameOf(source.path)) ?? file;
+      checkAddon(name);
       const realPath = source?.realPaths[0];
       if (realPath === undefined) failToLoad(`${file} is not a file of the project`);
       dlopen(module, realPath, ...flags);
       const { exports } = module;
       for (const value of Object.values<NodeInternal>(exports)) if (value?.prototype) wrapMethods(value.prototype);
       wrapMethods(exports);
+      seedSalts(withoutPlatform(name), exports);
     },
   });
 }
@@ -48,9 +51,11 @@ function installedNameOf(path: string): string | undefined {
   return isFailure(manifest) ? installedNameOf(folder) : packageNameOf(path);
 }
 
+/** Binaries often come in a package for each platform, such as `@scope/name-linux-x64`. */
+const withoutPlatform = (name: string) => name.replace(/-(?:linux|darwin|win32).*/, '');
+
 function checkAddon(name: string): void {
-  // Binaries often come in a package for each platform, such as `@scope/name-linux-x64`.
-  const base = name.replace(/-(?:linux|darwin|win32).*/, '');
+  const base = withoutPlatform(name);
   const isListed = [...pureAddons, ...processSpec.addons].some((each) =>
     [name, base, base.split('/')[1]].includes(each),
   );
