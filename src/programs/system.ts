@@ -77,7 +77,7 @@ interface Instance extends Placed<Program> {
 /** A run takes about a second, and some milliseconds for each further user. `limits.events` could take days. */
 function costOf(plans: readonly ProgramPlan[]): RunCost {
   const furtherUsers = plans.reduce((sum, { clients, nodes }) => sum + Math.max(0, clients.length - nodes.length), 0);
-  return { timeoutMs: 300_000 + 30 * furtherUsers, keepsTrace: true, needsCodeCache: true };
+  return { timeoutMs: 300_000 + 30 * furtherUsers, keepsTrace: true, startsThreads: true };
 }
 
 /** Also runs setups and first starts. Relative paths are resolved against `scenarioFolder`. @throws ProgramError */

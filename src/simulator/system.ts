@@ -77,8 +77,8 @@ export interface RunCost {
    * whose timeline is needed: it slows a protocol by a sixth.
    */
   readonly keepsTrace: boolean;
-  /** A run starts threads from Node's code cache. Any V8 flag invalidates that cache. */
-  readonly needsCodeCache: boolean;
+  /** A run starts many short-lived threads, which need other V8 flags than one long-lived thread. */
+  readonly startsThreads: boolean;
 }
 
 export interface SystemLayout {

@@ -115,7 +115,7 @@ export async function exploreScenarios(
 
   let interrupts = await watchInterruptsOfSearch(settings.workers);
   // Changed flags invalidate Node's code cache, so the thread that watches for signals starts first.
-  if (scenarios.every(({ code }) => !code.cost.needsCodeCache)) setV8Flags();
+  setV8Flags(scenarios.map(({ code }) => code.cost));
   const deadline = interrupts.deadline.within(settings.forMs);
   // Also update the progress line on a timer, because a single run may take minutes.
   const progressTimer = setInterval(show, 1_000);

@@ -24,7 +24,7 @@ export interface ProtocolModule {
 }
 
 /** A protocol's run takes only milliseconds, and executes in the calling thread. */
-const cost: RunCost = { timeoutMs: undefined, keepsTrace: false, needsCodeCache: false };
+const cost: RunCost = { timeoutMs: undefined, keepsTrace: false, startsThreads: false };
 
 /** The CPU time limit for instantiating a protocol. */
 const timeLimitMs = 10_000;

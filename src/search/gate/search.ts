@@ -69,7 +69,7 @@ async function search(
   { options, workers, finishesIfHealed, leftMs }: SearchRequest,
   onRun: (result: RunResult) => void,
 ): Promise<Report> {
-  if (scenarios.every(({ prepared }) => !prepared.code.cost.needsCodeCache)) setV8Flags();
+  setV8Flags(scenarios.map(({ prepared }) => prepared.code.cost));
   const report = await explore(
     { regressions: [], scenarios },
     {

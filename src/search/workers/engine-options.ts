@@ -3,9 +3,10 @@
  * process, so only the command line sets them, never the library.
  */
 import { setFlagsFromString } from 'node:v8';
+import type { RunCost } from '../../simulator/index.ts';
 
 /** Measured with the built-in Raft chat in Node 20: together they save 10 to 20% of the CPU time of 100 seeds. */
-const flags = [
+const protocolFlags = [
   // Inline less: a run spreads its time over a thousand functions, so with V8's default limit of 920, JIT compilation
   // takes a quarter of the time.
   '--max-inlined-bytecode-size-cumulative=200',
@@ -18,12 +19,30 @@ const flags = [
   '--no-parallel-scavenge',
 ];
 
+const nodeVersion = Number.parseInt(process.versions.node, 10);
+
+/**
+ * Each simulated Node process is a thread that usually lives for less than a second, and spends most of it loading
+ * modules. By default, V8 optimizes that code just before the thread ends, and keeps collecting a heap that only grows.
+ * These flags save a sixth of the CPU time of runs that load Parse Server in Node 20, and a twelfth in Node 24. A small
+ * program gains nothing, because any flag invalidates the code cache of Node's own modules.
+ */
+const programFlags = [
+  // In MB. V8 lowers the second size to half of the thread's limit, so `memory` still holds.
+  '--min-semi-space-size=8',
+  '--initial-old-space-size=128',
+  // Optimize a function about ten times later.
+  nodeVersion === 20 ? '--interrupt-budget=600000' : '--invocation-count-for-turbofan=30000',
+];
+
 /** The flags are set only up to this Node version, because a newer V8 may not know them and would print an error. */
 const newestTestedNode = 26;
 
-const isTestedNode = Number.parseInt(process.versions.node, 10) <= newestTestedNode;
+const isTestedNode = nodeVersion <= newestTestedNode;
 
-export function setV8Flags(): void {
+/** `costs` are those of the scenarios that the process will search. */
+export function setV8Flags(costs: readonly Pick<RunCost, 'startsThreads'>[] = []): void {
+  const flags = costs.some(({ startsThreads }) => startsThreads) ? programFlags : protocolFlags;
   if (isTestedNode) for (const flag of flags) setFlagsFromString(flag);
 }
 
