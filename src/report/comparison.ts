@@ -1,5 +1,5 @@
 /** The result of `tutti compare`: as the JSON of `--json`, and as a table that is made from that JSON. */
-import { groupBy } from '../base/lists.ts';
+import { groupBy, itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { type Claim, claimsByGuarantee } from '../judge/claims.ts';
 import { isCoverageGap } from '../judge/verdict.ts';
@@ -12,8 +12,9 @@ import type { Failure } from '../search/failures/failure.ts';
 import { commandLine } from './command.ts';
 import { type Colors, formatAverage, pluralize, shortDuration } from './format.ts';
 import { modelText } from './model-text.ts';
-import { fact } from './summary.ts';
+import { type Fact, fact } from './summary.ts';
 import { factLines } from './text.ts';
+import { columnWidths, formatRow, padEnd, widestOf } from './width.ts';
 
 interface FailureJson {
   /** The description of the finding. */
@@ -102,6 +103,11 @@ function modelJson(
   };
 }
 
+const tableColumns = 80;
+/** A longer name stands above its marks. */
+const maxNameWidth = 36;
+const gap = '  ';
+
 const marks = {
   passed: { mark: '✓', color: 'good' },
   failed: { mark: '✗', color: 'bad' },
@@ -117,11 +123,11 @@ export function comparisonText(rows: readonly ProtocolJson[], seeds: number, col
   const models = (rows[0]?.models ?? []).map(
     ({ name, model }, index) => `${index + 1}. ${name}: ${modelText({ ...model, detector: 'none' })}`,
   );
-  const meanings = `✓ passed in ${pluralize(seeds, 'random run')}   ✗ failed   - not tested   ? inconclusive`;
   const facts = [
     ...fact('Never met', rows.flatMap(untestedFailureLines), 'warning'),
     ...fact('Marks', [
-      meanings,
+      `✓ passed in ${pluralize(seeds, 'random run')}`,
+      '✗ failed   - not tested   ? inconclusive',
       ...(rows.some(hasSparingPass) ? ['✓* passed, but the nodes under Never met were spared that failure'] : []),
       'a ✓ means that the sampled runs passed, and is no proof; tutti explore searches further',
       'each cell has one mark for each model:',
@@ -135,10 +141,10 @@ export function comparisonText(rows: readonly ProtocolJson[], seeds: number, col
     ...fact('Assumes', assumptionLines(rows)),
     ...fact('Not tested', reasonLines(rows, 'untested')),
     ...fact('Inconclusive', reasonLines(rows, 'inconclusive'), 'warning'),
-    ...fact('Also found', otherFindingLines(rows), 'warning'),
+    ...otherFindingFacts(rows),
     ...fact('Repeat', repeatLines(rows), 'command'),
   ];
-  return [...tableLines(rows, colors), '', ...factLines(facts, colors)].join('\n');
+  return [...tableLines(rows, colors), ...factLines(facts, colors, tableColumns)].join('\n');
 }
 
 function hasSparingPass({ models }: ProtocolJson): boolean {
@@ -151,26 +157,64 @@ function markText(cell: CellJson | undefined, colors: Colors): string {
   return cell?.spared === undefined ? `${colors[color](mark)} ` : colors.warn(`${mark}*`);
 }
 
+/**
+ * Adjacent columns that stay in one table. `lines` has two headings, and then one line for each protocol. Each line is
+ * padded to `width`, because painted text cannot be measured.
+ */
+interface Columns {
+  readonly width: number;
+  readonly lines: readonly string[];
+}
+
+/** The columns do not fit side by side, so they continue in a further table. An empty line follows each table. */
 function tableLines(rows: readonly ProtocolJson[], colors: Colors): readonly string[] {
-  const nameWidth = Math.max(...rows.map(({ protocol }) => protocol.length));
-  const groups = Object.entries<readonly Claim[]>(claimsByGuarantee);
-  // Each cell and each title includes the two columns that separate it from the next.
-  const lineOf = (name: string, cells: readonly string[], costs: readonly string[]) =>
-    [name.padEnd(nameWidth + 2), ...cells, costs.map((text) => text.padStart(9)).join('  ')].join('').trimEnd();
-  const headingOf = (claims: readonly Claim[]) => claims.map((claim) => `${claim}  `).join('');
-  const titles = groups.map(([guarantee, claims]) => guarantee.padEnd(headingOf(claims).length));
-  const subtitles = groups.map(([, claims]) =>
-    claims.length > 1 ? headingOf(claims) : ' '.repeat(headingOf(claims).length),
+  const names = ['', '', ...rows.map(({ protocol }) => protocol)];
+  const nameWidth = widestOf(names.filter((name) => widestOf([name]) <= maxNameWidth));
+  const groups = Object.entries<readonly Claim[]>(claimsByGuarantee).map(([guarantee, claims]) =>
+    guaranteeColumns(guarantee, claims, rows, colors),
   );
-  const body = rows.map(({ protocol, models, costs }) => {
-    const cellText = (claim: Claim) => {
-      const padding = ' '.repeat(headingOf([claim]).length - 2 * models.length);
-      return models.map(({ claims }) => markText(claims[claim], colors)).join('') + padding;
-    };
-    const cells = groups.flatMap(([, claims]) => claims.map(cellText));
-    return lineOf(protocol, cells, costsTexts(costs));
-  });
-  return [colors.strong(lineOf('', titles, ['packets', 'latency'])), colors.faint(lineOf('', subtitles, [])), ...body];
+  const tables: Columns[] = [];
+  for (const group of [...groups, costsColumns(rows, colors)]) {
+    const joined = sideBySide([...tables.slice(-1), group]);
+    if (nameWidth + gap.length + joined.width <= tableColumns) tables.splice(-1, 1, joined);
+    else tables.push(group);
+  }
+  const linesOf = (name: string, cells: string) => {
+    const lineOf = (start: string) => (padEnd(start, nameWidth) + gap + cells).trimEnd();
+    return widestOf([name]) > nameWidth ? [name, lineOf('')] : [lineOf(name)];
+  };
+  return tables.flatMap(({ lines }) => [...names.flatMap((name, index) => linesOf(name, itemAt(lines, index))), '']);
+}
+
+function sideBySide(parts: readonly Columns[]): Columns {
+  return {
+    width: parts.reduce((sum, { width }) => sum + gap.length + width, -gap.length),
+    lines: itemAt(parts, 0).lines.map((_, index) => parts.map(({ lines }) => lines[index]).join(gap)),
+  };
+}
+
+function guaranteeColumns(
+  guarantee: string,
+  claims: readonly Claim[],
+  rows: readonly ProtocolJson[],
+  colors: Colors,
+): Columns {
+  const marksWidth = 2 * (rows[0]?.models.length ?? 0);
+  const columnOf = (claim: Claim): Columns => {
+    const width = Math.max(claim.length, marksWidth);
+    const heading = claims.length > 1 ? padEnd(claim, width, colors.faint) : ' '.repeat(width);
+    const cells = rows.map(({ models }) => models.map((model) => markText(model.claims[claim], colors)).join(''));
+    return { width, lines: [heading, ...cells.map((cell) => cell + ' '.repeat(width - marksWidth))] };
+  };
+  const { width, lines } = sideBySide(claims.map(columnOf));
+  return { width, lines: [padEnd(guarantee, width, colors.strong), ...lines] };
+}
+
+function costsColumns(rows: readonly ProtocolJson[], colors: Colors): Columns {
+  const cells = [['packets', 'latency'], ...rows.map(({ costs }) => costsTexts(costs))];
+  const widths = columnWidths(cells);
+  const [heading = '', ...body] = cells.map((row) => formatRow(row, widths, [{ align: 'right' }, { align: 'right' }]));
+  return { width: heading.length, lines: [colors.strong(heading), ' '.repeat(heading.length), ...body] };
 }
 
 function costsTexts(costs: CostsJson | null): readonly string[] {
@@ -236,9 +280,12 @@ function reasonLines(rows: readonly ProtocolJson[], verdict: CellJson['verdict']
   );
 }
 
-function otherFindingLines(rows: readonly ProtocolJson[]): readonly string[] {
+function otherFindingFacts(rows: readonly ProtocolJson[]): readonly Fact[] {
   const findings = rows.flatMap(({ models }) => models.flatMap(({ otherFindings }) => otherFindings));
-  return findings.flatMap(({ reason, file }) => [reason, `  ${commandLine({ command: 'replay', file })}`]);
+  return findings.flatMap(({ reason, file }, index) => [
+    ...fact(index === 0 ? 'Also found' : '', [reason], 'warning'),
+    ...fact('', [`  ${commandLine({ command: 'replay', file })}`], 'command'),
+  ]);
 }
 
 function repeatLines(rows: readonly ProtocolJson[]): readonly string[] {

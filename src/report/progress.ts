@@ -143,10 +143,9 @@ export class ExplorationProgress {
     const total = (key: keyof PlanProgress) => [...this.#plans.values()].reduce((sum, plan) => sum + plan[key], 0);
     if (total('doneTests') === total('tests')) return undefined;
     const share = total('doneCostUs') / total('costUs');
-    const filled = Math.floor(share * barWidth);
     const leftMs = Math.min(elapsedMs / share - elapsedMs, (this.#forMs ?? Number.POSITIVE_INFINITY) - elapsedMs);
     return [
-      `[${'#'.repeat(filled).padEnd(barWidth, '-')}]`,
+      barOf(share),
       `${total('doneTests')} of ${pluralize(total('tests'), 'test')}`,
       ...(Number.isFinite(leftMs) ? timeLeft(leftMs) : []),
     ];
@@ -176,6 +175,35 @@ export class ExplorationProgress {
         : this.#forMs - elapsedMs;
     return timeLeft(leftMs);
   }
+}
+
+/** The progress line of `tutti compare`. Each round has its own bar, because its results decide if another follows. */
+export class ComparisonProgress {
+  readonly #nowMs: () => number;
+  #round = { number: 0, total: 0, done: 0, startMs: 0 };
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs;
+  }
+
+  startRound(total: number): void {
+    this.#round = { number: this.#round.number + 1, total, done: 0, startMs: this.#nowMs() };
+  }
+
+  addRun(): void {
+    this.#round.done++;
+  }
+
+  text(): string {
+    const { number, total, done, startMs } = this.#round;
+    const left = done === 0 ? [] : timeLeft(((this.#nowMs() - startMs) * (total - done)) / done);
+    const runs = `${formatCount(done)} of ${pluralize(total, 'run')} in round ${number}`;
+    return [barOf(done / total), runs, ...left].join('  ');
+  }
+}
+
+function barOf(share: number): string {
+  return `[${'#'.repeat(Math.floor(share * barWidth)).padEnd(barWidth, '-')}]`;
 }
 
 function timeLeft(leftMs: number): string[] {

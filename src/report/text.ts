@@ -254,9 +254,9 @@ function tableLines({ columns, rows }: ResultTable, colors: Colors): string[] {
   });
 }
 
-export function factLines(facts: readonly Fact[], colors: Colors): string[] {
+export function factLines(facts: readonly Fact[], colors: Colors, columns = maxColumns): string[] {
   const labelWidth = widestOf(facts.map(({ label }) => label)) + gap.length;
-  const width = maxColumns - indent.length - labelWidth;
+  const width = columns - indent.length - labelWidth;
   return facts.flatMap(({ label, lines, kind }) => {
     const paint = kind === 'warning' ? colors.warn : colors.strong;
     const wrapped = lines.map(safe).flatMap((line) => (kind === 'command' ? line : wrapIndented(line, width)));

@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { ExitCode } from '../../judge/exit-codes.ts';
 import { comparisonJson, comparisonText } from '../../report/comparison.ts';
-import { pluralize } from '../../report/index.ts';
+import { ComparisonProgress } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { type ComparisonRow, compare, isInDoubt } from '../../search/compare/index.ts';
 import { type Candidate, systemFile } from '../../search/compare/scenarios.ts';
@@ -75,8 +75,15 @@ async function compareProtocols(
   setV8Flags();
 
   const { deadline, withInterrupts, stop } = await watchInterruptsOfSearch(workers);
-  let runCount = 0;
-  const listener = { onRun: () => terminal.progress(`comparing: ${pluralize(++runCount, 'run')}`) };
+  const progress = new ComparisonProgress(() => performance.now());
+  const onRound = (runs: number) => {
+    progress.startRound(runs);
+    terminal.progress(progress.text());
+  };
+  const onRun = () => {
+    progress.addRun();
+    terminal.progress(progress.text());
+  };
   const onOutput = (text: string) => terminal.log(text.trimEnd());
   try {
     const rows = await compare(candidates, {
@@ -87,7 +94,8 @@ async function compareProtocols(
       workers,
       deadline,
       withInterrupts,
-      listener,
+      listener: { onRun },
+      onRound,
       onOutput,
     });
     const protocols = comparisonJson(rows, (name, failure) => saveFailure(output, name, failure));

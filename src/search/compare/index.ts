@@ -71,6 +71,8 @@ export interface ComparisonOptions extends Omit<ExplorationOptions, 'seeds'> {
   readonly seeds: number;
   /** Values of `--set`. */
   readonly set: readonly string[];
+  /** Announces the number of runs in the round that begins. The first round includes the runs for the costs. */
+  onRound?(runs: number): void;
 }
 
 /** The results of one search of one scenario. */
@@ -99,14 +101,16 @@ export async function compare(
   rejectFixedKeys(options.set);
   const trials = candidates.map((candidate) => comparedModels.map((model) => new Trial(candidate, model, options.set)));
   const withoutFaults = candidates.map((candidate) => scenarioForCosts(candidate, options.set));
-  const costs = await runRound(withoutFaults, { ...options, seeds: 1, selfCheckPpm: 0 });
   let open = trials.flat();
+  options.onRound?.(withoutFaults.length + open.length * options.seeds);
+  const costs = await runRound(withoutFaults, { ...options, seeds: 1, selfCheckPpm: 0 });
   while (open.length > 0) {
     const scenarios = open.map(({ scenario }) => scenario);
     const rounds = await runRound(scenarios, options);
     for (const [index, trial] of open.entries()) trial.add(itemAt(rounds, index));
     open = options.deadline.isInterrupted ? [] : open.filter((trial) => trial.mayHideViolation);
     for (const trial of open) trial.dropViolatedClaims();
+    if (open.length > 0) options.onRound?.(open.length * options.seeds);
   }
   for (const ofCandidate of trials) for (const trial of ofCandidate) trial.adoptViolations(itemAt(ofCandidate, 0));
   return candidates.map(({ name, chosen }, index) => ({

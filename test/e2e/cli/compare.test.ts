@@ -98,11 +98,19 @@ describe('tutti compare', () => {
       [undefined, ['master-1'], ['master-1']],
       [undefined, undefined, undefined],
     ]);
-    const [, heading = '', ...lines] = comparisonText(protocols, 24, colorsAt(0)).split('\n');
-    const cellsUnder = (claim: Claim) => lines.slice(0, 3).map((row) => row.slice(heading.indexOf(claim)).slice(0, 6));
+    const lines = comparisonText(protocols, 24, colorsAt(0)).split('\n');
+    const cellsUnder = (claim: Claim) => {
+      const heading = lines.findIndex((line) => line.includes(claim));
+      return lines.slice(heading + 1, heading + 4).map((row) => row.slice(lines[heading]?.indexOf(claim)).slice(0, 6));
+    };
     expect(cellsUnder('real-time')).toEqual(['✓ ✓*✓ ', '✓ ✓*✓*', '✓ ✓ ✓ ']);
     expect(cellsUnder('uniform')).toEqual(['✓ ✓*✓ ', '✓ ✓*✗ ', '✓ ✓ ✓ ']);
     expect(lines.join('\n')).toContain('channel-servers: a permanent crash of db, ring, web1 or web2');
+    for (const length of [3, 23, 36, 60]) {
+      const renamed = protocols.map((row) => ({ ...row, protocol: 'p'.repeat(length) }));
+      const text = comparisonText(renamed, 24, colorsAt(0)).split('\n');
+      expect(text.filter((line) => line.length > 80 && !line.includes('npx tutti'))).toEqual([]);
+    }
   });
 
   it('refuses a --set that would replace the three models', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ExplorationProgress, RunProgress } from '../../../src/report/index.ts';
+import { ComparisonProgress, ExplorationProgress, RunProgress } from '../../../src/report/index.ts';
 import { resultWith } from '../../support/results.ts';
 
 describe('progress', () => {
@@ -16,6 +16,17 @@ describe('progress', () => {
     expect(progress.text()).toBe(
       'shrinking: 1 of 2 failures done, 40 runs  Ctrl-C skips the rest and prints the report',
     );
+  });
+
+  it('gives each round of a comparison its own bar', () => {
+    let nowMs = 0;
+    const progress = new ComparisonProgress(() => nowMs);
+    progress.startRound(4);
+    nowMs = 2_000;
+    progress.addRun();
+    expect(progress.text()).toBe('[#####---------------]  1 of 4 runs in round 1  6s left');
+    progress.startRound(2);
+    expect(progress.text()).toBe('[--------------------]  0 of 2 runs in round 2');
   });
 
   it('names a run that takes long, in place of estimates', () => {
