@@ -1,5 +1,6 @@
 /** The style sheet of the page. It extends the HTML report's style sheet, which defines the light and dark colours. */
 import { font, tint } from '../pictures/style.ts';
+import { maxPacketSize, nodeHeight } from './layout.ts';
 
 const messageColor = 'oklch(65% 0.16 var(--hue))';
 const messageTint = `color-mix(in srgb, ${messageColor} 26%, var(--paper))`;
@@ -50,27 +51,30 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
 .weaker b { color: var(--faint); }
 .violated b::before { content: "✗ "; }
 
-.network { position: relative; isolation: isolate; height: clamp(230px, 100vh - 660px, 480px); }
-.network svg { width: 100%; height: 100%; }
-.network line { stroke: var(--rule); vector-effect: non-scaling-stroke; }
-.network .cut { stroke: var(--fault); stroke-width: 2; stroke-dasharray: 2 7; }
-.node, .packet { position: absolute; translate: -50% -50%; }
-.node { z-index: 1; min-width: 68px; padding: 3px 8px; border: 2px solid var(--faint); border-radius: 8px; line-height: 1.15; }
-.node small { display: block; color: inherit; font-size: 11px; }
+.panel { container-type: inline-size; }
+.network { position: relative; isolation: isolate; margin: 4px 0; }
+.network svg { position: absolute; width: 100%; height: 100%; }
+.network .tier { left: 0; right: 0; height: ${nodeHeight}px; translate: 0 -50%; border-radius: 8px; background: ${tint('rule', 16)}; }
+.network polyline { fill: none; stroke: ${messageColor}; stroke-width: 1.5; }
+.network .selected { stroke-width: 3.5; }
+.network .cut { stroke: var(--fault); stroke-dasharray: 3 4; }
+.node, .packet, .link-fault { position: absolute; translate: -50% -50%; }
+.link-fault { width: 20px; height: 20px; padding: 0; border-color: var(--fault); border-radius: 50%; color: var(--fault); font-size: 11px; line-height: 1; }
+.node { z-index: 1; height: ${nodeHeight}px; padding: 0; border: 2px solid var(--faint); border-radius: 8px; font-size: 13px; line-height: 14px; }
+.node > * { display: block; overflow: hidden; text-overflow: ellipsis; }
+.node small { color: inherit; font-size: 10px; line-height: 12px; }
 .node.client { border-radius: 22px; }
 .node.leader { border-color: var(--packet); background: var(--packet); color: var(--paper); }
 .node.down, .node.impaired { border: 2px dashed; background: ${tint('fault', 14)}; color: var(--fault); }
 .node.down b, .packet.is-dropped { text-decoration: line-through; }
 .network [aria-pressed=true] { box-shadow: 0 0 0 2px var(--paper), 0 0 0 5px var(--packet); }
-.dense .node { min-width: 0; padding: 3px; font-size: 11px; }
-.dense .node small { display: none; }
-.packet { padding: 1px 6px; border-radius: 10px; color: var(--faint); font: ${font}; font-size: 11px; line-height: 1; white-space: pre; }
+.packet { max-width: ${maxPacketSize.width}px; max-height: ${maxPacketSize.height}px; padding: 0 4px; overflow: hidden; text-overflow: ellipsis; border-radius: 10px; color: var(--faint); font: ${font}; font-size: 11px; line-height: 1; white-space: pre; }
 .packet:empty { width: 10px; height: 10px; padding: 0; background: var(--rule); }
 .packet.message { z-index: 2; border: 2px solid ${messageColor}; background: ${messageTint}; color: var(--ink); }
 .packet.is-dropped { border: 1px dashed; background: var(--paper); color: var(--violation); }
 .packet:focus { z-index: 3; }
 
-.members { display: grid; grid-template-columns: repeat(auto-fit, minmax(110px, 1fr)); gap: 8px; max-height: 320px; overflow: auto; }
+.members { display: grid; gap: 8px; max-height: 320px; overflow: auto; }
 .member { padding: 4px 6px; border: 1px solid var(--rule); border-radius: 10px; }
 .member.down { border-style: dashed; opacity: 0.6; }
 .member h3 { display: flex; justify-content: space-between; font-size: 12px; }
@@ -81,6 +85,12 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
 .member li small { color: inherit; font-size: 10px; }
 .member .is-sent { border: 1px dashed ${messageColor}; background: none; color: var(--faint); }
 .member .blank { margin: 0; background: none; color: var(--faint); }
+.panel .members { grid-template-columns: repeat(var(--narrow), minmax(0, 1fr)); }
+@container (min-width: 560px) { .panel .members { grid-template-columns: repeat(var(--wide), minmax(0, 1fr)); } }
+@container (max-width: 400px) { .panel header code { display: none; } }
+.panel .members li { flex-wrap: wrap; row-gap: 0; }
+.panel .members li span { flex-basis: 1ch; }
+.panel .members li small { white-space: normal; line-height: 1.1; }
 .findings { max-height: 130px; overflow: auto; }
 
 .details { display: grid; gap: 8px 12px; align-content: start; grid-template-columns: minmax(0, 1fr); margin-bottom: 10px; }
@@ -103,6 +113,5 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
   .single .details { grid-template-columns: minmax(0, 1fr) minmax(0, 2fr); }
   .single :is(.history, .timeline, .states, .event) { height: 180px; }
   .single .panel { align-self: start; }
-  .single .network { height: clamp(230px, 100vh - 520px, 560px); }
 }
 `;

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
+import { groupBy } from '../../../src/base/lists.ts';
 import { baseRunOf } from '../../../src/report/play/base-run.ts';
 import { decodeInfinity, encodeInfinity } from '../../../src/report/play/scene.ts';
 import { caseOfSeed } from '../../../src/search/load/generated.ts';
@@ -96,6 +97,39 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
 
     await page.goto(url + new URL(page.url()).hash.slice(0, -9));
     expect(await page.getByRole('alert').textContent()).toContain('The link is damaged');
+  });
+
+  it('shows six clients below a row for each tier, and only the links that matter', async () => {
+    await tutti(folder, ['play', 'channel-servers', '--set', 'topology.clients=6', '--html', 'six.html']);
+    const { page, button, click, texts } = await open('six.html', { viewport: { width: 1440, height: 900 } });
+    const boxesOf = async (selector: string) =>
+      Promise.all((await page.locator(selector).all()).map(async (each) => (await each.boundingBox())!));
+    const rowLengths = async (selector: string) =>
+      groupBy(await boxesOf(selector), ({ y }) => y).map(({ length }) => length);
+    const links = (selector = '') => page.locator(`.network polyline${selector}`).count();
+    const screens = '[aria-label^="Screen of"]';
+    expect((await texts('.node b')).join(' ')).toBe('ring db web1 web2 cs1 cs2 cs3 gw1 gw2 c1 c2 c3 c4 c5 c6');
+    expect(await rowLengths('.node')).toEqual([1, 1, 2, 3, 2, 6]);
+    expect(await rowLengths(screens)).toEqual([6]);
+    expect((await boxesOf(screens)).filter(({ y, height }) => y + height > 900)).toEqual([]);
+    expect(await links()).toBe(1);
+
+    await button(/^post from c1/).press('Enter');
+    await click('End');
+    expect(await links('.selected')).toBeGreaterThanOrEqual(11);
+    await page.keyboard.press('Escape');
+    await click('Start');
+    expect(await links()).toBe(0);
+
+    await click(/^gw1,/, 'Split off');
+    expect(await links('.cut')).toBeGreaterThan(0);
+    await button(/^faulty link between (c1 and gw1|gw1 and c1)/).press('Enter');
+    await expect.poll(() => texts('.node[aria-pressed=true] b')).toEqual(['gw1', 'c1']);
+
+    await page.setViewportSize({ width: 390, height: 800 });
+    await expect.poll(() => rowLengths(screens)).toEqual([3, 3]);
+    await expect.poll(() => page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    expect(await rowLengths('.node')).toEqual([1, 1, 2, 3, 2, 6]);
   });
 
   it('says where the saved run of an own protocol belongs, and which settings it needs', async () => {

@@ -1,12 +1,15 @@
-/** Nodes, links and packets in flight. Nodes and packets are buttons, so the keyboard reaches them. */
-import { useMemo } from 'preact/hooks';
+/** Nodes, links and packets in flight. Nodes, packets and faulty links are buttons, so the keyboard reaches them. */
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { defined } from '../../../base/assert.ts';
-import { groupBy, itemAt } from '../../../base/lists.ts';
+import { itemAt } from '../../../base/lists.ts';
 import { groupOf } from '../../../contract/groups.ts';
+import { evenRowLength, Layout, type Point, type Route, stopAt } from '../layout.ts';
 import type { Flight, Scene, SceneNode } from '../scene.ts';
+import { tierOrderOf } from '../tiers.ts';
 import { colorOf, type Frame, hasOutage, isLeader, type Selection } from './frame.ts';
+import { busyLinksOf, faultyLinksOf, keyOf, usedLinksOf } from './links.ts';
 import { describeFlight } from './offers.ts';
-import { reducedMotion } from './playback.ts';
+import { medianLatencyUs, reducedMotion } from './playback.ts';
 
 export interface NetworkProps {
   readonly frame: Frame;
@@ -14,75 +17,118 @@ export interface NetworkProps {
   onSelect(selection: Selection): void;
 }
 
-/** A position, in percent of the picture's width and height. */
-interface Point {
-  readonly x: number;
-  readonly y: number;
-}
-
-const maxLargeNodes = 12;
-const minRowPixels = 64;
+/** A link fades for this many median latencies, so that the last few hops of a message are visible together. */
+const fadeLatencies = 6;
 
 export function Network(props: NetworkProps) {
-  const { frame, selection, onSelect } = props;
-  const { scene, outages } = frame;
-  const points = useMemo(() => layOut(scene), [scene]);
-  const rowCount = rowsOf(scene).length;
-  const links = useMemo(() => linksOf(scene), [scene]);
-  const keys = useMemo(() => new Map(scene.flights.map((flight, index) => [flight, index])), [scene]);
-  const pointOf = (node: string) => defined(points.get(node), 'the place of a node');
-  const isCut = (from: string, to: string) =>
-    outages.some(({ nodes, receivers }) => nodes.includes(from) && receivers.includes(to));
-  const select = (node: string, isAdded: boolean) => {
-    const others = selection.nodes.filter((each) => each !== node);
-    if (!isAdded) onSelect({ nodes: [node] });
-    else onSelect({ nodes: selection.nodes.includes(node) ? others : [...others, node] });
-  };
+  const { scene } = props.frame;
+  const element = useRef<HTMLDivElement>(null);
+  const [width, setWidth] = useState(0);
+  useLayoutEffect(() => {
+    const network = defined(element.current ?? undefined, 'the element of the network');
+    // A new layout changes the height. Within the observer's callback, the browser would report that as a loop.
+    const observer = new ResizeObserver(() => requestAnimationFrame(() => setWidth(network.clientWidth)));
+    observer.observe(network);
+    setWidth(network.clientWidth);
+    return () => observer.disconnect();
+  }, []);
+  // Only the first scene orders the tiers, so that no action moves a node away from under the pointer.
+  const order = useMemo(() => tierOrderOf(scene), []);
+  const layout = useMemo(() => {
+    const namesOf = (tier: string) => scene.nodes.filter((node) => groupOf(node) === tier).map(({ name }) => name);
+    return width > 0 ? new Layout(order.map(namesOf), width) : undefined;
+  }, [scene.nodes, width]);
   return (
-    <div
-      class={`network ${scene.nodes.length > maxLargeNodes ? 'dense' : ''}`}
-      style={{ minHeight: rowCount * minRowPixels }}
-    >
-      <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
-        {links.map(({ from, to }) => (
-          <line
-            key={`${from} ${to}`}
-            class={isCut(from, to) || isCut(to, from) ? 'cut' : ''}
-            x1={pointOf(from).x}
-            y1={pointOf(from).y}
-            x2={pointOf(to).x}
-            y2={pointOf(to).y}
+    <div ref={element} class="network" style={{ height: `${layout?.height ?? 0}px` }}>
+      {layout && <Drawing layout={layout} {...props} />}
+    </div>
+  );
+}
+
+type DrawingProps = NetworkProps & { readonly layout: Layout };
+
+function Drawing(props: DrawingProps) {
+  const { frame, selection, onSelect, layout } = props;
+  const { scene } = frame;
+  const used = useMemo(() => usedLinksOf(scene), [scene]);
+  const fadeUs = useMemo(() => fadeLatencies * medianLatencyUs(scene), [scene]);
+  const keys = useMemo(() => new Map(scene.flights.map((flight, index) => [flight, index])), [scene]);
+  const faulty = faultyLinksOf(frame, used);
+  const faultyKeys = new Set(faulty.map(keyOf));
+  const busy = busyLinksOf(frame, selection, fadeUs).filter((link) => !faultyKeys.has(keyOf(link)));
+  const nodes = new Map(scene.nodes.map((node) => [node.name, node]));
+  return (
+    <>
+      {layout.rows.map((row, index) => (
+        <i key={index} class="tier" style={{ top: `${itemAt(row, 0).y}px` }} />
+      ))}
+      <svg aria-hidden="true">
+        {busy.map((link) => (
+          <Line
+            key={keyOf(link)}
+            route={layout.routeOf(link.from, link.to)}
+            class={link.isSelected ? 'selected' : ''}
+            style={{ ...colorOf(link.messageId), opacity: link.strength }}
           />
         ))}
+        {faulty.map((link) => (
+          <Line key={keyOf(link)} route={layout.routeOf(link.from, link.to)} class="cut" />
+        ))}
       </svg>
-      {scene.nodes.map(({ name, role, tier, isReliable }) => {
-        const state = statusOf(frame, name);
-        const status = state ?? (isReliable ? 'reliable' : (tier ?? role));
-        return (
-          <button
-            key={name}
-            type="button"
-            class={`node ${role} ${state ?? ''}`}
-            style={placeAt(pointOf(name))}
-            aria-label={`${name}, ${status}`}
-            aria-pressed={selection.nodes.includes(name)}
-            onClick={({ shiftKey }) => select(name, shiftKey)}
-          >
-            <b>{name}</b>
-            <small>{status}</small>
-          </button>
-        );
-      })}
-      {frame.flights.map((flight) => (
-        <Packet
-          key={keys.get(flight)}
-          flight={flight}
-          from={pointOf(flight.packet.from)}
-          to={pointOf(flight.packet.to)}
-          {...props}
-        />
+      {layout.rows.flat().map(({ name }) => (
+        <NodeButton key={name} node={defined(nodes.get(name), 'a node of the layout')} {...props} />
       ))}
-    </div>
+      {faulty.map(({ from, to }) => (
+        <button
+          key={keyOf({ from, to })}
+          type="button"
+          class="link-fault"
+          style={placeAt(stopAt(layout.routeOf(from, to), 0.6))}
+          title={`faulty link between ${from} and ${to}`}
+          aria-label={`faulty link between ${from} and ${to}`}
+          onClick={() => onSelect({ nodes: [from, to] })}
+        >
+          ✕
+        </button>
+      ))}
+      {frame.flights.map((flight) => (
+        <Packet key={keys.get(flight)} flight={flight} {...props} />
+      ))}
+    </>
+  );
+}
+
+interface LineProps {
+  readonly route: Route;
+  readonly class: string;
+  readonly style?: Record<string, string | number>;
+}
+
+function Line({ route, ...look }: LineProps) {
+  const points = useMemo(() => route.points.map(({ x, y }) => `${x.toFixed(1)},${y.toFixed(1)}`).join(' '), [route]);
+  return <polyline points={points} {...look} />;
+}
+
+function NodeButton({ node, frame, layout, selection, onSelect }: DrawingProps & { readonly node: SceneNode }) {
+  const { name, role, isReliable } = node;
+  const place = layout.placeOf(name);
+  const state = statusOf(frame, name);
+  const status = state ?? (isReliable ? 'reliable' : groupOf(node));
+  const isSelected = selection.nodes.includes(name);
+  const toggled = isSelected ? selection.nodes.filter((each) => each !== name) : [...selection.nodes, name];
+  return (
+    <button
+      type="button"
+      class={`node ${role} ${state ?? ''}`}
+      style={{ ...placeAt(place), width: `${place.width}px` }}
+      title={`${name}, ${status}`}
+      aria-label={`${name}, ${status}`}
+      aria-pressed={isSelected}
+      onClick={({ shiftKey }) => onSelect({ nodes: shiftKey ? toggled : [name] })}
+    >
+      <b>{name}</b>
+      <small>{status}</small>
+    </button>
   );
 }
 
@@ -92,21 +138,10 @@ function statusOf(frame: Frame, node: string): string | undefined {
   return hasOutage(frame, node, 'slow') ? 'impaired' : undefined;
 }
 
-/** The fraction of a link's length that is hidden under the node at each end. */
-const margin = 0.22;
-
-function Packet({
-  flight,
-  from,
-  to,
-  frame,
-  selection,
-  onSelect,
-}: NetworkProps & { readonly flight: Flight; readonly from: Point; readonly to: Point }) {
+function Packet({ flight, layout, frame, selection, onSelect }: DrawingProps & { readonly flight: Flight }) {
   const { atUs, endUs, messageIds, fate, isHeartbeat, packet } = flight;
   const progress = reducedMotion.matches ? 0.3 : (frame.atUs - atUs) / (endUs - atUs);
-  const share = margin + (1 - 2 * margin) * (fate === 'dropped' ? Math.min(progress, 0.5) : progress);
-  const point = { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+  const point = stopAt(layout.routeOf(packet.from, packet.to), fate === 'dropped' ? Math.min(progress, 0.5) : progress);
   const [messageId] = messageIds;
   const more = messageIds.length > 1 ? ` +${messageIds.length - 1}` : '';
   const select = () => onSelect({ nodes: [], flight });
@@ -128,54 +163,11 @@ function Packet({
 }
 
 function placeAt({ x, y }: Point) {
-  return { left: `${x}%`, top: `${y}%` };
+  return { left: `${x}px`, top: `${y}px` };
 }
 
-/** Each pair of nodes that exchanges a packet in the run. */
-function linksOf({ flights }: Scene) {
-  return [...new Map(flights.map(({ packet }) => [[packet.from, packet.to].sort().join(), packet])).values()];
-}
-
-/** One row for each tier or role, from the replicas down to the clients. */
-function rowsOf({ nodes }: Scene): readonly (readonly SceneNode[])[] {
-  const sorted = ['replica', 'server', 'gateway', 'client'].flatMap((wanted) =>
-    nodes.filter(({ role }) => role === wanted),
-  );
-  return groupBy(sorted, groupOf);
-}
-
-/** Positions the nodes. A single row becomes a ring. */
-function layOut(scene: Scene): ReadonlyMap<string, Point> {
-  const rows = rowsOf(scene);
-  const links = linksOf(scene);
-  return new Map(
-    rows.flatMap((members, row) => {
-      const names = members.map(({ name }) => name);
-      const hasInnerLinks = links.some(({ from, to }) => from !== to && names.includes(from) && names.includes(to));
-      const points = rows.length === 1 ? ringOf(names.length) : rowOf(names.length, row, rows.length, hasInnerLinks);
-      return names.map((name, index) => [name, itemAt(points, index)]);
-    }),
-  );
-}
-
-function ringOf(count: number): readonly Point[] {
-  const height = count % 2 === 1 && count > 1 ? 1 + Math.cos(Math.PI / count) : 2;
-  return Array.from({ length: count }, (_, index) => {
-    const angle = (2 * Math.PI * index) / count;
-    return { x: 50 - 39 * Math.sin(angle), y: 10 + (80 * (1 - Math.cos(angle))) / height };
-  });
-}
-
-/** Nodes that talk to each other zigzag, so that the links between them do not overlap. */
-function rowOf(count: number, row: number, rowCount: number, hasInnerLinks: boolean): readonly Point[] {
-  const zigzag = 50 / rowCount;
-  const top = rowCount > 3 ? 6 + zigzag : 10 + zigzag;
-  const y = top + ((90 - top) * row) / (rowCount - 1);
-  // Among many rows, links skip rows. The inner rows shift left and right in turn, so that those links miss their nodes.
-  const isShifted = rowCount > 3 && row > 0 && row < rowCount - 1;
-  const shift = isShifted ? (row % 2 === 0 ? -0.24 : 0.24) : 0;
-  return Array.from({ length: count }, (_, index) => ({
-    x: (100 * (index + 0.5 + shift)) / count,
-    y: hasInnerLinks && index % 2 === 1 ? y - zigzag : y,
-  }));
+/** The numbers of columns for the clients' screens, in a wide and in a narrow panel. */
+export function screenColumnsOf({ nodes }: Scene) {
+  const count = nodes.filter(({ role }) => role === 'client').length;
+  return { '--wide': String(evenRowLength(count, 6)), '--narrow': String(evenRowLength(count, 3)) };
 }

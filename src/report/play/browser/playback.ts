@@ -80,7 +80,7 @@ function advance(scenes: readonly Scene[], fromUs: number, elapsedMs: number, la
   return Math.ceil(Math.max(fromUs + stepUs, Math.min(fromUs + idleStepUs, ...idleEndsUs)));
 }
 
-function medianLatencyUs(scene: Scene | undefined): number {
+export function medianLatencyUs(scene: Scene | undefined): number {
   const latenciesUs = scene?.flights.map(({ atUs, endUs }) => endUs - atUs).sort((a, b) => a - b) ?? [];
   return latenciesUs[latenciesUs.length >> 1] || 1_000;
 }

@@ -7,7 +7,7 @@ import { commandLine } from '../../command.ts';
 import { formatTime } from '../../pictures/diagram-data.ts';
 import { type GuaranteeStatus, hasHappened, type SceneNode, savedFolder } from '../scene.ts';
 import { colorOf, type Frame, hasOutage } from './frame.ts';
-import { Network, type NetworkProps } from './network.tsx';
+import { Network, type NetworkProps, screenColumnsOf } from './network.tsx';
 import type { RunState } from './runs.ts';
 
 interface PanelProps extends Omit<NetworkProps, 'frame'> {
@@ -49,7 +49,7 @@ export function RunPanel({ run: { scene, saved, error, stage }, frame, onSeek, .
             ))}
           </ul>
           <Network frame={frame} {...network} />
-          <div class="members">
+          <div class="members" style={screenColumnsOf(frame.scene)}>
             {frame.scene.nodes.map(
               (node) => node.role === 'client' && <Screen key={node.name} node={node} frame={frame} />,
             )}

@@ -7,6 +7,7 @@ import { type Edit, fragmentOf, readFragment } from '../../../../src/report/play
 import { baseRunOf, requireProtocol } from '../../../../src/report/play/base-run.ts';
 import { type BaseRun, decodeInfinity, encodeInfinity, type WorkerReply } from '../../../../src/report/play/scene.ts';
 import { prepareStarter, starterSetupOf } from '../../../../src/report/play/starters.ts';
+import { tierOrderOf } from '../../../../src/report/play/tiers.ts';
 import { guaranteesOf } from '../../../../src/report/play/worker/guarantees.ts';
 import { playRun } from '../../../../src/report/play/worker/play-run.ts';
 import { runUnjudged, runWithDetails, traceOf } from '../../../../src/run/index.ts';
@@ -113,6 +114,16 @@ it('no action changes an earlier event, the workload or the heal, and each saved
     before = after;
     previous = repeated;
   }
+});
+
+it.each([
+  ['channel-servers', ['ring', 'database', 'web', 'channel', 'gateway', 'client']],
+  ['chat-server', ['replica', 'client']],
+  ['zab', ['client']],
+])('orders the tiers of %s by the path of a message, not by the order of the nodes', (protocol, expected) => {
+  const { nodes, flights } = play(starter(protocol));
+  expect(tierOrderOf({ nodes, flights })).toEqual(expected);
+  expect(tierOrderOf({ nodes: nodes.toReversed(), flights })).toEqual(expected);
 });
 
 it('exactly-once forbids only duplicates, so it holds under at-most-once', () => {

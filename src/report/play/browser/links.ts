@@ -1,0 +1,57 @@
+/** Chooses the links to draw at the cursor. All other links stay hidden, because together they would be a tangle. */
+import { type Flight, hasHappened, type Scene } from '../scene.ts';
+import type { Frame, Selection } from './frame.ts';
+
+export interface Link {
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface BusyLink extends Link {
+  readonly messageId: string;
+  readonly isSelected: boolean;
+  /** 1 while the link carries the message. It then falls to 0, unless the message is selected. */
+  readonly strength: number;
+}
+
+/** Equal for both directions. */
+export function keyOf({ from, to }: Link): string {
+  return [from, to].sort().join(' ');
+}
+
+/** The links that the selected message has taken so far, and those that carried any message within `fadeUs`. */
+export function busyLinksOf(frame: Frame, { flight: selected }: Selection, fadeUs: number): readonly BusyLink[] {
+  const [selectedId] = selected?.messageIds ?? [];
+  const linkOf = (flight: Flight): BusyLink | [] => {
+    const { packet, messageIds, endUs } = flight;
+    const { from, to } = packet;
+    const isSelected = selectedId === undefined ? flight === selected : messageIds.includes(selectedId);
+    if (isSelected) return { from, to, messageId: selectedId ?? '', isSelected, strength: 1 };
+    const [messageId] = messageIds;
+    const strength = Math.min(1, 1 - (frame.atUs - endUs) / fadeUs);
+    return messageId !== undefined && strength > 0 ? { from, to, messageId, isSelected, strength } : [];
+  };
+  const links = frame.scene.flights.filter((flight) => hasHappened(flight, frame)).flatMap(linkOf);
+  return lastOfEachLink(
+    links.sort((one, other) => +one.isSelected - +other.isSelected || one.strength - other.strength),
+  );
+}
+
+/** Each pair of nodes that exchanges a packet in the run. */
+export function usedLinksOf({ flights }: Scene): ReadonlySet<string> {
+  return new Set(flights.map(({ packet }) => keyOf(packet)));
+}
+
+/** The links with a fault. Of each fault, only the links in use are drawn, unless it affects none of those. */
+export function faultyLinksOf({ outages }: Frame, used: ReadonlySet<string>): readonly Link[] {
+  const links = outages.flatMap(({ nodes, receivers }) => {
+    const affected = nodes.flatMap((from) => receivers.flatMap((to) => (to === from ? [] : { from, to })));
+    const inUse = affected.filter((link) => used.has(keyOf(link)));
+    return inUse.length > 0 ? inUse : affected;
+  });
+  return lastOfEachLink(links);
+}
+
+function lastOfEachLink<Item extends Link>(links: readonly Item[]): readonly Item[] {
+  return [...new Map(links.map((link) => [keyOf(link), link])).values()];
+}
