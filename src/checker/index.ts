@@ -8,6 +8,7 @@ export { asConsequence, byTimestamp, consequencesLast, mergeViolations, type Run
 export { describeKey, describeKeyUnder, describeStatus, namesOfKeys } from './key-phrases.ts';
 export type * from './messages/events.ts';
 export { exemptionReasons, exemptions } from './messages/exemptions.ts';
+export type { FaultPeriod } from './messages/fault-log.ts';
 export type * from './messages/findings.ts';
 export type { Ledger, LedgerEntry, LedgerState } from './messages/ledger.ts';
 export { MessageChecker } from './messages/message-checker.ts';

@@ -2,12 +2,15 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { defined } from '../base/assert.ts';
 import { requireWritable, writeAtomically } from '../base/files/write.ts';
 import { describeKey } from '../checker/index.ts';
-import { isSameKey } from '../contract/finding-key.ts';
+import { type FindingKey, isSameKey } from '../contract/finding-key.ts';
 import { blockOf } from '../report/block.ts';
+import { chartOf } from '../report/pictures/chart.ts';
 import type { DiagramData } from '../report/pictures/diagram-data.ts';
-import { type PageRun, pictureOf, reportPageOf, runPageOf } from '../report/pictures/page.ts';
+import { chartWidths, type Overview, overviewOf } from '../report/pictures/overview.ts';
+import { type PageRun, pageOf, pictureOf } from '../report/pictures/page.ts';
 import { type DiagramLimits, recordDiagram } from '../report/pictures/record.ts';
 import { svgOf } from '../report/pictures/svg.ts';
 import { neededFacts } from '../report/replay-summary.ts';
@@ -26,6 +29,7 @@ import type { Counterexample, Failure } from '../search/failures/failure.ts';
 import { replayOptionsOf } from '../search/failures/replay.ts';
 import { type Deadline, unlessAborted } from '../search/load/deadline.ts';
 import type { PreparedScenario } from '../search/load/prepare.ts';
+import { countersOf } from '../search/totals/of-run.ts';
 import { writeHistory } from './history.ts';
 import type { OptionValues } from './options.ts';
 import { projectNameOf } from './project-name.ts';
@@ -34,7 +38,7 @@ import type { Terminal } from './terminal.ts';
 
 export const pictureOptions = {
   html: { value: 'file', help: 'draw the run in a web page that needs no server' },
-  svg: { value: 'file', help: 'draw the main events of the run in a small picture' },
+  svg: { value: 'file', help: 'draw the main events of a finding, or the chart of a run without one' },
   history: { value: 'file', help: 'export the messages and faults of the run as a log for tutti check' },
 } as const;
 
@@ -96,21 +100,50 @@ function realPathOf(path: string): string {
   return existsSync(path) ? realpathSync(path) : resolve(path);
 }
 
-/** @throws FileError */
-export function writePictures(run: RunToDraw, request: PictureRequest, terminal: Terminal): void {
-  let recorded: RecordedRun | undefined;
+/** `result` is that of the run that the command has made. Only a run with a finding is repeated. @throws FileError */
+export function writePictures(run: RunToDraw, result: RunResult, request: PictureRequest, terminal: Terminal): void {
+  let drawing: Drawing | undefined;
   for (const [format, file] of pictureFiles(request)) {
     if (format === 'history') {
       writeHistory(run.options, file, terminal);
       continue;
     }
     terminal.progress(`${file}  drawing`);
-    recorded ??= record(run, pageLimits);
-    const { diagram, result, warning = [] } = recorded;
-    const title = result.finding?.description ?? result.scenario;
-    writeAtomically(file, [format === 'html' ? pageOfRun(recorded) : svgOf(diagram, title).text]);
-    terminal.log([`wrote ${file}`, warning, diagram.omitted].flat().join('\n  '));
+    drawing ??= result.findings.length === 0 ? drawPass(run, result) : drawFinding(record(run, pageLimits));
+    writeAtomically(file, [drawing[format]()]);
+    terminal.log([`wrote ${file}`, ...drawing.remarks].join('\n  '));
   }
+}
+
+interface Drawing {
+  html(): string;
+  svg(): string;
+  readonly remarks: readonly string[];
+}
+
+function drawPass({ folder, finding }: RunToDraw, result: RunResult): Drawing {
+  const overview = overviewOf(result, countersOf(result));
+  const remarks = finding === undefined ? [] : [changeWarning(finding.key)];
+  const summary = { ...runSummary(result, { shown: [], isVerbose: true }), preface: remarks };
+  return {
+    html: () => pageOf(projectNameOf(folder), overview, [], summary),
+    svg: () => chartOf(defined(overview.chart, 'the chart of a single run'), chartWidths.medium).text,
+    remarks,
+  };
+}
+
+function drawFinding(run: RecordedRun): Drawing {
+  const { diagram, result, warning = [] } = run;
+  return {
+    html: () => pageOfRun(run),
+    svg: () => svgOf(diagram, result.finding?.description ?? result.scenario).text,
+    remarks: [warning, diagram.omitted].flat(),
+  };
+}
+
+function changeWarning(key: FindingKey | undefined): string {
+  const original = key === undefined ? 'passed' : `had the finding "${describeKey(key)}"`;
+  return `This is not the original run, which ${original}: the code has changed, or is not deterministic.`;
 }
 
 function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
@@ -118,19 +151,18 @@ function record(run: RunToDraw, limits: DiagramLimits): RecordedRun {
   const key = finding?.key;
   const recorded = { ...run, ...recordDiagram(options, limits, finding) };
   if (isSameKey(recorded.result.finding?.key, key)) return recorded;
-  const warning = `This is not the original run, which ${key === undefined ? 'passed' : `had the finding "${describeKey(key)}"`}: the code has changed, or is not deterministic.`;
-  return { ...recorded, counterexample: undefined, warning };
+  return { ...recorded, counterexample: undefined, warning: changeWarning(key) };
 }
 
 function pageOfRun(run: RecordedRun): string {
   const { options, result, diagram, hasPages, command } = run;
-  const stopPoint = result.findings.length === 0 ? { event: result.events } : undefined;
-  const screens = hasPages ? drawScreens(options, result, stopPoint) : undefined;
+  const screens = hasPages && hasFinding(result) ? drawScreens(options, result) : undefined;
   const shown = hasFinding(result) ? [{ report: result, facts: fact('Replay', [command], 'command') }] : [];
   const outcome = result.finding?.waiver ? 'this finding is known or expected' : undefined;
   const summary = runSummary(result, { shown, outcome, facts: neededFacts(run.counterexample), isVerbose: true });
-  const page = { ...run, block: summary.findings[0], timeline: result.timeline, picture: pictureOf(diagram), screens };
-  return runPageOf(projectNameOf(run.folder), page, summary);
+  const page = { ...run, timeline: result.timeline, picture: pictureOf(diagram), screens };
+  const pages = summary.findings.map((block) => ({ ...page, block }));
+  return pageOf(projectNameOf(run.folder), overviewOf(result, countersOf(result), result.finding), pages, summary);
 }
 
 export function runPage(run: RunToDraw): string {
@@ -143,6 +175,7 @@ const maxPictures = 20;
 interface ReportOptions {
   /** The folder of the scenarios. */
   readonly folder: string;
+  readonly overview: Overview;
   readonly terminal: Terminal;
   /**
    * After this deadline, the remaining findings get a text timeline but no picture. The worst finding is still drawn,
@@ -158,14 +191,14 @@ interface ReportOptions {
 export function* reportPages(
   runs: readonly ReportedRun[],
   summary: Summary,
-  { folder, terminal, deadline }: ReportOptions,
+  { folder, overview, terminal, deadline }: ReportOptions,
 ): Generator<string> {
   const project = projectNameOf(folder);
   const toDraw = runs.slice(0, maxPictures);
   const { rows, nodes, payloadLength } = pageLimits;
   const limits = { rows: Math.ceil(rows / toDraw.length), nodes, payloadLength: payloadLength / toDraw.length };
   const pages: PageRun[] = [...runs];
-  yield reportPageOf(project, pages, summary);
+  yield pageOf(project, overview, pages, summary);
   for (const [nth, run] of toDraw.entries()) {
     if (deadline?.isInterrupted) return;
     const limit = nth === 0 ? undefined : deadline;
@@ -173,7 +206,7 @@ export function* reportPages(
     terminal.progress(`drawing failure ${nth + 1} of ${toDraw.length}; Ctrl-C skips the remaining pictures`);
     const options = { ...run.options, onProgress: () => limit?.abortIfPassed() };
     pages[nth] = unlessAborted(() => withPicture({ ...run, options }, limits)) ?? run;
-    yield reportPageOf(project, pages, summary);
+    yield pageOf(project, overview, pages, summary);
   }
 }
 
@@ -187,9 +220,10 @@ function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
     if (warning !== undefined) return { ...run, warning: 'Not drawn: the replay has a different result.' };
     // The viewer needs the steps of this very run. It also has source lines if the search had no time to record them.
     const { timeline } = result;
-    const block = run.block && hasFinding(result) ? { ...blockOf(result), facts: run.block.facts } : run.block;
+    const block = hasFinding(result) ? { ...blockOf(result), facts: run.block.facts } : run.block;
     const screens = run.screens ?? (hasPages ? drawScreens(run.options, result) : undefined);
-    return { ...run, block, timeline, screens, picture: pictureOf(diagram) };
+    const overview = overviewOf(result, countersOf(result), result.finding);
+    return { ...run, block, overview, timeline, screens, picture: pictureOf(diagram) };
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
     return { ...run, warning: `Not drawn: ${error.message}` };

@@ -58,7 +58,7 @@ export async function replaySeed(
     terminal.print(summaryText(runSummary(result, { shown, isVerbose }), terminal.colors));
   }
   const folder = prepared.folder ?? '.';
-  writePictures({ options, folder, command, finding: result.finding }, request, terminal);
+  writePictures({ options, folder, command, finding: result.finding }, result, request, terminal);
   if (json) {
     const { scenario, seed, digest, events } = result;
     const timeline = stepsJson(listing ?? (hasFinding(result) ? [] : result.timeline));

@@ -12,6 +12,7 @@ import { type ExitCode, exitCodeOf } from '../judge/exit-codes.ts';
 import { commandOf, type FailureFiles, pathOf, screensFileOf, shownScenarios } from '../report/entries.ts';
 import { annotations, type ErrorJson, jobSummary, junitText, reportJson, searchSummary } from '../report/index.ts';
 import type { Markup } from '../report/pictures/markup.ts';
+import { overviewOf } from '../report/pictures/overview.ts';
 import { entriesOfBlocks } from '../report/search-summary.ts';
 import { type FindingBlock, fact } from '../report/summary.ts';
 import { summaryText } from '../report/text.ts';
@@ -60,8 +61,6 @@ export interface ReportRequest {
   readonly hasAnnounced?: () => boolean;
   /** The screenshots of browser clients that were written, by file name. */
   readonly screens?: ReadonlyMap<string, Markup> | undefined;
-  /** The command's only run. The HTML report shows it if it has no entry to show. */
-  readonly onlyRun?: ReportedRun | undefined;
   /** The time at which the limit of `--for` expires. If it is interrupted, no pictures are drawn. */
   readonly deadline?: Deadline;
   /** Called when all reports are saved and only pictures are missing. From then on, a signal may end the process. */
@@ -132,7 +131,7 @@ function pathInRepository(file: string, { GITHUB_WORKSPACE: root = '.' }: Enviro
 
 /** Returns successive versions of the HTML report, each with one more picture. */
 function htmlPages(report: JudgedReport, errors: readonly ErrorJson[], request: ReportRequest): Iterable<string> {
-  const { output, terminal, onlyRun, deadline } = request;
+  const { output, terminal, deadline } = request;
   const options = { ...request, out: output.path, unwritten: output.failedFiles, isVerbose: true };
   const summary = searchSummary(report, options);
   const preface = [...(summary.preface ?? []), ...errors.map(({ file, message }) => `${file}: ${message}`)];
@@ -141,8 +140,11 @@ function htmlPages(report: JudgedReport, errors: readonly ErrorJson[], request: 
   );
   // This path may come from a stranger's report, so it is checked below.
   const folder = dirname(report.scenarios.at(-1)?.suite.file ?? '.');
-  const drawing = { folder: isInProject(projectOf('.'), folder) ? folder : '.', terminal, deadline };
-  return reportPages(runs.length === 0 && onlyRun ? [onlyRun] : runs, { ...summary, preface }, drawing);
+  // Each scenario has its own guarantees, so several get no tiles.
+  const [only, another] = shownScenarios(report);
+  const overview = only && !another ? overviewOf(only, only.counters) : { tiles: [], chart: undefined };
+  const drawing = { folder: isInProject(projectOf('.'), folder) ? folder : '.', overview, terminal, deadline };
+  return reportPages(runs, { ...summary, preface }, drawing);
 }
 
 function reportedRunOf(entry: JudgedEntry, block: FindingBlock, request: ReportRequest): ReportedRun {

@@ -77,7 +77,7 @@ export function verboseFacts(counters: Counters): Fact[] {
   const { runs, sometimes, unreached, checked, measured, coverage, digest } = counters;
   const hasRepeated = measured.repeatedRuns > 0 && coverage.diverged.count === 0;
   const repeated = `${pluralize(measured.repeatedRuns, 'run')}, with the same result`;
-  return [
+  const facts = [
     ...fact('Exercised', exercisedLines(counters)),
     ...fact('Reached', [countsText(sometimes)].filter(Boolean)),
     ...fact('Unreached', [unreached?.join(', ') ?? ''].filter(Boolean), 'warning'),
@@ -86,6 +86,7 @@ export function verboseFacts(counters: Counters): Fact[] {
     ...fact('Repeated', hasRepeated ? [repeated] : []),
     ...fact('Digest', runs === 1 ? [digest] : []),
   ];
+  return facts.map((each) => ({ ...each, isDetail: true }));
 }
 
 /** Counts are summed over the runs, and latencies are those of the slowest run. */

@@ -106,8 +106,7 @@ function finalReadsGaps(counters: Counters): string[] {
   const notRead = instancesNotRead.filter((name) => !instancesRead.includes(name));
   const lacking = finalReads.undefinedChanges ?? [];
   return [
-    ...persistenceGaps(counters),
-    ...durabilityGaps(counters),
+    ...persistedGaps(counters),
     uncheckedHistory > 0 && `history not checked${inRuns(uncheckedHistory, runs)}: ${uncheckedHistoryText}`,
     notRead.length > 0 && `instances not read: ${notRead.join(', ')}`,
     lacking.length > 0 && `operations not tested, because no client implements them: ${lacking.join(', ')}`,
@@ -117,7 +116,12 @@ function finalReadsGaps(counters: Counters): string[] {
   ].filter((line) => line !== false);
 }
 
-function persistenceGaps({ checked: { persistence }, finalReads }: Counters): string[] {
+/** The gaps of the guarantee `persisted`. */
+export function persistedGaps(counters: Counters): string[] {
+  return [...restartGaps(counters), ...durabilityGaps(counters)];
+}
+
+function restartGaps({ checked: { persistence }, finalReads }: Counters): string[] {
   const { restarted, notRestarted, sparedVolumes } = finalReads;
   const others = notRestarted.filter((name) => !restarted.includes(name));
   const ofVolumes = Object.entries(sparedVolumes).map(

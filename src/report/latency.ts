@@ -38,8 +38,14 @@ function loadText(busyPpm: number): string {
 }
 
 /** Says how many deliveries have missed the deadline, if any have. That includes those that a fault exempts. */
-export function deadlineLines({ deliveriesByDeadline: { within, after } }: Counters): string[] {
+export function deadlineLines({ deliveriesByDeadline }: Counters): string[] {
+  const { after } = deliveriesByDeadline;
   if (after === 0) return [];
-  const percent = Math.floor((1_000 * within) / (within + after)) / 10;
+  const percent = percentWithinDeadline(deliveriesByDeadline);
   return [`${percent}% of the deliveries arrived within the deadline, and ${formatCount(after)} after it`];
+}
+
+/** Rounds down to one decimal. */
+export function percentWithinDeadline({ within, after }: Counters['deliveriesByDeadline']): number {
+  return Math.floor((1_000 * within) / (within + after)) / 10;
 }

@@ -45,6 +45,8 @@ export interface Fact {
   readonly lines: readonly string[];
   /** A `warning` is coloured. A `command`, or a path, is never wrapped. */
   readonly kind?: 'warning' | 'command' | undefined;
+  /** The terminal prints a detail only with `--verbose`, and a page folds it away. */
+  readonly isDetail?: true;
 }
 
 /** `✗ chat failed: 2 findings, in 4 of 71 tests (41s)` */

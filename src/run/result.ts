@@ -260,6 +260,8 @@ export interface RunResult extends Judgement {
   /** How many messages the workload sent, without probes. */
   readonly broadcasts: number;
   readonly deliveries: number;
+  /** How many messages have reached a client. */
+  readonly arrivedMessages: number;
   readonly packets: PacketCounts;
   /** How many sends were acknowledged, were rejected, or ended without the sender learning which. */
   readonly outcomes: { readonly acknowledged: number; readonly rejected: number; readonly unknown: number };
@@ -380,8 +382,23 @@ export interface BusiestNode {
 
 /** Counters over time. Each series has at most 256 steps, so a longer run has longer steps. */
 export interface RunSeries {
+  readonly endUs: number;
+  /** In the order of their starts. Random faults of single packets are left out. */
+  readonly faults: readonly FaultBand[];
   readonly latency: LatencySeries;
   readonly load: LoadSeries;
+}
+
+/** Faults of one kind that begin at about the same time. */
+export interface FaultBand {
+  /** Such as `crash` or `link-outage`. */
+  readonly name: string;
+  /** The first few of the nodes that they hit. */
+  readonly nodes: readonly string[];
+  readonly nodeCount: number;
+  readonly startUs: number;
+  /** Null if they never end. */
+  readonly endUs: number | null;
 }
 
 export interface LatencySeries {

@@ -12,6 +12,7 @@ import { clientNumber, formatDuration } from '../scenario/index.ts';
 import { locatedSteps } from '../scenario/steps.ts';
 import { describeFullMemory, type SimNode } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
+import { faultBandsOf } from './counters/fault-bands.ts';
 import { detailsOf, lacksSecondReceiver, type RunDetails } from './details.ts';
 import { type Execution, execute, executeOnce, isCutOff, isEarlyEnd } from './execution.ts';
 import { boundsOf } from './facts/bounds.ts';
@@ -128,6 +129,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     wallMs: 0,
     broadcasts,
     deliveries,
+    arrivedMessages: checker.messages.queries.arrivedMessages().length,
     packets: { sent, heartbeats, broadcasts: broadcasts + statistics.probes },
     outcomes,
     acknowledgedChanges: phases.tests.changes.acknowledged,
@@ -257,13 +259,14 @@ function rejectBrokenClient(result: RunResult, execution: Execution, { isFirstSt
   if (hasLoggedIn || isFirstStart !== false) throw new ProgramSetupError(mistake, execution);
 }
 
-function latencyAndLoadOf({ latencies, loads, simulator }: Execution) {
-  const { busiestNode, series: load } = loads.measure(simulator.nowUs);
+function latencyAndLoadOf({ latencies, loads, checker, simulator: { nowUs: endUs } }: Execution) {
+  const { busiestNode, series: load } = loads.measure(endUs);
+  const faults = faultBandsOf(checker.messages.faults.periods(), endUs);
   return {
     latencyUs: latencies.percentiles(),
     deliveriesByDeadline: latencies.byDeadline,
     busiestNode,
-    series: { latency: latencies.series(), load },
+    series: { endUs, faults, latency: latencies.series(), load },
   };
 }
 

@@ -51,6 +51,7 @@ export function resultWith(given: Partial<RunResult> = {}, expect: Scenario['exp
     usage: undefined,
     broadcasts: 400,
     deliveries: 4_800,
+    arrivedMessages: 400,
     packets: { sent: 6_000, heartbeats: 900, broadcasts: 412 },
     outcomes: { acknowledged: 398, rejected: 0, unknown: 2 },
     faults: new Map([

@@ -41,6 +41,18 @@ export interface Path {
   readonly receivers: readonly Receiver[];
 }
 
+/** A fault, for the chart of a run. */
+export interface FaultPeriod {
+  readonly name: string;
+  readonly node: string | undefined;
+  readonly startUs: number;
+  /** Null if the fault never ends. */
+  readonly endUs: number | null;
+}
+
+/** Random faults of single packets are too many to draw, and the wait for a failure detector is part of its crash. */
+const undrawnFaults = new Set(['drop', 'duplicate', 'retransmission', 'undetected-crash']);
+
 type Span = Pick<Interval, 'startUs' | 'endUs'>;
 
 export class FaultLog {
@@ -131,6 +143,24 @@ export class FaultLog {
     assert(this.#activeCount > 0, 'a fault that ends was active');
     this.#activeCount--;
     if (atUs !== undefined && atUs !== fault.startUs) this.#latestEndUs = atUs;
+  }
+
+  /** Lists the faults that have a time, in no particular order. */
+  periods(): readonly FaultPeriod[] {
+    const { nameOfNode, lostPower, retiredUsOf } = this.#options;
+    const all = [this.#shared, ...this.#byClient.values(), ...this.#byMachine.values()].flat();
+    return all.flatMap((fault): FaultPeriod[] => {
+      const { name, node, startUs, endUs = null } = fault;
+      if (startUs === undefined || undrawnFaults.has(name)) return [];
+      if (node === undefined) return [{ name, node, startUs, endUs }];
+      const isPowerLoss = name === 'crash' && lostPower?.(node, fault) === true;
+      // For the checker, the crash of a lost server ends with the other faults. But that server never restarts.
+      const retiredUs = name === 'crash' ? retiredUsOf?.(node) : undefined;
+      const isPermanent = retiredUs !== undefined && retiredUs <= (endUs ?? retiredUs);
+      return [
+        { name: isPowerLoss ? 'power-loss' : name, node: nameOfNode(node), startUs, endUs: isPermanent ? null : endUs },
+      ];
+    });
   }
 
   #listFor({ scope, node, hitsAllUsers }: FaultPlace): Fault[] {

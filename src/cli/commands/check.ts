@@ -1,18 +1,25 @@
 import { InputError } from '../../api/inputs.ts';
 import { readLines } from '../../base/files/read.ts';
+import { writeAtomically } from '../../base/files/write.ts';
 import { type ExitCode, exitCodeOf } from '../../judge/exit-codes.ts';
 import { checkSummary } from '../../report/check-summary.ts';
+import { pageOf } from '../../report/pictures/page.ts';
 import { summaryText } from '../../report/text.ts';
-import { type CheckOptions, type CheckResult, checkHistory, findMissingTime } from '../../run/logs/check.ts';
+import { tilesOfLog } from '../../report/tiles.ts';
+import { LogSeries } from '../../run/counters/log-series.ts';
+import { type CheckOptions, checkHistory, findMissingTime } from '../../run/logs/check.ts';
 import { Recording } from '../../run/logs/recording.ts';
 import { parseClaims } from '../../scenario/claims.ts';
 import { defineCommand, jsonOption, type OptionValues, setOption } from '../options.ts';
+import { requireDistinctFiles } from '../pictures.ts';
+import { projectNameOf } from '../project-name.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 
 const checkOptions = {
   set: { ...setOption, help: 'state a claim, for example --set guarantees.order=total (repeatable)' },
   complete: { help: 'assume that the log records every broadcast, join and fault' },
   unfinished: { help: 'do not require delivery of messages that are in flight when the log begins or ends' },
+  html: { value: 'file', help: 'draw the result in a web page that needs no server' },
   json: jsonOption,
 } as const;
 
@@ -35,7 +42,7 @@ Exit codes:
 });
 
 /** @throws InputError or FileError if a file cannot be read as a history. */
-function checkFiles(files: readonly string[], options: CheckOptions, terminal: Terminal): CheckResult {
+function checkFiles(files: readonly string[], options: CheckOptions, terminal: Terminal) {
   const recording = new Recording();
   for (const file of files) {
     terminal.progress(`reading ${file}`);
@@ -45,7 +52,8 @@ function checkFiles(files: readonly string[], options: CheckOptions, terminal: T
   const missingTime = findMissingTime(recording, options);
   if (missingTime !== undefined) throw new InputError([missingTime]);
   terminal.progress('checking');
-  return checkHistory(recording, options);
+  const observer = new LogSeries(recording);
+  return { checked: checkHistory(recording, options, observer), series: observer.series() };
 }
 
 /** @throws InputError for a wrong claim. */
@@ -65,9 +73,21 @@ function checkAndPrint(
   options: OptionValues<typeof checkOptions>,
   terminal: Terminal,
 ): ExitCode {
-  const checked = checkFiles(files, parseOptions(options), terminal);
+  const { html } = options;
+  requireDistinctFiles(html === undefined ? [] : [['html', html]], files);
+  const { checked, series } = checkFiles(files, parseOptions(options), terminal);
+  const summary = checkSummary(checked, files);
+  if (html !== undefined) {
+    const overview = {
+      tiles: tilesOfLog(checked),
+      chart: series ? { ...series, deadlineUs: checked.deadlineUs } : undefined,
+    };
+    const runs = summary.findings.map((block) => ({ block, timeline: [], command: '' }));
+    writeAtomically(html, [pageOf(projectNameOf('.'), overview, runs, summary)]);
+    terminal.log(`wrote ${html}`);
+  }
   const exitCode = exitCodeOf(checked);
   if (options.json) terminal.print(JSON.stringify({ toolVersion, exitCode, files, ...checked }, undefined, 2));
-  else terminal.print(summaryText(checkSummary(checked, files), terminal.colors));
+  else terminal.print(summaryText(summary, terminal.colors));
   return exitCode;
 }

@@ -213,7 +213,7 @@ async function replayRun(
   }
   // Write the pictures before the JSON result. Drawing repeats the run and may fail, and then the error must be the
   // only object that `--json` prints.
-  writePictures(failureToDraw(failure, prepared, command), options, terminal);
+  writePictures(failureToDraw(failure, prepared, command), result.result, options, terminal);
   if (json) terminal.print(JSON.stringify(replayJson(result, { file, command, exitCode, listing }), undefined, 2));
   return exitCode;
 }

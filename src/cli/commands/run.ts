@@ -14,7 +14,6 @@ import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import { defineCommand, type OptionValues, optionGroup, runAndExploreOptions, scenariosArgument } from '../options.ts';
 import { inputFilesOf, requireDistinctFiles } from '../pictures.ts';
 import { type Environment, reporterOption, reportFiles, writeReports } from '../reporters.ts';
-import { onlyRunToDraw } from '../run-pictures.ts';
 import { planRuns, type ScenarioRuns } from '../run-plan.ts';
 import { writeScreensOfFailures } from '../screens.ts';
 import { SearchOutput } from '../search.ts';
@@ -112,16 +111,12 @@ async function runAndReport(
     listener: { onRun: (ran) => (result = only && ran) },
   });
   const screens = writeScreensOfFailures(report, searchOutput, interrupts, terminal);
-  const onlyRun = reporters.has('html')
-    ? only && result && onlyRunToDraw(only, result, itemAt(report.scenarios, 0), output.path)
-    : undefined;
   const ended = deadline.isInterrupted ? 'interrupted' : report.ended;
   return writeReports(
     { ...report, ended },
     {
       ...searchOutput,
       screens,
-      onlyRun,
       drawnCase:
         options.verbose && only && result?.isDrawn ? caseOfRun(only.prepared, itemAt(only.runs, 0)) : undefined,
       deadline,

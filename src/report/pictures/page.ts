@@ -7,15 +7,19 @@ import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { shippedPath } from '../../base/installation/shipped-files.ts';
 import type { FindingBlock, Step, Summary } from '../summary.ts';
+import { paragraphOf } from '../text.ts';
 import type { DiagramData } from './diagram-data.ts';
 import { Markup, markup } from './markup.ts';
+import { type Overview, overviewMarkup } from './overview.ts';
 import { blockMarkup, resultsMarkup, stepsMarkup, verdictMarkup } from './parts.ts';
 import { pageStyle } from './style.ts';
 import { svgOf } from './svg.ts';
 
+/** A finding, and its run. */
 export interface PageRun {
-  /** Undefined for a run without a finding. */
-  readonly block: FindingBlock | undefined;
+  readonly block: FindingBlock;
+  /** Undefined until the run has been repeated for its picture. */
+  readonly overview?: Overview | undefined;
   /** All events of the evidence. */
   readonly timeline: readonly Step[];
   /** The command line that repeats the run. */
@@ -40,46 +44,48 @@ export function pictureOf(diagram: DiagramData): Picture {
   return { svg: svgOf(diagram, 'The main steps'), packed: gzipSync(JSON.stringify(diagram)).toString('base64') };
 }
 
-/** A page about one run. */
-export function runPageOf(project: string, run: PageRun, summary: Summary): string {
+/**
+ * The page of a command. `runs` are those of `summary.findings`. A single finding is on the first page, with the chart
+ * of its own run. Several findings are a list of links to their pages.
+ */
+export function pageOf(project: string, overview: Overview, runs: readonly PageRun[], summary: Summary): string {
   const title = titleOf(project, summary);
-  const body = markup`<nav>${verdictMarkup(summary.verdict)}</nav>${runMarkup(run, undefined, resultsMarkup(summary))}`;
-  return documentOf(title, markup`<main class="run">${body}</main>`);
-}
-
-/** The report of a search. `runs` are those of `summary.findings`, or else the only run of the command. */
-export function reportPageOf(project: string, runs: readonly PageRun[], summary: Summary): string {
-  const title = titleOf(project, summary);
+  const heading = markup`<h1>${verdictMarkup(summary.verdict)}</h1>${summary.preface?.map(warningMarkup)}`;
+  const [first] = runs;
+  if (runs.length <= 1) {
+    const top = overviewMarkup({ ...overview, chart: first?.overview?.chart ?? overview.chart });
+    const body = markup`${heading}${top}${first && runMarkup(first, undefined)}${resultsMarkup(summary)}`;
+    return documentOf(title, markup`<main class="run">${body}</main>`);
+  }
   const idOf = (index: number) => `finding-${index + 1}`;
   const linkTo = (file: string) => {
     const index = runs.findIndex((run) => run.file === file);
     return index < 0 ? undefined : `#${idOf(index)}`;
   };
-  const cards = runs.map(({ block, picture, screens, warning }, index) => {
-    const link = `#${idOf(index)}`;
-    return markup`<div class="finding">
-<div>${warningMarkup(warning)}${block && blockMarkup(block, index + 1, link)}${screensMarkup(screens)}</div>
-<a class="picture" href="${link}">${picture?.svg}See the whole run</a></div>\n`;
-  });
+  const items = runs.map(
+    ({ block: { title, guarantee, sentences } }, index) =>
+      markup`<li><a href="#${idOf(index)}">${title}</a> <small>(${guarantee})</small><p>${paragraphOf(sentences)}</p></li>\n`,
+  );
   const pages = runs.map(
     (run, index) =>
-      markup`<section class="run" id="${idOf(index)}"><nav><a href="#">← ${title}: all findings</a></nav>${runMarkup(run, index + 1)}</section>\n`,
+      markup`<section class="run" id="${idOf(index)}"><nav><a href="#">← ${title}: all findings</a></nav>
+${run.overview && overviewMarkup(run.overview)}${runMarkup(run, index + 1)}</section>\n`,
   );
-  const overview = markup`<h1>${verdictMarkup(summary.verdict)}</h1>
-${summary.preface?.map(warningMarkup)}${cards}${resultsMarkup(summary, linkTo)}`;
-  return documentOf(title, markup`<main class="overview">${overview}</main>\n${pages}`);
+  const list = markup`<ol class="finding-list">${items}</ol>`;
+  const body = markup`${heading}${overviewMarkup(overview)}${list}${resultsMarkup(summary, linkTo)}`;
+  return documentOf(title, markup`<main class="overview">${body}</main>\n${pages}`);
 }
 
-function runMarkup(run: PageRun, number: number | undefined, results?: Markup): Markup {
+function runMarkup(run: PageRun, number: number | undefined): Markup {
   const { block, timeline, command, picture, screens, warning } = run;
   const diagram = picture
     ? markup`<div class="picture static">${picture.svg}</div><div class="viewer" data-diagram="${picture.packed}"></div>`
     : markup`<p class="picture faint">For the diagram and the logs: <code>${command} --html run.html</code></p>`;
   return markup`<div class="finding">
-<div>${warningMarkup(warning)}${block ? blockMarkup(block, number) : results}${screensMarkup(screens)}</div>
+<div>${warningMarkup(warning)}${blockMarkup(block, number)}${screensMarkup(screens)}</div>
 ${diagram}
 <div class="static"><h3>Timeline</h3>${stepsMarkup(timeline)}</div>
-</div>${block && results}`;
+</div>`;
 }
 
 function warningMarkup(warning: string | undefined): Markup | undefined {

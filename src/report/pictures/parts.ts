@@ -17,13 +17,12 @@ import { formatTime } from './diagram-data.ts';
 import { type Markup, markup } from './markup.ts';
 import { stateTableOf } from './state-table.ts';
 
-/** With `link`, the title leads to the finding's own page. */
-export function blockMarkup(block: FindingBlock, number?: number, link?: string): Markup {
+export function blockMarkup(block: FindingBlock, number?: number): Markup {
   const { title, guarantee, sentences, paths, race, steps, stateTable, custody, connections, codeFrame, facts } = block;
   const omission = omissionText(block);
   const notes = connections.map(({ text, requests }) => markup`<p>${text}</p>${stepsMarkup(requests)}`);
   return markup`<article class="block">
-<h2>${number !== undefined && markup`<span class="bad">${number})</span> `}${link === undefined ? title : markup`<a href="${link}">${title}</a>`} <small>(${guarantee})</small></h2>
+<h2>${number !== undefined && markup`<span class="bad">${number})</span> `}${title} <small>(${guarantee})</small></h2>
 <p class="sentences">${paragraphOf(sentences)}</p>
 ${paths && stepsMarkup(paths.rows, paths.columns)}${race ? raceMarkup(race.columns, steps) : stepsMarkup(steps)}${omission && markup`<p class="faint">${omission}</p>`}
 ${stateTable && stateTableOf(stateTable)}${factsMarkup(custody.map(({ node, text }) => ({ label: node, lines: [text] })))}
@@ -91,8 +90,13 @@ type LinkTo = (file: string) => string | undefined;
 /** Renders the parts that follow the findings. */
 export function resultsMarkup({ counts, tables = [], facts, next }: Summary, linkTo?: LinkTo): Markup {
   const countFacts = counts.map(({ name, text }) => ({ label: name, lines: [text] }));
+  const details = facts.filter(({ isDetail }) => isDetail);
+  const main = [
+    ...facts.filter(({ isDetail }) => !isDetail),
+    ...fact('Next', next === undefined ? [] : [next], 'command'),
+  ];
   return markup`${factsMarkup(countFacts)}${tables.map((table) => tableMarkup(table, linkTo))}
-${factsMarkup([...facts, ...fact('Next', next === undefined ? [] : [next], 'command')])}`;
+${factsMarkup(main)}${details.length > 0 && markup`<details><summary>Details</summary>${factsMarkup(details)}</details>`}`;
 }
 
 function tableMarkup({ title, columns, rows }: ResultTable, linkTo?: LinkTo): Markup {

@@ -33,6 +33,16 @@ const variables = (scheme: 0 | 1) =>
     .map(([name, pair]) => `--${name}:${pair[scheme]};`)
     .join('');
 
+/**
+ * The CSS for dark mode of an SVG picture. Its light colours are attributes, so that they work in viewers without CSS.
+ */
+export function darkStyleOf(selector: string): string {
+  const rules = Object.values(palette).map(
+    ([light, dark]) => `${selector} [fill="${light}"]{fill:${dark}}${selector} [stroke="${light}"]{stroke:${dark}}`,
+  );
+  return `@media screen and (prefers-color-scheme:dark){${rules.join('')}}`;
+}
+
 export const tint = (color: Color, percent: number) => `color-mix(in srgb, var(--${color}) ${percent}%, var(--paper))`;
 
 const kindStyle = Object.entries(colorOfKind).map(([kind, color]) => `.${kind} { color: var(--${color}); }`);
@@ -63,7 +73,6 @@ dt { font-weight: bold; }
 td.bad, td.warn { font-weight: bold; }
 .overview, .run { max-width: 1700px; margin: auto; padding: 8px 16px; }
 .finding { display: grid; gap: 12px 20px; grid-template-columns: minmax(0, 1fr); align-items: start; margin: 8px 0; }
-.overview .finding { padding: 12px; border: 1px solid var(--rule); border-radius: 6px; }
 .steps { display: grid; grid-template-columns: max-content max-content fit-content(24ch) minmax(0, 1fr) fit-content(26ch); margin: 12px 0; padding: 0; }
 .steps.paths { grid-template-columns: repeat(3, max-content) fit-content(24ch) minmax(0, 1fr) fit-content(26ch); }
 .steps.paths span:last-child { grid-column: 5 / -1; }
@@ -115,6 +124,31 @@ td a { color: inherit; }
   section.run:not(:target), .overview:has(~ .run:target), .run:has(.viewer > *) .static { display: none; }
 }
 @media print { :root { color-scheme: light; } section.run { break-before: page; } }
+`;
+
+const overviewStyle = `
+.guarantees { display: grid; grid-template-columns: repeat(auto-fit, minmax(130px, 1fr)); gap: 6px; margin: 8px 0; padding: 0; list-style: none; }
+.guarantees li { padding: 6px 10px; border: 1px dashed var(--rule); border-radius: 6px; color: var(--faint); font-size: 12px; }
+.guarantees b { display: block; font-size: clamp(12px, 1vw, 15px); white-space: nowrap; }
+.guarantees a { color: inherit; }
+.guarantees .holds { border-color: transparent; background: ${tint('observation', 14)}; color: var(--observation); }
+.guarantees .weaker { border-style: solid; color: var(--ink); }
+.guarantees .ahead { border: 1px solid; color: var(--fault); }
+.guarantees .violated { border-color: transparent; background: var(--violation); color: var(--paper); }
+.holds b::before { content: "✓ "; }
+.weaker b { color: var(--faint); }
+.violated b::before { content: "✗ "; }
+.charts { margin: 14px 0; }
+.charts .chart { width: 100%; }
+.charts > * { display: none; }
+@media (max-width: 599px) { .charts .narrow { display: block; } }
+@media (min-width: 600px) and (max-width: 1099px) { .charts .medium { display: block; } }
+@media (min-width: 1100px) { .charts .wide { display: block; } }
+details { margin: 12px 0; }
+.finding-list { margin: 12px 0; padding-left: 24px; }
+.finding-list li { margin: 8px 0; }
+.finding-list li::marker { color: var(--violation); font-weight: bold; }
+.finding-list a { font-size: 16px; font-weight: bold; }
 `;
 
 const viewerStyle = `
@@ -178,4 +212,4 @@ ${kindStyle.join('\n')}
 }
 `;
 
-export const pageStyle = reportStyle + viewerStyle;
+export const pageStyle = reportStyle + overviewStyle + viewerStyle;

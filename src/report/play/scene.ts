@@ -5,7 +5,9 @@ import type { Scenario } from '../../scenario/index.ts';
 import type { SavedRun } from '../../search/failures/failure.ts';
 import type { ProtocolModule } from '../../search/load/protocol-modules.ts';
 import type { FaultDecision, PacketId } from '../../simulator/random/index.ts';
+import type { ChartData } from '../pictures/chart.ts';
 import type { DiagramData, Span } from '../pictures/diagram-data.ts';
+import type { Tile } from '../tiles.ts';
 import type { Edit } from './actions.ts';
 
 export const drawingLimits = { nodes: 32, events: 30_000 };
@@ -107,7 +109,8 @@ export interface Picture {
   readonly flights: readonly Flight[];
   readonly outages: readonly Outage[];
   readonly elections: readonly Election[];
-  readonly guarantees: readonly GuaranteeStatus[];
+  readonly guarantees: readonly Tile[];
+  readonly chart: ChartData;
   readonly findings: readonly Finding[];
   readonly warnings: readonly string[];
 }
@@ -162,8 +165,3 @@ export interface Election extends Instant {
   readonly shard: number;
   readonly epoch: number;
 }
-
-export type GuaranteeStatus = { readonly name: string } & (
-  | { readonly status: 'violated'; readonly since: Instant }
-  | { readonly status: 'holds' | 'weaker' | 'unclaimed' | 'unchecked'; readonly text: string }
-);

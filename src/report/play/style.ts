@@ -39,17 +39,11 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
 .panel { margin-bottom: 10px; padding: 8px 12px; border: 1px solid var(--rule); border-radius: 10px; background: var(--paper); }
 .panel header p { flex: 1; color: var(--faint); font-size: 12px; line-height: 16px; max-height: 32px; overflow: hidden; }
 .panel header { height: 32px; }
+.panel .guarantees { grid-template-columns: repeat(auto-fit, minmax(100px, 1fr)); }
+.panel .guarantees li { padding: 4px 6px; font-size: 11px; }
+.panel .guarantees b { font-size: clamp(11px, 0.9vw, 14px); }
+.run-chart { grid-column: 1 / -1; padding: 8px 12px; border: 1px solid var(--rule); border-radius: 6px; background: var(--paper); }
 .panel header code { color: var(--faint); font-size: 11px; white-space: nowrap; }
-.guarantees { display: grid; grid-template-columns: repeat(auto-fit, minmax(108px, 1fr)); gap: 5px; margin: 8px 0 4px; padding: 0; list-style: none; }
-.guarantees li { padding: 4px 6px; border: 1px dashed var(--rule); border-radius: 6px; color: var(--faint); font-size: 11px; }
-.guarantees b { display: block; font-size: clamp(11px, 1vw, 15px); white-space: nowrap; }
-.guarantees .holds { border-color: transparent; background: ${tint('observation', 14)}; color: var(--observation); }
-.guarantees .weaker { border-style: solid; color: var(--ink); }
-.guarantees .ahead { border: 1px solid; color: var(--fault); }
-.guarantees .violated { border-color: transparent; background: var(--violation); color: var(--paper); }
-.holds b::before { content: "✓ "; }
-.weaker b { color: var(--faint); }
-.violated b::before { content: "✗ "; }
 
 .panel { container-type: inline-size; }
 .network { position: relative; isolation: isolate; margin: 4px 0; }

@@ -1,6 +1,12 @@
 /** Checks a recorded log of any system. Returns the findings, the log lines that show them, and the skipped checks. */
 
-import { MessageChecker, type MessageCounts, mergeViolations } from '../../checker/index.ts';
+import {
+  type FaultPeriod,
+  MessageChecker,
+  type MessageCounts,
+  mergeViolations,
+  type Persistence,
+} from '../../checker/index.ts';
 import {
   completeGuarantees,
   findContradiction,
@@ -56,6 +62,17 @@ export interface CheckResult extends Judgement {
   readonly findings: readonly (Finding & LogEvidence)[];
   /** The guarantees that this log cannot verify, each with the reason. */
   readonly skippedChecks: readonly string[];
+  /** The names of all checks that failed. A finding may cover several of them, but names only one. */
+  readonly failedChecks: readonly string[];
+  readonly persistence: Persistence;
+  /** Null unless a latency limit is stated. */
+  readonly deadlineUs: number | null;
+}
+
+/** Gets the data for a chart, with the times of the log. A log without times, or of several files, has no such data. */
+export interface LogObserver {
+  onLatency(latencyUs: number, sentUs: number): void;
+  onFaults(periods: readonly FaultPeriod[]): void;
 }
 
 /** The latency limit if none is stated; scenarios have the same default. */
@@ -76,12 +93,13 @@ export function findMissingTime(recording: Recording, options: CheckOptions): Sc
   return errorAt(location, '"time" is missing, and a latency limit needs it on every line', timeForms);
 }
 
-export function checkHistory(recording: Recording, options: CheckOptions): CheckResult {
+export function checkHistory(recording: Recording, options: CheckOptions, observer?: LogObserver): CheckResult {
   const settings = settingsOf(recording, options);
   const { guarantees, isComplete, coversStart, whyUnfinished } = settings;
   const isFinished = whyUnfinished.length === 0;
-  const checker = checkerOf(recording, settings, { trustsOwnDeliveries: false });
-  const { violations, counts, hasDelivered, persistence } = checker.findings(isFinished);
+  const checker = checkerOf(recording, settings, { trustsOwnDeliveries: false, onLatency: observer?.onLatency });
+  const { violations, counts, hasDelivered, persistence, failedChecks } = checker.findings(isFinished);
+  observer?.onFaults(checker.faults.periods());
   const findings = mergeViolations(violations()).map((violation) => withEvidence(recording, violation, isComplete));
   const checkWithoutEchoes = () =>
     checkerOf(recording, settings, { trustsOwnDeliveries: true }).findings(isFinished).violations();
@@ -100,6 +118,9 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     deliveries: recording.countOf('delivered'),
     counts,
     findings,
+    failedChecks,
+    persistence,
+    deadlineUs: settings.checksLatency ? settings.latencyLimitUs : null,
     skippedChecks: [
       ...findNotChecked(recording, settings, { rooms: [...checker.rooms.values()], counts, findings }),
       ...(persistence === 'untestable' ? ['whether messages survive a crash: no `read` or delivery shows it'] : []),
@@ -137,12 +158,12 @@ function settingsOf({ files, options: logged }: Recording, options: CheckOptions
 function checkerOf(
   recording: Recording,
   settings: ReturnType<typeof settingsOf>,
-  { trustsOwnDeliveries }: { readonly trustsOwnDeliveries: boolean },
+  options: { readonly trustsOwnDeliveries: boolean; readonly onLatency?: LogObserver['onLatency'] | undefined },
 ): MessageChecker {
   const isOneFile = recording.files.length === 1;
   const checker = new MessageChecker({
     ...settings,
-    trustsOwnDeliveries,
+    ...options,
     timeOf: (seq) => (isOneFile ? recording.timeUsOf(seq) : undefined),
     listsAllFaults: settings.isComplete && isOneFile,
     happensBefore: isOneFile ? undefined : (seq, other) => seq === beforeLog || recording.isBefore(seq, other),

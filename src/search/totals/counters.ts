@@ -68,6 +68,9 @@ const checked = fields({
   uncheckedDurability: sum,
   saturatedGroups: texts,
   skippedChecks: texts,
+  failedChecks: texts,
+  /** The most messages that have reached a client in one run. An order needs two. */
+  mostArrivedMessages: max,
   uncheckedEntries: first(
     runSchema.extend({ count: countSchema, example: z.string() }),
     (one, other) => other.count - one.count || byJob(one, other),

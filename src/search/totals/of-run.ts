@@ -122,6 +122,8 @@ function checkedOf(result: RunResult, run: RunId): Counters['checked'] {
     uncheckedDurability: result.uncheckedDurability ?? 0,
     saturatedGroups: result.saturatedGroups ?? [],
     skippedChecks: result.skippedChecks,
+    failedChecks: result.failedChecks,
+    mostArrivedMessages: result.arrivedMessages,
     uncheckedEntries: uncheckedEntries ? { ...run, ...uncheckedEntries } : null,
   };
 }

@@ -82,7 +82,17 @@ const tierLoadSchema = z.object({
   values: z.array(countSchema).readonly().describe('one for each step, from time 0 on'),
 });
 
+const faultBandSchema = z.object({
+  name: z.string(),
+  nodes: textsSchema.describe('the first few of the nodes that the faults hit'),
+  nodeCount: countSchema,
+  startUs: countSchema,
+  endUs: countSchema.nullable().describe('null if the faults never end'),
+});
+
 export const seriesSchema = z.object({
+  endUs: countSchema,
+  faults: z.array(faultBandSchema).readonly(),
   latency: z.object({ stepUs: countSchema, points: z.array(latencyPointSchema).readonly() }),
   load: z.object({ stepUs: countSchema, windowUs: countSchema, tiers: z.array(tierLoadSchema).readonly() }),
 });

@@ -8,8 +8,10 @@ import { NodeStates } from '../../pictures/browser/node-states.tsx';
 import { indicesOf, previous } from '../../pictures/browser/selection.ts';
 import { Sequence } from '../../pictures/browser/sequence.tsx';
 import { Timeline } from '../../pictures/browser/timeline.tsx';
+import { type ChartData, chartOf } from '../../pictures/chart.ts';
 import type { Action } from '../actions.ts';
 import type { FaultSwitch } from '../scene.ts';
+import { Embedded } from './embedded.tsx';
 import type { Frame } from './frame.ts';
 import type { Playback } from './playback.ts';
 import type { RunState } from './runs.ts';
@@ -49,6 +51,11 @@ export function ActionList({ runs, actions, onAction }: ListProps) {
       </div>
     </section>
   );
+}
+
+export function RunChart({ chart }: { readonly chart: ChartData }) {
+  const content = useMemo(() => chartOf(chart, Math.min(640, innerWidth - 48)), [chart]);
+  return <Embedded class="run-chart" content={content} />;
 }
 
 export function Details({ frame, seek }: Pick<Playback, 'seek'> & { readonly frame: Frame }) {

@@ -1,12 +1,12 @@
 /**
- * Shows one or two runs with a shared cursor and selection. Text from a run is rendered only as text nodes, never as
- * HTML.
+ * Shows one or two runs with a shared cursor and selection. Text from a run is rendered only as text nodes, or
+ * escaped by `markup`.
  */
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Action } from '../actions.ts';
 import type { PageData, Setup } from '../scene.ts';
 import { ActionBar } from './action-bar.tsx';
-import { ActionList, Details } from './details.tsx';
+import { ActionList, Details, RunChart } from './details.tsx';
 import { frameOf, type Selection } from './frame.ts';
 import type { Offer } from './offers.ts';
 import { usePlayback } from './playback.ts';
@@ -84,6 +84,7 @@ export function Player({ data, setup, actions, onActions }: PlayerProps) {
           </nav>
         )}
         <ActionList runs={runs} actions={actions} onAction={(action) => act({ action, atUs: playback.cursor.atUs })} />
+        {focused && <RunChart chart={focused.scene.chart} />}
         {focused && <Details frame={focused} seek={playback.seek} />}
       </div>
     </div>

@@ -5,7 +5,10 @@ import type { SavedRun } from '../../../search/failures/failure.ts';
 import { runText } from '../../../search/failures/file-data.ts';
 import { commandLine } from '../../command.ts';
 import { formatTime } from '../../pictures/diagram-data.ts';
-import { type GuaranteeStatus, hasHappened, type SceneNode, savedFolder } from '../scene.ts';
+import { markup } from '../../pictures/markup.ts';
+import { type ShownTile, tilesMarkup } from '../../pictures/tiles.ts';
+import { hasHappened, type SceneNode, savedFolder } from '../scene.ts';
+import { Embedded } from './embedded.tsx';
 import { colorOf, type Frame, hasOutage } from './frame.ts';
 import { Network, type NetworkProps, screenColumnsOf } from './network.tsx';
 import type { RunState } from './runs.ts';
@@ -43,11 +46,7 @@ export function RunPanel({ run: { scene, saved, error, stage }, frame, onSeek, .
       )}
       {frame && (
         <>
-          <ul class="guarantees" aria-live="polite">
-            {frame.scene.guarantees.map((each) => (
-              <Guarantee key={each.name} guarantee={each} frame={frame} onSeek={onSeek} />
-            ))}
-          </ul>
+          <Tiles frame={frame} onSeek={onSeek} />
           <Network frame={frame} {...network} />
           <div class="members" style={screenColumnsOf(frame.scene)}>
             {frame.scene.nodes.map(
@@ -85,28 +84,17 @@ function download(file: string, text: string): void {
 
 type PartProps = Pick<PanelProps, 'onSeek'> & { readonly frame: Frame };
 
-const meanings: Readonly<Record<string, string>> = {
-  ordered: 'Members get the messages in the claimed order.',
-  'exactly-once': 'No member gets a message twice, altered or invented.',
-  'all-or-nothing': 'A message that is acknowledged or delivered reaches all members.',
-  persisted: 'An acknowledged message survives crashes.',
-};
-
-function Guarantee({ guarantee, frame, onSeek }: PartProps & { readonly guarantee: GuaranteeStatus }) {
-  const { name, status } = guarantee;
-  const isAhead = status === 'violated' && !hasHappened(guarantee.since, frame);
-  return (
-    <li class={isAhead ? 'ahead' : status} aria-label={name} title={meanings[name]}>
-      <b>{name}</b>
-      {status === 'violated' ? (
-        <button type="button" class="jump" onClick={() => onSeek(guarantee.since.atUs)}>
-          {isAhead ? 'will fail' : 'failed'} at {formatTime(guarantee.since.atUs)}
-        </button>
-      ) : (
-        guarantee.text
-      )}
-    </li>
-  );
+/** The time of a violation is a button that moves the cursor there. */
+function Tiles({ frame, onSeek }: PartProps) {
+  const tiles = frame.scene.guarantees.map((tile): ShownTile => {
+    if (tile.status !== 'violated') return tile;
+    const { atUs } = tile.finding;
+    const isAhead = !hasHappened(tile.finding, frame);
+    const text = markup`<button type="button" class="jump" value="${atUs}">${isAhead ? 'will fail' : 'failed'} at ${formatTime(atUs)}</button>`;
+    return { name: tile.name, status: isAhead ? 'ahead' : 'violated', text };
+  });
+  const onClick = ({ target }: MouseEvent) => target instanceof HTMLButtonElement && onSeek(Number(target.value));
+  return <Embedded content={tilesMarkup(tiles)} aria-live="polite" onClick={onClick} />;
 }
 
 function Findings({ frame, onSeek }: PartProps) {

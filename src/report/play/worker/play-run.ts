@@ -16,14 +16,16 @@ import {
 import { caseSchema, printCase } from '../../../scenario/case-data.ts';
 import { type Case, nameOfStep } from '../../../scenario/index.ts';
 import { registry } from '../../../search/load/built-in-protocols.ts';
+import { countersOf } from '../../../search/totals/of-run.ts';
 import { faultName } from '../../../simulator/random/index.ts';
 import { formatCount } from '../../format.ts';
+import { chartDataOf } from '../../pictures/chart.ts';
 import { diagramOf } from '../../pictures/record.ts';
+import { tilesOf } from '../../tiles.ts';
 import type { Edit } from '../actions.ts';
 import { type BaseRun, drawingLimits, type Picture, type WorkerReply } from '../scene.ts';
 import { applyEdits, healUsOf } from './apply-edits.ts';
 import { FlightRecorder } from './flights.ts';
-import { guaranteesOf } from './guarantees.ts';
 import { electionsOf, outagesOf, sceneNodesOf } from './nodes.ts';
 
 const diagramLimits = { rows: Number.POSITIVE_INFINITY, nodes: drawingLimits.nodes, payloadLength: 64_000_000 };
@@ -91,6 +93,7 @@ function pictureOf(judged: FinishedRun, options: RunOptions, protocol: Protocol,
   const { details } = judged;
   const { findings, model } = judged.result;
   const trace = traceOf(details);
+  const counters = countersOf(judged.result);
   const eventTimesUs = [0];
   for (const { event, atUs } of trace.entries) eventTimesUs[event] ??= atUs;
   return {
@@ -104,7 +107,8 @@ function pictureOf(judged: FinishedRun, options: RunOptions, protocol: Protocol,
     flights: flights.flightsOf(trace, protocol.heartbeats ?? []),
     outages: outagesOf(details),
     elections: electionsOf(details),
-    guarantees: guaranteesOf(judged),
+    guarantees: tilesOf(judged.result, counters),
+    chart: defined(chartDataOf(counters, findingToShow(judged.result)), 'the chart of a single run'),
     findings,
     warnings: warningsOf(judged, options.case, protocol),
   };

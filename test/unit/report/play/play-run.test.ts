@@ -8,13 +8,14 @@ import { baseRunOf, requireProtocol } from '../../../../src/report/play/base-run
 import { type BaseRun, decodeInfinity, encodeInfinity, type WorkerReply } from '../../../../src/report/play/scene.ts';
 import { prepareStarter, starterSetupOf } from '../../../../src/report/play/starters.ts';
 import { tierOrderOf } from '../../../../src/report/play/tiers.ts';
-import { guaranteesOf } from '../../../../src/report/play/worker/guarantees.ts';
 import { playRun } from '../../../../src/report/play/worker/play-run.ts';
+import { tilesOf } from '../../../../src/report/tiles.ts';
 import { runUnjudged, runWithDetails, traceOf } from '../../../../src/run/index.ts';
 import type { SavedRun } from '../../../../src/search/failures/failure.ts';
 import { runText } from '../../../../src/search/failures/file-data.ts';
 import { caseOfSeed } from '../../../../src/search/load/generated.ts';
 import { compileProtocol } from '../../../../src/search/load/protocol-modules.ts';
+import { countersOf } from '../../../../src/search/totals/of-run.ts';
 import { findDivergence } from '../../../../src/simulator/index.ts';
 import { shippedFile } from '../../../support/shipped.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -132,7 +133,10 @@ it('exactly-once forbids only duplicates, so it holds under at-most-once', () =>
 });
 
 describe('a guarantee does not show as holding', () => {
-  const statusesOf = (base: BaseRun, ...edits: Edit[]) => play(base, ...edits).guarantees.map(({ status }) => status);
+  const statusesOf = (base: BaseRun, ...edits: Edit[]) =>
+    play(base, ...edits)
+      .guarantees.slice(0, 4)
+      .map(({ status }) => status);
 
   it('without a claim', () => {
     const base = starter('best-effort', 'guarantees.delivery=at-least-once');
@@ -151,9 +155,9 @@ describe('a guarantee does not show as holding', () => {
   it('if only restarts can test the durability of some messages', () => {
     const prepared = prepareStarter('zab', []);
     const run = runWithDetails({ system: prepared, case: caseOfSeed(prepared, '1') }, {});
-    expect(guaranteesOf(run).at(-1)).toMatchObject({ name: 'persisted', status: 'holds' });
+    expect(tilesOf(run.result, countersOf(run.result))[3]).toMatchObject({ name: 'persisted', status: 'holds' });
     const result = { ...run.result, uncheckedDurability: 1 };
-    expect(guaranteesOf({ ...run, result }).at(-1)).toMatchObject({ text: 'checked only in part' });
+    expect(tilesOf(result, countersOf(result))[3]).toMatchObject({ text: 'checked only in part' });
   });
 
   it('without a second receiver', () => {

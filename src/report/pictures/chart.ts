@@ -1,0 +1,247 @@
+/**
+ * Draws a whole run, as Jepsen does: the latency of deliveries by their time of sending, a band for each fault, and
+ * the load of each tier. The counters of the run give all of it, so no run is repeated for its chart.
+ */
+import { type ScaleContinuousNumeric, scaleLinear, scaleLog } from 'd3-scale';
+import { area, curveStepAfter, line } from 'd3-shape';
+import type { FaultBand, LatencySeries, LoadSeries, RunSeries, TierLoad } from '../../run/result.ts';
+import type { Counters } from '../../search/totals/counters.ts';
+import { formatAverage, formatCount, pluralize, shortDuration } from '../format.ts';
+import { Markup, markup } from './markup.ts';
+import { type Color, darkStyleOf, palette } from './style.ts';
+
+export interface ChartData extends RunSeries {
+  readonly deadlineUs: number | null;
+  /** The time at which the checker has noticed the finding. */
+  readonly findingUs?: number | undefined;
+}
+
+type Scale = ScaleContinuousNumeric<number, number>;
+type Point = LatencySeries['points'][number];
+
+/** The horizontal layout that all parts share. */
+interface TimeAxis {
+  readonly x: Scale;
+  readonly left: number;
+  readonly right: number;
+  /** From this time on, the axis is compressed. It is the end of the run if all of it is to scale. */
+  readonly busyUs: number;
+  readonly endUs: number;
+}
+
+const letterWidth = 6.6;
+const rowHeight = 17;
+const latencyHeight = 190;
+const tierHeight = 30;
+const maxFaultRows = 5;
+/** The share of the width for the time after the last send, which may be far longer than the rest of the run. */
+const idleShare = 0.2;
+
+const percentiles = [
+  { key: 'max', label: 'slowest', width: 1, opacity: 0.4 },
+  { key: 'p99', label: '99%', width: 1.5, opacity: 0.6 },
+  { key: 'p50', label: 'median', width: 2.5, opacity: 1 },
+] as const;
+
+const style = `.chart text{font:12px system-ui,sans-serif;paint-order:stroke;stroke-width:3;stroke-linejoin:round}.chart .caption{font-weight:bold}${darkStyleOf('.chart')}`;
+
+/** Undefined unless the counters are those of a single run. */
+export function chartDataOf({ series, checked }: Counters, finding?: { readonly atUs: number }): ChartData | undefined {
+  return series === null
+    ? undefined
+    : { ...series, deadlineUs: checked.deliveryDeadlineUs.min, findingUs: finding?.atUs };
+}
+
+/** Returns an SVG picture that is `width` pixels wide. */
+export function chartOf(data: ChartData, width: number): Markup {
+  const { faults, load } = data;
+  const axis = timeAxisOf(data, width);
+  const labels = faultLabelsOf(faults, axis);
+  const latencyTop = (3.5 + Math.max(-1, ...labels.map(({ row }) => row))) * rowHeight;
+  const loadTop = latencyTop + latencyHeight + 2 * rowHeight;
+  const bottom = load.tiers.length === 0 ? latencyTop + latencyHeight : loadTop + load.tiers.length * tierHeight;
+  const height = bottom + 2 * rowHeight + 6;
+  const parts = [
+    faults.map((band) => bandOf(band, axis, latencyTop, bottom)),
+    timeTicksOf(axis, latencyTop, bottom),
+    latencyOf(data, axis, latencyTop),
+    load.tiers.length > 0 && caption(loadTop - 6, 'Load of each tier'),
+    load.tiers.map((tier, nth) => tierOf(tier, load, axis, loadTop + nth * tierHeight)),
+    labels.map((label) => faultLabelOf(label, axis, latencyTop)),
+    data.findingUs !== undefined && findingMarkOf(axis.x(data.findingUs), axis, latencyTop, bottom),
+    caption(13, 'Latency of deliveries, by time of sending'),
+    legendOf(axis.left, 2 * rowHeight - 3),
+  ];
+  return markup`<svg xmlns="http://www.w3.org/2000/svg" class="chart" role="img" aria-label="${descriptionOf(data)}" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">
+<style>${new Markup(style)}</style>
+<rect width="100%" height="100%" fill="${light('paper')}"/>
+${parts}</svg>\n`;
+}
+
+function descriptionOf({ latency, faults }: ChartData): string {
+  const slowestUs = Math.max(0, ...latency.points.map(({ latencyUs }) => latencyUs.max));
+  const deliveries =
+    latency.points.length === 0 ? 'No message was delivered' : `The slowest delivery took ${shortDuration(slowestUs)}`;
+  return `A chart of the run. ${deliveries}. ${faults.slice(0, maxFaultRows).map(bandText).join('. ')}`.trim();
+}
+
+function timeAxisOf({ latency, faults, endUs: runEndUs }: ChartData, width: number): TimeAxis {
+  const left = 108;
+  const right = width - 14;
+  const endUs = Math.max(1_000, runEndUs);
+  const sendsUs = latency.points.map(({ sentUs }) => sentUs + latency.stepUs);
+  const lastUs = 1.15 * Math.max(0, ...(sendsUs.length > 0 ? sendsUs : faults.map(({ startUs }) => startUs)));
+  if (lastUs === 0 || lastUs > endUs / 2)
+    return { x: scaleLinear([0, endUs], [left, right]), left, right, busyUs: endUs, endUs };
+  const x = scaleLinear([0, lastUs, endUs], [left, right - idleShare * (right - left), right]);
+  return { x, left, right, busyUs: lastUs, endUs };
+}
+
+function timeTicksOf({ x, left, right, busyUs, endUs }: TimeAxis, top: number, bottom: number): Markup {
+  const isCompressed = busyUs < endUs;
+  const ticksUs = scaleLinear([0, busyUs], [0, 1]).ticks((x(busyUs) - left) / 90);
+  const ticks = ticksUs
+    .filter((atUs) => !isCompressed || x(atUs) < right - 70)
+    .map((atUs) => text(x(atUs), bottom + rowHeight, atUs === 0 ? '0s' : shortDuration(atUs), 'faint', 'middle'));
+  if (!isCompressed) return markup`${ticks}`;
+  return markup`${ticks}<path d="M${x(busyUs)} ${top}V${bottom}" stroke="${light('faint')}" stroke-dasharray="1 4"/>
+${text(right, bottom + rowHeight, shortDuration(endUs), 'faint', 'end')}
+${text(right, bottom + 2 * rowHeight, 'time is compressed after the dotted line', 'faint', 'end')}`;
+}
+
+function latencyOf({ latency, deadlineUs }: ChartData, axis: TimeAxis, top: number): Markup {
+  const { points, stepUs } = latency;
+  const { left, right } = axis;
+  const bottom = top + latencyHeight;
+  if (points.length === 0) return text(left + 8, (top + bottom) / 2, 'No message was delivered.', 'faint');
+  const valuesUs = [...points.flatMap(({ latencyUs }) => [latencyUs.p50, latencyUs.max]), deadlineUs ?? []].flat();
+  const domainUs = [Math.max(1, Math.min(...valuesUs) / 1.2), Math.max(2, ...valuesUs) * 1.2];
+  const y = scaleLog(domainUs, [bottom, top]).nice().clamp(true);
+  const grid = powersOfTenIn(y).map(
+    (us) => markup`${rule(left, right, y(us), 'rule')}${text(left - 6, y(us) + 4, shortDuration(us), 'faint', 'end')}`,
+  );
+  const xOf = ({ sentUs }: Point) => axis.x(Math.min(sentUs + stepUs / 2, axis.endUs));
+  const curves = percentiles.map(({ key, width, opacity }) => {
+    const yOf = ({ latencyUs }: Point) => y(Math.max(1, latencyUs[key]));
+    const path = line(xOf, yOf).digits(1)(points) ?? '';
+    const dots = points.map((point) => markup`<circle cx="${xOf(point)}" cy="${yOf(point)}" r="${width}"/>`);
+    return markup`<g class="${key}" opacity="${opacity}" fill="${light('packet')}">${dots}<path d="${path}" fill="none" stroke="${light('packet')}" stroke-width="${width * 0.8}"/></g>\n`;
+  });
+  const hints = points.map((point) => {
+    const [from, to] = [axis.x(point.sentUs), axis.x(Math.min(point.sentUs + stepUs, axis.endUs))];
+    return markup`<rect x="${from}" y="${top}" width="${to - from}" height="${latencyHeight}" opacity="0"><title>${pointText(point)}</title></rect>\n`;
+  });
+  const deadline =
+    deadlineUs !== null &&
+    markup`<g class="deadline" stroke-dasharray="5 4">${rule(left, right, y(deadlineUs), 'violation')}</g>
+${text(right, y(deadlineUs) - 5, `deadline without faults: ${shortDuration(deadlineUs)}`, 'violation', 'end')}`;
+  return markup`${grid}${curves}${deadline}${hints}`;
+}
+
+function powersOfTenIn(y: Scale): readonly number[] {
+  const [lowUs = 1, highUs = 1] = y.domain();
+  const powers: number[] = [];
+  for (let us = Math.round(lowUs); us <= highUs; us *= 10) powers.push(us);
+  return powers;
+}
+
+function pointText({ sentUs, count, latencyUs }: Point): string {
+  const figures = percentiles.toReversed().map(({ key, label }) => `${label} ${shortDuration(latencyUs[key])}`);
+  return `sent from ${shortDuration(sentUs)} on: ${pluralize(count, 'delivery', 'deliveries')}; ${figures.join(', ')}`;
+}
+
+function legendOf(left: number, y: number): Markup {
+  const keys = percentiles.toReversed().map(({ label, width, opacity }, nth) => {
+    const x = left + nth * 78;
+    return markup`<path d="M${x} ${y - 4}h16" stroke="${light('packet')}" stroke-width="${width}" opacity="${opacity}"/>${text(x + 20, y, label, 'faint')}`;
+  });
+  return markup`${keys}`;
+}
+
+function tierOf(
+  tier: TierLoad,
+  { stepUs, windowUs }: LoadSeries,
+  { x, left, right, endUs }: TimeAxis,
+  top: number,
+): Markup {
+  const { name, nodes, unit, values } = tier;
+  const bottom = top + tierHeight - 5;
+  const peak = Math.max(0, ...values);
+  const y = scaleLinear([0, unit === 'busy-ppm' ? 1_000_000 : Math.max(1, peak)], [bottom, top]).clamp(true);
+  const shape = area<number>((_, step) => x(Math.min(step * stepUs, endUs)), bottom, y).curve(curveStepAfter);
+  const peakText =
+    unit === 'busy-ppm'
+      ? `peak: a node is ${formatAverage(peak / 10_000)}% busy for ${shortDuration(windowUs)}`
+      : `peak: ${formatAverage((peak * 1_000_000) / stepUs)} packets/s`;
+  const label = nodes > 1 ? `${name} ×${formatCount(nodes)}` : name;
+  const fits = label.length * letterWidth < left - 6;
+  return markup`<g class="tier"><rect x="${left}" y="${top}" width="${right - left}" height="${bottom - top}" fill="none" stroke="${light('rule')}"/>
+<path d="${shape.digits(1)([...values, 0]) ?? ''}" fill="${light('observation')}" opacity="0.55"/>
+${fits ? text(left - 6, bottom - 8, label, 'ink', 'end') : text(0, bottom - 8, label, 'ink')}${text(right - 4, bottom - 8, peakText, 'faint', 'end')}</g>\n`;
+}
+
+/** A fault that never ends has only its line, because its band would cover all later ones. */
+function bandOf(band: FaultBand, { x }: TimeAxis, top: number, bottom: number): Markup {
+  const { startUs, endUs } = band;
+  const width = x(endUs ?? startUs) - x(startUs);
+  return markup`<g class="band"><title>${bandText(band)}</title><rect x="${x(startUs)}" y="${top}" width="${width}" height="${bottom - top}" fill="${light('fault')}" opacity="0.13"/><path d="M${x(startUs)} ${top}V${bottom}" stroke="${light('fault')}" opacity="0.7"/></g>\n`;
+}
+
+function nameOfBand({ name, nodes, nodeCount, endUs }: FaultBand): string {
+  const others = nodeCount > nodes.length ? ` and ${formatCount(nodeCount - nodes.length)} more` : '';
+  const place = nodes.length === 0 ? '' : ` of ${nodes.join(', ')}${others}`;
+  return `${name.replaceAll('-', ' ')}${place}${endUs === null ? ', until the end' : ''}`;
+}
+
+function bandText(band: FaultBand): string {
+  const { startUs, endUs } = band;
+  const length = endUs === null || endUs === startUs ? '' : `, for ${shortDuration(endUs - startUs)}`;
+  return `At ${shortDuration(startUs)}: ${nameOfBand(band)}${length}`;
+}
+
+interface FaultLabel {
+  readonly band: FaultBand;
+  readonly left: number;
+  readonly row: number;
+}
+
+/** Puts each label into the first row with room. A label without room is left out, and its band keeps a tooltip. */
+function faultLabelsOf(faults: readonly FaultBand[], { x, right }: TimeAxis): readonly FaultLabel[] {
+  const rowEnds = new Array<number>(maxFaultRows).fill(Number.NEGATIVE_INFINITY);
+  return faults.flatMap((band) => {
+    const width = nameOfBand(band).length * letterWidth;
+    const left = Math.max(0, Math.min(x(band.startUs) + 4, right - width));
+    const row = rowEnds.findIndex((end) => end < left - 4);
+    if (row < 0) return [];
+    rowEnds[row] = left + width;
+    return { band, left, row };
+  });
+}
+
+function faultLabelOf({ band, left, row }: FaultLabel, { x }: TimeAxis, chartTop: number): Markup {
+  const y = (row + 3) * rowHeight;
+  return markup`<path d="M${x(band.startUs)} ${y - 10}V${chartTop}" stroke="${light('fault')}" opacity="0.7"/>${text(left, y, nameOfBand(band), 'fault')}`;
+}
+
+function findingMarkOf(at: number, { right }: TimeAxis, top: number, bottom: number): Markup {
+  const label = '✗ tutti notices the finding';
+  const fits = at + label.length * letterWidth < right;
+  return markup`<g class="noticed"><path d="M${at} ${top}V${bottom}" stroke="${light('violation')}" stroke-width="2"/>
+${text(fits ? at + 5 : at - 5, top + 14, label, 'violation', fits ? 'start' : 'end')}</g>`;
+}
+
+function light(color: Color): string {
+  return palette[color][0];
+}
+
+function rule(left: number, right: number, y: number, color: Color): Markup {
+  return markup`<path d="M${left} ${y}H${right}" stroke="${light(color)}"/>`;
+}
+
+function caption(y: number, words: string): Markup {
+  return markup`<text class="caption" y="${y}" fill="${light('ink')}" stroke="${light('paper')}">${words}</text>\n`;
+}
+
+function text(x: number, y: number, words: string, color: Color, anchor = 'start'): Markup {
+  return markup`<text x="${x}" y="${y}" text-anchor="${anchor}" fill="${light(color)}" stroke="${light('paper')}">${words}</text>\n`;
+}

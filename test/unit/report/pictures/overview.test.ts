@@ -1,0 +1,102 @@
+/** The tiles and the chart of a page. Both come from the counters of the first run. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { prepareScenario } from '../../../../src/api/inputs.ts';
+import { chartOf } from '../../../../src/report/pictures/chart.ts';
+import { overviewOf } from '../../../../src/report/pictures/overview.ts';
+import { faultBandsOf } from '../../../../src/run/counters/fault-bands.ts';
+import { run } from '../../../../src/run/index.ts';
+import { caseOfSeed } from '../../../../src/search/load/generated.ts';
+import { countersOf } from '../../../../src/search/totals/of-run.ts';
+import { tuttiIn } from '../../../support/scenario-folder.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
+
+const scenario = `protocol: channel-servers
+topology: { tiers: { web: 1, channel: 2 }, gateways: 2, clients: 4, rooms: 1, capacity: { gateway: 1000 } }
+deadlines: { delivery: 2s }
+workload: { broadcasts: 20, every: 100ms }
+faults:
+  - { at: 500ms, crash: cs1, restart: never }
+  - { at: 1s, power-loss: db, restart: 300ms }
+`;
+
+function overviewWith(...set: string[]) {
+  const prepared = prepareScenario(join(temporaryFolder({ 'chat.yaml': scenario }), 'chat.yaml'), { set });
+  const result = run({ system: prepared, case: caseOfSeed(prepared, '1') });
+  return overviewOf(result, countersOf(result));
+}
+
+describe('the chart', () => {
+  it('has a band for each fault, and none for a lost packet', () => {
+    expect(overviewWith('network.loss=5%').chart?.faults).toEqual([
+      { name: 'crash', nodes: ['cs1'], nodeCount: 1, startUs: 500_000, endUs: null },
+      { name: 'power-loss', nodes: ['db'], nodeCount: 1, startUs: 1_000_000, endUs: 1_300_000 },
+    ]);
+  });
+
+  it('names the faults, the deadline, and the load of each tier in its unit', () => {
+    const { text } = chartOf(overviewWith().chart!, 760);
+    expect(text).toMatch(/>crash of cs1, until the end<.*>power loss of db</s);
+    expect(text).toContain('deadline without faults: 2s');
+    expect(text).toMatch(/channel ×2<.*\n.*packets\/s[^]*gateway ×2<.*\n.*% busy/);
+    expect(text).not.toMatch(/NaN|Infinity/);
+  });
+
+  it('says so if nothing was delivered', () => {
+    const { text } = chartOf(overviewWith('workload.broadcasts=0').chart!, 360);
+    expect(text).toContain('No message was delivered.');
+    expect(text).not.toMatch(/NaN|Infinity/);
+  });
+
+  it('has one band for the disconnects of a whole room', () => {
+    const periods = Array.from({ length: 100_000 }, (_, nth) => ({
+      name: 'disconnect',
+      node: `c${nth + 1}`,
+      startUs: nth,
+      endUs: 1_000_000 + nth,
+    }));
+    expect(faultBandsOf(periods, 60_000_000)).toEqual([
+      { name: 'disconnect', nodes: ['c1', 'c2', 'c3'], nodeCount: 100_000, startUs: 0, endUs: 1_099_999 },
+    ]);
+  });
+});
+
+describe('the tile of the deadline', () => {
+  it.each([
+    [[], 'holds'],
+    [['deadlines={}'], 'unclaimed'],
+    [['faults=[]', 'deadlines.delivery=1ms'], 'violated'],
+  ])('with %j is %s', (set, status) => {
+    expect(overviewWith(...set).tiles.at(-1)).toMatchObject({ name: 'on time', status });
+  });
+});
+
+describe('without a finding', () => {
+  it('--svg draws the chart, and a page has no diagram', async () => {
+    const folder = temporaryFolder({ 'chat.yaml': scenario });
+    await tuttiIn(folder, ['replay', 'chat.yaml', '--svg', 'run.svg', '--html', 'run.html']);
+    await tuttiIn(folder, ['run', 'chat.yaml', '--reporter', 'html']);
+    expect(readFileSync(join(folder, 'run.svg'), 'utf8')).toMatch(/^<svg [^>]*class="chart"/);
+    for (const file of ['run.html', 'failures/report.html']) {
+      const page = readFileSync(join(folder, file), 'utf8');
+      expect(page).toMatch(/<li class="holds" aria-label="persisted".*power loss of db/s);
+      expect(page).not.toContain('data-diagram="');
+    }
+  });
+
+  it('the chart of a log begins at its first line', async () => {
+    const lines = [
+      { time: 1_800_000_000_000, event: 'broadcast', node: 'a', message: 'm1' },
+      { time: 1_800_000_000_010, event: 'fault', scope: 'server', node: 'db', name: 'failover' },
+      { time: 1_800_000_000_030, event: 'recovered', scope: 'server', node: 'db' },
+      { time: 1_800_000_000_040, event: 'delivered', node: 'a', message: 'm1' },
+      { time: 1_800_000_000_040, event: 'delivered', node: 'b', message: 'm1' },
+    ];
+    const folder = temporaryFolder({ 'chat.jsonl': lines.map((line) => `${JSON.stringify(line)}\n`).join('') });
+    await tuttiIn(folder, ['check', 'chat.jsonl', '--html', 'log.html']);
+    const page = readFileSync(join(folder, 'log.html'), 'utf8');
+    expect(page).toContain('The slowest delivery took 40ms. At 10ms: failover of db, for 20ms');
+    expect(page).not.toContain('<li class="holds"');
+  });
+});
