@@ -48,7 +48,9 @@ type Format = keyof typeof pictureOptions;
 /** Size limits for the diagram in an HTML page. They allow about 100,000 events, in a page of a few megabytes. */
 const pageLimits: DiagramLimits = { rows: 300_000, nodes: 40, payloadLength: 32_000_000 };
 
-export interface RunToDraw extends Pick<PageRun, 'command'> {
+export interface RunToDraw {
+  /** The command line that repeats the run. */
+  readonly command: string;
   /** The folder of the run's scenario. The project name in the page's title is derived from it. */
   readonly folder: string;
   readonly options: RunOptions;
@@ -63,6 +65,7 @@ export type ReportedRun = PageRun | (PageRun & RunToDraw);
 interface RecordedRun extends RunToDraw {
   readonly result: RunResult & RunReport;
   readonly diagram: DiagramData;
+  readonly chats: PageRun['chats'];
   readonly hasPages: boolean;
   readonly warning?: string;
 }
@@ -160,7 +163,7 @@ function pageOfRun(run: RecordedRun): string {
   const shown = hasFinding(result) ? [{ report: result, facts: fact('Replay', [command], 'command') }] : [];
   const outcome = result.finding?.waiver ? 'this finding is known or expected' : undefined;
   const summary = runSummary(result, { shown, outcome, facts: neededFacts(run.counterexample), isVerbose: true });
-  const page = { ...run, timeline: result.timeline, picture: pictureOf(diagram), screens };
+  const page = { ...run, picture: pictureOf(diagram), screens };
   const pages = summary.findings.map((block) => ({ ...page, block }));
   return pageOf(projectNameOf(run.folder), overviewOf(result, countersOf(result), result.finding), pages, summary);
 }
@@ -178,7 +181,7 @@ interface ReportOptions {
   readonly overview: Overview;
   readonly terminal: Terminal;
   /**
-   * After this deadline, the remaining findings get a text timeline but no picture. The worst finding is still drawn,
+   * After this deadline, the remaining findings get their block but no picture. The worst finding is still drawn,
    * except after an interrupt.
    */
   readonly deadline?: Deadline | undefined;
@@ -216,14 +219,13 @@ export function* reportPages(
  */
 function withPicture(run: PageRun & RunToDraw, limits: DiagramLimits): PageRun {
   try {
-    const { diagram, warning, result, hasPages } = record(run, limits);
+    const { diagram, chats, warning, result, hasPages } = record(run, limits);
     if (warning !== undefined) return { ...run, warning: 'Not drawn: the replay has a different result.' };
     // The viewer needs the steps of this very run. It also has source lines if the search had no time to record them.
-    const { timeline } = result;
     const block = hasFinding(result) ? { ...blockOf(result), facts: run.block.facts } : run.block;
     const screens = run.screens ?? (hasPages ? drawScreens(run.options, result) : undefined);
     const overview = overviewOf(result, countersOf(result), result.finding);
-    return { ...run, block, overview, timeline, screens, picture: pictureOf(diagram) };
+    return { ...run, block, overview, chats, screens, picture: pictureOf(diagram) };
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
     return { ...run, warning: `Not drawn: ${error.message}` };

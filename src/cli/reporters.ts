@@ -148,12 +148,12 @@ function htmlPages(report: JudgedReport, errors: readonly ErrorJson[], request: 
 }
 
 function reportedRunOf(entry: JudgedEntry, block: FindingBlock, request: ReportRequest): ReportedRun {
-  const { failure, report } = entry;
+  const { failure } = entry;
   const out = request.output.path;
   const file = pathOf(entry, { out });
   const command = commandOf(entry, { out });
   const screens = request.screens?.get(screensFileOf(entry.file ?? ''));
-  const reported = { block, timeline: report.timeline, file, command, screens };
+  const reported = { block, file, command, screens };
   const prepared = request.systemOf(entry);
   if ('errors' in prepared) return { ...reported, warning: `Not drawn: ${prepared.errors.map(formatError).join(' ')}` };
   return { ...failureToDraw(failure, prepared, command), ...reported };

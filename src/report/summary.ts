@@ -78,11 +78,6 @@ export interface FindingBlock extends Pick<Evidence, 'paths' | 'race' | 'stateTa
 /** A step of a recorded log may lack a time. Its `source` is its line in the log. */
 export type Step = Partial<RankedStep> & Pick<TimelineStep, 'actor' | 'text'> & { readonly cells?: readonly string[] };
 
-/** The rows of the block that show an event, from top to bottom. */
-export function stepsOf({ paths, steps, connections }: FindingBlock): readonly Step[] {
-  return [...(paths?.rows ?? []), ...steps, ...connections.flatMap(({ requests }) => requests)];
-}
-
 /** A node is the subject of the text, but a link such as `c1 → c2` is not. */
 export function sentenceOf({ actor, text }: Step): string {
   return `${actor}${/[→⇄]/.test(actor) ? ':' : ''} ${text}`.trimStart();

@@ -1,6 +1,6 @@
 /**
- * The log of a run: the output of its nodes, and the faults, exits and restarts between the lines. `replay --logs` and
- * the HTML report show it.
+ * The log of a run: the output of its nodes, and the faults, exits and restarts between the lines. `replay --logs`
+ * prints it, and the diagram of a run has its output lines.
  */
 
 import { printable } from '../../base/escape.ts';

@@ -5,14 +5,12 @@ export interface DiagramData {
   readonly nodes: readonly string[];
   /** The nodes of the finding's table of states. They always have a lane, even if no shown row has them. */
   readonly tableNodes: readonly number[];
-  /** The rows in trace order. The viewer's panes share one selected index into this list. */
+  /** The rows in trace order. The block and the viewer's panes share one selected index into this list. */
   readonly rows: readonly Row[];
-  /** The long timeline. */
+  /** All events of the evidence, including those that a full block leaves out. */
   readonly timeline: readonly TimelineLine[];
-  /** The row of each step of the short timeline, which the finding's block shows. */
+  /** For each row of the finding's block, from top to bottom, the row of its event. */
   readonly mainRows: readonly number[];
-  /** The rows that `replay --logs` prints, and the violation. */
-  readonly log: readonly number[];
   readonly spans: readonly Span[];
   /** The state history of each node, in event order. Empty for a node without `state()`. */
   readonly states: readonly (readonly NodeState[])[];

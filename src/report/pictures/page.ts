@@ -6,12 +6,14 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { shippedPath } from '../../base/installation/shipped-files.ts';
-import type { FindingBlock, Step, Summary } from '../summary.ts';
+import type { FindingBlock, Summary } from '../summary.ts';
 import { paragraphOf } from '../text.ts';
+import type { FindingChats } from './chats/finding-chats.ts';
+import { findingChatsMarkup } from './chats/window.ts';
 import type { DiagramData } from './diagram-data.ts';
 import { Markup, markup } from './markup.ts';
 import { type Overview, overviewMarkup } from './overview.ts';
-import { blockMarkup, resultsMarkup, stepsMarkup, verdictMarkup } from './parts.ts';
+import { blockMarkup, resultsMarkup, verdictMarkup } from './parts.ts';
 import { pageStyle } from './style.ts';
 import { svgOf } from './svg.ts';
 
@@ -20,10 +22,10 @@ export interface PageRun {
   readonly block: FindingBlock;
   /** Undefined until the run has been repeated for its picture. */
   readonly overview?: Overview | undefined;
-  /** All events of the evidence. */
-  readonly timeline: readonly Step[];
-  /** The command line that repeats the run. */
-  readonly command: string;
+  /** What the affected clients saw. */
+  readonly chats?: FindingChats | undefined;
+  /** The command line that repeats the run. A recorded history has none. */
+  readonly command?: string;
   /** The path of the run's failure file. */
   readonly file?: string | undefined;
   /** If the picture is missing, the page shows the command that draws it. */
@@ -77,15 +79,18 @@ ${run.overview && overviewMarkup(run.overview)}${runMarkup(run, index + 1)}</sec
 }
 
 function runMarkup(run: PageRun, number: number | undefined): Markup {
-  const { block, timeline, command, picture, screens, warning } = run;
-  const diagram = picture
-    ? markup`<div class="picture static">${picture.svg}</div><div class="viewer" data-diagram="${picture.packed}"></div>`
-    : markup`<p class="picture faint">For the diagram and the logs: <code>${command} --html run.html</code></p>`;
+  const { block, chats, screens, warning } = run;
   return markup`<div class="finding">
-<div>${warningMarkup(warning)}${blockMarkup(block, number)}${screensMarkup(screens)}</div>
-${diagram}
-<div class="static"><h3>Timeline</h3>${stepsMarkup(timeline)}</div>
+<div>${warningMarkup(warning)}${blockMarkup(block, number)}${chats && findingChatsMarkup(chats)}${screensMarkup(screens)}</div>
+${diagramMarkup(run)}
 </div>`;
+}
+
+function diagramMarkup({ picture, command }: PageRun): Markup | undefined {
+  if (picture !== undefined)
+    return markup`<div class="picture static">${picture.svg}</div><div class="viewer" data-diagram="${picture.packed}"></div>`;
+  if (command === undefined) return undefined;
+  return markup`<p class="picture faint">For the diagram: <code>${command} --html run.html</code></p>`;
 }
 
 function warningMarkup(warning: string | undefined): Markup | undefined {

@@ -31,7 +31,7 @@ ${notes}${codeFrame && codeFrameMarkup(codeFrame)}${factsMarkup(facts)}
 }
 
 /** With `columns`, each step has a cell for each of them, in place of its time. */
-export function stepsMarkup(steps: readonly Step[], columns?: readonly string[]): Markup {
+function stepsMarkup(steps: readonly Step[], columns?: readonly string[]): Markup {
   const cellsOf = (texts: readonly string[]) => texts.map((text) => markup`<time>${text}</time> `);
   const items = steps.map(
     ({ mark, atUs, cells = [atUs === undefined ? '' : formatTime(atUs)], actor, text, source }) => {

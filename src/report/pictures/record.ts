@@ -1,3 +1,4 @@
+import { defined } from '../../base/assert.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { HopGraph } from '../../explain/graph/hop-graph.ts';
 import { explainRun } from '../../explain/index.ts';
@@ -21,7 +22,9 @@ import {
 import { eventKinds, isObservation, type TraceEntry } from '../../simulator/index.ts';
 import { blockOf } from '../block.ts';
 import { formatCount, pluralize } from '../format.ts';
-import { sentenceOf, stepsOf } from '../summary.ts';
+import { type FindingBlock, type Step, sentenceOf } from '../summary.ts';
+import type { FindingChats } from './chats/finding-chats.ts';
+import { chatsOfTrace } from './chats/of-trace.ts';
 import { type DiagramData, type Level, levels, type Row, type Span } from './diagram-data.ts';
 import { payloadOf } from './payloads.ts';
 import { type Draft, Narrator } from './rows.ts';
@@ -41,16 +44,19 @@ export interface DiagramLimits {
   readonly payloadLength: number;
 }
 
+interface RecordedDiagram {
+  readonly diagram: DiagramData;
+  readonly chats: FindingChats | undefined;
+  readonly result: RunResult & RunReport;
+  readonly hasPages: boolean;
+}
+
 /**
- * Executes the run and returns its diagram. `recorded` selects one of several findings.
+ * Executes the run and returns its diagram and its chat windows. `recorded` selects one of several findings.
  *
  * @throws SetupError as `run` does.
  */
-export function recordDiagram(
-  options: RunOptions,
-  limits: DiagramLimits,
-  recorded?: RecordedFinding,
-): { readonly diagram: DiagramData; readonly result: RunResult & RunReport; readonly hasPages: boolean } {
+export function recordDiagram(options: RunOptions, limits: DiagramLimits, recorded?: RecordedFinding): RecordedDiagram {
   const ran = withRecordedExit(runWithDetails(options, { keepsTrace: true }), recorded);
   const finding = findingToShow(ran.result, recorded);
   const details = withDescribingTrace(options, ran.details, finding?.event);
@@ -59,7 +65,8 @@ export function recordDiagram(
   const nodes = shownNodes(details, result, limits.nodes);
   const lastEvent = finding ? Math.max(finding.event, result.timeline.at(-1)?.event ?? 0) : result.events;
   const diagram = diagramOf({ trace, report: result, lastEvent, nodes, log: new RunLog(options) }, limits);
-  return { diagram, result, hasPages: details.pages.length > 0 };
+  const chats = finding && chatsOfTrace(trace, finding, result.events);
+  return { diagram, chats, result, hasPages: details.pages.length > 0 };
 }
 
 function involvedNodes({ timeline, finding }: RunReport): ReadonlySet<NodeId> {
@@ -98,7 +105,7 @@ interface Placed {
 }
 
 export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun, limits: DiagramLimits): DiagramData {
-  const { timeline, evidence } = report;
+  const { evidence } = report;
   const graph = HopGraph.of(trace);
   const entries = graph.entries.filter(({ event }) => event <= lastEvent);
   const narrator = new Narrator(graph);
@@ -108,12 +115,15 @@ export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun,
     eventKinds[what].fault === 'link' || [node, other].every((id) => id === 0 || columns.includes(id));
 
   const spans = spansOf(entries, isShown);
+  const block = hasFinding(report) ? blockOf(report) : undefined;
+  const { timeline, ofBlock, leftOut } = withBlock(report, block, (event) => narrator.firstRowOf(event));
   const steps = timeline.map((step) => placeStep(step, entries, narrator));
-  const inBlock = hasFinding(report) ? stepsOf(blockOf(report)).map(({ index }) => index) : undefined;
-  const blockSteps = inBlock?.flatMap((index) => steps.find((each) => each.index === index) ?? []) ?? steps;
-  const main = [...blockSteps, ...steps.filter(({ step }) => step?.mark === 'violation')];
-  const timelineLevels = timelineLevelsOf(main, steps, spans, narrator);
-  const context = [...timelineLevels.keys()].filter((index) => index in entries);
+  const main = steps.filter(({ step }) => step?.mark === 'violation' || !leftOut.has(step?.index));
+  const timelineLevels = timelineLevelsOf(main, steps, spans, narrator, block?.race !== undefined);
+  // An arrow needs the row of its read, even if that row is not shown.
+  const context = [...timelineLevels.keys()]
+    .flatMap((index) => [index, graph.writtenAt(index)?.readIndex ?? index])
+    .filter((index) => index in entries);
   const faults = spans.flatMap(({ from, to = from }) => [from, to]);
   const events = entries
     .flatMap((entry, index) => (isShown(entry) && !isOutput(entry) ? index : []))
@@ -127,13 +137,10 @@ export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun,
   });
 
   const lines = outputLines(entries, isShown, log);
-  const logged = new Set<TraceEntry | undefined>(log.entries.flatMap(({ entry }) => (isOutput(entry) ? [] : entry)));
   const output = lines
     .slice(-limits.rows)
     .map(({ index, entry, line }) => ({ index, draft: narrator.outputOf(entry, line) }));
   const placed = [...output, ...[...steps, ...others].map(withLevel)].sort((one, other) => one.index - other.index);
-  const isInLog = ({ index, draft }: Placed) =>
-    ['output', 'violation'].includes(draft.kind) || logged.has(entries[index]);
   const numbered = renumber(placed, spans, columns, limits);
   const timelineEvents = timeline.map(({ event }) => event);
   const states = statesOf(entries, columns, timelineEvents, limits.payloadLength / 4);
@@ -153,11 +160,38 @@ export function diagramOf({ trace, report, lastEvent, nodes, log }: RecordedRun,
     ...numbered,
     nodes: columns.map(graph.nameOf),
     tableNodes: columns.flatMap((id, column) => (evidence?.stateTable?.nodes.includes(graph.nameOf(id)) ? column : [])),
-    mainRows: blockSteps.map((each) => placed.findLastIndex(({ index }) => index <= each.index)),
-    log: placed.flatMap((each, row) => (isInLog(each) ? row : [])),
+    mainRows: ofBlock.map((step) => placed.findIndex((each) => each.step === step)),
     states,
     omitted,
   };
+}
+
+/**
+ * Adds the rows of a state table to the timeline. Returns the step of each row of the block, from top to bottom, and
+ * the trace entries of the steps that the block has left out.
+ */
+function withBlock(
+  report: RunReport,
+  block: FindingBlock | undefined,
+  firstRowOf: (event: number) => number | undefined,
+) {
+  const timeline = [...report.timeline];
+  const stepOf = ({ index }: Step) =>
+    timeline.find((step) => (index === undefined ? step.mark === 'violation' : step.index === index));
+  const ofTable = (block?.stateTable?.rows ?? []).map(({ atUs, event, text }) => {
+    const step = { atUs, event, actor: '', text, index: firstRowOf(event) };
+    if (stepOf(step) === undefined) timeline.push(step);
+    return step;
+  });
+  const { paths, steps = [], connections = [] } = block ?? {};
+  const rows = [...(paths?.rows ?? []), ...steps, ...ofTable, ...connections.flatMap(({ requests }) => requests)];
+  const ranked = [
+    report.evidence?.steps ?? [],
+    ...(report.evidence?.connections ?? []).map(({ requests }) => requests),
+  ];
+  const leftOut = new Set<number | undefined>(ranked.flat().flatMap(({ index }) => index ?? []));
+  for (const { index } of rows) leftOut.delete(index);
+  return { timeline, ofBlock: rows.map((row) => defined(stepOf(row), 'the step of a row of the block')), leftOut };
 }
 
 /** Converts trace entry indices to row indices, and node ids to column indices. */
@@ -205,17 +239,18 @@ function placeStep(step: TimelineStep, entries: readonly TraceEntry[], narrator:
 
 /**
  * Returns the level of each trace entry that is needed to draw a timeline: its steps, the write that sent the data of
- * each read, and the end of each fault.
+ * each read, and the end of each fault. In a race, one step may stand for a request and its reply.
  */
 function timelineLevelsOf(
   main: readonly Placed[],
   steps: readonly Placed[],
   spans: readonly Span[],
   narrator: Narrator,
+  isRace: boolean,
 ): ReadonlyMap<number, Level> {
   const withLevel = (level: Level, placed: readonly Placed[]) =>
     placed
-      .flatMap(({ index }) => [index, narrator.arrowOf(index), spans.find(({ from }) => from === index)?.to])
+      .flatMap(({ index }) => [index, narrator.arrowOf(index), isRace ? narrator.replyTo(index) : undefined, spans.find(({ from }) => from === index)?.to])
       .flatMap((index) => (index === undefined ? [] : [[index, level] as const]));
   return new Map([...withLevel('timeline', steps), ...withLevel('main', main)]);
 }

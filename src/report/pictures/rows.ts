@@ -44,6 +44,21 @@ export class Narrator {
     return what === 'send' ? this.#graph.writtenAt(index) !== undefined : what !== 'state' && what !== 'departure';
   }
 
+  /** If the trace entry writes a request, returns the next write that comes back on its connection. */
+  replyTo(index: number): number | undefined {
+    const request = this.#graph.writtenAt(index);
+    if (request?.connection === undefined || !request.isRequest) return undefined;
+    const { connection } = request;
+    return this.#graph.transfers.find((each) => each.index > index && each.connection === connection && !each.isRequest)?.index;
+  }
+
+  /** Returns the trace entry that begins the event, such as a timer or the arrival of a packet. */
+  firstRowOf(event: number): number | undefined {
+    const endIndex = this.#graph.endOf(event);
+    for (let index = this.#graph.endOf(event - 1); index < endIndex; index++) if (this.hasRow(index)) return index;
+    return undefined;
+  }
+
   rowOf(index: number): Draft {
     const entry = itemAt(this.#graph.entries, index);
     const sent = this.#graph.writtenAt(index);

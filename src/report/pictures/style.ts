@@ -47,6 +47,11 @@ export const tint = (color: Color, percent: number) => `color-mix(in srgb, var(-
 
 const kindStyle = Object.entries(colorOfKind).map(([kind, color]) => `.${kind} { color: var(--${color}); }`);
 
+/** An outline in the colour of the background keeps a label readable over lines. */
+const halo = ['-2px 0', '2px 0', '0 -2px', '0 2px', '-1px -1px', '1px -1px', '-1px 1px', '1px 1px']
+  .map((offset) => `${offset} var(--back)`)
+  .join();
+
 const reportStyle = `
 :root { color-scheme: light dark; ${variables(0)} }
 @media screen and (prefers-color-scheme: dark) { :root { ${variables(1)} } }
@@ -61,7 +66,7 @@ a { color: var(--packet); }
 pre, code, figure, .steps, .rows, .nodes, .time-bar { font: ${font}; line-height: 1.4; }
 pre, code, dd, .sentences, .label { white-space: pre-wrap; }
 code { background: ${tint('rule', 30)}; padding: 1px 4px; border-radius: 3px; }
-summary, button, .row, .track, .steps [tabindex] { cursor: pointer; }
+summary, button, .row, .track, .block [tabindex] { cursor: pointer; }
 svg { display: block; max-width: 100%; height: auto; }
 small, nav, time, .faint { color: var(--faint); }
 dl { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: 3px 12px; margin: 12px 0 0; }
@@ -73,8 +78,8 @@ dt { font-weight: bold; }
 td.bad, td.warn { font-weight: bold; }
 .overview, .run { max-width: 1700px; margin: auto; padding: 8px 16px; }
 .finding { display: grid; gap: 12px 20px; grid-template-columns: minmax(0, 1fr); align-items: start; margin: 8px 0; }
-.steps { display: grid; grid-template-columns: max-content max-content fit-content(24ch) minmax(0, 1fr) fit-content(26ch); margin: 12px 0; padding: 0; }
-.steps.paths { grid-template-columns: repeat(3, max-content) fit-content(24ch) minmax(0, 1fr) fit-content(26ch); }
+.steps { display: grid; grid-template-columns: max-content max-content fit-content(24ch) minmax(0, 1fr) fit-content(32ch); margin: 12px 0; padding: 0; }
+.steps.paths { grid-template-columns: repeat(3, max-content) fit-content(24ch) minmax(0, 1fr) fit-content(32ch); }
 .steps.paths span:last-child { grid-column: 5 / -1; }
 .steps .heading { display: grid; grid-template-columns: subgrid; grid-column: 2 / -1; }
 .steps .heading time { padding: 3px 5px; color: inherit; font-weight: bold; }
@@ -157,8 +162,6 @@ ${kindStyle.join('\n')}
 @media screen { .viewer { display: contents; } }
 .beside, .below { display: grid; gap: 8px; grid-template-columns: minmax(0, 1fr); }
 .below .pane { max-height: 45vh; }
-.below .time-bar { margin-top: 12px; }
-.timeline .label small { font-size: inherit; }
 .viewer i { position: absolute; }
 .pane { display: flex; flex-direction: column; min-height: 0; max-height: 70vh; border: 1px solid var(--rule); border-radius: 6px; overflow: hidden; }
 .pane h3, .pane :is(input, select, button), output { font-size: 12px; }
@@ -171,45 +174,70 @@ ${kindStyle.join('\n')}
 .nodes > div { padding: 4px 8px; box-shadow: 1px 1px var(--rule); }
 .nodes mark, .conflict mark { background: ${tint('packet', 22)}; color: inherit; font-weight: bold; }
 .nodes .change { color: var(--packet); }
-.row { display: flex; background: var(--paper); }
-.row:hover, .steps [tabindex]:hover { background: ${tint('rule', 20)}; }
+.row { --back: var(--paper); display: flex; }
+.row:hover, .block [tabindex]:hover { --back: ${tint('rule', 20)}; background: var(--back); }
 .row[aria-selected=true] { box-shadow: inset 0 -1px var(--packet); }
-.row.exact, .steps [tabindex][aria-current=true] { background: ${tint('packet', 14)}; box-shadow: inset 3px 0 var(--packet); }
+.row.exact, .block [aria-current=true], .block [aria-current=true] th { --back: ${tint('packet', 14)}; background: var(--back); box-shadow: inset 3px 0 var(--packet); }
 .row time { flex: 0 0 76px; min-width: 0; padding: 2px 8px 0 0; text-align: right; }
 .row > .label { min-width: 0; padding: 2px 8px 2px 0; }
 .row.violation { font-weight: bold; }
 .row.violation .label::before { content: "✗ "; }
 .row.fault .label::before { content: "! "; }
 .more { display: block; margin: 4px auto; }
-.names { position: sticky; top: 0; z-index: 1; display: flex; padding: 3px 0 3px 76px; background: var(--paper); border-bottom: 1px solid var(--rule); }
+.grid { position: relative; display: grid; grid-template-columns: minmax(0, 1fr); }
+.names { position: sticky; top: 0; z-index: 2; display: flex; padding: 3px 0 3px 76px; background: var(--paper); border-bottom: 1px solid var(--rule); }
 .names b { flex: 1 1 0; min-width: 0; text-align: center; }
 .upright b { display: flex; align-items: center; writing-mode: vertical-rl; }
-.lanes { position: relative; flex: 1; display: flex; min-width: 0; padding: 2px 4px 14px 0; background: inherit; }
-.lanes .label { position: relative; flex: none; max-width: calc(100% - 6px); margin-left: 6px; background: inherit; }
+.lanes { position: relative; flex: 1; display: flex; min-width: 0; padding: 2px 4px calc(var(--depth) + 5px) 0; }
+.lanes .label { position: relative; z-index: 1; flex: none; max-width: calc(100% - 6px); margin-left: 6px; text-shadow: ${halo}; }
 .lifeline { top: 0; bottom: 0; border-left: 1px solid var(--rule); }
 .lifeline.down { border-left: 1px dashed var(--fault); }
 .lifeline.slow, .lifeline.link { margin-left: -2px; border-left: 5px solid ${tint('fault', 50)}; }
-.dot { bottom: 5px; width: 7px; height: 7px; margin-left: -3px; border-radius: 50%; background: currentColor; }
-.arrow { bottom: 8px; border-top: 1px solid; }
-.arrow.back { scale: -1 1; }
-.arrow::after { content: ""; position: absolute; right: 0; top: -5px; border: 4.5px solid transparent; border-right: 0; border-left: 9px solid; }
-.unread .arrow { border-top-style: dashed; }
-.unread .arrow::after { content: "✕"; top: -9px; right: 3px; border: 0; font-style: normal; }
-.lane, .track { position: relative; height: 18px; }
-.lane button { position: absolute; padding: 0 6px; border: 0; background: none; color: var(--fault); font: inherit; text-align: left; white-space: nowrap; overflow: hidden; text-overflow: ellipsis; }
-.lane .at-end { text-align: right; }
-.bar { top: 1px; bottom: 1px; border-left: 2px solid var(--fault); background: ${tint('fault', 18)}; }
-.track { background: ${tint('rule', 30)}; touch-action: none; user-select: none; }
-.track .violation { z-index: 1; }
-.cursor { top: -2px; bottom: -2px; border-left: 2px solid var(--ink); }
-.scale { display: flex; justify-content: space-between; }
+.dot { bottom: calc(var(--depth, 8px) - 3.5px); width: 7px; height: 7px; margin-left: -3px; border-radius: 50%; background: currentColor; }
+.arrow { left: 76px; right: 0; pointer-events: none; stroke: var(--packet); stroke-width: 1.2; }
+.arrow svg { position: absolute; width: 100%; height: 100%; overflow: visible; }
+.arrow.selected { stroke-width: 2.4; }
+.arrow:not(.is-read) line { stroke-dasharray: 4 3; }
+.arrow.is-unread, #head-unread { stroke: var(--fault); }
+.heads { position: absolute; width: 0; height: 0; fill: var(--packet); stroke-width: 1.5; }
+.beside .event { max-height: 200px; }
 @media (min-width: 1000px) {
   .finding { grid-template: auto 1fr / minmax(0, 6fr) minmax(0, 5fr); }
   .finding > *, .below { grid-column: 1; }
   .finding > .picture, .beside { grid-area: 1 / 2 / 3; }
-  .beside { position: sticky; top: 8px; height: calc(100vh - 44px); grid-template-rows: minmax(0, 4fr) minmax(0, 1fr); }
-  .beside .pane { max-height: none; }
+  .beside { position: sticky; top: 8px; }
+  .beside .sequence { max-height: calc(100vh - 230px); }
+  .beside .event { height: 130px; }
 }
 `;
 
-export const pageStyle = reportStyle + overviewStyle + viewerStyle;
+export const messageColor = 'oklch(65% 0.16 var(--hue))';
+export const messageTint = `color-mix(in srgb, ${messageColor} 26%, var(--paper))`;
+
+const chatStyle = `
+.seen { margin: 16px 0 4px; }
+.seen h3 small { font-size: 13px; font-weight: normal; }
+.chats { display: grid; grid-template-columns: repeat(auto-fit, minmax(110px, 1fr)); gap: 8px; }
+.seen .chats { grid-template-columns: repeat(auto-fit, minmax(165px, 1fr)); margin-top: 6px; }
+.chat { max-width: 380px; padding: 4px 6px 6px; border: 1px solid var(--rule); border-radius: 10px; }
+.chat.affected { border-color: var(--violation); }
+.chat.down { border-style: dashed; opacity: 0.6; }
+.chat h4 { display: flex; flex-wrap: wrap; justify-content: space-between; gap: 0 6px; margin: 0; font-size: 12px; }
+.seen h4 { font-size: 13px; }
+.chat ol { margin: 0 0 auto; padding: 0; }
+.chat li { display: flex; flex-wrap: wrap; align-items: baseline; gap: 0 4px; margin-top: 3px; padding: 0 6px; border: 1px solid transparent; border-radius: 7px; background: ${messageTint}; font-size: 13px; }
+.chat li span { flex: 1 1 0; min-width: 0; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+.chat li small { color: inherit; font-size: 10px; }
+.seen li small { font-size: 12px; }
+.chat li p { flex: 0 0 100%; font-size: 11px; }
+.chat .of-finding { border: 2px solid ${messageColor}; padding-inline: 5px; }
+.chat .of-finding small { font-weight: bold; }
+.chat .is-sent { border-style: dashed; border-color: ${messageColor}; background: none; color: var(--faint); }
+.chat .marked { border-color: var(--violation); }
+.chat .marked b { color: var(--violation); font-size: 13px; }
+.chat .is-missing { border-style: dashed; background: none; }
+.chat .is-missing span { color: var(--faint); text-decoration: line-through; }
+.chat .is-note { justify-content: center; background: none; color: var(--faint); font-size: 12px; }
+`;
+
+export const pageStyle = reportStyle + overviewStyle + viewerStyle + chatStyle;

@@ -6,6 +6,7 @@ import type { SavedRun } from '../../search/failures/failure.ts';
 import type { ProtocolModule } from '../../search/load/protocol-modules.ts';
 import type { FaultDecision, PacketId } from '../../simulator/random/index.ts';
 import type { ChartData } from '../pictures/chart.ts';
+import type { ChatEvent } from '../pictures/chats/chat.ts';
 import type { DiagramData, Span } from '../pictures/diagram-data.ts';
 import type { Tile } from '../tiles.ts';
 import type { Edit } from './actions.ts';
@@ -120,16 +121,11 @@ export interface SceneNode {
   readonly role: Role;
   readonly tier?: string | undefined;
   readonly isReliable?: boolean | undefined;
-  readonly screen: readonly ScreenLine[];
+  /** Findings name a node by this id. */
+  readonly id: number;
+  readonly screen: readonly ChatEvent[];
   /** For a client, all rooms of the scenario, beginning with those in which it is a member. Empty for a server. */
   readonly rooms: readonly string[];
-}
-
-export interface ScreenLine extends Instant {
-  readonly kind: 'sent' | 'delivered' | 'restarted';
-  readonly messageId: string;
-  readonly room: string;
-  readonly text: string;
 }
 
 /** A packet in flight; a duplicate is a separate flight. The inherited `event` and `atUs` are those of the send. */

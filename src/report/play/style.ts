@@ -1,9 +1,6 @@
 /** The style sheet of the page. It extends the HTML report's style sheet, which defines the light and dark colours. */
-import { font, tint } from '../pictures/style.ts';
+import { font, messageColor, messageTint, tint } from '../pictures/style.ts';
 import { maxPacketSize, nodeHeight } from './layout.ts';
-
-const messageColor = 'oklch(65% 0.16 var(--hue))';
-const messageTint = `color-mix(in srgb, ${messageColor} 26%, var(--paper))`;
 
 export const playStyle = `
 html { scroll-padding-top: 130px; }
@@ -27,6 +24,14 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
 .panel.running, [aria-busy=true] .details { opacity: 0.6; transition: opacity 0s 0.3s; }
 .toolbar { grid-column: 1 / -1; padding-bottom: 8px; }
 .now { width: 80px; color: var(--ink); font-size: 17px; font-weight: bold; font-variant-numeric: tabular-nums; text-align: center; white-space: nowrap; }
+.lane, .track { position: relative; height: 18px; }
+.lane button { position: absolute; padding: 0 6px; border: 0; background: none; color: var(--fault); font: inherit; text-align: left; white-space: nowrap; overflow: hidden; text-overflow: ellipsis; }
+.lane .at-end { text-align: right; }
+.bar { top: 1px; bottom: 1px; border-left: 2px solid var(--fault); background: ${tint('fault', 18)}; }
+.track { background: ${tint('rule', 30)}; touch-action: none; user-select: none; }
+.track .violation { z-index: 1; }
+.cursor { top: -2px; bottom: -2px; border-left: 2px solid var(--ink); }
+.scale { display: flex; justify-content: space-between; }
 .time-bar { flex: 1 1 320px; display: flex; flex-direction: column; justify-content: end; min-height: 72px; margin: -6px 0 2px; }
 .transport > :not(.time-bar) { margin-top: 12px; }
 .track { outline-offset: 0; border-radius: 4px; background: linear-gradient(to right, ${tint('packet', 22)} var(--heal), ${tint('rule', 50)} 0); }
@@ -68,23 +73,10 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
 .packet.is-dropped { border: 1px dashed; background: var(--paper); color: var(--violation); }
 .packet:focus { z-index: 3; }
 
-.members { display: grid; gap: 8px; max-height: 320px; overflow: auto; }
-.member { padding: 4px 6px; border: 1px solid var(--rule); border-radius: 10px; }
-.member.down { border-style: dashed; opacity: 0.6; }
-.member h3 { display: flex; justify-content: space-between; font-size: 12px; }
-.member > div { display: flex; flex-direction: column-reverse; height: 104px; overflow: hidden auto; }
-.member ol { margin: 0 0 auto; padding: 0; }
-.member li { display: flex; align-items: baseline; gap: 4px; margin-top: 3px; padding: 0 6px; border: 1px solid transparent; border-radius: 7px; background: ${messageTint}; font-size: 13px; white-space: nowrap; overflow: hidden; }
-.member li span { flex: 1; overflow: hidden; text-overflow: ellipsis; }
-.member li small { color: inherit; font-size: 10px; }
-.member .is-sent { border: 1px dashed ${messageColor}; background: none; color: var(--faint); }
-.member .blank { margin: 0; background: none; color: var(--faint); }
-.panel .members { grid-template-columns: repeat(var(--narrow), minmax(0, 1fr)); }
-@container (min-width: 560px) { .panel .members { grid-template-columns: repeat(var(--wide), minmax(0, 1fr)); } }
+.panel .chats { grid-template-columns: repeat(var(--narrow), minmax(0, 1fr)); max-height: 320px; overflow: auto; }
+@container (min-width: 560px) { .panel .chats { grid-template-columns: repeat(var(--wide), minmax(0, 1fr)); } }
 @container (max-width: 400px) { .panel header code { display: none; } }
-.panel .members li { flex-wrap: wrap; row-gap: 0; }
-.panel .members li span { flex-basis: 1ch; }
-.panel .members li small { white-space: normal; line-height: 1.1; }
+.chat > div { display: flex; flex-direction: column-reverse; height: 104px; overflow: hidden auto; }
 .findings { max-height: 130px; overflow: auto; }
 
 .details { display: grid; gap: 8px 12px; align-content: start; grid-template-columns: minmax(0, 1fr); margin-bottom: 10px; }
@@ -93,6 +85,7 @@ button[aria-pressed=true] { box-shadow: 0 0 0 2px var(--packet); color: var(--in
 .details .pane { content-visibility: auto; height: 220px; background: var(--paper); }
 .details .sequence { height: 360px; }
 .sequence .rows { contain: strict; }
+.timeline .label small { font-size: inherit; }
 .history > div { padding: 6px 8px; overflow: auto; font-size: 13px; }
 .history label { display: block; color: var(--fault); }
 .history ol { margin: 4px; padding: 0; list-style: none; }

@@ -9,6 +9,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { protocolTemplate } from '../../../src/cli/commands/init.ts';
 import { stoppedDeadlines, tutti } from '../../support/command.ts';
 import { chromiumPath } from '../../support/executables.ts';
+import { folderWith, hold } from '../../support/racing-server.ts';
+import { tuttiIn } from '../../support/scenario-folder.ts';
 import { unwrapped } from '../../support/summary.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tutti-'));
@@ -87,10 +89,8 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     expect(await page.textContent('.overview')).toMatch(/failed.*A message is lost.*tutti replay .*power-loss \d/s);
     expect(await page.isVisible('.overview svg')).toBe(true);
     await page.click('.block a');
-    await pane('Timeline').waitFor();
-    const timeline = await pane('Timeline').locator('.label').allTextContents();
-    expect(timeline.length).toBeGreaterThan(3);
-    expect(timeline.join()).toMatch(/writes c1-13.*loses power.*applies c1-101/);
+    await pane('Diagram').waitFor();
+    expect(await pane('Diagram').textContent()).toMatch(/writes c1-13.*loses power.*applies c1-101/);
     const block = await page.locator('.block .steps li span').allTextContents();
     expect(block.length).toBeGreaterThan(3);
     for (const text of block) expect(unwrapped(replayed)).toContain(text);
@@ -107,11 +107,11 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     await pane('Diagram').waitFor();
     for (const part of ['.block', '.sequence .arrow', '.sequence .violation'])
       expect(await isInView(part), part).toBe(true);
-    await page.click('.logs .violation');
+    await page.click('.block .violation');
     expect(await isInView('.sequence .exact.violation')).toBe(true);
   });
 
-  it.each(['.block .steps', '.time-bar', '.timeline', '.sequence', '.logs'])(
+  it.each(['.block .steps', '.sequence'])(
     'a click in %s selects a moment in all panes',
     async (part) => {
       const { page, pane, selectedIn, event } = await open('run.html');
@@ -119,18 +119,9 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
       await page.locator(part).getByText('loses power').first().click();
       expect(await event()).toContain('loses power');
       expect(await page.textContent('.block [aria-current=true]')).toContain('loses power');
-      const time = await page.getByRole('slider').getAttribute('aria-valuetext');
-      for (const name of ['Timeline', 'Diagram', 'Logs'])
-        expect(await selectedIn(name)).toContain(`${time}chat1 loses power`);
+      expect(await selectedIn('Diagram')).toContain('chat1 loses power');
     },
   );
-
-  it('a dot of the time bar selects its step, and the logs have the end of a fault', async () => {
-    const { page, pane } = await open('run.html');
-    await page.click('.track .violation');
-    expect(await page.locator('.timeline .exact.violation').count()).toBe(1);
-    expect(await pane('Logs').textContent()).toContain('chat1 boots');
-  });
 
   it('shows timers only on request, and follows a message', async () => {
     const { page, pane } = await open('run.html');
@@ -145,8 +136,10 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
 
   it('searches and steps by keyboard', async () => {
     const { page, pane, event } = await open('run.html');
-    await pane('Timeline').press('End');
-    expect(await pane('Timeline').locator('.row').last().getAttribute('class')).toContain('exact');
+    await pane('Diagram').press('End');
+    expect(await pane('Diagram').locator('.row').last().getAttribute('class')).toContain('exact');
+    await page.locator('.block li').first().press('ArrowDown');
+    expect(await page.locator('.block li').nth(1).getAttribute('aria-current')).toBe('true');
     await page.keyboard.type('/LOSES POWER\n');
     expect(await page.textContent('.event mark')).toBe('loses power');
     expect(await page.textContent('output')).toBe('1 of 1');
@@ -156,7 +149,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
 
   it('fits a phone, has a dark theme, and prints a picture', async () => {
     const { page, pane } = await open('failures/report.html', '#finding-1', 390);
-    await pane('Timeline').waitFor();
+    await pane('Diagram').waitFor();
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
     await page.emulateMedia({ colorScheme: 'dark' });
     expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(20, 23, 28)');
@@ -176,7 +169,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     expect(await event()).toMatch(/GET \/general\S* HTTP\/1.1\r\n.*\r\n\r\n$/s);
     expect(await pane('Diagram').textContent()).not.toMatch(/SYN|timer|<img/);
     await page.keyboard.type('/<img src=x> 2345\n');
-    expect(await selectedIn('Logs')).toContain('server | <img src=x> 2345');
+    expect(await selectedIn('Diagram')).toContain('<img src=x> 2345');
     expect(await page.locator('img').count()).toBe(0);
   });
 
@@ -217,9 +210,8 @@ operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 200ms, client:
     writeFileSync(join(folder, 'swapping.ts'), protocol);
     writeFileSync(join(folder, 'swapping.yaml'), scenario);
     await tutti(folder, ['replay', 'swapping.yaml', '--html', 'swapping.html']);
-    const { page, pane } = await open('swapping.html');
+    const { page } = await open('swapping.html');
     expect(await page.textContent('.block .steps')).toContain('swapping.ts:7');
-    expect(await pane('Timeline').textContent()).toContain('swapping.ts:7');
 
     writeFileSync(join(folder, 'swapping.ts'), protocol.replace('}); //', '}).missing; //'));
     await tutti(folder, ['replay', 'swapping.yaml', '--html', 'throwing.html']);
@@ -244,6 +236,70 @@ operations: [{ at: 100ms, client: c1, broadcast: general }, { at: 200ms, client:
       expect(await page.textContent('.code-frame mark')).toMatch(/\/\* \*+ \*\/.*listener\.missing/);
       expect(await page.content()).not.toContain(secret);
     }
+  });
+
+  /** Each chat window as its heading and its bubbles, and each arrow as its label and its line on the page. */
+  async function openFinding(name: string, ...words: string[]) {
+    await tuttiIn(folder, ['replay', ...words, '--html', `${name}.html`]);
+    const opened = await open(`${name}.html`);
+    const { page, pane, selectedIn } = opened;
+    await pane('Diagram').waitFor();
+    for (const row of await page.locator('.block :is(.steps li, .conflict tbody)').all()) {
+      await row.click();
+      const times = (await row.textContent())?.match(/\d+\.\d{3}s/g) ?? [];
+      expect(times).toContain((await selectedIn('Diagram'))?.match(/\d+\.\d{3}s/)?.[0]);
+    }
+    const chats = (await page.locator('.chat').allInnerTexts()).map((text) => text.replace(/\s+/g, ' '));
+    const arrows = await page.evaluate<{ label: string; top: number; bottom: number }[]>(`
+      Array.from(document.querySelectorAll('.arrow.is-read'), (arrow) => {
+        const { top, bottom } = arrow.querySelector('line').getBoundingClientRect();
+        const row = document.getElementById('Diagram-' + arrow.dataset.row);
+        return { label: row.querySelector('.dot').ariaLabel + ': ' + row.querySelector('.label').textContent, top, bottom };
+      })`);
+    for (const { top, bottom } of arrows) expect(bottom - top).toBeGreaterThan(3);
+    return { ...opened, chats, arrows };
+  }
+
+  function withMutant(scenario: string, mutant: string): string {
+    const file = join(folder, `${mutant}.yaml`);
+    writeFileSync(file, `${readFileSync(scenario, 'utf8')}\nmutant: ${mutant}`);
+    return file;
+  }
+  const lostPush = 'scenarios/protocols/channel-servers/lost-push.yaml';
+
+  it('shows a loss as a gap in one window, and the packet that nobody has read', async () => {
+    const { page, chats } = await openFinding('loss', withMutant(lostPush, 'no-gap-repair'));
+    expect(chats[0]).toMatch(/^c3 sees ✗ lacks c1-1 Who wants lunch c1-1 ✗ missing I do c2-2/);
+    expect(chats[1]).toMatch(/^c\d sees Who wants lunch c1-1 at [^✗]* I do c2-2/);
+    expect(await page.locator('.arrow.is-unread').count()).toBe(1);
+  });
+
+  it('shows both copies of a duplicate', async () => {
+    const scenario = withMutant('scenarios/protocols/channel-servers/lost-ack.yaml', 'retry-without-id');
+    const { chats } = await openFinding('duplicate', scenario);
+    expect(chats[0]).toMatch(/^c\d sees ✗ c1-1: duplicate Who wants lunch c1-1 at .* Who wants lunch c1-1 ✗ duplicate/);
+  });
+
+  it('shows a wrong order in two windows', async () => {
+    const { chats } = await openFinding('order', withMutant(lostPush, 'deliver-on-arrival'));
+    expect(chats[0]).toMatch(/^c3 sees ✗ wrong order I do c2-2 .* Who wants lunch c1-1 ✗ after c2-2/);
+    expect(chats[1]).toMatch(/^c\d sees Who wants lunch c1-1 [^✗]* I do c2-2/);
+  });
+
+  it('shows a fork as two messages at one position, and draws the rows of its table', async () => {
+    const scenario = withMutant('test/support/fixtures/scenarios/vr-state-transfer.yaml', 'truncates-before-state-transfer');
+    const { page, chats, arrows } = await openFinding('fork', scenario);
+    expect(await page.locator('.conflict tbody').count()).toBeGreaterThan(3);
+    expect(chats.join()).toMatch(/c1-1 at [\d.]+s, #1/);
+    expect(arrows.map(({ label }) => label).join()).toContain('DoViewChange');
+  });
+
+  it('shows the held answer of a race as an arrow that a later one overtakes', async () => {
+    const { chats, arrows } = await openFinding('race', join(folderWith([hold]).folder, 'tutti.yaml'));
+    expect(chats[0]).toMatch(/✗ lacks c1-1.*✗ missing.*c2-2/);
+    const [held, later] = arrows.filter(({ label }) => label.startsWith('from store to server'));
+    expect([held?.label, later?.label].join()).toMatch(/number 1.*number 2/);
+    expect([held!.top < later!.top, held!.bottom > later!.bottom]).toEqual([true, true]);
   });
 
   it('hostile packets, errors and seeds stay text', async () => {

@@ -5,9 +5,9 @@ import { type Filter, matchesOf, next, previous, type RowSelection } from './sel
 
 const levelNames: Readonly<Record<Level, string>> = {
   main: 'the main steps',
-  timeline: 'the timeline',
+  timeline: 'all evidence',
   traffic: 'all traffic',
-  all: 'also disks, timers and TCP',
+  all: 'also logs, disks, timers and TCP',
 };
 
 interface FiltersProps {
@@ -21,7 +21,7 @@ export function Filters({ diagram, filter, onFilter }: FiltersProps) {
     const ids = new Set(diagram.rows.flatMap(({ messageIds }) => messageIds));
     return Array.from(ids, (id) => <option key={id}>{id}</option>);
   }, [diagram]);
-  // A timeline has only a few events per message or node. So switch to all traffic when the user filters by one.
+  // The evidence has only a few events per message or node. So switch to all traffic when the user filters by one.
   const follow = (change: Partial<Filter>) =>
     onFilter({ ...filter, ...change, level: filter.level === 'all' ? 'all' : 'traffic' });
   return (

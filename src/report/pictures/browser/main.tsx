@@ -13,7 +13,7 @@ async function showViewer(): Promise<void> {
   current = box;
   if (box === undefined) return;
   const diagram = await unpack<DiagramData>(box.dataset.diagram ?? '');
-  const steps = Array.from(page?.querySelectorAll<HTMLElement>('.block .steps li') ?? []);
+  const steps = Array.from(page?.querySelectorAll<HTMLElement>('.block :is(.steps li, .conflict tbody)') ?? []);
   if (current === box) render(<Viewer diagram={diagram} steps={steps} />, box);
 }
 

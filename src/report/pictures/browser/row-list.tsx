@@ -8,18 +8,21 @@ interface RowListProps extends RowSelection {
   readonly name: string;
   readonly indices: readonly number[];
   readonly header?: ComponentChildren;
-  children(row: Row, index: number): ComponentChildren;
+  /** `place` is the row's position in `indices`. */
+  children(row: Row, index: number, place: number): ComponentChildren;
+  /** Draws across the rendered rows, which are those from `start` to just before `end`. Each is one row of a grid. */
+  overlay?(start: number, end: number): ComponentChildren;
 }
 
 /** Up to twice this many rows are rendered on each side of the selected row. */
 const pageLength = 100;
 
-export function RowList({ name, indices, header, children, diagram, selected, select }: RowListProps) {
+export function RowList({ name, indices, header, children, overlay, diagram, selected, select }: RowListProps) {
   const box = useRef<HTMLDivElement>(null);
   const position = indices.findLastIndex((index) => index <= selected);
   const page = Math.floor(Math.max(0, position) / pageLength);
   const start = Math.max(0, (page - 1) * pageLength);
-  const end = (page + 2) * pageLength;
+  const end = Math.min(indices.length, (page + 2) * pageLength);
   useLayoutEffect(() => scrollToSelected(box.current), [selected, indices]);
 
   const onKeyDown = (event: KeyboardEvent) => {
@@ -51,23 +54,26 @@ export function RowList({ name, indices, header, children, diagram, selected, se
     >
       {header}
       {more(start, 'earlier', start - 1)}
-      {indices.slice(start, end).map((index) => {
-        const row = diagram.rows[index] as Row;
-        return (
-          // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/useFocusableInteractive: the list has focus and keys
-          <div
-            key={index}
-            id={`${name}-${index}`}
-            role="option"
-            class={`row ${row.kind} ${index === selected ? 'exact' : ''}`}
-            aria-selected={index === indices[position]}
-            onClick={() => select(index)}
-          >
-            <time>{formatTime(row.atUs)}</time>
-            {children(row, index)}
-          </div>
-        );
-      })}
+      <div class="grid">
+        {indices.slice(start, end).map((index, nth) => {
+          const row = diagram.rows[index] as Row;
+          return (
+            // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/useFocusableInteractive: the list has focus and keys
+            <div
+              key={index}
+              id={`${name}-${index}`}
+              role="option"
+              class={`row ${row.kind} ${index === selected ? 'exact' : ''}`}
+              aria-selected={index === indices[position]}
+              onClick={() => select(index)}
+            >
+              <time>{formatTime(row.atUs)}</time>
+              {children(row, index, start + nth)}
+            </div>
+          );
+        })}
+        {overlay?.(start, end)}
+      </div>
       {more(indices.length - end, 'later', end)}
     </div>
   );
@@ -76,7 +82,8 @@ export function RowList({ name, indices, header, children, diagram, selected, se
 /** Sets `scrollTop` directly, because `scrollIntoView` would also scroll the window. */
 function scrollToSelected(box: HTMLElement | null): void {
   if (box === null) return;
-  const { offsetTop = 0, offsetHeight = 0 } = box.querySelector<HTMLElement>('[aria-selected=true]') ?? {};
+  const { offsetTop: inGrid = 0, offsetHeight = 0 } = box.querySelector<HTMLElement>('[aria-selected=true]') ?? {};
+  const offsetTop = inGrid + (box.querySelector<HTMLElement>('.grid')?.offsetTop ?? 0);
   const top = box.scrollTop + (box.querySelector<HTMLElement>('.names')?.offsetHeight ?? 0);
   const isInView = offsetTop >= top && offsetTop + offsetHeight <= box.scrollTop + box.clientHeight;
   if (!isInView) box.scrollTop = offsetTop + (offsetHeight - box.clientHeight) / 2;

@@ -28,15 +28,10 @@ function isLandmark({ kind }: Row): boolean {
 }
 
 export function isInDiagram(row: Row, { level, message, node }: Filter): boolean {
-  if (row.kind === 'output' || levels.indexOf(row.level) > levels.indexOf(level)) return false;
+  if (levels.indexOf(row.level) > levels.indexOf(level)) return false;
   const hasMessage = message === '' || row.messageIds.includes(message);
   const hasNode = node < 0 || row.node === node || row.to === node;
   return isLandmark(row) || (hasMessage && hasNode);
-}
-
-export function logOf({ rows, log }: DiagramData, { node }: Filter): readonly number[] {
-  if (node < 0) return log;
-  return log.filter((index) => rows[index]?.kind !== 'output' || rows[index].node === node);
 }
 
 /** Returns the indices of the rows that match the query, including rows that the filter hides. */

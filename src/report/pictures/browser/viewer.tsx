@@ -7,20 +7,17 @@ import type { DiagramData } from '../diagram-data.ts';
 import { Filters, Search } from './controls.tsx';
 import { EventDetails } from './event-details.tsx';
 import { NodeStates } from './node-states.tsx';
-import { RowList } from './row-list.tsx';
-import { type Filter, indicesOf, isInDiagram, logOf, type RowSelection } from './selection.ts';
+import { type Filter, indicesOf, isInDiagram, type RowSelection } from './selection.ts';
 import { Sequence } from './sequence.tsx';
-import { TimeBar } from './time-bar.tsx';
-import { Timeline } from './timeline.tsx';
 
 const legend =
-  'The time bar is not to scale: it spreads out the steps of the timeline. ' +
-  'A dashed arrow is data that the receiver did not read. A dashed node is down; a thick one is offline, cut off, paused or slow. ' +
-  'Keys: Tab changes the pane, arrows step, / searches, Enter finds the next match.';
+  'An arrow slopes from its send to the moment at which the receiver reads it; ✕ means that nobody did. ' +
+  'A dashed node is down; a thick one is offline, cut off, paused or slow. ' +
+  'Distance shows order, not time. Keys: arrows step, / searches.';
 
 interface ViewerProps {
   readonly diagram: DiagramData;
-  /** The steps of the finding's block, which is static HTML. They correspond to `diagram.mainRows`. */
+  /** The rows of the finding's block, which is static HTML. They correspond to `diagram.mainRows`. */
   readonly steps: readonly HTMLElement[];
 }
 
@@ -28,19 +25,20 @@ export function Viewer({ diagram, steps }: ViewerProps) {
   const { mainRows, nodes, omitted } = diagram;
   const [selected, setSelected] = useState(mainRows[0] ?? 0);
   const [filter, setFilter] = useState<Filter>({
-    level: mainRows.length > 1 ? 'main' : 'traffic',
+    level: diagram.timeline.length > 1 ? 'main' : 'traffic',
     message: '',
     node: -1,
   });
   const [query, setQuery] = useState('');
   const shown = useMemo(() => indicesOf(diagram, (row) => isInDiagram(row, filter)), [diagram, filter]);
-  const logged = useMemo(() => logOf(diagram, filter), [diagram, filter]);
   const rowSelection: RowSelection = { diagram, selected, select: (index) => setSelected(index ?? selected) };
   useLayoutEffect(() => {
     for (const [nth, step] of steps.entries()) {
       step.tabIndex = 0;
       step.ariaCurrent = String(mainRows[nth] === selected);
       step.onfocus = () => rowSelection.select(mainRows[nth]);
+      step.onclick = showSelectedRow;
+      step.onkeydown = ({ key }) => onKeyInBlock(key, steps, nth);
     }
   }, [selected]);
   if (diagram.rows.length === 0) return null;
@@ -56,26 +54,29 @@ export function Viewer({ diagram, steps }: ViewerProps) {
           <Sequence shown={shown} {...rowSelection} />
         </section>
         <EventDetails query={query} {...rowSelection} />
-      </div>
-      <div class="below">
-        <TimeBar {...rowSelection} />
-        <Timeline {...rowSelection} />
-        <NodeStates nodes={nodes} states={diagram.states} event={diagram.rows[selected]?.event ?? 0} />
-        <section class="pane logs">
-          <h3>Logs and faults</h3>
-          <RowList name="Logs" indices={logged} {...rowSelection}>
-            {({ kind, node, label }) => (
-              <span class="label">
-                {kind === 'output' && <b>{nodes[node]} | </b>}
-                {label}
-              </span>
-            )}
-          </RowList>
-        </section>
         <small>
           <span class="warn">{omitted.join(' ')}</span> {legend}
         </small>
       </div>
+      <div class="below">
+        <NodeStates nodes={nodes} states={diagram.states} event={diagram.rows[selected]?.event ?? 0} />
+      </div>
     </>
   );
+}
+
+/** On a narrow screen, the diagram is below the block. A click that selects text must not scroll away. */
+function showSelectedRow(): void {
+  if (getSelection()?.isCollapsed === false) return;
+  // Preact renders the new selection before the next frame.
+  requestAnimationFrame(() => document.querySelector('.sequence .exact')?.scrollIntoView({ block: 'nearest' }));
+}
+
+/** Returns false to prevent the browser's own action for the key. */
+function onKeyInBlock(key: string, steps: readonly HTMLElement[], nth: number): boolean {
+  if (key === 'Enter') showSelectedRow();
+  if (key !== 'ArrowDown' && key !== 'ArrowUp') return true;
+  const target = steps[key === 'ArrowDown' ? nth + 1 : nth - 1];
+  target?.focus();
+  return target === undefined;
 }

@@ -7,7 +7,6 @@ import { EventDetails } from '../../pictures/browser/event-details.tsx';
 import { NodeStates } from '../../pictures/browser/node-states.tsx';
 import { indicesOf, previous } from '../../pictures/browser/selection.ts';
 import { Sequence } from '../../pictures/browser/sequence.tsx';
-import { Timeline } from '../../pictures/browser/timeline.tsx';
 import { type ChartData, chartOf } from '../../pictures/chart.ts';
 import type { Action } from '../actions.ts';
 import type { FaultSwitch } from '../scene.ts';
@@ -15,6 +14,7 @@ import { Embedded } from './embedded.tsx';
 import type { Frame } from './frame.ts';
 import type { Playback } from './playback.ts';
 import type { RunState } from './runs.ts';
+import { Timeline } from './timeline.tsx';
 import { isNotable, rowSelectionOf } from './transport.tsx';
 
 interface ListProps {

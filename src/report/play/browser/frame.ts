@@ -1,5 +1,6 @@
 /** Computes the state of a run at the playback cursor: the packets in flight, the active faults and the leaders. */
 import { itemAt } from '../../../base/lists.ts';
+import { hueOf } from '../../pictures/chats/window.ts';
 import { type Flight, hasHappened, type Instant, type Outage, type Scene } from '../scene.ts';
 
 /**
@@ -55,8 +56,7 @@ export function isLeader(frame: Frame, node: string): boolean {
   return !crashes.some((crash) => crash.event > own.event && hasHappened(crash, frame));
 }
 
-/** Derives a colour from the message id, so a message looks the same everywhere. Red is reserved for violations. */
+/** The style that gives a packet the colour of its message's bubble. */
 export function colorOf(messageId: string) {
-  const hash = [...messageId].reduce((sum, letter, index) => sum + letter.charCodeAt(0) * (29 + 50 * index), 0);
-  return { '--hue': String(55 + (hash % 290)) };
+  return { '--hue': String(hueOf(messageId)) };
 }

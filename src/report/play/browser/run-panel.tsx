@@ -7,10 +7,11 @@ import { commandLine } from '../../command.ts';
 import { formatTime } from '../../pictures/diagram-data.ts';
 import { markup } from '../../pictures/markup.ts';
 import { type ShownTile, tilesMarkup } from '../../pictures/tiles.ts';
-import { hasHappened, type SceneNode, savedFolder } from '../scene.ts';
+import { hasHappened, savedFolder } from '../scene.ts';
+import { Chats } from './chats.tsx';
 import { Embedded } from './embedded.tsx';
-import { colorOf, type Frame, hasOutage } from './frame.ts';
-import { Network, type NetworkProps, screenColumnsOf } from './network.tsx';
+import type { Frame } from './frame.ts';
+import { Network, type NetworkProps } from './network.tsx';
 import type { RunState } from './runs.ts';
 
 interface PanelProps extends Omit<NetworkProps, 'frame'> {
@@ -48,11 +49,7 @@ export function RunPanel({ run: { scene, saved, error, stage }, frame, onSeek, .
         <>
           <Tiles frame={frame} onSeek={onSeek} />
           <Network frame={frame} {...network} />
-          <div class="members" style={screenColumnsOf(frame.scene)}>
-            {frame.scene.nodes.map(
-              (node) => node.role === 'client' && <Screen key={node.name} node={node} frame={frame} />,
-            )}
-          </div>
+          <Chats frame={frame} />
           <Findings frame={frame} onSeek={onSeek} />
         </>
       )}
@@ -124,35 +121,5 @@ function Findings({ frame, onSeek }: PartProps) {
         </p>
       ))}
     </div>
-  );
-}
-
-const maxScreenLines = 50;
-
-/** A client's chat window: the delivered messages in order, then its own sent messages that are not delivered yet. */
-function Screen({ node: { name, screen, rooms }, frame }: { readonly node: SceneNode; readonly frame: Frame }) {
-  const past = screen.filter((line) => hasHappened(line, frame));
-  const received = past.filter(({ kind }) => kind !== 'sent');
-  const ids = new Set(received.map(({ messageId }) => messageId));
-  const pending = past.filter(({ messageId }) => !ids.has(messageId));
-  const missed = frame.scene.findings.find((finding) => finding.missedBy === name && hasHappened(finding, frame));
-  return (
-    <section class={`member ${hasOutage(frame, name, 'down') ? 'down' : ''}`} aria-label={`Screen of ${name}`}>
-      <h3>
-        {name} {missed ? <span class="bad">✗ lacks {missed.messageId}</span> : 'sees'}
-      </h3>
-      <div>
-        <ol>
-          {[...received, ...pending].slice(-maxScreenLines).map(({ kind, messageId, text, room }, index) => (
-            <li key={index} class={`is-${kind} ${text === '' ? 'blank' : ''}`} style={colorOf(messageId)} title={text}>
-              <span>{text}</span>
-              <small>
-                {kind !== 'delivered' && kind} {rooms.length > 1 && room} {messageId}
-              </small>
-            </li>
-          ))}
-        </ol>
-      </div>
-    </section>
   );
 }

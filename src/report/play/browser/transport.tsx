@@ -1,11 +1,11 @@
-/** The playback controls: buttons to play, pause and step, and the same time bar as in the HTML report. */
+/** The playback controls: buttons to play, pause and step, and the time bar. */
 import { useMemo } from 'preact/hooks';
 import type { RowSelection } from '../../pictures/browser/selection.ts';
-import { TimeBar } from '../../pictures/browser/time-bar.tsx';
-import { scaleThrough } from '../../pictures/browser/time-scale.ts';
 import { formatTime, type Row } from '../../pictures/diagram-data.ts';
 import type { Cursor, Frame } from './frame.ts';
 import type { Playback } from './playback.ts';
+import { TimeBar } from './time-bar.tsx';
+import { scaleThrough } from './time-scale.ts';
 
 /** The fault-injection phase always takes this share of the time bar, so that the user's actions do not rescale it. */
 const healPercent = 75;

@@ -1,15 +1,12 @@
 /** Extracts the clients' chat windows, the periods of faults and the leader elections from a run's trace. */
 import { itemAt } from '../../../base/lists.ts';
-import type { Message } from '../../../contract/index.ts';
 import { type FinishedRun, nodeNamerOf, nodesOf, type RunDetails, traceOf } from '../../../run/index.ts';
 import { perNode } from '../../../scenario/faults/decisions.ts';
 import { clientNumber } from '../../../scenario/index.ts';
 import { broadcastOf, isObservation, sidesOf, type TraceEntry } from '../../../simulator/index.ts';
+import { chatEventsOf } from '../../pictures/chats/of-trace.ts';
 import { spansOf } from '../../pictures/spans.ts';
-import type { Election, Outage, SceneNode, ScreenLine } from '../scene.ts';
-
-const maxShownBytes = 600;
-const decoder = new TextDecoder();
+import type { Election, Outage, SceneNode } from '../scene.ts';
 
 /**
  * Returns the nodes with their chat windows. The probe messages that test the recovery are hidden, unless a finding is
@@ -21,24 +18,12 @@ export function sceneNodesOf({ details, result }: FinishedRun): readonly SceneNo
   const probes = new Set(entries.map(broadcastOf).flatMap((sent) => (sent?.isProbe ? sent.message.id : [])));
   const showsProbes = result.findings.some(({ messageId = '' }) => probes.has(messageId));
   return nodesOf(details).map(({ id, name, role, tier, isReliable }) => {
-    if (role !== 'client') return { name, role, tier, isReliable, screen: [], rooms: [] };
+    if (role !== 'client') return { id, name, role, tier, isReliable, screen: [], rooms: [] };
     const own = rooms.filter(({ members }) => members.includes(clientNumber(name, undefined)));
-    const lines = entries.filter(({ node }) => node === id).flatMap(screenLineOf);
-    const screen = lines.filter(({ messageId }) => showsProbes || !probes.has(messageId));
-    return { name, role, screen, rooms: Array.from(new Set([...own, ...rooms]), (room) => room.name) };
+    const lines = chatEventsOf(entries.filter(({ node }) => node === id));
+    const screen = lines.filter((line) => showsProbes || !('message' in line && probes.has(line.message.id)));
+    return { id, name, role, screen, rooms: Array.from(new Set([...own, ...rooms]), (room) => room.name) };
   });
-}
-
-function screenLineOf(entry: TraceEntry): ScreenLine | [] {
-  const { event, atUs } = entry;
-  const lineOf = (kind: ScreenLine['kind'], room: string, { id, bytes }: Message) => {
-    const text = decoder.decode(bytes.subarray(id.length + 1, maxShownBytes));
-    return { event, atUs, kind, room, messageId: id, text };
-  };
-  const sent = broadcastOf(entry);
-  if (sent !== undefined) return lineOf('sent', sent.room, sent.message);
-  if (isObservation(entry, 'delivered')) return lineOf('delivered', entry.detail[0], entry.detail[2]);
-  return entry.what === 'boot' && atUs > 0 ? { event, atUs, kind: 'restarted', room: '', messageId: '', text: '' } : [];
 }
 
 export function electionsOf(details: RunDetails): readonly Election[] {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import { blockOf } from '../../../../src/report/block.ts';
+import { layOutArrows } from '../../../../src/report/pictures/arrows.ts';
 import { payloadOf } from '../../../../src/report/pictures/payloads.ts';
 import { recordDiagram } from '../../../../src/report/pictures/record.ts';
-import { stepsOf } from '../../../../src/report/summary.ts';
 import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
 import { statedOptions } from '../../../support/run-options.ts';
 
@@ -30,6 +30,20 @@ describe('a diagram', () => {
     for (const { node, to, counterpart = -1 } of arrows) {
       expect(rows[counterpart]).toMatchObject({ node: to, label: expect.stringContaining(`from ${nodes[node]}`) });
     }
+  });
+
+  it('ends each arrow at its read, and keeps the order of reads that have no shown row', () => {
+    const sends = rows.flatMap(({ counterpart, to }, index) => (to === undefined || counterpart === undefined ? [] : index));
+    const readOf = (row: number) => rows[row]!.counterpart!;
+    const { arrows } = layOutArrows(diagram, sends);
+    const byEnd = arrows.toSorted((one, other) => one.end - other.end || one.dropPx - other.dropPx);
+    expect(byEnd.map(({ row }) => row)).toEqual(sends.toSorted((one, other) => readOf(one) - readOf(other)));
+    expect(byEnd).not.toEqual(arrows);
+
+    const all = layOutArrows(diagram, [...rows.keys()]).arrows.filter(({ fate }) => fate === 'read');
+    for (const { row, end, dropPx } of all) expect([rows[end]?.counterpart, dropPx]).toEqual([row, 0]);
+    // The network has duplicated some packets.
+    expect(all.length).toBeGreaterThan(sends.length);
   });
 
   it('labels an arrow with the packet that it carries', () => {
@@ -76,12 +90,15 @@ it('the diagram of a failure has its timeline, also beyond the limit of rows', (
   expect(timeline).not.toEqual([]);
   expect(result.timeline).toMatchObject(timeline);
   expect(diagram.rows.at(-1)?.event).toBe(result.findings[0]?.event);
+  const arrows = diagram.rows.filter(({ kind }) => kind === 'sent');
+  expect(arrows.filter(({ counterpart }) => counterpart !== undefined).length).toBeGreaterThan(1);
 });
 
 it('each step of the block has its row among the main ones, with an arrow for a transfer', () => {
   const { diagram, result } = recordDiagram(statedOptions(inlineScenario(forgetfulServer)), limits);
   const main = diagram.mainRows.map((row) => diagram.rows[row]);
-  const steps = stepsOf(blockOf({ ...result, finding: result.finding! }));
+  const block = blockOf({ ...result, finding: result.finding! });
+  const steps = [...(block.paths?.rows ?? []), ...block.steps];
   expect(main).toMatchObject(steps.map(({ event }) => ({ event, level: 'main' })));
   const arrows = diagram.rows.filter(({ level, to }) => level === 'main' && to !== undefined);
   expect(arrows.flatMap(({ messageIds }) => messageIds)).toContain(result.finding?.messageId);

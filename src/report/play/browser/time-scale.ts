@@ -1,21 +1,10 @@
-/**
- * The non-linear scale of the time bar. The steps of a timeline may span milliseconds in a run of minutes. So only half
- * of the width is proportional to time, and the other half is divided equally among the gaps between steps.
- */
-import type { DiagramData } from '../diagram-data.ts';
+/** The scale of the time bar. */
+import type { DiagramData } from '../../pictures/diagram-data.ts';
 
 export interface TimeScale {
   percentOf(row: number): number;
   percentAt(us: number): number;
   usAt(percent: number): number;
-}
-
-export function timeScaleOf({ rows, timeline }: DiagramData): TimeScale {
-  const usOf = (row: number) => rows[row]?.atUs ?? 0;
-  const endUs = Math.max(1, usOf(rows.length - 1));
-  const times = [...new Set([0, ...timeline.map(({ row }) => usOf(row)), endUs])];
-  const percents = times.map((us, nth) => 50 * (us / endUs + nth / (times.length - 1)));
-  return scaleThrough(rows, times, percents);
 }
 
 /** Returns a scale that interpolates linearly between the given points, which must be in ascending order. */

@@ -1,7 +1,7 @@
-/** The long timeline of a run. */
+/** The evidence for a run's finding as a list. Without a finding, it has the faults and the messages around them. */
 import { useMemo } from 'preact/hooks';
-import { RowList } from './row-list.tsx';
-import type { RowSelection } from './selection.ts';
+import { RowList } from '../../pictures/browser/row-list.tsx';
+import type { RowSelection } from '../../pictures/browser/selection.ts';
 
 export function Timeline(rowSelection: RowSelection) {
   const { timeline } = rowSelection.diagram;

@@ -1,8 +1,8 @@
 /** The virtual time of a run from left to right, with its faults and the steps of its timeline. */
 import { useMemo } from 'preact/hooks';
-import { type DiagramData, formatTime, type Row } from '../diagram-data.ts';
-import { indicesOf, next, previous, type RowSelection } from './selection.ts';
-import { type TimeScale, timeScaleOf } from './time-scale.ts';
+import { indicesOf, next, previous, type RowSelection } from '../../pictures/browser/selection.ts';
+import { type DiagramData, formatTime, type Row } from '../../pictures/diagram-data.ts';
+import type { TimeScale } from './time-scale.ts';
 
 /** The extent of a fault on the time bar. `left` and `right` are percentages of the width. */
 interface Bar {
@@ -16,20 +16,19 @@ const maxLanes = 3;
 /** The width of a fault's label, in percent of the time bar. */
 const labelWidth = 24;
 
-/** An external clock, which lets the cursor stand at any time instead of only at a row. */
+/** The cursor may stand at any time, and not only at a row. */
 interface Clock {
   readonly scale: TimeScale;
   readonly atUs: number;
   seek(atUs: number): void;
 }
 
-export function TimeBar({ diagram, selected, select, clock }: RowSelection & { readonly clock?: Clock }) {
+export function TimeBar({ diagram, selected, select, clock }: RowSelection & { readonly clock: Clock }) {
   const { rows, timeline } = diagram;
-  const scale = useMemo(() => clock?.scale ?? timeScaleOf(diagram), [diagram, clock?.scale]);
+  const { scale, atUs: selectedUs } = clock;
   const { percentOf, percentAt, usAt } = scale;
   const stops = useMemo(() => indicesOf(diagram, ({ level }) => level !== 'all'), [diagram]);
   const { lanes, unlabeled } = useMemo(() => arrangeFaults(diagram, scale), [diagram, scale]);
-  const selectedUs = clock?.atUs ?? rows[selected]?.atUs ?? 0;
   const endUs = rows.at(-1)?.atUs ?? 0;
   const place = (index: number) => ({ left: `${percentOf(index)}%` });
 
@@ -40,8 +39,8 @@ export function TimeBar({ diagram, selected, select, clock }: RowSelection & { r
     const dots = timeline.filter(({ row }) => (distanceOf(row) / 100) * width <= dotRadiusPx);
     // The dot of the violation is drawn above the others.
     const dot = dots.find(({ row }) => rows[row]?.kind === 'violation') ?? dots.at(-1);
-    if (clock && !dot) return clock.seek(usAt((100 * (clientX - left)) / width));
-    select(dot?.row ?? stops.reduce((best, index) => (distanceOf(index) < distanceOf(best) ? index : best), selected));
+    if (dot === undefined) clock.seek(usAt((100 * (clientX - left)) / width));
+    else select(dot.row);
   };
   const onKeyDown = ({ key }: KeyboardEvent) => {
     if (key === 'ArrowRight') select(next(stops, selected));
