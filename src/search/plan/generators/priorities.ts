@@ -130,6 +130,8 @@ const secondRound: readonly Priority[] = [
   { kind: 'crashes-at-each-step', smoke: 'basic-steps' },
 
   { kind: 'crashes-before-a-hop', smoke: 'all' },
+  // For mosquitto-2604: a restart discards the messages that wait for a server that is down.
+  { kind: 'is-down+is-deployed', smoke: 1 },
 
   { kind: 'leaves-and-returns', smoke: 'each-program' },
   { kind: 'reconnects-in-a-crowd', smoke: 1 },
@@ -164,7 +166,6 @@ const afterSmoke: readonly Priority[] = [
   { kind: 'is-slow' },
   { kind: 'crashes-at-the-start' },
   { kind: 'crashes-in-a-crowd' },
-  { kind: 'is-down+is-deployed' },
   { kind: 'loses-power' },
   { kind: 'is-away+crashes' },
   { kind: 'reconnects-twice' },
